@@ -368,6 +368,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 15.1.0
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       fastify:
         specifier: 'catalog:'
         version: 5.12.8
@@ -390,9 +393,6 @@ importers:
       '@seriousme/openapi-schema-validator':
         specifier: 'catalog:'
         version: 2.11.0
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.28.2
       zod:
         specifier: 'catalog:'
         version: 4.6.7

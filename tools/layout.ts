@@ -130,6 +130,7 @@ const libraries: readonly Folder[] = [
       "cluster/standby",
       "cluster/autopilot",
       "cluster",
+      "deployment",
       "watch",
       "assembly",
       "api",

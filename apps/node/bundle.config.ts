@@ -90,8 +90,11 @@ async function bundle(name: string, plugins: readonly Plugin[]): Promise<string>
 }
 
 // main.ts installs signal handlers before it loads the bundle. A second copy of their module could not remove them.
-await bundle("server.cjs", [excludeModules(/^start\/signals\.js$/), inlineOnly(inServer)]);
+await bundle("server.cjs", [excludeModules(/^(start\/signals|cli\/run-bundler)\.js$/), inlineOnly(inServer)]);
 
-const client = await bundle("bundle.cjs", [excludeModules(/^cli\/run-(node|dev|check)\.js$/), inlineOnly(inClient)]);
+const client = await bundle("bundle.cjs", [
+  excludeModules(/^cli\/run-(node|dev|check|bundler)\.js$/),
+  inlineOnly(inClient),
+]);
 // The trailing hash is the key of the compile cache.
 appendFileSync(client, `// ${createHash("sha256").update(readFileSync(client)).digest("hex")}`);

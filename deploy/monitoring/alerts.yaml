@@ -43,7 +43,7 @@ groups:
           summary: "{{ $labels.instance }} has only a bare majority of members that are reachable and can write: one more failure makes the cluster unavailable."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenofaulttoleranceleft
       - alert: QuorateMemberDegraded
-        expr: max without (instance, pod) (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|partitioned"}) > 0
+        expr: max without (instance, pod) (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|code-not-loaded|partitioned"}) > 0
         for: 2m
         labels:
           severity: warning

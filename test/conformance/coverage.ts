@@ -35,6 +35,13 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "POST /v1/failures/:failureId/retry",
     "DELETE /v1/failures/:failureId",
   ],
+  "test/cluster/deploy.e2e.test.ts": [
+    "Deployment/Deploy",
+    "Deployment/Rollback",
+    "Deployment/Fetch",
+    "PUT /v1/deployment",
+    "POST /v1/deployment/rollback",
+  ],
   "test/cluster/reload.e2e.test.ts": [
     "Deployment/Status",
     "Deployment/Stage",

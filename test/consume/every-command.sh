@@ -32,7 +32,7 @@ url() { echo "http://127.0.0.1:427$1"; }
 # start NUMBER FLAGS...: node 0 has the default ports.
 start() {
   background "n$1" ready quorate start --name "n$1" --listen-url "$(url "$1")" --listen-http-url "http://127.0.0.1:428$1" \
-    --machines door.ts --request-timeout 60s --reconfig-timeout 60s --log-level warn "${@:2}"
+    --machines door.ts --allow-deploy --request-timeout 60s --reconfig-timeout 60s --log-level warn "${@:2}"
 }
 
 # The enum needs the TypeScript compiler, the alias the tsconfig.json reader, and the schedule the cron parser.
@@ -98,6 +98,9 @@ echo '// A new revision.' >>door.ts
 quorate machines check door.ts
 quorate machines reload
 quorate machines status | prints door
+quorate machines bundle door.ts --out door.bundle | prints wrote
+quorate machines deploy door.ts | prints 'n0: active'
+quorate machines rollback --to-files | prints 'n0: active'
 
 # Backups
 echo 'a passphrase for the backup' >secret

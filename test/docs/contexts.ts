@@ -214,7 +214,15 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     },
   },
   "docs/guides/deploying-machines.md": {
-    blocks: { "quorate machines check": { before: "start_node --machines ledger.ts", prints: /voter, ledger, 2, / } },
+    blocks: {
+      "quorate machines status #": {
+        before: "start_node --allow-deploy --machines ledger.ts",
+        prints: /deployed \w{12}: ledger version 2[^]*rolled back to \w{12}/,
+      },
+      "quorate machines bundle": { prints: /"state":"active"/ },
+      "client.machines.deploy": { prints: /active/ },
+      "quorate machines check": { prints: /voter, ledger, 2, / },
+    },
   },
   "docs/guides/results.md": {
     blocks: { "quorate wait": { before: "start_node --machines report.ts", prints: /"pages": ?3[^]*report\.pdf/ } },

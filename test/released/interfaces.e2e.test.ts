@@ -86,7 +86,7 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
   // Unchanged, but the compiler cannot compare two copies of a brand, a conditional type or a class with private members.
   "0.4.0": {
     "@quorate/synod": ["Brand"],
-    "@quorate/membership": ["Voters", "Deciders"],
+    "@quorate/membership": ["newestLevel", "Voters", "Deciders"],
     "@quorate/client": ["ExecuteArguments"],
     "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
     "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],

@@ -73,7 +73,7 @@ const rules: readonly Rule[] = [
   shard("cluster-operations", ["test/cluster/{autopilot,standby,pod}*"]),
   shard("cluster-services", [
     "test/cluster/{leases,machines}/**",
-    "test/cluster/{reload,transaction,watch,follow}*",
+    "test/cluster/{deploy,reload,transaction,watch,follow}*",
     "test/{effects,log}/**",
   ]),
   shard("cluster-interfaces", ["test/cluster/{access,bad-input,contract,import-export,prometheus,proxy}*"]),

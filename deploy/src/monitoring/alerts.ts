@@ -80,7 +80,7 @@ export const alerts: readonly Alert[] = [
   {
     name: "QuorateMemberDegraded",
     severity: "warning",
-    expr: `${perCluster} (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|partitioned"}) > 0`,
+    expr: `${perCluster} (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|code-not-loaded|partitioned"}) > 0`,
     for: "2m",
     summary: "A node is running, but cannot do its work: {{ $labels.kind }}.",
   },

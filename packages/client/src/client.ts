@@ -14,7 +14,8 @@ import {
   type ReconfigurationStatus,
 } from "./cluster.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
-import { type Deployment, createDeploymentApi } from "./deployment.ts";
+import { type BundleDeployment, createBundleDeploymentApi } from "./deploy.ts";
+import type { Deployment } from "./deployment.ts";
 import { type Failures, createFailuresApi } from "./failures.ts";
 import { type WorkOptions, parseWorkSettings } from "./effects/options.ts";
 import { PollingWorker, type Worker } from "./effects/worker.ts";
@@ -250,8 +251,14 @@ export interface Client {
   close(): void;
 }
 
+/** The client that `connect` returns. It gains members in later releases, so implement {@link Client} in mocks. */
+export interface ConnectedClient extends Client {
+  /** Reports, deploys and reloads the state machine code of the nodes. */
+  readonly machines: BundleDeployment;
+}
+
 /** Creates a client, which connects on first use. Throws a TypeError if an option is invalid. */
-export function connect(options: ConnectOptions): Client {
+export function connect(options: ConnectOptions): ConnectedClient {
   checkOptions(options);
   const runner = new Runner(
     options.endpoints.map(requireEndpoint),
@@ -268,7 +275,7 @@ export function connect(options: ConnectOptions): Client {
  * Assembles a client. The operator runs key and machine operations, the source serves watches, and the runner handles
  * everything else.
  */
-export function createClient(runner: Runner, operator: Operator, source: Source): Client {
+export function createClient(runner: Runner, operator: Operator, source: Source): ConnectedClient {
   const [kv, cluster] = [new KeyValue(operator), new Cluster(runner)];
   const watch = createWatch(runner, source);
   const locks = new Locks(runner);
@@ -293,7 +300,7 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
     machine,
     alarms: (definition, id, options) => fetchAlarms(runner, nameOf(definition), id, options),
     pending: (definition, id, options) => fetchPendingWork(runner, nameOf(definition), id, options),
-    machines: createDeploymentApi(runner, operator !== runner),
+    machines: createBundleDeploymentApi(runner, operator !== runner),
     failures: createFailuresApi(runner),
     work: (definition: AnyMachine | string, handlers?: unknown, options?: WorkOptions) =>
       new PollingWorker(runner, parseWorkSettings(definition, handlers, options)),

@@ -25,6 +25,10 @@ export interface NodeMachines {
   readonly role: MemberRole;
   /** Sorted by name. Empty if `error` is set. */
   readonly machines: readonly MachineVersion[];
+  /** The hash of the deployed bundle that the node runs, if any. */
+  readonly hash?: string;
+  /** Why the node serves no state machines, if it has not loaded the deployed code. */
+  readonly problem?: string;
   /** Why the node did not report its code. */
   readonly error?: QuorateError;
 }
@@ -65,9 +69,11 @@ interface Response {
   readonly header: ResponseHeaderReceived | null;
   readonly machines: readonly Record<keyof MachineVersion, string>[];
   readonly reloadable: boolean;
+  readonly hash?: string;
+  readonly problem?: string;
 }
 
-/** Creates `client.machines`. An embedded node has no discovery, but connects to the advertised URLs anyway. */
+/** Creates the calls for files. An embedded node has no discovery, but connects to the advertised URLs anyway. */
 export function createDeploymentApi(runner: Runner, isEmbedded: boolean): Deployment {
   return {
     async status(options = {}) {
@@ -167,23 +173,35 @@ async function call<Request>(
   options: CallOptions,
 ): Promise<Report> {
   try {
-    const { header, machines, reloadable } = await callNode(runner, "request", target.url, method, request, options);
+    const { header, machines, reloadable, hash, problem } = await callNode(
+      runner,
+      "request",
+      target.url,
+      method,
+      request,
+      options,
+    );
     if (header?.member !== target.node || ![target.clusterId, ""].includes(header.clusterId)) {
       throw createError(
         "UNREACHABLE",
         `${target.url} is served by node ${header?.member} of cluster ${header?.clusterId}`,
       );
     }
-    const versions = machines.map(({ name, version, fingerprint }) => ({
-      name,
-      version: parseUint64(version),
-      fingerprint,
-    }));
-    return { ...target, machines: versions, isReloadable: reloadable };
+    return {
+      ...target,
+      machines: decodeVersions(machines),
+      isReloadable: reloadable,
+      ...(hash && { hash }),
+      ...(problem && { problem }),
+    };
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error;
     return { ...target, machines: [], error };
   }
+}
+
+export function decodeVersions(machines: Response["machines"]): readonly MachineVersion[] {
+  return machines.map(({ name, version, fingerprint }) => ({ name, version: parseUint64(version), fingerprint }));
 }
 
 /** Returns the first error, with a message that covers all failed nodes. */
@@ -220,6 +238,6 @@ function notReloadedError(error: QuorateError): QuorateError {
   return new QuorateError(message, { reason, outcome: "not-applied", retryable, code, metadata, cause });
 }
 
-function toNodeMachines({ node, role, machines, error }: Report): NodeMachines {
-  return { node, role, machines, ...(error && { error }) };
+function toNodeMachines({ node, role, machines, hash, problem, error }: Report): NodeMachines {
+  return { node, role, machines, ...(hash && { hash }), ...(problem && { problem }), ...(error && { error }) };
 }

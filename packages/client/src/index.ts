@@ -8,7 +8,7 @@ export type {
 } from "./autopilot.ts";
 export type { Backup, BackupEntry, PutStateOptions } from "./backup/backup.ts";
 export type { Auth, AuthChange, Identity, Permission, Role, User } from "./users/auth.ts";
-export { type Client, connect, type ConnectOptions } from "./client.ts";
+export { type Client, connect, type ConnectedClient, type ConnectOptions } from "./client.ts";
 export type {
   ChangeOptions,
   Member,
@@ -41,6 +41,7 @@ export type {
   TypedMachine,
   UntypedMachine,
 } from "./machines.ts";
+export type { BundleDeployment, DeployOptions, DeployResult, RollbackOptions } from "./deploy.ts";
 export type { Deployment, MachineVersion, NodeMachines, ReloadOptions } from "./deployment.ts";
 export type { ObservedState, WaitForOptions, Waitable } from "./watching/wait-for.ts";
 export type { Failure, Failures, ListFailuresOptions } from "./failures.ts";

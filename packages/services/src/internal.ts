@@ -32,7 +32,7 @@ export { peerProtocol } from "./base/peer-protocols.ts";
 export { isSurvey } from "./cluster/health/survey.ts";
 export type { AutopilotStatus } from "./cluster/autopilot/status.ts";
 export * as clusterOperations from "./api/operations/cluster.ts";
-export { deploymentStatus } from "./api/operations/deployment.ts";
+export { deployBundle, deploymentStatus, rollBackDeployment } from "./api/operations/deployment.ts";
 export { type Incompatibility, checkCompatibility } from "./actors/transitions/compatibility.ts";
 export type { MachineSource } from "./actors/transitions/machine-code.ts";
 export * as failureOperations from "./api/operations/failures.ts";

@@ -4,7 +4,7 @@ export { keyBytesMax } from "./base/context.ts";
 export { matchesJson } from "./base/json-match.ts";
 export { findLossyJson } from "./base/json-text.ts";
 export { isPriorityCall, isPriorityRegister } from "./base/priority.ts";
-export { payloadLimits, ttlMsMax, ttlMsMin } from "./base/limits.ts";
+export { bundleBytesMax, payloadLimits, ttlMsMax, ttlMsMin } from "./base/limits.ts";
 export { UnitError, formatDurationMs, formatSizeBytes, parseDurationMs, parseSizeBytes } from "./base/units.ts";
 export { type NodeUrl, UrlError, formatUrl, isLoopback, isWildcard, parseListenUrl, parsePeerUrl } from "./base/url.ts";
 export { validateZone } from "./cluster/directory/zone.ts";

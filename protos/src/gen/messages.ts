@@ -56,6 +56,8 @@ export type { DeleteRequest, DeleteRequest__Output as DeleteRequestReceived } fr
 export type { DeleteResponse, DeleteResponse__Output as DeleteResponseReceived } from "./quorate/v1/DeleteResponse.ts";
 export type { DeleteStateRequest, DeleteStateRequest__Output as DeleteStateRequestReceived } from "./quorate/v1/DeleteStateRequest.ts";
 export type { DeleteStateResponse, DeleteStateResponse__Output as DeleteStateResponseReceived } from "./quorate/v1/DeleteStateResponse.ts";
+export type { DeployRequest, DeployRequest__Output as DeployRequestReceived } from "./quorate/v1/DeployRequest.ts";
+export type { DeployResponse, DeployResponse__Output as DeployResponseReceived } from "./quorate/v1/DeployResponse.ts";
 export type { DeploymentClient, DeploymentDefinition, DeploymentHandlers } from "./quorate/v1/Deployment.ts";
 export type { DeploymentResponse, DeploymentResponse__Output as DeploymentResponseReceived } from "./quorate/v1/DeploymentResponse.ts";
 export type { DeploymentStatusRequest, DeploymentStatusRequest__Output as DeploymentStatusRequestReceived } from "./quorate/v1/DeploymentStatusRequest.ts";
@@ -76,6 +78,8 @@ export type { FailureClient, FailureDefinition, FailureHandlers } from "./quorat
 export type { FailureRequest, FailureRequest__Output as FailureRequestReceived } from "./quorate/v1/FailureRequest.ts";
 export type { FailureResponse, FailureResponse__Output as FailureResponseReceived } from "./quorate/v1/FailureResponse.ts";
 export type { Fetch, Fetch__Output as FetchReceived } from "./quorate/v1/Fetch.ts";
+export type { FetchCodeRequest, FetchCodeRequest__Output as FetchCodeRequestReceived } from "./quorate/v1/FetchCodeRequest.ts";
+export type { FetchCodeResponse, FetchCodeResponse__Output as FetchCodeResponseReceived } from "./quorate/v1/FetchCodeResponse.ts";
 export type { Filled, Filled__Output as FilledReceived } from "./quorate/v1/Filled.ts";
 export type { Follow, Follow__Output as FollowReceived } from "./quorate/v1/Follow.ts";
 export type { Forget, Forget__Output as ForgetReceived } from "./quorate/v1/Forget.ts";
@@ -151,6 +155,7 @@ export type { MemberReplacement, MemberReplacement__Output as MemberReplacementR
 export type { MemberSet, MemberSet__Output as MemberSetReceived } from "./quorate/v1/MemberSet.ts";
 export type { MemberStanding, MemberStanding__Output as MemberStandingReceived } from "./quorate/v1/MemberStanding.ts";
 export type { Met, Met__Output as MetReceived } from "./quorate/v1/Met.ts";
+export type { NodeActivation, NodeActivation__Output as NodeActivationReceived } from "./quorate/v1/NodeActivation.ts";
 export type { Nothing, Nothing__Output as NothingReceived } from "./quorate/v1/Nothing.ts";
 export type { Observed, Observed__Output as ObservedReceived } from "./quorate/v1/Observed.ts";
 export type { PeerClient, PeerDefinition, PeerHandlers } from "./quorate/v1/Peer.ts";
@@ -194,6 +199,7 @@ export type { Reserve, Reserve__Output as ReserveReceived } from "./quorate/v1/R
 export type { ResponseHeader, ResponseHeader__Output as ResponseHeaderReceived } from "./quorate/v1/ResponseHeader.ts";
 export type { RoleOfUser, RoleOfUser__Output as RoleOfUserReceived } from "./quorate/v1/RoleOfUser.ts";
 export type { RoleShown, RoleShown__Output as RoleShownReceived } from "./quorate/v1/RoleShown.ts";
+export type { RollbackRequest, RollbackRequest__Output as RollbackRequestReceived } from "./quorate/v1/RollbackRequest.ts";
 export type { Scan, Scan__Output as ScanReceived } from "./quorate/v1/Scan.ts";
 export type { ScanPage, ScanPage__Output as ScanPageReceived } from "./quorate/v1/ScanPage.ts";
 export type { SecurityFinding, SecurityFinding__Output as SecurityFindingReceived } from "./quorate/v1/SecurityFinding.ts";

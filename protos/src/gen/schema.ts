@@ -369,7 +369,10 @@ export const schema: Namespace = {
                 "Status": { "requestType": "DeploymentStatusRequest", "responseType": "DeploymentResponse" },
                 "Stage": { "requestType": "StageRequest", "responseType": "DeploymentResponse" },
                 "Activate": { "requestType": "ReloadRequest", "responseType": "DeploymentResponse" },
-                "Discard": { "requestType": "ReloadRequest", "responseType": "DeploymentResponse" }
+                "Discard": { "requestType": "ReloadRequest", "responseType": "DeploymentResponse" },
+                "Deploy": { "requestType": "DeployRequest", "responseType": "DeployResponse" },
+                "Rollback": { "requestType": "RollbackRequest", "responseType": "DeployResponse" },
+                "Fetch": { "requestType": "FetchCodeRequest", "responseType": "FetchCodeResponse" }
               }
             },
             "DeploymentStatusRequest": {
@@ -394,10 +397,66 @@ export const schema: Namespace = {
               }
             },
             "DeploymentResponse": {
+              "oneofs": {
+                "_hash": { "oneof": [ "hash" ] },
+                "_problem": { "oneof": [ "problem" ] }
+              },
               "fields": {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "machines": { "rule": "repeated", "type": "MachineVersion", "id": 2 },
-                "reloadable": { "type": "bool", "id": 3 }
+                "reloadable": { "type": "bool", "id": 3 },
+                "hash": {
+                  "type": "string",
+                  "id": 4,
+                  "options": { "proto3_optional": true }
+                },
+                "problem": {
+                  "type": "string",
+                  "id": 5,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "DeployRequest": {
+              "fields": {
+                "bundle": { "type": "bytes", "id": 1 },
+                "force": { "type": "bool", "id": 2 },
+                "skipCheck": { "type": "bool", "id": 3 },
+                "dryRun": { "type": "bool", "id": 4 }
+              }
+            },
+            "RollbackRequest": {
+              "fields": {
+                "toFiles": { "type": "bool", "id": 1 },
+                "force": { "type": "bool", "id": 2 },
+                "skipCheck": { "type": "bool", "id": 3 },
+                "dryRun": { "type": "bool", "id": 4 }
+              }
+            },
+            "NodeActivation": {
+              "fields": {
+                "node": { "type": "string", "id": 1 },
+                "state": { "type": "string", "id": 2 },
+                "problem": { "type": "string", "id": 3 }
+              }
+            },
+            "DeployResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "hash": { "type": "string", "id": 2 },
+                "machines": { "rule": "repeated", "type": "MachineVersion", "id": 3 },
+                "nodes": { "rule": "repeated", "type": "NodeActivation", "id": 4 }
+              }
+            },
+            "FetchCodeRequest": {
+              "fields": {
+                "hash": { "type": "string", "id": 1 }
+              }
+            },
+            "FetchCodeResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "content": { "type": "bytes", "id": 2 }
               }
             },
             "Effect": {

@@ -11,7 +11,9 @@ export async function deployWithClients(
   const cluster = await startQuorate(system, options);
   onClose(() => cluster.close());
   const { connect } = await importClient(system.clientModule);
-  const clients = cluster.nodes.map(({ endpoint }) => connect({ endpoints: [endpoint], timeoutMs: options.timeoutMs }));
+  const clients: Client[] = cluster.nodes.map(({ endpoint }) =>
+    connect({ endpoints: [endpoint], timeoutMs: options.timeoutMs }),
+  );
   for (const client of clients) onClose(() => client.close());
   return { cluster, clients: clients as [Client, ...Client[]] };
 }

@@ -1,4 +1,4 @@
-import type { Client, ConnectOptions, TlsOptions } from "@quorate/client";
+import type { ConnectedClient, ConnectOptions, TlsOptions } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import { Command, InvalidArgumentError } from "commander";
 import { parseDurationArgument, parseEndpointsArgument, type WriteOut, parseWriteOutArgument } from "./arguments.ts";
@@ -39,7 +39,7 @@ export interface CommonOptions {
 
 /** The context of a running command: its options and a connected client. */
 export interface Session extends CommonOptions {
-  readonly client: Client;
+  readonly client: ConnectedClient;
   /** The authentication token, if any. */
   readonly token: string | undefined;
   readonly shell: Shell;
@@ -137,7 +137,7 @@ export async function runWithClient(
     failUsage(command, `--timeout must be at most 24h, got ${formatDurationMs(options.timeoutMs)}`);
   }
   const connectMs = explicitTimeout(command, shell) ?? kind.connectTimeoutMs ?? kind.timeoutMs;
-  let client: Client | undefined;
+  let client: ConnectedClient | undefined;
   try {
     checkEncoding(shell.argv);
     const { endpoints, tls } = options;
@@ -163,7 +163,7 @@ export function setReadAction(command: Command, shell: Shell, action: (session: 
 }
 
 /** Creates a client, and reports unusable TLS files as invalid input. */
-async function connectClient(shell: Shell, options: ConnectOptions): Promise<Client> {
+async function connectClient(shell: Shell, options: ConnectOptions): Promise<ConnectedClient> {
   try {
     return await shell.connect(options);
   } catch (error) {

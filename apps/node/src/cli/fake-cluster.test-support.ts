@@ -1,4 +1,4 @@
-import { type ConnectOptions, type Client, QuorateError } from "@quorate/client";
+import { type ConnectOptions, type ConnectedClient, QuorateError } from "@quorate/client";
 import { Command } from "commander";
 import { runProgram } from "./program.ts";
 
@@ -21,7 +21,7 @@ export interface CliRunOptions {
   readonly leases?: object;
   readonly auth?: object;
   /** Replaces the fake client, for example with a real one. */
-  readonly connect?: (options: ConnectOptions) => Client;
+  readonly connect?: (options: ConnectOptions) => ConnectedClient;
   /** Aborted by Ctrl-C. */
   readonly interruption?: AbortSignal;
   readonly ends?: (program: readonly string[]) => string | undefined;
@@ -82,7 +82,7 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
         return respond(method);
       },
     },
-  ) as unknown as Client;
+  ) as unknown as ConnectedClient;
   const code = await runProgram(
     {
       argv,

@@ -25,6 +25,7 @@ import { describeCertificates } from "../diagnostics/certificates.ts";
 import { type Finding, Findings, diagnoseCertificates, diagnoseHost } from "../diagnostics/finding.ts";
 import { examineHost } from "../diagnostics/host.ts";
 import { toSecurityFindings, describeTrust } from "../diagnostics/security.ts";
+import { needsSandbox } from "../start/settings/limits.ts";
 
 /**
  * Checks the conditions that `quorate start` would meet with these options, without changing anything. `timeoutMs`
@@ -32,7 +33,7 @@ import { toSecurityFindings, describeTrust } from "../diagnostics/security.ts";
  */
 export async function runPreflightChecks(options: StartOptions, timeoutMs: number): Promise<readonly Finding[]> {
   const findings = new Findings(options.name);
-  const { dataDirectory, valueBytesMax, machineFiles } = options;
+  const { dataDirectory, valueBytesMax } = options;
   checkDataDirectory(findings, options);
   await checkPort(findings, "--listen-url", options.listen, timeoutMs);
   if (options.listenHttp !== undefined) {
@@ -42,7 +43,7 @@ export async function runPreflightChecks(options: StartOptions, timeoutMs: numbe
   const shown = await checkCertificates(findings, options);
   checkBootstrapFlags(findings, options);
   // If the directory does not exist yet, measure the disk of its nearest existing ancestor.
-  const hasMachines = machineFiles.length > 0;
+  const hasMachines = needsSandbox(options);
   const host = await examineHost({ directory: nearestExistingDirectory(dataDirectory), valueBytesMax, hasMachines });
   // This process's resource usage says nothing about the node's.
   return [...findings.all, ...shown, ...diagnoseHost(options.name, { ...host, filesOpen: 0, memoryBytes: 0 })];

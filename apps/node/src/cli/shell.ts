@@ -1,4 +1,4 @@
-import type { Client, ConnectOptions } from "@quorate/client";
+import type { ConnectedClient, ConnectOptions } from "@quorate/client";
 import type { execute, runProcessGroup } from "./execute.ts";
 import { ExitCode } from "../base/exit-code.ts";
 
@@ -33,7 +33,7 @@ export interface ProcessContext {
   readonly interruption: () => AbortSignal;
   /** Sleeps for this many milliseconds. */
   readonly pause: (ms: number) => Promise<void>;
-  readonly connect: (options: ConnectOptions) => Client | Promise<Client>;
+  readonly connect: (options: ConnectOptions) => ConnectedClient | Promise<ConnectedClient>;
 }
 
 /** One run of the CLI: its process environment and its exit code so far. */

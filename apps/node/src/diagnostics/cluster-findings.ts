@@ -212,7 +212,7 @@ function checkMatchingSoftware(reports: readonly NodeReport[]): readonly Finding
     const without = reports.filter(({ status }) => status.role !== "witness" && !status.machines.includes(machine));
     if (without.length === 0) continue;
     const found = `state machine ${machine} is not loaded on ${formatMemberNames(without)}`;
-    const todo = "start every node with the same --machines";
+    const todo = "start every node with the same --machines, or with --allow-deploy if the code was deployed";
     if (without.every(isStandby)) findings.note("machines", `${found}, which autopilot therefore cannot promote`, todo);
     else findings.fail("machines", found, todo);
   }

@@ -10,6 +10,7 @@ const checkNames: Readonly<Record<string, string>> = {
   "sandbox-failed": "sandbox",
   partitioned: "peers",
   "code-differs": "machines",
+  "code-not-loaded": "machines",
 };
 
 /** Reports the problems that the nodes' health checks found. Several nodes report the same one; it is listed once. */
@@ -32,7 +33,9 @@ export function diagnoseStandbyCode(nodes: readonly NodeMachines[]): readonly Fi
       if (role !== "standby" || others.length === 0 || others.some((each) => each.fingerprint === fingerprint))
         return [];
       const found = `the code of state machine ${name} differs from that of the voters, and would run after a promotion`;
-      const todo = "give every node the same --machines files and packages, and run `quorate machines reload`";
+      const todo = nodes.some(({ hash }) => hash !== undefined)
+        ? "start the standby with --allow-deploy"
+        : "give every node the same --machines files and packages, and run `quorate machines reload`";
       return [{ urgency: "note", about: node, check: "machines", found, todo }];
     }),
   );

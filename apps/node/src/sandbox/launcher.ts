@@ -10,6 +10,8 @@ const hungFactor = 3;
 
 export interface LauncherOptions {
   readonly files: readonly string[];
+  /** The complete image of the files. If it is omitted, the first process reads them from disk. */
+  readonly image?: CodeImage;
   /** How long the files may take to load. */
   readonly timeoutMs: number;
   readonly log: Logger;
@@ -24,18 +26,19 @@ export class Launcher {
   readonly #additions: Partial<CodeImage>[] = [];
   #options: LoadOptions;
 
-  constructor({ files, timeoutMs, log, failureLog }: LauncherOptions) {
+  constructor({ files, image = emptyImage, timeoutMs, log, failureLog }: LauncherOptions) {
     this.#log = log;
     // A failed start is retried, and the failure log omits the repetitions.
     const processLog = { warn: log.warn.bind(log), error: (message: unknown) => failureLog.error({}, String(message)) };
-    this.#options = { files, timeoutMs, sources: emptyImage, log: processLog };
+    this.#options = { files, timeoutMs, sources: image, log: processLog };
   }
 
   /** Loads the files. Rejects with the reason why they cannot be used. */
   async startFirst(supervisor: LoadSupervisor | undefined): Promise<MachineProcess> {
     const startedAt = performance.now();
     const first = new MachineProcess({ ...this.#options, supervisor }, this.#additions);
-    const { sources } = await first.loaded;
+    const { sources: built } = await first.loaded;
+    const sources = this.#options.sources === emptyImage ? built : this.#options.sources;
     const hungMs = Math.max(hungMsMin, hungFactor * (performance.now() - startedAt));
     this.#options = { ...this.#options, sources, hungMs };
     return first;

@@ -1,4 +1,6 @@
+import { createHash } from "node:crypto";
 import type { MachineSource, Machines } from "@quorate/services/internal";
+import type { MachineFacts } from "@quorate/services/runner";
 import { ExitCode } from "../base/exit-code.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { createHostedMachine } from "./hosted-machines.ts";
@@ -21,8 +23,11 @@ export class MachineFiles implements MachineSource {
   onDependency: LoadSupervisor["onDependency"] = () => {};
   readonly #options: RunnerOptions;
   readonly #runners = new WeakMap<Machines, Runner>();
+  readonly #imageHash: string | undefined;
 
-  constructor(options: Omit<RunnerOptions, "timeoutMs">) {
+  /** `imageHash` identifies `options.image`, for which the sandbox computes no fingerprints. */
+  constructor(options: Omit<RunnerOptions, "timeoutMs">, imageHash?: string) {
+    this.#imageHash = imageHash;
     this.#options = { ...options, timeoutMs: loadMs };
   }
 
@@ -39,9 +44,10 @@ export class MachineFiles implements MachineSource {
     return this.#host(await Runner.open(this.#options, { signal, cpuMsMax, onDependency: this.onDependency }));
   }
 
-  release(machines: Machines): void {
+  release(machines: Machines, isUnused = false): void {
     const runner = this.#runners.get(machines);
     if (runner === undefined) return;
+    if (isUnused) runner.releaseIfIdle();
     const drainedAt = performance.now() + drainMs;
     const endAt = performance.now() + lingerTimeouts * this.#options.operationMs;
     const timer = setInterval(() => {
@@ -50,8 +56,16 @@ export class MachineFiles implements MachineSource {
     }, releaseMs).unref();
   }
 
+  #identify(facts: MachineFacts): MachineFacts {
+    if (this.#imageHash === undefined) return facts;
+    const digest = createHash("sha256").update(`${this.#imageHash} ${facts.fingerprint}`).digest("base64url");
+    return { ...facts, fingerprint: digest.slice(0, facts.fingerprint.length) };
+  }
+
   #host(runner: Runner): Machines {
-    const machines = new Map(runner.machines.map((facts) => [facts.name, createHostedMachine(facts, runner)]));
+    const machines = new Map(
+      runner.machines.map((facts) => [facts.name, createHostedMachine(this.#identify(facts), runner)]),
+    );
     this.#runners.set(machines, runner);
     return machines;
   }

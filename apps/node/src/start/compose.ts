@@ -40,7 +40,7 @@ import { announceDeparture } from "./standby/depart.ts";
 import { ShutdownController } from "./shutdown-controller.ts";
 import type { Host } from "./host.ts";
 import { listDamagedStores } from "./recovery/recovery.ts";
-import { nodeMemoryBudget, byteBudgets, connectionLimits, transportLimits } from "./settings/limits.ts";
+import { needsSandbox, nodeMemoryBudget, byteBudgets, connectionLimits, transportLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { systemRandom } from "@quorate/transport-grpc/system";
 
@@ -65,7 +65,7 @@ export interface NodeComponents {
 export interface NodeDependencies
   extends Pick<
     ServicesOptions,
-    "machines" | "machineSource" | "isSoleCode" | "recordsHistory" | "failureLog" | "clock" | "tracing"
+    "machines" | "machineSource" | "deployment" | "isSoleCode" | "recordsHistory" | "failureLog" | "clock" | "tracing"
   > {
   readonly createHttp: typeof createHttpServer;
   readonly log: ProcessLogger;
@@ -189,7 +189,7 @@ function createNodeMetrics(node: Services, options: StartOptions, sources: Diagn
 }
 
 function createHostDiagnostics(
-  { dataDirectory: directory, valueBytesMax, machineFiles }: StartOptions,
+  { dataDirectory: directory, valueBytesMax, ...code }: StartOptions,
   { peers, status, certificates }: DiagnosticSources,
 ): HostDiagnostics {
   const ownAddress = (): string | undefined => {
@@ -198,7 +198,7 @@ function createHostDiagnostics(
   };
   return {
     nodeVersion: process.versions.node,
-    host: createHostExaminer({ directory, valueBytesMax, hasMachines: machineFiles.length > 0 }),
+    host: createHostExaminer({ directory, valueBytesMax, hasMachines: needsSandbox(code) }),
     certificates: () => describeCertificates(certificates, ownAddress()),
     trust: () => describeTrust(certificates, Date.now()),
     unreached: () => peers.peerStates(status()).flatMap(([address, up]) => (up ? [] : [address])),

@@ -5,6 +5,7 @@ import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../base/exit-code.ts";
 import { FailureLog, type Tracing, inlineMachines } from "@quorate/services/internal";
 import { formatUrl, type NodeUrl } from "@quorate/services/values";
+import { createBundleSource } from "../sandbox/bundle-source.ts";
 import { MachineFiles } from "../sandbox/machine-files.ts";
 import { explainListenError } from "../net/listen-error.ts";
 import type { ProcessLogger } from "../base/log.ts";
@@ -16,6 +17,7 @@ import { advertisedAddressOf } from "./joining/address.ts";
 import { checkStoreState } from "./joining/bootstrap.ts";
 import { type NodeComponents, composeNode } from "./compose.ts";
 import type { Host } from "./host.ts";
+import { findExposingFlag } from "./settings/exposure.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { openStore } from "./open-store.ts";
 import { describeOtherDirectories } from "./other-directories.ts";
@@ -62,7 +64,13 @@ export async function assembleNode(
   const failureLog = dev?.failureLog ?? new FailureLog(others.clock, log);
   const own =
     dev === undefined && files.length > 0 ? new MachineFiles({ files, operationMs, log, failureLog }) : undefined;
+  const sourceOf = (bundle: Uint8Array, hash: string) =>
+    createBundleSource(bundle, hash, { operationMs, log, failureLog });
   const code = {
+    deployment: {
+      sourceOf: options.allowsDeploy === true ? sourceOf : undefined,
+      exposedBy: findExposingFlag(options),
+    },
     machines: (await own?.open()) ?? inlineMachines(definitions),
     machineSource: dev?.files ?? own,
     isSoleCode: dev !== undefined,

@@ -24,6 +24,8 @@ export interface Operation<Input, Output> extends AccessRule<Input> {
   readonly blocks?: true;
   /** The input has a field `idempotencyKey`, which the pipeline fills from the call. */
   readonly acceptsIdempotencyKey?: true;
+  /** Throws if this node must not pass the call on to a voter. */
+  readonly beforeProxying?: (context: RequestContext) => void;
   /** Validates the input and calls a service. */
   readonly run: (context: RequestContext, input: Input, call: Call) => Promise<Output>;
 }

@@ -24,7 +24,10 @@ const nodeLocalOperations: ReadonlySet<unknown> = new Set([
   Maintenance.Inspect,
   registers,
   status,
-  ...Object.values(Deployment),
+  Deployment.Status,
+  Deployment.Stage,
+  Deployment.Activate,
+  Deployment.Discard,
   Standby.Heartbeat,
 ]);
 
@@ -50,6 +53,7 @@ export function proxyToVoter<Input, Output>(
   call: Call,
 ): Promise<Output> | undefined {
   if (!isProxied(context, operation, input)) return undefined;
+  operation.beforeProxying?.(context);
   const { caller, relay, bulk } = context;
   // All clients share one connection to the voter, so large requests must queue before it.
   const send = (bytes: number, task: () => Promise<unknown>, runsCode: boolean) =>

@@ -60,6 +60,8 @@ import { asExpiringKey } from "../actors/transitions/final-result.ts";
 import { FailureLog } from "../actors/transitions/failure-log.ts";
 import type { Machines, TransitionHost } from "../actors/transitions/hosted-machine.ts";
 import { MachineCode, type MachineSource } from "../actors/transitions/machine-code.ts";
+import { DeploymentFollower, type DeploymentOptions } from "../deployment/follower.ts";
+import { deploymentsRegister } from "../deployment/store.ts";
 import type { TxnContext } from "../txn/plan.ts";
 import { Reservations } from "../txn/reservations.ts";
 import { DelayedWrites } from "../writes/delayed-writes.ts";
@@ -79,6 +81,8 @@ export interface ServicesOptions {
   readonly machines?: Machines;
   /** Supplies the code that replaces `machines` in a reload. If it is omitted, the code is fixed. */
   readonly machineSource?: MachineSource | undefined;
+  /** Lets the node run code that is stored in the cluster. Default: it refuses to. */
+  readonly deployment?: DeploymentOptions;
   /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
   readonly isSoleCode?: boolean | undefined;
   /** Whether machines without the option `history` keep one. Default: false. */
@@ -122,6 +126,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly role: LocalRole;
   readonly directory: Directory;
   readonly autopilot: Autopilot;
+  readonly deployment: DeploymentFollower;
   readonly failureIndex: FailureIndex;
   readonly conditions: ConditionIndex;
   readonly messages: MessageDispatcher;
@@ -154,7 +159,7 @@ const defaultBudget = { bytesMax: 64 * 1024 * 1024, waitingMax: 1_000 };
 
 /** Assembles the services of a node. They reject requests with NOT_READY until `start` is called. */
 export function createServices(options: ServicesOptions): Services {
-  const { name, clock, random, log, requestTimeoutMs = 5_000, budgets, version = "0.0.0" } = options;
+  const { name, clock, random, log, requestTimeoutMs = 5_000, budgets, version = "0.0.0", host = noDiagnostics } = options;
   const { valueBytesMax = 1024 * 1024, ttlBytesMax = 1024 ** 3, isSoleCode, recordsHistory } = options;
   let attached: Replica | undefined;
   const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
@@ -164,7 +169,8 @@ export function createServices(options: ServicesOptions): Services {
   const membership = createMembershipServices(base, { ...options, machines }, () => attached !== undefined);
   const { role, directory, access } = membership;
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
-  const local = { ...base, version, code, diskCheck: new DiskCheck(base), host: options.host ?? noDiagnostics };
+  const deployment = new DeploymentFollower({ ...base, ...membership, code }, options.deployment);
+  const local = { ...base, version, code, deployment, diskCheck: new DiskCheck(base), host };
   const autopilot = new Autopilot({ ...local, role, directory, machines });
   const [failureIndex, messages] = [new FailureIndex(leaseExpiry), new MessageDispatcher(clock)];
   const workCounters = new WorkCounters();
@@ -204,7 +210,7 @@ export function createServices(options: ServicesOptions): Services {
     answering: new ByteBudget(clock, budgets?.answering ?? defaultBudget),
     tracing: options.tracing,
     replicaOptions: {
-      attention: createWriteSubscription({ ...followers, access, autopilot, directory }, locks, log),
+      attention: createWriteSubscription({ ...followers, access, autopilot, directory, deployment }, locks, log),
       commands: createCommandHandler(machines, { ...base, machines, recordsHistory, ...limits }),
       // A request with an unknown protocol byte goes to the transaction handler, which rejects it as an unknown format.
       onRelay: (request, origin, deadline) =>
@@ -225,6 +231,7 @@ export function createServices(options: ServicesOptions): Services {
 
 function stopAll(services: Services): void {
   services.health.stop();
+  services.deployment.stop();
   services.code.stop();
   services.directory.stop();
   services.relay.stop();
@@ -337,6 +344,7 @@ type Followers = Pick<
   Services,
   | "access"
   | "autopilot"
+  | "deployment"
   | "directory"
   | "failureIndex"
   | "leaseExpiry"
@@ -357,12 +365,14 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
       isTagged ||
       key === directoryRegister ||
       key === autopilotRegister ||
+      key === deploymentsRegister ||
       leaseExpiry.tracks(key) ||
       key.startsWith(failurePrefix),
     stored: (key, current, isOwn) => {
       if (key === accessRegister) access.stored(current);
       else if (key === directoryRegister) directory.stored(current?.version ?? 0);
       else if (key === autopilotRegister) autopilot.stored(current);
+      else if (key === deploymentsRegister) followers.deployment.stored();
       else if (key.startsWith(machinePrefix)) {
         try {
           for (const follower of [alarms, messages, effects, conditions]) follower.stored(key, current, isOwn);

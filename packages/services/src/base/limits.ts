@@ -24,3 +24,6 @@ export function payloadLimits(valueBytesMax: number): {
       register.startsWith("kv/") || register.startsWith("machine/") ? valueBytesMax : internalBytesMax,
   };
 }
+
+/** The maximum size of a compressed bundle of state machine code, which is stored in one register. */
+export const bundleBytesMax: number = internalBytesMax;

@@ -106,7 +106,7 @@ describe("backup file format", () => {
   it("rejects trailing data, a newer format and a file that is not a backup", async () => {
     const file = await writeBackup();
     expect(await rejectionReasonOf(readBackup(Buffer.concat([file, file])))).toBe("DAMAGED");
-    const newer = Buffer.concat([Buffer.from("quorate backup 4\n"), file.subarray(17)]);
+    const newer = Buffer.concat([Buffer.from("quorate backup 5\n"), file.subarray(17)]);
     expect(await rejectionReasonOf(readBackup(newer))).toBe("NEWER_FORMAT");
     expect(await rejectionReasonOf(readBackup(Buffer.from("SQLite format 3\0 and so on")))).toBe("NOT_A_BACKUP");
   });

@@ -2,15 +2,16 @@ import * as v from "valibot";
 import { tryOrUndefined } from "../../base/try.ts";
 
 /** The newest backup format. This release reads it and every earlier one. */
-export const newestFormat = 3;
+export const newestFormat = 4;
 
 /**
  * Returns the backup format for a cluster at this format level. All formats have the same layout. They exist so that an
- * older release rejects registers that it would misread: 0.2.0 would misread the TTLs and locks of level 4, and 0.3.0
- * the pending work of level 5.
+ * older release rejects registers that it would misread: 0.2.0 would misread the TTLs and locks of level 4, 0.3.0
+ * the pending work of level 5, and 0.4.0 the paused instances and deployed code of level 6.
  */
 export function backupFormatForLevel(level: number): number {
-  if (level >= 5) return 3;
+  if (level >= 6) return 4;
+  if (level === 5) return 3;
   return level === 4 ? 2 : 1;
 }
 

@@ -1,4 +1,4 @@
-import type { CallOptions, Client, TlsOptions } from "@quorate/client";
+import type { CallOptions, ConnectedClient, TlsOptions } from "@quorate/client";
 import type { Command } from "commander";
 import { getOrInsert } from "@quorate/primitives";
 import type { ClusterReport, NodeReport } from "../../diagnostics/cluster-findings.ts";
@@ -74,7 +74,7 @@ async function examineCluster(
 
 /** Queries the members and then, if the cluster has a quorum, its standbys and autopilot. */
 async function collectClusterReport(
-  client: Client,
+  client: ConnectedClient,
   endpoints: readonly string[],
   examineNode: (endpoint: string) => Promise<NodeReport>,
   options: CallOptions,
@@ -154,7 +154,7 @@ async function examinePeers(
   { name, bootstrapMode, dataDirectory }: StartOptions,
 ): Promise<readonly Finding[]> {
   const { shell, timeoutMs, token } = session;
-  let client: Client | undefined;
+  let client: ConnectedClient | undefined;
   try {
     client = await shell.connect({ endpoints, timeoutMs, tls, token });
     // Only a node that has yet to join needs credentials.

@@ -1,4 +1,4 @@
-import type { Client } from "@quorate/client";
+import type { ConnectedClient } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { createClientError, runCli } from "../fake-cluster.test-support.ts";
@@ -55,7 +55,7 @@ describe("quorate lock", () => {
   });
 
   it.each([["me"], ["--ttl", "5s"]])("elect --listen ignores %s with a warning", async (...words) => {
-    const connect = () => ({ election: () => ({ observe: () => [] }), close: () => {} }) as unknown as Client;
+    const connect = () => ({ election: () => ({ observe: () => [] }), close: () => {} }) as unknown as ConnectedClient;
     expect(await runCli(["elect", "job", "--listen", ...words], { connect })).toMatchObject({
       code: 0,
       stderr: "warning: a proposal and --ttl have no effect with --listen\n",

@@ -8,6 +8,7 @@ import { type CommandKind, READ, type Session, defineCommand, runWithClient, set
 import { CommandError, InvalidInput } from "../failure.ts";
 import { escapeControls, writeReport, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
+import { bundleCommand, deployCommand, rollbackCommand } from "./deploy.ts";
 
 const RELOAD: CommandKind = { effect: "write", timeoutMs: 30_000, connectTimeoutMs: 5_000 };
 
@@ -24,13 +25,17 @@ const reloadErrors: Readonly<Record<string, readonly [ExitCode, string]>> = {
   OUTCOME_UNKNOWN: [ExitCode.outcomeUnknown, "reload again; `quorate machines status` shows the code of each node"],
 };
 
-/** `quorate machines status|check|reload`. */
+/** `quorate machines status|deploy|rollback|bundle|check|reload`. */
 export function machinesCommand(shell: Shell): Command {
   const command = defineCommand("machines", "deploy state machine code without restarting the nodes", [
+    "machines deploy shop.ts",
     "machines check shop.ts",
     "machines reload",
   ]);
-  return command.addCommand(statusCommand(shell)).addCommand(checkCommand(shell)).addCommand(reloadCommand(shell));
+  for (const create of [statusCommand, deployCommand, rollbackCommand, bundleCommand, checkCommand, reloadCommand]) {
+    command.addCommand(create(shell));
+  }
+  return command;
 }
 
 function statusCommand(shell: Shell): Command {
@@ -42,9 +47,10 @@ function statusCommand(shell: Shell): Command {
     writeNodes(session, nodes);
     const codes = nodes.filter(({ machines }) => machines.length > 0).map(({ machines }) => JSON.stringify(machines));
     if (new Set(codes).size > 1) {
-      shell.stderr.write(
-        "warning: the nodes run different code; update their files and run `quorate machines reload`\n",
-      );
+      const advice = nodes.some(({ hash }) => hash !== undefined)
+        ? "if this persists, run `quorate doctor`"
+        : "update their files and run `quorate machines reload`";
+      shell.stderr.write(`warning: the nodes run different code; ${advice}\n`);
     }
   });
 }
@@ -78,19 +84,26 @@ function rethrowWithAdvice(error: unknown): never {
   const { message, reason, outcome, metadata } = error;
   const known = reloadErrors[reason];
   if (known === undefined) throw error;
-  const [exitCode, next] = known;
+  const [exitCode, advice] = known;
+  const next = "deployed" in metadata ? "`quorate machines status` shows the deployed code" : advice;
   throw new CommandError(message, { exitCode, reason, outcome, next, metadata });
 }
 
 function writeNodes({ shell, writeOut }: Session, nodes: readonly NodeMachines[]): void {
-  const rows = nodes.flatMap(({ node, role, machines, error }) =>
-    machines.length === 0
+  const columns = ["NODE", "ROLE", "MACHINE", "VERSION", "FINGERPRINT"];
+  const isDeployed = nodes.some(({ hash }) => hash !== undefined);
+  if (isDeployed) columns.push("DEPLOYMENT");
+  const rows = nodes.flatMap(({ node, role, machines, error, hash = "-" }) =>
+    (machines.length === 0
       ? [[node, role, error === undefined ? "(none)" : "(unknown)", "-", "-"]]
-      : machines.map(({ name, version, fingerprint }) => [node, role, name, String(version), fingerprint]),
+      : machines.map(({ name, version, fingerprint }) => [node, role, name, String(version), fingerprint])
+    ).map((row) => (isDeployed ? [...row, hash.slice(0, 12)] : row)),
   );
   const document = { nodes: nodes.map((node) => ({ ...node, error: node.error?.message })) };
-  writeRows(shell.stdout, writeOut, { columns: ["NODE", "ROLE", "MACHINE", "VERSION", "FINGERPRINT"], rows }, document);
-  for (const { node, error } of nodes) {
+  writeRows(shell.stdout, writeOut, { columns, rows }, document);
+  for (const { node, error, problem } of nodes) {
+    if (problem !== undefined)
+      shell.stderr.write(`warning: ${node} serves no state machines, because ${escapeControls(problem)}\n`);
     if (error !== undefined) shell.stderr.write(`warning: skipped ${node}: ${error.message}\n`);
   }
 }

@@ -3,7 +3,7 @@ import * as v from "valibot";
 import { type Route, defineRoute } from "../route.ts";
 import { string } from "../schemas.ts";
 import { autopilotRoute } from "./autopilot.ts";
-import { deploymentRoute } from "./deployment.ts";
+import { deploymentRoutes } from "./deployment.ts";
 import { failureRoutes } from "./failures.ts";
 import { effectRoutes } from "./effects.ts";
 import { instanceRoutes } from "./instances.ts";
@@ -46,7 +46,7 @@ export function allRoutes(options: OperatorOptions): readonly Route[] {
     ...monitoringRoutes(options),
     ...statusRoutes,
     autopilotRoute,
-    deploymentRoute,
+    ...deploymentRoutes,
     ...data,
     openApi,
   ];

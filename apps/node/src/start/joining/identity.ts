@@ -71,6 +71,7 @@ function formatStartCommand(self: NodeIdentity, options: StartOptions): string {
   if (options.listenHttp !== undefined) args.push("--listen-http-url", formatUrl(options.listenHttp));
   if (self.address !== formatUrl(options.listen)) args.push("--advertise-url", self.address);
   for (const file of options.machineFiles) args.push("--machines", file);
+  if (options.allowsDeploy === true) args.push("--allow-deploy");
   if (options.role === "witness") args.push("--role", options.role);
   if (options.zone !== undefined) args.push("--zone", options.zone);
   if (options.failoverTimeoutMs !== undefined) args.push("--failover-timeout", `${options.failoverTimeoutMs}ms`);

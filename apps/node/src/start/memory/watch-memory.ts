@@ -3,6 +3,7 @@ import type { Logger } from "../../base/log.ts";
 import { minimumMemoryBytes, ampleMemoryBytes } from "../../base/memory-budget.ts";
 import { nodeMemoryBudget } from "../settings/limits.ts";
 import { memoryLimitBytes } from "../../base/memory-limit.ts";
+import { needsSandbox } from "../settings/limits.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { controlHeap, releaseMemoryWhenIdle, toleratesPause } from "./idle-release.ts";
 import { collectUnusedBuffers, startYoungBufferCollection } from "./unused.ts";
@@ -18,8 +19,8 @@ export function watchMemory(options: StartOptions, log: Logger): void {
     return startYoungBufferCollection();
   }
   collectUnusedBuffers(nodeMemoryBudget(options).unused);
-  const { machineFiles, valueBytesMax } = options;
-  const minimum = minimumMemoryBytes(valueBytesMax, machineFiles.length > 0);
+  const { valueBytesMax } = options;
+  const minimum = minimumMemoryBytes(valueBytesMax, needsSandbox(options));
   if (memory >= minimum) return;
   const [has, needs, longest] = [memory, minimum, valueBytesMax].map((bytes) => Math.floor(bytes / mebibyte));
   log.warn(

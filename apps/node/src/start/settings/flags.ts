@@ -24,6 +24,8 @@ const nodeHelp = {
   "restore <files>": "with --form, restore a backup into the new cluster (FILE, or FULL,DIFFERENTIAL)",
   "passphrase-file <file>": "file with the passphrase of the encrypted backup for --restore",
   "machines <file>": "TypeScript or JavaScript file that exports state machines to run (repeatable)",
+  "allow-deploy":
+    "run code that administrators upload with `quorate machines deploy`; beyond loopback, enable authentication first",
   "request-timeout <duration>": "maximum duration of a request (default: 5s)",
   "reconfig-timeout <duration>":
     "abort a membership change if a new member is unresponsive for this long (default: 10s)",

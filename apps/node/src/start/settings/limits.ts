@@ -11,9 +11,16 @@ import type { StartOptions } from "./options.ts";
 const mebibyte = 1024 * 1024;
 const { change, frameBytesMax, pendingOperationsMax, roundMs } = defaultReplicaLimits;
 
+type CodeOptions = Pick<StartOptions, "machineFiles" | "allowsDeploy">;
+
+/** Whether the node needs memory for the processes that run state machines. */
+export function needsSandbox({ machineFiles, allowsDeploy }: CodeOptions): boolean {
+  return allowsDeploy === true || machineFiles.length > 0;
+}
+
 /** How this node divides its memory. */
-export function nodeMemoryBudget({ machineFiles }: Pick<StartOptions, "machineFiles">): MemoryBudget {
-  return computeMemoryBudget(memoryLimitBytes(), machineFiles.length > 0);
+export function nodeMemoryBudget(options: CodeOptions): MemoryBudget {
+  return computeMemoryBudget(memoryLimitBytes(), needsSandbox(options));
 }
 
 /** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */

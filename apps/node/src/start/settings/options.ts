@@ -45,6 +45,8 @@ export interface StartOptions {
   readonly restore: BackupFiles | undefined;
   /** The absolute paths of the state machine source files. */
   readonly machineFiles: readonly string[];
+  /** Whether the node runs code that is stored in the cluster. */
+  readonly allowsDeploy?: boolean | undefined;
   readonly requestTimeoutMs: number;
   readonly reconfigTimeoutMs: number;
   /** The timeout for failing over an unresponsive voter. Defaults to the round timeout (W8). */
@@ -116,6 +118,7 @@ const schema = v.partial(
     restore: listOf(path),
     "passphrase-file": path,
     machines: listOf(path),
+    "allow-deploy": booleanFlag,
     "request-timeout": duration,
     "reconfig-timeout": duration,
     "failover-timeout": v.pipe(
@@ -194,6 +197,7 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     neverPromote: read["never-promote"],
     restore: read.restore && resolveBackupFiles(read.restore, read["passphrase-file"]),
     machineFiles: (read.machines ?? []).map((file) => resolve(file)),
+    allowsDeploy: read["allow-deploy"],
     requestTimeoutMs: read["request-timeout"] ?? 5_000,
     reconfigTimeoutMs: read["reconfig-timeout"] ?? 10_000,
     failoverTimeoutMs: read["failover-timeout"],

@@ -20,8 +20,8 @@ const reloadsMax = 64;
 export interface MachineSource {
   /** Loads the current code, without affecting that of earlier loads. Rejects with the cause if it is unusable. */
   load(signal?: AbortSignal): Promise<Machines>;
-  /** Frees the resources of a load once the operations that use it have finished. */
-  release?(machines: Machines): void;
+  /** Frees the resources of a load once the operations that use it have finished. `isUnused` means that none does. */
+  release?(machines: Machines, isUnused?: boolean): void;
 }
 
 /** Identifies the code of one machine. */
@@ -34,6 +34,7 @@ interface StageOptions {
 }
 
 interface Staged {
+  readonly source: MachineSource;
   readonly machines: Machines;
   /** The reloads that have staged this code, by ID, with the functions that cancel their expiry. */
   readonly reloads: Map<string, () => void>;
@@ -50,12 +51,20 @@ export class MachineCode {
   generation = 0;
   /** Called after each activation. */
   onActivated: () => void = () => {};
+  /** Why the node serves no machines; undefined if it serves them. */
+  withheld: string | undefined;
+  /** Whether the cluster has deployed code, which replaces the node's own. */
+  isDeployed = false;
+  /** The source of the node's own code: its files, or else its initial machines. */
+  readonly ownSource: MachineSource;
   readonly #node: Pick<BaseContext, "clock" | "log" | "requestTimeoutMs">;
   readonly #source: MachineSource | undefined;
   readonly #published = new Map<string, HostedMachine>();
   readonly #waiters = new Set<() => void>();
   readonly #subscribers = new Set<() => void>();
   #active: Machines;
+  #activeSource: MachineSource;
+  #isReplacing = false;
   #activatedBy: readonly string[] = [];
   #staged: Staged | undefined;
   #loads = 0;
@@ -69,13 +78,15 @@ export class MachineCode {
     this.#node = node;
     this.#source = source;
     this.#active = initial;
-    this.machines = source === undefined ? initial : this.#published;
+    this.ownSource = source ?? { load: async () => initial };
+    this.#activeSource = this.ownSource;
+    this.machines = this.#published;
     this.#publish();
   }
 
   /** Whether the node has a source of new code. */
   get isReloadable(): boolean {
-    return this.#source !== undefined;
+    return this.#source !== undefined || this.isDeployed;
   }
 
   /**
@@ -83,12 +94,14 @@ export class MachineCode {
    * repeated immediately. Does nothing on a node that is not reloadable.
    */
   async stage(id: string, { force = false, signal }: StageOptions): Promise<Machines> {
+    this.#rejectIfDeployed();
     if (this.#source === undefined) return this.#active;
     const machines = await this.#load(this.#source, signal);
     try {
+      this.#rejectIfDeployed();
       if (signal?.aborted === true) throw new ServiceError("OVERLOADED", "the reload was cancelled");
-      if (!force) checkNoDowngrade(this.#active, machines);
-      const { reloads, machines: staged } = (this.#staged ??= { machines, reloads: new Map() });
+      if (!force) checkNoDowngrade(this.#active.values(), machines);
+      const { reloads, machines: staged } = (this.#staged ??= { source: this.#source, machines, reloads: new Map() });
       if (!isSameCode(staged, machines) || reloads.size >= reloadsMax) throw reloadInProgressError();
       const expire = (): void => {
         this.#node.log.warn({ reloadId: id }, "discarded staged state machine code that was not activated in time");
@@ -114,13 +127,62 @@ export class MachineCode {
     }
     this.#active = staged.machines;
     this.#activatedBy = [...staged.reloads.keys()];
-    this.generation++;
-    this.#publish();
     this.#unstage();
-    this.#source?.release?.(previous);
+    this.#activeSource.release?.(previous);
+    this.#activeSource = staged.source;
     this.#node.log.info({ reloadId: id, machines: versionsOf(this.#active) }, "reloaded the state machines");
-    this.onActivated();
-    for (const notify of this.#subscribers) notify();
+    this.#announce();
+  }
+
+  /** Loads code for `use`, without activating it. */
+  async inspect<Result>(
+    source: MachineSource,
+    signal: AbortSignal | undefined,
+    use: (machines: Machines) => Promise<Result>,
+  ): Promise<Result> {
+    const machines = await this.#load(source, signal);
+    this.#loads++;
+    try {
+      return await use(machines);
+    } finally {
+      this.#loads--;
+      source.release?.(machines, true);
+    }
+  }
+
+  /** Stages and activates code that the cluster has selected. It takes precedence over any reload. */
+  async replace(source: MachineSource, signal: AbortSignal): Promise<void> {
+    const machines = await source.load(signal);
+    if (signal.aborted) return source.release?.(machines, true);
+    this.stop();
+    const id = `deployment-${this.generation}`;
+    this.#staged = { source, machines, reloads: new Map([[id, () => {}]]) };
+    this.withheld = undefined;
+    this.activate(id);
+  }
+
+  /** Runs a task that fetches and replaces the code. Meanwhile, calls that need a higher version wait for it. */
+  async whileReplacing(task: () => Promise<void>): Promise<void> {
+    this.#isReplacing = true;
+    try {
+      await task();
+    } finally {
+      this.#isReplacing = false;
+      for (const wake of this.#waiters) wake();
+    }
+  }
+
+  /** Hides all machines until `resume` or `replace`. Calls then fail with NOT_READY, and pending work waits. */
+  withhold(reason: string): void {
+    this.withheld = reason;
+    this.#publish();
+  }
+
+  /** Serves the active machines again, if they are withheld. */
+  resume(): void {
+    if (this.withheld === undefined) return;
+    this.withheld = undefined;
+    this.#announce();
   }
 
   /** Calls `notify` after each activation, until the returned function is called. */
@@ -156,7 +218,8 @@ export class MachineCode {
    */
   async waitForUpgrade(name: string, deadline: number = Number.POSITIVE_INFINITY): Promise<void> {
     const { clock, requestTimeoutMs } = this.#node;
-    if ((this.#staged?.machines.get(name)?.version ?? 0) <= (this.#active.get(name)?.version ?? 0)) return;
+    const isStaged = (this.#staged?.machines.get(name)?.version ?? 0) > (this.#active.get(name)?.version ?? 0);
+    if (!isStaged && !this.#isReplacing) return;
     await waitForCallback<void>(clock, Math.min(requestTimeoutMs, deadline - clock.now()) / 2, (wake) => {
       this.#waiters.add(wake);
       return () => void this.#waiters.delete(wake);
@@ -180,6 +243,20 @@ export class MachineCode {
     }
   }
 
+  #rejectIfDeployed(): void {
+    if (!this.isDeployed) return;
+    const advice = "use `quorate machines deploy`, or `quorate machines rollback --to-files`";
+    const message = `the cluster runs deployed code instead of --machines files; ${advice}`;
+    throw new ServiceError("INVALID_ARGUMENT", message, { deployed: "true" });
+  }
+
+  #announce(): void {
+    this.generation++;
+    this.#publish();
+    this.onActivated();
+    for (const notify of this.#subscribers) notify();
+  }
+
   #unstage(): void {
     for (const cancelExpiry of this.#staged?.reloads.values() ?? []) cancelExpiry();
     this.#staged = undefined;
@@ -189,10 +266,13 @@ export class MachineCode {
   #publish(): void {
     const machines = this.#active;
     this.#published.clear();
+    if (this.withheld !== undefined) return;
     for (const [name, machine] of machines) {
       this.#published.set(
         name,
-        bindToLoad(machine, machines, () => this.#active === machines),
+        this.isReloadable
+          ? bindToLoad(machine, machines, () => this.#active === machines && this.withheld === undefined)
+          : machine,
       );
     }
   }
@@ -237,15 +317,16 @@ function isSameCode(one: Machines, other: Machines): boolean {
   return JSON.stringify(versionsOf(one)) === JSON.stringify(versionsOf(other));
 }
 
-function checkNoDowngrade(active: Machines, next: Machines): void {
-  for (const { name, version } of active.values()) {
+/** Throws INVALID_ARGUMENT if `next` removes a machine or lowers its version. */
+export function checkNoDowngrade(active: Iterable<MachineVersion>, next: Machines): void {
+  for (const { name, version } of active) {
     const nextVersion = next.get(name)?.version;
     if (nextVersion !== undefined && nextVersion >= version) continue;
     const problem =
       nextVersion === undefined
         ? `removes state machine ${name}, which makes its instances unavailable`
         : `lowers the version of state machine ${name} from ${version} to ${nextVersion}, which makes migrated instances unavailable`;
-    const advice = "if that is intended, use `quorate machines reload --force` or the option force";
+    const advice = "if that is intended, use --force or the option force";
     throw new ServiceError("INVALID_ARGUMENT", `the new code ${problem}; ${advice}`);
   }
 }

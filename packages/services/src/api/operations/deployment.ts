@@ -1,13 +1,24 @@
 import { type MachineVersion, stageMsMax, versionsOf } from "../../actors/transitions/machine-code.ts";
 import type { RequestContext } from "../../assembly/services.ts";
-import { administrator, anyUser } from "../../auth/required-permissions.ts";
+import { administrator, anyUser, everything } from "../../auth/required-permissions.ts";
+import { deploy, rollBack, type DeployResult } from "../../deployment/deploy.ts";
+import { type Deployments, hashOfBundle, readStored } from "../../deployment/store.ts";
 import { checkText } from "../../kv/kv.ts";
 import type { Operation, Service } from "../operation.ts";
 
 const idBytesMax = 128;
+/** The check of a deployment reads every instance. */
+const deployMsMax = 60 * 60 * 1_000;
 
 type Reload = { readonly reloadId: string };
-type Report = { readonly machines: readonly MachineVersion[]; readonly reloadable: boolean };
+
+interface Report {
+  readonly machines: readonly MachineVersion[];
+  readonly reloadable: boolean;
+  readonly hash: string | undefined;
+  readonly problem: string | undefined;
+  readonly deployments: Deployments;
+}
 
 const reloadRule = { permission: () => administrator, auditSubject: ({ reloadId }: Reload) => `reload ${reloadId}` };
 
@@ -15,6 +26,27 @@ export const deploymentStatus: Operation<unknown, Report> = {
   permission: () => anyUser,
   isLocal: () => true,
   run: async (context) => reportOf(context),
+};
+
+const deployRule = {
+  permission: () => administrator,
+  needsCaller: true,
+  blocks: true,
+  timeoutMs: () => deployMsMax,
+  // The voter cannot tell who can reach a standby.
+  beforeProxying: ({ deployment }: RequestContext) => deployment.requireProtection(),
+} as const;
+
+export const deployBundle: Operation<Parameters<typeof deploy>[1], DeployResult> = {
+  ...deployRule,
+  // REST also authorizes the call before it has read the bundle.
+  auditSubject: ({ bundle }) => bundle && `deployment ${hashOfBundle(bundle)}`,
+  run: deploy,
+};
+
+export const rollBackDeployment: Operation<Parameters<typeof rollBack>[1], DeployResult> = {
+  ...deployRule,
+  run: rollBack,
 };
 
 export const Deployment: Service<"Deployment"> = {
@@ -30,6 +62,15 @@ export const Deployment: Service<"Deployment"> = {
   },
   Activate: finishOperation("activate"),
   Discard: finishOperation("discard"),
+  Deploy: deployBundle,
+  Rollback: rollBackDeployment,
+  Fetch: {
+    permission: () => everything,
+    async run(context, { hash }, { deadline }) {
+      if (hash !== "") checkText("hash", hash, idBytesMax);
+      return { content: await readStored(context, hash, deadline) };
+    },
+  },
 };
 
 function finishOperation(action: "activate" | "discard"): Operation<Reload, Report> {
@@ -43,6 +84,14 @@ function finishOperation(action: "activate" | "discard"): Operation<Reload, Repo
   };
 }
 
-function reportOf({ code }: RequestContext, machines = code.machines): Report {
-  return { machines: versionsOf(machines), reloadable: code.isReloadable };
+function reportOf({ code, deployment }: RequestContext, machines = code.machines): Report {
+  const { hash, problem } = deployment.condition();
+  const { deployments = [] } = deployment;
+  return {
+    machines: versionsOf(machines),
+    reloadable: code.isReloadable,
+    hash: hash || undefined,
+    problem,
+    deployments,
+  };
 }

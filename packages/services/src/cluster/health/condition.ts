@@ -3,6 +3,19 @@ import type { BaseContext } from "../../base/context.ts";
 import type { HostDiagnostics } from "../host.ts";
 import type { DiskCheck, DiskFault } from "./disk-check.ts";
 
+/** The settings and the progress of a node for deployed code (R42). */
+export interface DeploymentCondition {
+  readonly isAllowed: boolean;
+  /** The setting that admits callers from other hosts or web sites, if there is one. */
+  readonly exposedBy?: string | undefined;
+  /** The hash of the bundle that the node serves. Empty for its own code, and undefined if it serves none. */
+  readonly hash?: string | undefined;
+  /** The hash that the node has failed to load. */
+  readonly failedHash?: string | undefined;
+  /** Why the node serves no state machines. */
+  readonly problem?: string | undefined;
+}
+
 /** What only a node itself can know about its health. Members exchange it in surveys. */
 export interface NodeCondition {
   readonly disk?: DiskFault | undefined;
@@ -11,6 +24,7 @@ export interface NodeCondition {
   readonly machines: readonly MachineVersion[];
   /** Fingerprints are comparable only between nodes that compute them in the same way. */
   readonly fingerprintMethod: string;
+  readonly deployment?: DeploymentCondition | undefined;
 }
 
 /** The sources of a node's condition. */
@@ -18,14 +32,16 @@ export interface ConditionContext extends BaseContext {
   readonly version: string;
   readonly diskCheck: DiskCheck;
   readonly code: MachineCode;
+  readonly deployment?: { condition(): DeploymentCondition };
   readonly host: Pick<HostDiagnostics, "unreached">;
 }
 
 /** Returns the condition of this node, without I/O. */
-export function conditionOf({ diskCheck, code, version }: ConditionContext): NodeCondition {
+export function conditionOf({ diskCheck, code, version, deployment }: ConditionContext): NodeCondition {
   return {
     disk: diskCheck.fault,
     sandbox: code.failure(),
+    deployment: deployment?.condition(),
     machines: versionsOf(code.machines),
     fingerprintMethod: `${version} ${code.isReloadable ? "files" : "inline"}`,
   };

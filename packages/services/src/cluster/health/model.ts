@@ -19,6 +19,7 @@ export const problemKinds = [
   "partitioned",
   "unreachable",
   "code-differs",
+  "code-not-loaded",
 ] as const;
 
 export interface HealthProblem {
@@ -144,10 +145,15 @@ export function describeDisk(member: string, fault: DiskFault | undefined, isFul
   return fault && { kind: "disk-slow", member, message: `${disk} is slow: a sync has taken ${duration}`, advice };
 }
 
-function describeSandbox(member: string, { sandbox }: NodeCondition): Cause | undefined {
+function describeSandbox(member: string, { sandbox, deployment }: NodeCondition): Cause | undefined {
+  if (deployment?.problem !== undefined) {
+    const message = `${member} serves no state machines, because ${deployment.problem}`;
+    const advice = "the node keeps trying; if this persists, fix the cause or run `quorate machines rollback`";
+    return { kind: "code-not-loaded", member, message, advice };
+  }
   if (sandbox === undefined) return undefined;
   const message = `the sandbox for state machines cannot start on ${member}: ${sandbox}`;
-  const advice = "fix the cause, or deploy working code with `quorate machines reload`";
+  const advice = `fix the cause, or deploy working code with \`quorate machines ${deployment?.hash ? "deploy" : "reload"}\``;
   return { kind: "sandbox-failed", member, message, advice };
 }
 
@@ -192,6 +198,8 @@ function findCodeDifferences(members: readonly MemberState[]): readonly HealthPr
   const voters = members.flatMap(({ node, role, condition }) =>
     role === "witness" || condition === undefined ? [] : [{ node, ...condition }],
   );
+  // Nodes converge on deployed code by themselves, and report it if they cannot.
+  if (voters.some(({ deployment }) => deployment !== undefined && deployment.hash !== "")) return [];
   const names = new Set(voters.flatMap(({ machines }) => machines.map(({ name }) => name)));
   return [...names].toSorted().flatMap((name): HealthProblem[] => {
     const loaded = voters.map((voter) => ({ ...voter, code: voter.machines.find((each) => each.name === name) }));

@@ -7,10 +7,18 @@ export interface DeploymentResponse {
   'header'?: (_quorate_v1_ResponseHeader | null);
   'machines'?: (_quorate_v1_MachineVersion)[];
   'reloadable'?: (boolean);
+  'hash'?: (string);
+  'problem'?: (string);
+  '_hash'?: "hash";
+  '_problem'?: "problem";
 }
 
 export interface DeploymentResponse__Output {
   'header': (_quorate_v1_ResponseHeader__Output | null);
   'machines': (_quorate_v1_MachineVersion__Output)[];
   'reloadable': (boolean);
+  'hash'?: (string);
+  'problem'?: (string);
+  '_hash'?: "hash";
+  '_problem'?: "problem";
 }

@@ -1,0 +1,90 @@
+import { randomBytes } from "node:crypto";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { FailureLog } from "@quorate/services/internal";
+import { systemClock } from "@quorate/transport-grpc/system";
+import { expect, it, onTestFinished } from "vitest";
+import { createBundleSource } from "./bundle-source.ts";
+import { bundleMachines } from "./bundler.ts";
+
+/** Bundles `main.ts` of a project, and deletes the project. */
+async function bundleProject(files: Readonly<Record<string, string>>): Promise<Uint8Array> {
+  const folder = mkdtempSync(join(tmpdir(), "quorate bundle é-"));
+  try {
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), text);
+    }
+    return await bundleMachines([join(folder, "main.ts")]);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+async function load(bundle: Uint8Array) {
+  const log = { debug() {}, info() {}, warn() {}, error() {} };
+  const source = createBundleSource(bundle, "hash", {
+    operationMs: 60_000,
+    log,
+    failureLog: new FailureLog(systemClock, log),
+  });
+  const machines = await source.load();
+  onTestFinished(() => source.release?.(machines, true));
+  return machines;
+}
+
+it("a bundle runs without its files, keeps variable names, and does not depend on its directory", async () => {
+  const project = {
+    "tsconfig.json": '{ "compilerOptions": { "paths": { "~/*": ["./lib/*"] } } }',
+    "lib/colors.ts": 'export enum Color { red = "rød" }; export const named = 1;',
+    "lib/types.ts": "export type Unused = 1;",
+    "data.json": '{ "size": "json" }',
+    "node_modules/legacy/index.js": 'module.exports = require("./inner");',
+    "node_modules/legacy/inner.js": `try { require("optional") } catch {}
+      exports.named = require("path").basename("/é"); exports.lazy = () => require("./lazy.json");`,
+    "node_modules/legacy/lazy.json": '"lazy"',
+    "main.ts": `import { defineMachine } from "@quorate/machine";
+      import { Color } from "~/colors";
+      import { Unused } from "./missing-types";
+      export * from "./lib/types.js";
+      import data from "./data.json";
+      import again from "./data.json" with { type: "json" };
+      import { named, lazy } from "legacy";
+      export const handler = (_: Unused) => import("only-on-workers");
+      const migrate = () => [Color.red, data.size, again.size, named, lazy(), String(()=>named)];
+      export default defineMachine({ name: "m", version: 2, initial: [], migrate, transitions: { run: { apply: (state) => ({ state }) } } });`,
+  };
+  const bundle = await bundleProject(project);
+  expect(await bundleProject(project)).toEqual(bundle);
+  const migrated = await (await load(bundle)).get("m")?.migrated("1", { state: "[]", version: 1 });
+  expect(migrated).toMatchObject({ state: JSON.stringify(["rød", "json", "json", "é", "lazy", "()=>named"]) });
+});
+
+it.each([
+  [/main\.ts:2/, { "main.ts": "\nconst = ;" }],
+  [/main\.ts:1: Could not resolve "absent"/, { "main.ts": 'import "absent";' }],
+  [
+    /native addon fast cannot/,
+    { "main.ts": 'import "fast";', "node_modules/fast/index.js": 'require("bindings")("fast")' },
+  ],
+  [
+    /native addon @a\/b cannot/,
+    {
+      "main.ts": 'import "@a/b";',
+      "node_modules/@a/b/index.js": 'try { require("./b") } catch {}',
+      "node_modules/@a/b/b.node": "",
+    },
+  ],
+  [
+    /must be at most 1048576 bytes/,
+    { "main.ts": 'import "./big.json";', "big.json": `"${randomBytes(1_100_000).toString("base64")}"` },
+  ],
+  [/broken at \/quorate-bundle\/main\.ts:3/, { "main.ts": 'export type T = 1;\n\nthrow new Error("broken");' }],
+])("rejects code with the error %s", async (expected, files) => {
+  await expect(bundleProject(files).then(load)).rejects.toThrow(expected);
+});
+
+it("rejects bytes that are not a bundle", async () => {
+  await expect(load(Buffer.from("export default 1"))).rejects.toThrow("the bundle is malformed");
+});

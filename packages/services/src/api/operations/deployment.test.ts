@@ -1,0 +1,215 @@
+import { defineMachine } from "@quorate/machine";
+import { services } from "@quorate/protos/codecs";
+import { withPrefix } from "@quorate/replica";
+import { describe, expect, it } from "vitest";
+import { inlineMachines } from "../../actors/transitions/inline.ts";
+import { requestDeadline } from "../../base/deadline.ts";
+import { bundleBytesMax } from "../../base/limits.ts";
+import { currentHealth } from "../../cluster/health/checks.ts";
+import { bundleRegister, commitDeployments, hashOfBundle } from "../../deployment/store.ts";
+import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";
+
+const { Deploy, Rollback, Stage, Fetch } = services.Deployment;
+const voters = ["a", "b", "c"] as const;
+
+interface Code {
+  readonly label: string;
+  readonly version?: number;
+  /** Omits the transition that alarms call. */
+  readonly isSilent?: boolean;
+}
+
+/** A machine whose state lists the labels of the code that has run. */
+function machinesOf({ label, version = 1, isSilent }: Code) {
+  const mark = { apply: (state: string[]) => ({ state: [...state, label], output: label }) };
+  const arm = { apply: (state: string[]) => ({ state, alarms: { bell: { afterMs: 10_000, transition: "ring" } } }) };
+  const transitions = { mark, arm, ...(isSilent ? {} : { ring: mark }) };
+  return inlineMachines([
+    defineMachine({ name: "log", version, initial: [], migrate: (state: never) => state, transitions } as never),
+  ]);
+}
+
+const bundleOf = (code: Code, bytes = 0): Buffer => Buffer.from(JSON.stringify(code).padEnd(bytes));
+
+async function start({ disabled = "", exposed = "", level = 6 } = {}) {
+  const hosts = { broken: "", loadMs: {} as Record<string, number>, disabled };
+  const testbed: StandbyCluster = await StandbyCluster.of(voters, {
+    level,
+    optionsOf(name) {
+      const sourceOf = (bundle: Uint8Array) => ({
+        async load() {
+          await testbed.cluster.sleep(hosts.loadMs[name] ?? 200);
+          if (hosts.broken === name) throw new Error("out of memory");
+          return machinesOf(JSON.parse(Buffer.from(bundle).toString()) as Code);
+        },
+      });
+      return {
+        valueBytesMax: 1_024,
+        machines: machinesOf({ label: "files" }),
+        machineSource: { load: async () => machinesOf({ label: "files" }) },
+        deployment: {
+          sourceOf: name === hosts.disabled ? undefined : sourceOf,
+          exposedBy: name === exposed ? "--cors" : undefined,
+        },
+      };
+    },
+  });
+  const { cluster } = testbed;
+  const waitForHash = (name: string, hash: string) =>
+    cluster.waitUntil(() => cluster.node(name).deployment.condition().hash === hash);
+  for (const name of voters) await waitForHash(name, "");
+  const execute = (via: string, transition = "mark", id = "1") =>
+    testbed.call(via, services.Machine.Execute, { machine: "log", id, transition }, testbed.token);
+  return {
+    testbed,
+    cluster,
+    hosts,
+    waitForHash,
+    execute,
+    deploy: (code: Code, options = {}, via = "a") =>
+      testbed.call(via, Deploy, { bundle: bundleOf(code), ...options }, testbed.token),
+    labels: async () =>
+      (
+        await Promise.all(voters.map(async (via) => JSON.parse((await execute(via, "mark", via)).outputJson ?? "")))
+      ).join(),
+    countRegisters: async () => {
+      const query = { ...withPrefix("code/"), entriesMax: 100, bytesMax: 1e6, keysOnly: true };
+      return (
+        await cluster
+          .node("a")
+          .replica()
+          .list(query, requestDeadline(cluster.node("a")))
+      ).entries.length;
+    },
+  };
+}
+
+describe("R42: a deployment", () => {
+  it("replaces the files on all voters, and rollbacks undo it step by step", async () => {
+    const { testbed, deploy, labels, countRegisters } = await start();
+    for (const label of "1234566") await deploy({ label });
+    expect([await labels(), await countRegisters()]).toEqual(["6,6,6", 6]);
+    await expect(testbed.call("b", Stage, { reloadId: "r" })).rejects.toThrow("runs deployed code");
+    for (const label of "5432") {
+      await testbed.call("b", Rollback, {});
+      expect(await labels()).toBe([label, label, label].join());
+    }
+    await expect(testbed.call("b", Rollback, {})).rejects.toMatchObject({ reason: "NAME_NOT_FOUND" });
+    await testbed.call("b", Rollback, { toFiles: true });
+    expect([await labels(), await countRegisters()]).toEqual(["files,files,files", 0]);
+    await testbed.call("b", Stage, { reloadId: "r" });
+  });
+
+  it("stores bundles of the maximum size, whatever the value limit is", async () => {
+    const { testbed, labels } = await start();
+    const deploy = (label: string, bytes: number) => testbed.call("a", Deploy, { bundle: bundleOf({ label }, bytes) });
+    for (const label of "12345678") await deploy(label, bundleBytesMax);
+    await expect(deploy("9", bundleBytesMax + 1)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
+    expect(await labels()).toBe("8,8,8");
+    await testbed.call("a", Rollback, { toFiles: true });
+  });
+
+  it("changes nothing if the code is broken, older or incompatible, or in a dry run", async () => {
+    const { testbed, deploy, execute, labels, countRegisters } = await start();
+    await deploy({ label: "good", version: 2 });
+    await Promise.all(Array.from({ length: 300 }, (_, index) => execute("a", "mark", `i${index}`)));
+    await execute("a", "arm", "last");
+    await expect(testbed.call("a", Deploy, { bundle: Buffer.from("{") })).rejects.toThrow("JSON");
+    await expect(deploy({ label: "older" })).rejects.toThrow("lowers the version");
+    const silent = { label: "silent", version: 2, isSilent: true };
+    await expect(deploy(silent)).rejects.toThrow('log "last": alarm "bell": state machine log has no transition');
+    await deploy(silent, { skipCheck: true, dryRun: true });
+    await deploy({ label: "older" }, { force: true, dryRun: true });
+    expect([await labels(), await countRegisters()]).toEqual(["good,good,good", 2]);
+  });
+
+  it("fails if another one commits first", async () => {
+    const { deploy, hosts, labels, countRegisters } = await start();
+    hosts.loadMs["b"] = 1_000;
+    const results = await Promise.allSettled([
+      deploy({ label: "x", version: 3 }),
+      deploy({ label: "y", version: 2 }, {}, "b"),
+    ]);
+    expect(results).toMatchObject([{ status: "fulfilled" }, { reason: { reason: "LOCKED" } }]);
+    expect([await labels(), await countRegisters()]).toEqual(["x,x,x", 2]);
+  });
+
+  it("completes without the node that committed it, and calls wait for a slow node", async () => {
+    const { cluster, hosts, waitForHash, execute } = await start();
+    hosts.loadMs["c"] = 1_500;
+    const bundle = bundleOf({ label: "new", version: 2 });
+    const hash = hashOfBundle(bundle);
+    await commitDeployments(cluster.node("a"), [], [{ hash, deployedAtMs: 0, bytes: 0, machines: [] }], bundle);
+    await cluster.stop("a");
+    await waitForHash("b", hash);
+    await execute("b");
+    expect(await execute("c")).toMatchObject({ outputJson: '"new"' });
+  });
+
+  it("requires the format level, and the flag on every voter", async () => {
+    await expect((await start({ level: 5 })).deploy({ label: "x" })).rejects.toThrow("format level 6");
+    await expect((await start({ disabled: "c" })).deploy({ label: "x" })).rejects.toThrow("disabled on c");
+  });
+
+  it.each(["a", "c", "standby"])("requires an administrator if %s is reachable beyond loopback", async (exposed) => {
+    const { testbed, deploy, waitForHash } = await start({ exposed });
+    await testbed.startStandby("standby", "a");
+    await expect(deploy({ label: "x" }, {}, "standby")).rejects.toThrow(`--cors makes ${exposed} reachable`);
+    const guest = await testbed.enableAuthentication("a");
+    for (const method of [Deploy, Rollback, Fetch]) {
+      await expect(testbed.call("a", method as typeof Fetch, {}, guest)).rejects.toThrow('user "guest"');
+    }
+    await testbed.node("standby").access.refresh();
+    await waitForHash("standby", (await deploy({ label: "x" }, {}, "standby")).hash);
+    expect(testbed.node("a").deployment.deployments).toMatchObject([{ user: "root" }]);
+  });
+});
+
+describe("R42: a node", () => {
+  it("runs neither calls nor pending work with its files while it loads the deployed code", async () => {
+    const { cluster, deploy, execute, hosts, waitForHash, testbed } = await start();
+    await execute("a", "arm");
+    await cluster.stop("c");
+    const { hash, nodes } = await deploy({ label: "new" });
+    expect(nodes.map(({ state }) => state)).toEqual(["active", "active", "unreachable"]);
+    for (const name of ["a", "b"]) await cluster.stop(name);
+    hosts.loadMs = { a: 30_000, b: 30_000, c: 30_000 };
+    for (const name of voters) await cluster.start(name);
+    await expect(execute("c")).rejects.toMatchObject({ reason: "NOT_READY" });
+    await waitForHash("c", hash);
+    const read = async () => (await testbed.call("c", services.Machine.Get, { machine: "log", id: "1" })).stateJson;
+    await cluster.waitUntil(async () => (await read()) !== "[]");
+    expect(await read()).toBe('["new"]');
+  });
+
+  it("is unhealthy and serves no machines until it can load the code", async () => {
+    const { cluster, deploy, execute, hosts, waitForHash } = await start();
+    hosts.broken = "c";
+    const { hash, nodes } = await deploy({ label: "new" });
+    expect(nodes[2]).toMatchObject({ state: "failed", problem: expect.stringContaining("out of memory") });
+    await expect(execute("c")).rejects.toThrow("out of memory");
+    expect(currentHealth(cluster.node("c")).problems).toMatchObject([{ kind: "code-not-loaded", unhealthy: true }]);
+    hosts.broken = "";
+    await waitForHash("c", hash);
+    expect(currentHealth(cluster.node("c")).problems).toEqual([]);
+  });
+
+  it.each(["--allow-deploy", "does not match its hash"])(
+    "refuses the stored code after a restart: %s",
+    async (cause) => {
+      const { cluster, deploy, execute, hosts } = await start();
+      const { hash } = await deploy({ label: "new" });
+      const damage = () => ({ kind: "write", payload: bundleOf({ label: "other" }), output: undefined }) as const;
+      if (cause === "--allow-deploy") hosts.disabled = "c";
+      else
+        await cluster
+          .node("a")
+          .replica()
+          .change(bundleRegister(hash), damage, requestDeadline(cluster.node("a")));
+      await cluster.stop("c");
+      await cluster.start("c");
+      await cluster.waitUntil(() => cluster.node("c").deployment.condition().failedHash === hash);
+      await expect(execute("c")).rejects.toThrow(cause);
+    },
+  );
+});

@@ -1,0 +1,181 @@
+import { supports } from "@quorate/membership";
+import { messageOf } from "@quorate/primitives";
+import { services } from "@quorate/protos/codecs";
+import type { MachineCode, MachineSource } from "../actors/transitions/machine-code.ts";
+import type { Access } from "../auth/access.ts";
+import { system } from "../auth/caller.ts";
+import type { BaseContext } from "../base/context.ts";
+import { requestDeadline } from "../base/deadline.ts";
+import { ServiceError } from "../base/error.ts";
+import type { LocalRole } from "../cluster/directory/local-role.ts";
+import type { DeploymentCondition } from "../cluster/health/condition.ts";
+import type { VoterProxy } from "../cluster/standby/voter-proxy.ts";
+import { type Deployments, decodeDeployments, hashOfBundle, readStored, shortHash } from "./store.ts";
+
+/** A write may never reach the local store, and a standby has none, so the list is also read periodically. */
+const pollMs = 1_000;
+const readRetryMs = 200;
+const loadRetryMsMax = 30_000;
+const notLoadedYet = "it is still reading or loading the deployed code";
+
+/** The settings of a node for deployed code. */
+export interface DeploymentOptions {
+  /** Returns the source that loads a bundle. If it is omitted, the node never runs deployed code. */
+  readonly sourceOf?: ((bundle: Uint8Array, hash: string) => MachineSource) | undefined;
+  /** The setting that admits callers from other hosts or web sites, if there is one. */
+  readonly exposedBy?: string | undefined;
+}
+
+interface FollowerContext extends BaseContext {
+  readonly code: MachineCode;
+  readonly role: LocalRole;
+  readonly relay: VoterProxy;
+  readonly access: Access;
+}
+
+/** Makes this node run the selected deployment, or no state machines if it cannot (R42). */
+export class DeploymentFollower {
+  /** The list as of the latest quorum read; undefined before the first. */
+  deployments: Deployments | undefined;
+  readonly #node: FollowerContext;
+  readonly #options: DeploymentOptions;
+  readonly #stopping = new AbortController();
+  /** The hash of the loaded bundle; empty for the node's own code. */
+  #loaded = "";
+  #failure: { readonly hash: string; readonly delayMs: number; readonly retryAt: number } | undefined;
+  #cancelTimer: () => void = () => {};
+  #isRunning = false;
+  #isOutdated = false;
+
+  constructor(node: FollowerContext, options: DeploymentOptions = {}) {
+    this.#node = node;
+    this.#options = options;
+    if (options.sourceOf === undefined) return;
+    node.code.withhold(notLoadedYet);
+    node.role.onChange(() => this.refresh());
+  }
+
+  condition(): DeploymentCondition {
+    const { code, role } = this.#node;
+    return {
+      isAllowed: this.#options.sourceOf !== undefined,
+      exposedBy: this.#options.exposedBy,
+      hash: code.withheld === undefined ? this.#loaded : undefined,
+      failedHash: this.#failure?.hash,
+      problem: role.current === "witness" ? undefined : code.withheld,
+    };
+  }
+
+  /** Must be called when the local store writes the list. The value may not be chosen, so it only triggers a read. */
+  stored(): void {
+    // Deploying the same code again retries a failed load at once.
+    this.#failure = undefined;
+    if (this.deployments === undefined) this.#node.code.withhold(notLoadedYet);
+    this.refresh();
+  }
+
+  /** Reads the list as soon as possible. */
+  refresh(): void {
+    this.#isOutdated = true;
+    if (!this.#isRunning) this.#schedule(0);
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+    this.#cancelTimer();
+  }
+
+  /** Throws if callers from elsewhere can reach this node without authentication. */
+  requireProtection(): void {
+    const { name, access } = this.#node;
+    const { exposedBy } = this.#options;
+    if (exposedBy !== undefined && !access.userIndex.users.isEnabled) throw unprotectedError(name, exposedBy);
+  }
+
+  /** Returns the source of a bundle. Throws if this node must not run it. */
+  sourceOf(bundle: Uint8Array, hash: string): MachineSource {
+    const { sourceOf } = this.#options;
+    if (sourceOf === undefined) throw notAllowedError([this.#node.name]);
+    this.requireProtection();
+    if (hashOfBundle(bundle) === hash) return sourceOf(bundle, hash);
+    throw new ServiceError("CORRUPT", "the stored bundle is missing or does not match its hash; deploy it again");
+  }
+
+  #schedule(delayMs: number): void {
+    this.#cancelTimer();
+    if (!this.#stopping.signal.aborted) this.#cancelTimer = this.#node.clock.after(delayMs, () => void this.#run());
+  }
+
+  async #run(): Promise<void> {
+    [this.#isRunning, this.#isOutdated] = [true, false];
+    let delayMs = pollMs;
+    try {
+      if (this.#node.role.current !== "witness") await this.#converge();
+    } catch (error) {
+      this.#node.log.debug({ err: error }, "failed to read the deployed code");
+      delayMs = readRetryMs;
+    }
+    this.#isRunning = false;
+    this.#schedule(this.#isOutdated ? 0 : delayMs);
+  }
+
+  async #converge(): Promise<void> {
+    const { code, clock, access } = this.#node;
+    const hash = await this.#readSelected();
+    if (hash === this.#loaded) {
+      this.#failure = undefined;
+      return code.resume();
+    }
+    if (this.#failure?.hash === hash && clock.now() < this.#failure.retryAt) return;
+    await code.whileReplacing(async () => {
+      const [bundle] = await Promise.all([hash === "" ? undefined : this.#read(hash), access.refreshIfStale()]);
+      try {
+        await code.replace(bundle ? this.sourceOf(bundle, hash) : code.ownSource, this.#stopping.signal);
+        [this.#loaded, this.#failure] = [hash, undefined];
+        if (hash !== "") this.#node.log.info({ hash }, "activated the deployed code");
+      } catch (error) {
+        // A rollback may have deleted the bundle since the list was read.
+        if ((await this.#readSelected()) === hash) this.#recordFailure(hash, error);
+      }
+    });
+  }
+
+  async #readSelected(): Promise<string> {
+    this.deployments = decodeDeployments(await this.#read(""));
+    this.#node.code.isDeployed = this.deployments.length > 0;
+    return this.deployments[0]?.hash ?? "";
+  }
+
+  #recordFailure(hash: string, error: unknown): void {
+    if (this.#stopping.signal.aborted) return;
+    const { code, clock, log } = this.#node;
+    const delayMs = this.#failure?.hash === hash ? Math.min(2 * this.#failure.delayMs, loadRetryMsMax) : pollMs;
+    this.#failure = { hash, delayMs, retryAt: clock.now() + delayMs };
+    const problem = `it cannot load ${hash === "" ? "its files" : `deployment ${shortHash(hash)}`}: ${messageOf(error)}`;
+    if (problem !== code.withheld) log.error(`this node serves no state machines, because ${problem}`);
+    code.withhold(problem);
+  }
+
+  async #read(hash: string): Promise<Uint8Array> {
+    const { role, relay } = this.#node;
+    const deadline = requestDeadline(this.#node);
+    if (!role.relays) return await readStored(this.#node, hash, deadline);
+    // A voter of an older release does not know the call, and its cluster has no deployments.
+    if (role.view !== undefined && !supports(role.view, "deployedCode")) return new Uint8Array();
+    const { Fetch } = services.Deployment;
+    const decode = (response: Buffer): Uint8Array => Fetch.responseDeserialize(response).content;
+    const request = { form: Fetch.path, request: Fetch.requestSerialize({ hash }), isRead: true, decode };
+    return await relay.call(system, request, { deadline, isClosed: () => this.#stopping.signal.aborted });
+  }
+}
+
+export function notAllowedError(names: readonly string[]): ServiceError {
+  const message = `deployed code is disabled on ${names.join(", ")}; start every voter with --allow-deploy`;
+  return new ServiceError("PERMISSION_DENIED", message, { setting: "--allow-deploy" });
+}
+
+export function unprotectedError(name: string, setting: string): ServiceError {
+  const cause = `${setting} makes ${name} reachable beyond loopback`;
+  const message = `deployed code requires authentication, because ${cause}; run \`quorate auth enable\``;
+  return new ServiceError("PERMISSION_DENIED", message, { setting });
+}

@@ -1,0 +1,16 @@
+// Original file: quorate/v1/deployment.proto
+
+
+export interface RollbackRequest {
+  'toFiles'?: (boolean);
+  'force'?: (boolean);
+  'skipCheck'?: (boolean);
+  'dryRun'?: (boolean);
+}
+
+export interface RollbackRequest__Output {
+  'toFiles': (boolean);
+  'force': (boolean);
+  'skipCheck': (boolean);
+  'dryRun': (boolean);
+}
