@@ -21,6 +21,7 @@ import { type WorkOptions, parseWorkSettings } from "./effects/options.ts";
 import { PollingWorker, type Worker } from "./effects/worker.ts";
 import { type Inspectable, type InspectOptions, type Inspected, inspectRegister } from "./inspection/register.ts";
 import { type Examined, fetchDiagnostics } from "./inspection/examine.ts";
+import { type Instances, createInstancesApi } from "./instances.ts";
 import { KeyValue, type DeleteOptions, type Entry, type ExpectedEntry, type PutOptions, type Written } from "./kv.ts";
 import { type Election, createElection } from "./leases/election.ts";
 import { type Lease, type LeaseOptions, grantRenewedLease } from "./leases/lease.ts";
@@ -255,6 +256,8 @@ export interface Client {
 export interface ConnectedClient extends Client {
   /** Reports, deploys and reloads the state machine code of the nodes. */
   readonly machines: BundleDeployment;
+  /** Inspects and repairs the instances of state machines. */
+  readonly instances: Instances;
 }
 
 /** Creates a client, which connects on first use. Throws a TypeError if an option is invalid. */
@@ -301,6 +304,7 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
     alarms: (definition, id, options) => fetchAlarms(runner, nameOf(definition), id, options),
     pending: (definition, id, options) => fetchPendingWork(runner, nameOf(definition), id, options),
     machines: createBundleDeploymentApi(runner, operator !== runner),
+    instances: createInstancesApi(runner),
     failures: createFailuresApi(runner),
     work: (definition: AnyMachine | string, handlers?: unknown, options?: WorkOptions) =>
       new PollingWorker(runner, parseWorkSettings(definition, handlers, options)),

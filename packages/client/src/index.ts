@@ -45,6 +45,14 @@ export type { BundleDeployment, DeployOptions, DeployResult, RollbackOptions } f
 export type { Deployment, MachineVersion, NodeMachines, ReloadOptions } from "./deployment.ts";
 export type { ObservedState, WaitForOptions, Waitable } from "./watching/wait-for.ts";
 export type { Failure, Failures, ListFailuresOptions } from "./failures.ts";
+export type {
+  InstanceDescription,
+  Instances,
+  ListedInstance,
+  ListInstancesOptions,
+  RepairResult,
+  ReplaceStateOptions,
+} from "./instances.ts";
 export type { PendingEffect, PendingMessage, PendingWork } from "./pending.ts";
 export type {
   CollectionStatus,

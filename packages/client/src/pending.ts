@@ -1,5 +1,6 @@
 import type { EffectLimit, Json } from "@quorate/machine";
 import { services } from "@quorate/protos/calls";
+import type { DescribeInstanceResponseReceived } from "@quorate/protos/contract";
 import { requireOptions, requireInstance } from "./input/validate.ts";
 import { type PendingAlarm, decodeAlarm, decodeInput } from "./machines.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
@@ -33,6 +34,10 @@ export interface PendingEffect {
   readonly limit?: EffectLimit;
   /** The error of the previous attempt. */
   readonly error?: string;
+  /** The whole message and the stack trace of `error`, followed by those of its causes. */
+  readonly stack?: string;
+  /** The innermost of those causes. */
+  readonly cause?: string;
   /** The number of consecutive effects with this name and type that were replaced before they finished, if any. */
   readonly replacements?: number;
   /** With `replacements`: since when none of them has finished. */
@@ -58,13 +63,15 @@ export async function fetchPendingWork(
 ): Promise<PendingWork> {
   requireOptions(options);
   const request = requireInstance(machine, id);
-  const { alarms, messages, effects } = await runner.runUnary(
-    "pending",
-    "read",
-    services.Machine.Pending,
-    request,
-    options,
-  );
+  return decodePendingWork(await runner.runUnary("pending", "read", services.Machine.Pending, request, options));
+}
+
+/** Converts pending work from its wire form. */
+export function decodePendingWork({
+  alarms,
+  messages,
+  effects,
+}: Pick<DescribeInstanceResponseReceived, keyof PendingWork>): PendingWork {
   return {
     alarms: alarms.map(decodeAlarm),
     messages: messages.map(({ inputJson, sentAtMs, error, ...message }) => ({
@@ -87,6 +94,8 @@ export async function fetchPendingWork(
       ...(queue !== "" && { queue }),
       ...(limitJson !== "" && { limit: JSON.parse(limitJson) as EffectLimit }),
       ...(error !== "" && { error }),
+      ...(effect.stack && { stack: effect.stack }),
+      ...(effect.cause && { cause: effect.cause }),
       ...(replacements && { replacements, pendingSince: new Date(Number(effect.pendingSinceMs)) }),
     })),
   };

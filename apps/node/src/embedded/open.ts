@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { CallOptions, Client, Health, NodeStatus } from "@quorate/client";
+import type { CallOptions, Client, ConnectedClient, Health, NodeStatus } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
 import type { Logger } from "../base/log.ts";
 import { createGuardedClock } from "../base/guarded-clock.ts";
@@ -54,7 +54,7 @@ export interface OpenNode extends Omit<Client, "status" | "health" | "close">, A
 }
 
 /** The result of {@link open}. */
-export interface EmbeddedNode extends OpenNode {
+export interface EmbeddedNode extends OpenNode, Pick<ConnectedClient, "instances"> {
   /** Returns the node's metrics in Prometheus's text format, as its HTTP server does at `/metrics`. */
   metrics(): Promise<string>;
 }

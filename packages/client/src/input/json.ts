@@ -5,18 +5,21 @@ import { invalidArgument, requireValidSize } from "./validate.ts";
 
 /**
  * Encodes a transition's input as JSON, or as an empty string if it is undefined. Rejects values that JSON would
- * silently drop or change.
+ * silently drop or change. `field` names the value in errors.
  */
-export function encodeInput(input: unknown): string {
+export function encodeInput(input: unknown, field = "input"): string {
   if (input === undefined) return "";
   let text: string;
   try {
-    text = JSON.stringify(input, rejectLossyValue) ?? "";
+    text =
+      JSON.stringify(input, function (this: unknown, key, value: unknown) {
+        return rejectLossyValue(field, this, key, value);
+      }) ?? "";
   } catch (cause) {
     if (cause instanceof QuorateError) throw cause;
-    throw invalidArgument(`input must be JSON-serializable: ${messageOf(cause)}`);
+    throw invalidArgument(`${field} must be JSON-serializable: ${messageOf(cause)}`);
   }
-  requireValidSize("input", Buffer.byteLength(text));
+  requireValidSize(field, Buffer.byteLength(text));
   return text;
 }
 
@@ -32,15 +35,15 @@ export function decodeJson(text: string, outcome: "applied" | "not-applied"): un
   }
 }
 
-/** The replacer for JSON.stringify. `this[key]` is the value before any `toJSON` call. */
-function rejectLossyValue(this: unknown, key: string, value: unknown): unknown {
-  const given = (this as Readonly<Record<string, unknown>>)[key];
+/** The replacer for JSON.stringify. `holder[key]` is the value before any `toJSON` call. */
+function rejectLossyValue(field: string, holder: unknown, key: string, value: unknown): unknown {
+  const given = (holder as Readonly<Record<string, unknown>>)[key];
   // An undefined property is simply omitted, but an undefined array element would become null.
-  if (given === undefined && !Array.isArray(this)) return value;
+  if (given === undefined && !Array.isArray(holder)) return value;
   if (!isLossy(given, value)) return value;
   const what = typeof given === "number" ? String(given) : describeType(given);
   const advice = what === "Promise" ? "; an await may be missing" : "";
-  throw invalidArgument(`input must be JSON-serializable, got ${what}${key === "" ? "" : ` at "${key}"`}${advice}`);
+  throw invalidArgument(`${field} must be JSON-serializable, got ${what}${key === "" ? "" : ` at "${key}"`}${advice}`);
 }
 
 function isLossy(given: unknown, value: unknown): boolean {
