@@ -42,8 +42,8 @@ cat >door.ts <<'END'
 import { defineMachine, reject } from "@quorate/machine";
 import { State } from "~/state";
 const alarms = { open: { afterMs: 0, transition: "open" }, yearly: { cron: "0 0 1 1 *", transition: "ring" } };
-const ring = { apply: () => ({ state: State.Ringing, output: "rang", alarms }) };
-export default defineMachine({ name: "door", initial: State.Locked, transitions: { ring, open: { apply: () => reject("LOCKED") } } });
+const ring = { apply: () => ({ state: State.Ringing, output: "rang", alarms, effects: { chime: { type: "chime" } } }) };
+export default defineMachine({ name: "door", history: true, initial: State.Locked, transitions: { ring, open: { apply: () => reject("LOCKED") } } });
 END
 
 # Without a cluster
@@ -94,6 +94,13 @@ await_failure
 quorate failures retry --all | prints 'retried 1'
 await_failure
 quorate failures discard --all | prints 'discarded 1'
+quorate instances retry-effect door front chime | prints unchanged
+quorate instances cancel-effect door front chime
+paused=$(quorate instances pause door front)
+quorate instances list paused | prints front
+quorate instances replace-state door front '"ringing"' --if-revision "${paused#OK }"
+quorate instances resume door front
+quorate history door front | prints replace-state
 echo '// A new revision.' >>door.ts
 quorate machines check door.ts
 quorate machines reload

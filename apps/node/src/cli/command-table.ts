@@ -21,6 +21,8 @@ const loaders: Readonly<Record<string, () => Promise<CommandFactory>>> = {
   lease: async () => (await import("./commands/lease.ts")).leaseCommand,
   execute: async () => (await import("./commands/execute.ts")).executeCommand,
   state: async () => (await import("./commands/state.ts")).stateCommand,
+  history: async () => (await import("./commands/history.ts")).historyCommand,
+  instances: async () => (await import("./commands/instances.ts")).instancesCommand,
   machines: async () => (await import("./commands/machines.ts")).machinesCommand,
   wait: async () => (await import("./commands/wait.ts")).waitCommand,
   failures: async () => (await import("./commands/failures.ts")).failuresCommand,

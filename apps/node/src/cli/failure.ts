@@ -5,7 +5,7 @@ import type { WriteOut } from "./arguments.ts";
 import { isTlsErrorMessage, isQuorateError } from "../diagnostics/client-errors.ts";
 import { ExitCode, exitCodeOf } from "../base/exit-code.ts";
 import { formatDurationMs } from "@quorate/services/values";
-import { writeJson } from "./output.ts";
+import { escapeControls, writeJson } from "./output.ts";
 import type { Shell, Sink } from "./shell.ts";
 
 /** The context of a failed command, for its error message. */
@@ -182,7 +182,7 @@ function writeFailure(sink: Sink, writeOut: WriteOut | undefined, command: strin
   const target = facts.length === 0 ? failure.to : `${failure.to} (${facts.join(", ")})`;
   const codes = `[${failure.reason}, outcome: ${failure.outcome}]`;
   const lines = [`quorate ${command}: ${failure.message} ${codes}`, `  target: ${target}`, `  next: ${failure.next}`];
-  sink.write(lines.map((line) => `${line.replaceAll(/\s*\n\s*/g, " ")}\n`).join(""));
+  sink.write(lines.map((line) => `${escapeControls(line.replaceAll(/\s*\n\s*/g, " "))}\n`).join(""));
 }
 
 /** Returns advice for the user after a connection failure with this message. */
@@ -212,10 +212,13 @@ function suggestNextStep(
   if (reason === "UNKNOWN_MACHINE" && context.command.startsWith("failures")) {
     return "check the name; `quorate failures list` shows the failures of all state machines";
   }
+  if (context.command.startsWith("instances") && /^(KEY_NOT_FOUND|NAME_NOT_FOUND|REVISION_MISMATCH)$/.test(reason)) {
+    return `nothing was changed; \`quorate ${context.stateCommand}\` shows the status, revision and effects of the instance`;
+  }
   if (reason === "RECONFIG_ABORTED" && !message.includes(AUTOMATIC_ABORT)) {
     return "`quorate member list` shows the current members; repeat the change if you still need it";
   }
-  if (reason === "MEMBER_OUTDATED" && /^(txn|backup)/.test(context.command)) {
+  if (reason === "MEMBER_OUTDATED" && /^(txn|backup|instances)/.test(context.command)) {
     return "run `quorate upgrade` once every member runs the latest release";
   }
   if (context.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {

@@ -69,6 +69,18 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
           const list = async () => (given.answers?.["failures"] === undefined ? [] : await respond("failures")());
           return { list: () => iterateResponse(list, []) };
         }
+        if (method === "instances") {
+          // Without an answer, the fake acts as a node of release 0.4.0.
+          const answer = (name: string) =>
+            given.answers?.[name] === undefined
+              ? () => Promise.reject(createClientError("UNIMPLEMENTED", "not-applied", 12))
+              : respond(name);
+          return {
+            describe: answer("describe"),
+            history: answer("history"),
+            list: () => iterateResponse(answer("instances"), []),
+          };
+        }
         if (method === "close") return () => void (closed += 1);
         if (method === "machine")
           return (...named: unknown[]) => ({

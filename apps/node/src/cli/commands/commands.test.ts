@@ -154,6 +154,19 @@ describe("quorate state", () => {
     expect(JSON.parse(json.stdout)).toEqual({ ...initial, revision: null });
   });
 
+  it("fails for a state that cannot be migrated, and reports what a repair needs", async () => {
+    const answers = { describe: { ...state, migrationError: "migrate threw" } };
+    const { code, stdout, stderr } = await runCli(["state", "icbm", "l1"], { answers });
+    expect([code, stdout]).toEqual([1, ""]);
+    expect(stderr).toContain('revision: r, storedState: {"launched":true}');
+  });
+
+  it("quotes the ID in the command that resumes a paused instance", async () => {
+    const answers = { describe: { ...state, pausedAt: new Date(0), alarms: [], messages: [], effects: [] } };
+    const { stderr } = await runCli(["state", "--", "icbm", "-it's\n"], { answers });
+    expect(stderr).toContain(String.raw`quorate instances resume -- icbm $'-it\'s\n'`);
+  });
+
   it("deletes the state with --delete, optionally at a given revision, and prints the count", async () => {
     const argv = ["state", "icbm", "l1", "--delete", "--if-revision", "r"];
     const { code, stdout, calls } = await runCli(argv, { answers: { deleteState: { deleted: 1 } } });

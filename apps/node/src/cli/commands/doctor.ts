@@ -4,6 +4,7 @@ import { getOrInsert } from "@quorate/primitives";
 import type { ClusterReport, NodeReport } from "../../diagnostics/cluster-findings.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
 import { surveyCluster } from "../../diagnostics/survey.ts";
+import { diagnoseWork } from "../../diagnostics/work-findings.ts";
 import { optionsByFlagName, toCommanderOption } from "./start.ts";
 import { flags } from "../../start/settings/flags.ts";
 import type { StartOptions } from "../../start/settings/options.ts";
@@ -63,7 +64,11 @@ async function examineCluster(
   };
   try {
     const examinePermitted = restrictToPermittedUrls(endpoints, discovery, examineNode);
-    return diagnoseCluster(await collectClusterReport(client, endpoints, examinePermitted, options), localName);
+    const report = await collectClusterReport(client, endpoints, examinePermitted, options);
+    const findings = diagnoseCluster(report, localName);
+    if (!report.answers.some(({ answer }) => answer.isServing && answer.status.machines.length > 0)) return findings;
+    const passed = findings.filter(({ urgency }) => urgency === "ok");
+    return [...findings.filter(({ urgency }) => urgency !== "ok"), ...(await diagnoseWork(client, options)), ...passed];
   } catch (error) {
     // An authentication failure is not a problem of the cluster, so it is reported as in any other command.
     if (!isQuorateError(error) || authFailures.has(error.reason)) throw error;

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
 import { readInput } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
+import { shellQuote } from "../shell-words.ts";
 import type { Shell } from "../shell.ts";
 import { runWithClient, defineCommand, WRITE } from "../command.ts";
 
@@ -39,9 +40,4 @@ export function executeCommand(shell: Shell): Command {
         return writeRows(shell.stdout, "table", { columns: ["OUTPUT", "REVISION", "VERSION"], rows: [row] });
       });
     });
-}
-
-/** Quotes a word for a POSIX shell. */
-function shellQuote(word: string): string {
-  return /^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -6,12 +6,12 @@ import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { parseCountArgument } from "../arguments.ts";
 import { READ, type Session, WRITE, defineCommand, runWithClient, failUsage } from "../command.ts";
 import { CommandError } from "../failure.ts";
+import { addJsonOption } from "../json-flag.ts";
 import { escapeControls, writeReport, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 
 interface Filter extends Pick<ListFailuresOptions, "id" | "kind" | "limit"> {
   readonly machine?: string;
-  readonly json?: true;
 }
 
 type Action = "retry" | "discard";
@@ -36,16 +36,13 @@ export function failuresCommand(shell: Shell): Command {
 }
 
 function addFilterOptions(command: Command): Command {
-  return command
+  return addJsonOption(command)
     .option("--machine <name>", "only the failures of this state machine")
     .option("--id <id>", "only the failures of this instance; requires --machine")
-    .addOption(new Option("--kind <kind>", "only the failures of this kind").choices(["alarm", "message", "effect"]))
-    .addOption(new Option("--json", "the same as -w json").implies({ writeOut: "json" }));
+    .addOption(new Option("--kind <kind>", "only the failures of this kind").choices(["alarm", "message", "effect"]));
 }
 
-function parseFilter(command: Command, { machine, id, kind, limit, json }: Filter): ListFailuresOptions {
-  const writeOut = String(command.getOptionValue("writeOut"));
-  if (json === true && writeOut !== "json") failUsage(command, `--json cannot be used with --write-out ${writeOut}`);
+function parseFilter(command: Command, { machine, id, kind, limit }: Filter): ListFailuresOptions {
   if (id !== undefined && machine === undefined) failUsage(command, "--id requires --machine");
   return { machine, id, kind, limit };
 }

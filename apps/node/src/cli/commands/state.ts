@@ -1,12 +1,11 @@
-import type { Client, PendingWork } from "@quorate/client";
 import type { Command } from "commander";
 import { parseCountArgument, parseOrderArgument } from "../arguments.ts";
-import { escapeControls, writeCount, writeJson, writeRows } from "../output.ts";
-import { isQuorateError } from "../../diagnostics/client-errors.ts";
+import { writeCount } from "../output.ts";
 import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
 import type { Shell } from "../shell.ts";
 import { READ, checkPrefix, runWithClient, type Session, defineCommand, WRITE, failUsage } from "../command.ts";
 import { type ListFlags, printStates } from "./lists.ts";
+import { printState } from "./print-state.ts";
 
 interface StateOptions extends ListFlags, IdempotencyFlag {
   readonly prefix?: string;
@@ -21,7 +20,7 @@ export function stateCommand(shell: Shell): Command {
     "print the state of a state machine instance as JSON, list all instances, or delete a state",
     [
       "state icbm launch-1",
-      "state icbm launch-1 -w json       # with its revision and version",
+      "state icbm launch-1 -w json       # with its status, revision and version",
       "state icbm launch-1 --delete      # resets it to the initial state",
       "state icbm                        # all instances that have a stored state",
       "state icbm --prefix launch- --limit 10 -w json",
@@ -68,69 +67,6 @@ export function stateCommand(shell: Shell): Command {
         await runWithClient(command, shell, READ, subject, (session) => printState(session, machine, id));
       }
     });
-}
-
-async function printState({ client, shell, writeOut }: Session, machine: string, id: string): Promise<void> {
-  const { state, revision, version } = await client.machine(machine, id).get();
-  // A deleted instance may still have undelivered messages.
-  const work = await fetchPendingWork(client, machine, id);
-  if (writeOut === "json") {
-    const pending = Object.fromEntries(Object.entries(work).filter(([, all]) => all.length > 0));
-    return writeJson(shell.stdout, { state, revision: revision ?? null, version, ...pending });
-  }
-  if (writeOut !== "table") {
-    writeJson(shell.stdout, state);
-    // Pending work goes to stderr, because scripts parse the state on stdout.
-    for (const line of formatPendingWork(work)) shell.stderr.write(`${escapeControls(line)}\n`);
-    const note = await describeFirstFailure(client, machine, id).catch(ignoreUnimplemented);
-    if (note !== undefined) shell.stderr.write(`${escapeControls(note)}\n`);
-    return;
-  }
-  const row = [JSON.stringify(state), revision ?? "", String(version)];
-  writeRows(shell.stdout, "table", { columns: ["STATE", "REVISION", "VERSION"], rows: [row] });
-}
-
-function formatAlarm({ name, at, transition, everyMs, cron, timeZone }: PendingWork["alarms"][number]): string {
-  const next = `alarm ${name}: ${transition} at ${at.toISOString()}`;
-  if (cron !== undefined) return `${next}, cron "${cron}" in ${timeZone}`;
-  return everyMs === undefined ? next : `${next}, every ${everyMs} ms`;
-}
-
-function formatPendingWork({ alarms, messages, effects }: PendingWork): readonly string[] {
-  return [
-    ...alarms.map(formatAlarm),
-    ...messages.map(
-      ({ machine, id, transition, sentAt, error }) =>
-        `message to ${machine} ${id}: ${transition}, sent at ${sentAt.toISOString()}${error === undefined ? "" : `, blocked: ${error}`}`,
-    ),
-    ...effects.map(({ name, type, status, attempt, attempts, limit, error, replacements, pendingSince }) => {
-      const times = replacements === 1 ? "once" : `${replacements} times`;
-      const replaced = pendingSince === undefined ? "" : `, replaced ${times} since ${pendingSince.toISOString()}`;
-      const limited = limit === undefined ? "" : `, limit ${JSON.stringify(limit)}`;
-      const cause = error === undefined ? "" : `, last error: ${error}`;
-      return `effect ${name}: ${type}, ${status}, ${attempt} of ${attempts} attempts started${limited}${replaced}${cause}`;
-    }),
-  ];
-}
-
-/** Failed work is no longer pending, so an instance that waits for its result would otherwise look idle. */
-async function describeFirstFailure(client: Client, machine: string, id: string): Promise<string | undefined> {
-  for await (const { kind, message } of client.failures.list({ machine, id, limit: 1 })) {
-    return `failed ${kind}: ${message}; see \`quorate failures list\` for all failures`;
-  }
-  return undefined;
-}
-
-/** A node of release 0.2.0 has only alarms, and one of 0.1.0 has no pending work at all. */
-async function fetchPendingWork(client: Client, machine: string, id: string): Promise<PendingWork> {
-  const work = await client.pending(machine, id).catch(ignoreUnimplemented);
-  return (
-    work ?? { alarms: (await client.alarms(machine, id).catch(ignoreUnimplemented)) ?? [], messages: [], effects: [] }
-  );
-}
-
-function ignoreUnimplemented(error: unknown): undefined {
-  if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
 }
 
 async function deleteState(
