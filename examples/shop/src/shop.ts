@@ -64,6 +64,8 @@ function emailEffect({ email }: Order, subject: string) {
 export const order = defineMachine({
   name: "order",
   initial: newOrder,
+  // Keeps the last 20 transitions for `quorate history`, without card numbers.
+  history: { redact: ["card"] },
   transitions: {
     place: {
       input: z.object({ sku: z.string().min(1), count, email: z.email() }),
