@@ -2,6 +2,7 @@ import { actorSuite } from "./actors/suite.ts";
 import { changeSuite } from "./scenarios/change.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
 import { faultsSuite } from "./scenarios/faults.ts";
+import { historySuite, retryingSuite } from "./scenarios/instances.ts";
 import { handoverSuite, reclaimSuite } from "./scenarios/locks.ts";
 import { memorySuite } from "./scenarios/memory.ts";
 import { idleSuite, messageSuites } from "./scenarios/messages.ts";
@@ -28,6 +29,7 @@ export function listSuites({
     membersSuite,
     handoverSuite,
     reclaimSuite(100_000),
+    retryingSuite(100_000),
     idleSuite(100_000),
     ...[100_000, 1_000_000, 10_000_000].map(scaleSuite),
     ...[10_000, 1_000_000].map(changeSuite),
@@ -42,6 +44,7 @@ export function listSuites({
     ...operationSuites(isFull),
     watchSuite,
     ...messageSuites,
+    historySuite(1_000),
     witnessSuite,
     failoverSuite,
     faultsSuite,

@@ -10,6 +10,7 @@ import { totalBalance } from "./generators/transfer.ts";
 import { startWatchers } from "./generators/watchers.ts";
 import { readMachineFacts } from "./report/machine-facts.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
+import { historySuite, retryingSuite } from "./scenarios/instances.ts";
 import type { Cell, Deployment } from "./suite.ts";
 import { resolveSystem } from "./systems.ts";
 import { applicationSuites } from "./workloads/applications.ts";
@@ -41,6 +42,18 @@ async function expectMeasured<Kind extends Cell>(deployment: Deployment<Kind>, c
 it("every actor workload runs on this checkout with correct results", async () => {
   const cells = actorSuite.cells.map((cell) => ({ ...cell, callers: 4 }));
   await expectMeasured(await actorSuite.deploy(contextFor("current")), cells);
+});
+
+it.for([
+  ["perSecond", historySuite(4), "history"],
+  ["listMs", retryingSuite(200), undefined],
+] as const)("the history and listing workloads measure %s", async ([metric, suite, variant]) => {
+  const deployment: Deployment = await suite.deploy({ ...contextFor("current"), variant });
+  for (const cell of suite.cells) {
+    const { metrics, errors } = await deployment.measure(cell, run);
+    expect(errors).toEqual({});
+    expect(metrics[metric]).toBeGreaterThan(0);
+  }
 });
 
 it("the Go client measures large puts on members", async ({ skip }) => {

@@ -16,7 +16,7 @@ export interface QuorateOptions extends ClusterOptions {
   /** Whether the last member is a witness. */
   readonly hasWitness?: boolean;
   /** The state machine that the nodes load. Default: none. */
-  readonly machine?: "tally" | "mailbox" | "actors";
+  readonly machine?: "tally" | "mailbox" | "actors" | "audited";
   /** Added to the environment of every node. */
   readonly env?: Readonly<Record<string, string>>;
 }

@@ -2,7 +2,7 @@ import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
 /** A counter, padded so that its register is as large as the values of the other workloads. */
-interface Tally {
+export interface Tally {
   readonly count: number;
   readonly padding: string;
 }

@@ -97,7 +97,7 @@ async function measureIdleUsage(cluster: StoreCluster, ms: number): Promise<Metr
 }
 
 /** Runs a closed loop for `ms`. The time includes the delivery of all messages that it has sent. */
-async function measureClosedLoop(
+export async function measureClosedLoop(
   cluster: StoreCluster,
   clients: readonly Client[],
   operation: Operation,
