@@ -224,6 +224,14 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "quorate machines check": { prints: /voter, ledger, 2, / },
     },
   },
+  "docs/guides/operating-actors.md": {
+    programs: ["jq"],
+    blocks: {
+      "client.work(": { before: "start_node --machines invoice.ts" },
+      "list retrying": { prints: /^invoice, 7, charge, .*fetch failed, .*ECONNREFUSED/m },
+      "quorate history": { prints: /"card":"\[redacted\]"[^]*"unpaid" -> "waived"/ },
+    },
+  },
   "docs/guides/results.md": {
     blocks: { "quorate wait": { before: "start_node --machines report.ts", prints: /"pages": ?3[^]*report\.pdf/ } },
   },
