@@ -38,7 +38,7 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     for (const name of names) {
       await restartNode(cluster, name);
     }
-    const [before, after] = [join(project, "level-3.backup"), join(project, "level-5.backup")];
+    const [before, after] = [join(project, "level-3.backup"), join(project, "upgraded.backup")];
     await cli(resolveCliScript(), "backup", "save", before, ...endpoints());
     await client.upgrade();
     await eventually("the new level on every member", async () => {
@@ -64,6 +64,6 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     for (const file of [before, after]) await cli(resolveCliScript(), "backup", "inspect", file);
     const restoring = cluster.spawn("restored", ["--form", "--restore", after], { script });
     expect((await restoring.exited).code).not.toBe(0);
-    expect(restoring.logs().join("\n")).toContain("the backup has format 3");
+    expect(restoring.logs().join("\n")).toContain("the backup has format 4");
   });
 });

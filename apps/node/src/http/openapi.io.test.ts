@@ -116,7 +116,10 @@ describe("the OpenAPI document", () => {
         const documented = responses[status];
         expect(documented, `${method} ${url}: ${status} ${text}`).toBeDefined();
         // The examples of these repairs name an effect and a revision that the instance does not have.
-        const isRefused = ["retryEffect", "cancelEffect", "replaceState"].includes(operationId);
+        // The node does not allow deployments.
+        const isRefused = ["deploy", "rollBackDeployment", "retryEffect", "cancelEffect", "replaceState"].includes(
+          operationId,
+        );
         if (names.machine === "icbm" && !isRefused) expect(status, `${method} ${url}: ${text}`).toBeLessThan(300);
         expect(Object.keys(documented?.content ?? {}), url).toEqual(type === "" ? [] : [type.split(";")[0]]);
         if (problem !== undefined) expect(documented?.description).toContain(problem["reason"]);

@@ -47,7 +47,7 @@ async function readStoredKeys(options: ListOptions = {}): Promise<Record<string,
 }
 
 /** Connects a real client, with some methods replaced. */
-function withClientOverrides(replace: (real: Client) => Partial<Client>): CliRunOptions {
+function withClientOverrides(replace: (real: Client) => Partial<Omit<Client, "machines">>): CliRunOptions {
   return {
     connect(options) {
       const real = connect(options);
