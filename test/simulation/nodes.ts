@@ -20,6 +20,7 @@ import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
 import { type Version, paymentMachines } from "./payments.ts";
+import { journal } from "./workloads/repairs.ts";
 import { workflow } from "./workloads/results.ts";
 import { throttled } from "./workloads/effect-limits.ts";
 import { metronome } from "./workloads/recurring-alarms.ts";
@@ -70,7 +71,16 @@ export class Nodes {
     const { sandboxMs, requestTimeoutMs, layout, sizes } = this.#plan;
     const delay = () => sleep(clock, stream.between(0, sandboxMs));
     const loadMachines = () => {
-      const machines = [account, article, metronome, order, throttled, workflow, ...this.#paymentMachinesOf(name)];
+      const machines = [
+        account,
+        article,
+        journal,
+        metronome,
+        order,
+        throttled,
+        workflow,
+        ...this.#paymentMachinesOf(name),
+      ];
       return sandboxMs === 0
         ? inlineMachines(machines)
         : new Map(machines.flatMap((machine) => [...simulateSandbox(machine, delay)]));

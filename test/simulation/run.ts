@@ -12,6 +12,7 @@ import { type Plan, generatePlan } from "./plan.ts";
 import { restoreRegisters } from "./restore.ts";
 import { ActorWorkload, type ShopBackup, hasShopWorkload } from "./workloads/actors.ts";
 import { checkContention } from "./workloads/contention.ts";
+import { RepairWorkload, hasRepairWorkload } from "./workloads/repairs.ts";
 import { ResultWorkload, hasResultWorkload } from "./workloads/results.ts";
 import { DeploymentWorkload } from "./workloads/deployment.ts";
 import { EffectLimitWorkload, hasEffectLimitWorkload } from "./workloads/effect-limits.ts";
@@ -314,6 +315,9 @@ class SeedRun {
         : undefined,
       deployment && new DeploymentWorkload(context, deployment, this.#nodes, (name) => this.#createClientProcess(name)),
       hasResultWorkload(this.#seed) ? new ResultWorkload(context, this.#createClientProcess("waiter")) : undefined,
+      hasRepairWorkload(this.#seed)
+        ? new RepairWorkload(context, this.#createClientProcess("journal worker"))
+        : undefined,
       sizes && new LargeTransactionWorkload(context, sizes),
       sizes && new LargeLeaseWorkload(context, sizes, this.#createClientProcess("holder")),
     ].filter((workload) => workload !== undefined);

@@ -21,15 +21,15 @@ export function simulateSandbox(machine: AnyMachine, delay: () => Promise<void>)
         return result;
       });
     };
-  const { version, fingerprint } = inline;
+  const { version, fingerprint, history } = inline;
   const hosted: HostedMachine = {
     ...inline,
     check: (...args) => delay().then(() => inline.check(...args)),
     change: (id, step, host) =>
-      remoteChange({ run: createRunner(id), isForwarded: false, version, fingerprint }, step, host),
+      remoteChange({ run: createRunner(id), isForwarded: false, version, fingerprint, history }, step, host),
     mayTravel: () => true,
     forwardedChange: (id, step, host) =>
-      remoteChange({ run: createRunner(id), isForwarded: true, version, fingerprint }, step, host),
+      remoteChange({ run: createRunner(id), isForwarded: true, version, fingerprint, history }, step, host),
   };
   return new Map([[machine.name, hosted]]);
 }

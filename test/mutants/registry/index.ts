@@ -41,6 +41,7 @@ import { recovery } from "./recovery.ts";
 import { recurringAlarms } from "./recurring-alarms.ts";
 import { relay } from "./relay.ts";
 import { reloads } from "./reloads.ts";
+import { repairs } from "./repairs.ts";
 import { results } from "./results.ts";
 import { repair } from "./repair.ts";
 import { roleServices } from "./role-services.ts";
@@ -84,6 +85,7 @@ export const mutants: readonly Mutant[] = [
   ...reloads,
   ...lifecycle,
   ...results,
+  ...repairs,
   ...messages,
   ...effects,
   ...xstate,

@@ -1,0 +1,94 @@
+import { services } from "@quorate/protos/codecs";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { JobCluster } from "../effects/effects.test-support.ts";
+
+const { Instance } = services;
+const instance = { machine: "job", id: "1" };
+const charge = { ...instance, effect: "charge" };
+const slowRetry = { retry: { attempts: 5, delayMs: 2_700_000, maxDelayMs: 2_700_000 } };
+let jobs: JobCluster;
+
+const list = (condition: string, more: object = {}) => jobs.nodes.call("b", Instance.List, { condition, ...more });
+
+beforeEach(async () => {
+  jobs = await JobCluster.start();
+});
+afterEach(() => jobs.nodes.close());
+
+it("lists a retrying effect with its cause, and ends its backoff", async () => {
+  await jobs.startEffects("1", { charge: slowRetry });
+  const stack = "TypeError: fetch failed\n    at charge\nCaused by: Error: connect ECONNREFUSED\n    at net";
+  await jobs.fail("a", await jobs.claimOne(), { message: "fetch failed", stack });
+  expect((await jobs.poll("c")).effects).toEqual([]);
+  const cause = "Error: connect ECONNREFUSED";
+  expect((await list("retrying")).instances).toMatchObject([{ ...charge, error: "fetch failed", cause }]);
+  expect((await jobs.nodes.call("c", Instance.Describe, instance)).effects).toMatchObject([{ stack, cause }]);
+  expect(await jobs.nodes.call("b", Instance.RetryEffect, charge)).toMatchObject({ changed: true });
+  await jobs.complete("c", await jobs.claimOne("c"), "paid");
+  expect([await jobs.state("1"), (await list("retrying")).instances]).toEqual([["paid"], []]);
+  expect((await jobs.nodes.node("a").replica().read("machine/job/1", Infinity))?.tag).toBeUndefined();
+});
+
+it("a cancellation runs onError, also during a pause, and the worker's result then changes nothing", async () => {
+  await jobs.startEffects("1", { charge: {} });
+  const claimed = await jobs.claimOne();
+  await jobs.nodes.call("b", Instance.Pause, instance);
+  await jobs.nodes.call("b", Instance.CancelEffect, charge);
+  expect(await jobs.state("1")).toMatchObject([{ code: "EFFECT_CANCELLED", attempts: 1 }]);
+  expect(await jobs.complete("a", claimed, "paid")).toBe(false);
+  await expect(jobs.nodes.call("b", Instance.CancelEffect, charge)).rejects.toThrow("no pending effect");
+});
+
+it("of concurrent cancellations, one takes effect", async () => {
+  await jobs.startEffects("1", { charge: {} });
+  const calls = await Promise.allSettled([1, 2, 3].map(() => jobs.nodes.call("a", Instance.CancelEffect, charge)));
+  expect(calls.filter((call) => call.status === "fulfilled" && call.value.changed)).toHaveLength(1);
+  expect(await jobs.state("1")).toHaveLength(1);
+});
+
+it("a pause holds alarms, effects and start timeouts without writing, but not a running attempt", async () => {
+  await jobs.startEffects("1", { running: {} }, "a", { soon: { transition: "note", input: "rang", afterMs: 5_000 } });
+  const running = await jobs.claimOne();
+  await jobs.nodes.call("b", Instance.Pause, instance);
+  const polling = jobs.poll("a", { worker: "w" });
+  await jobs.complete("a", running, "finished");
+  await jobs.startEffects("1", { charge: { startTimeoutMs: 5_000 } });
+  const { revision } = await jobs.nodes.call("c", Instance.Describe, instance);
+  expect((await polling).effects).toEqual([]);
+  const held = { revision, stateJson: '["finished"]', alarms: [{ name: "soon" }] };
+  expect(await jobs.nodes.call("c", Instance.Describe, instance)).toMatchObject(held);
+  await jobs.nodes.call("c", Instance.Resume, instance);
+  await jobs.complete("a", await jobs.claimOne(), "paid");
+  expect(await jobs.state("1")).toEqual(["finished", "rang", "paid"]);
+});
+
+it("a node that has missed a pause fires the alarm only after it has ended", async () => {
+  await jobs.startEffects("1", {}, "a", { soon: { transition: "note", input: "rang", afterMs: 5_000 } });
+  const stale = await jobs.nodes.node("a").replica().read("machine/job/1", Infinity);
+  await jobs.nodes.call("a", Instance.Pause, instance);
+  await jobs.sleep(1_000);
+  for (const name of ["a", "b", "c"]) jobs.nodes.node(name).alarms.stored("machine/job/1", stale, false);
+  await jobs.sleep(30_000);
+  expect(await jobs.state("1")).toEqual([]);
+  await jobs.nodes.call("a", Instance.Resume, instance);
+  await jobs.sleep(5_000);
+  expect(await jobs.state("1")).toEqual(["rang"]);
+});
+
+it.each(["paused", "failed"])("lists each %s instance once, in pages", async (condition) => {
+  const failing = { transition: "refuse", afterMs: 1 };
+  for (const id of ["1", "2", "3"]) await jobs.startEffects(id, {}, "a", { one: failing, two: failing });
+  await jobs.sleep(1_000);
+  for (const id of ["1", "2", "3"]) await jobs.nodes.call("b", Instance.Pause, { machine: "job", id });
+  await jobs.sleep(1_000);
+  const unchosen = { payload: Buffer.from("0"), revision: "", version: 1, tag: '{"pausedAt":1}' };
+  jobs.nodes.node("b").conditions.stored("machine/job/0", unchosen);
+  const ids: string[] = [];
+  let after = "";
+  do {
+    const page = await list(condition, { limit: 1, after });
+    ids.push(...page.instances.map(({ id }) => id));
+    after = page.next;
+  } while (after !== "");
+  expect(ids).toEqual(["1", "2", "3"]);
+});

@@ -1,0 +1,59 @@
+import { type Mutant, byTest } from "../mutant.ts";
+
+const actors = "packages/services/src/actors";
+const [historyTests, repairTests] = [`${actors}/repair/history.test.ts`, `${actors}/repair/repair.test.ts`];
+
+/** Mutants of the history and the repairs of an instance. */
+export const repairs: readonly Mutant[] = [
+  {
+    name: "history-with-gap",
+    rule: "R40",
+    breaks: "a history outlasts a transition that it lacks",
+    rewrites: [
+      { file: `${actors}/transitions/record-history.ts`, from: "withHistory(next.tag, undefined)", to: "next.tag" },
+    ],
+    killer: byTest(historyTests, "is dropped by a transition"),
+  },
+  {
+    name: "history-counts-toward-limit",
+    rule: "R40",
+    breaks: "the size of a history makes a transition fail",
+    rewrites: [{ file: `${actors}/transitions/work-limits.ts`, from: "withoutDiagnostics(tag)", to: "tag" }],
+    killer: byTest(historyTests, "does not count toward"),
+  },
+  {
+    name: "history-fails-transaction",
+    rule: "R40",
+    breaks: "the sizes of several histories make a transaction fail",
+    rewrites: [{ file: `${actors}/transitions/shed-diagnostics.ts`, from: "withoutDiagnostics(tag)", to: "tag" }],
+    killer: byTest(historyTests, "yields to a transaction"),
+  },
+  {
+    name: "cancellation-replaces-result",
+    rule: "R41",
+    breaks: "a cancellation replaces a result that was already accepted",
+    rewrites: [{ file: `${actors}/repair/repair.ts`, from: "effect.result !== undefined", to: "false" }],
+    killer: byTest(repairTests, "of concurrent cancellations"),
+  },
+  {
+    name: "alarm-fires-during-pause",
+    rule: "R41",
+    breaks: "a node whose store has missed a pause fires an alarm",
+    rewrites: [{ file: `${actors}/transitions/consume-work.ts`, from: "activeWorkOf(tag).alarms", to: "tag.alarms" }],
+    killer: byTest(repairTests, "has missed a pause"),
+  },
+  {
+    name: "resume-keeps-alarm-identity",
+    rule: "R41",
+    breaks: "nodes that have missed a pause never fire the alarm that it held",
+    rewrites: [{ file: `${actors}/repair/repair.ts`, from: "alarms: renewed", to: "alarms" }],
+    killer: byTest(repairTests, "has missed a pause"),
+  },
+  {
+    name: "listing-trusts-local-store",
+    rule: "R41",
+    breaks: "an instance is listed for a value that was never chosen",
+    rewrites: [{ file: `${actors}/repair/list-instances.ts`, from: "hasCondition(tag, condition)", to: "true" }],
+    killer: byTest(repairTests, "lists each paused"),
+  },
+];
