@@ -28,11 +28,10 @@ export interface HistoryEntry {
   readonly source?: string | undefined;
   /** The user with whose permissions it ran, if authentication was enabled. */
   readonly user?: string | undefined;
+  /** The input as the schema has returned it. */
   readonly input?: Json | undefined;
   /** Why the input, or the `meta` of the effect, is incomplete or missing. */
   readonly omitted?: "redacted" | "too-large" | undefined;
-  /** Set if `input` was recorded before its validation: the version of the machine for which it is written. */
-  readonly inputVersion?: number | undefined;
   /** The version of the machine that wrote `state`. */
   readonly version: number;
   /** The version that wrote the previous state, if it is another. */
@@ -49,7 +48,7 @@ export interface HistoryEntry {
   readonly work: readonly HistoryWork[];
   /** The number of further items that did not fit in `work`. */
   readonly moreWork?: number | undefined;
-  /** The state afterwards. Absent if a later change was too large to keep. */
+  /** The state afterwards. Absent if a later change was too large to keep, or erased a redacted field. */
   readonly state?: Json | undefined;
   readonly isCreated?: true | undefined;
   readonly isDeleted?: true | undefined;

@@ -52,6 +52,9 @@ interface Outcome extends Pick<ReplayStep, "skipped"> {
   readonly problem?: string | undefined;
 }
 
+/** With `isGiven`, the input comes from the options, and has not been validated. */
+type Call = HistoryEntry & { readonly isGiven?: boolean };
+
 const shownLengthMax = 200;
 
 /**
@@ -72,7 +75,7 @@ export function replay<Machine extends AnyMachine>(
     const given = Object.hasOwn(inputs, sequence) && {
       input: inputs[sequence],
       omitted: undefined,
-      inputVersion: versionOf(machine),
+      isGiven: true,
     };
     const outcome = runEntry(machine, history.id, { ...entry, ...given }, before.state);
     const problem = before.problem ?? outcome.problem;
@@ -98,7 +101,7 @@ function requireFirstEntry(machine: AnyMachine, history: InstanceHistory | undef
   throw new TypeError(`the machine's version must be at least ${newest} for this history, got ${versionOf(machine)}`);
 }
 
-function runEntry(machine: AnyMachine, id: string, entry: HistoryEntry, state: Outcome["state"]): Outcome {
+function runEntry(machine: AnyMachine, id: string, entry: Call, state: Outcome["state"]): Outcome {
   const recorded = migrate(machine, entry.state, entry.version);
   if (entry.cause === "repair") {
     const isReplaced = state === undefined || entry.transition === "replace-state" || entry.transition === "restore";
@@ -115,13 +118,18 @@ function runEntry(machine: AnyMachine, id: string, entry: HistoryEntry, state: O
   return { state: after, problem: problem ?? findWorkDifference(entry, result) };
 }
 
-function runRecorded(machine: AnyMachine, id: string, entry: HistoryEntry, state: string | undefined): TransitionRun {
-  const { transition, atMs: now, seed, alarm, version, inputVersion } = entry;
-  const check = checkTransition(machine, transition, structuredClone(entry.input), inputVersion ?? version);
+function runRecorded(machine: AnyMachine, id: string, entry: Call, state: string | undefined): TransitionRun {
+  const { transition, atMs: now, seed, alarm, version, isGiven = false } = entry;
+  const check = checkTransition(
+    machine,
+    transition,
+    structuredClone(entry.input),
+    isGiven ? versionOf(machine) : version,
+  );
   if (check.kind === "unknown-transition") return { kind: "rejected", message: "the machine has no such transition" };
   // A schema may transform its input, so an input that was recorded after validation must not pass through it again.
   const isMigrated = version < versionOf(machine) && machine.transitions[transition]?.migrateInput !== undefined;
-  const valid = inputVersion === undefined && !isMigrated ? ({ kind: "ok", input: entry.input } as const) : check;
+  const valid = !isGiven && !isMigrated ? ({ kind: "ok", input: entry.input } as const) : check;
   if (valid.kind !== "ok") return { kind: "rejected", message: `invalid input: ${valid.message}` };
   const earlier = version < versionOf(machine) && { version };
   const effect = entry.effect && { ...earlier, ...entry.effect, meta: JSON.stringify(entry.effect.meta) };
@@ -144,7 +152,8 @@ function findWorkDifference(
   );
   return (
     findDifference("delete", isDeleted === true, result.isDeleted === true) ??
-    findDifference("work", work, moreWork === undefined ? all : all.slice(0, work.length))
+    findDifference("work", work, moreWork === undefined ? all : all.slice(0, work.length)) ??
+    findDifference("work.length", work.length + (moreWork ?? 0), all.length)
   );
 }
 

@@ -25,7 +25,7 @@ export const repairs: readonly Mutant[] = [
     name: "history-fails-transaction",
     rule: "R40",
     breaks: "the sizes of several histories make a transaction fail",
-    rewrites: [{ file: `${actors}/transitions/shed-diagnostics.ts`, from: "withoutDiagnostics(tag)", to: "tag" }],
+    rewrites: [{ file: `${actors}/transitions/shed-diagnostics.ts`, from: "reduce(tag)", to: "tag" }],
     killer: byTest(historyTests, "yields to a transaction"),
   },
   {

@@ -51,9 +51,9 @@ export class Storage {
     if (blob !== undefined) this.#largeEntries.set(blob, position);
     const slot = slotCodec.encode(blob ?? entry);
     const stored = await this.#ring.write(position, slot, { ...this.#options, timeoutMs }).catch(catchTrimmed);
-    if (stored !== slot) return await this.#entryIn(stored);
-    if (entry.length <= retainedBytesMax) this.#smallEntries.set(position % this.sizes.ringSize, position);
-    return entry;
+    if (stored === slot && entry.length <= retainedBytesMax)
+      this.#smallEntries.set(position % this.sizes.ringSize, position);
+    return stored === slot ? entry : await this.#entryIn(stored);
   }
 
   /** Frees the space of the entries up to `through`, and prepares their registers for the positions after `end`. */

@@ -1,5 +1,6 @@
 import type { WatchFilter } from "@quorate/replica";
 import { finalResultOf } from "../actors/transitions/final-result.ts";
+import { withoutDiagnostics } from "../actors/transitions/tag-text.ts";
 import { isStateless, parseTag } from "../actors/transitions/tag.ts";
 import { hasMessagesOrEffects } from "../actors/transitions/work-limits.ts";
 
@@ -11,6 +12,7 @@ export const instanceFilter: WatchFilter = {
     if (before.tag === after.tag || Buffer.compare(before.payload, after.payload) !== 0) return false;
     const [earlier, later] = [parseTag(before.tag), parseTag(after.tag)];
     if (earlier.version === later.version && earlier.pausedAt !== later.pausedAt) return true;
+    if (withoutDiagnostics(before.tag) === withoutDiagnostics(after.tag)) return true;
     // Under a different machine version, equal bytes are a different state. If the instance has no pending work, every
     // write is reported.
     return earlier.version === later.version && (hasMessagesOrEffects(earlier) || hasMessagesOrEffects(later));

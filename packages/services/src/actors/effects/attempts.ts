@@ -32,6 +32,9 @@ export function claimableEffects<Effect extends Pick<PendingEffect, "queue" | "c
   });
 }
 
+/** The error of an effect that an administrator has cancelled. */
+export const cancellation = { code: "EFFECT_CANCELLED", message: "cancelled by an administrator" } as const;
+
 /** The error of an attempt whose worker's lease expired. */
 export const lostMessage = "the worker stopped responding during the attempt";
 

@@ -17,6 +17,7 @@ import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../t
 import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
 import {
+  cancellation,
   clockMarginMs,
   retryDelayMs,
   lostMessage,
@@ -200,7 +201,13 @@ async function expireAttempt(
   } else {
     const isCurrent = (each: PendingEffect): boolean => each.result !== undefined && each.at === effect.at;
     const { transition, input } = result;
-    await applyResult(node, register, { effect, transition, input, isCurrent, mayHaveWaited: true }, deadline);
+    const failure = transition === undefined && { cause: causeOfError(cancellation) };
+    await applyResult(
+      node,
+      register,
+      { effect, transition, input, isCurrent, mayHaveWaited: true, ...failure },
+      deadline,
+    );
   }
 }
 

@@ -5,10 +5,7 @@ import { type Delta, applyDelta } from "./delta.ts";
 
 /** The fields that most entries lack. */
 export interface Details
-  extends Pick<
-      HistoryEntry,
-      "source" | "omitted" | "inputVersion" | "previousVersion" | "moreWork" | "isCreated" | "isDeleted"
-    >,
+  extends Pick<HistoryEntry, "source" | "omitted" | "previousVersion" | "moreWork" | "isCreated" | "isDeleted">,
     Pick<Moment, "effect" | "alarm"> {
   /** Default: "user". */
   readonly cause?: HistoryEntry["cause"] | undefined;
@@ -21,7 +18,7 @@ export interface Details
 export interface NewEntry extends Pick<HistoryEntry, "atMs" | "seed" | "transition" | "version" | "fingerprint"> {
   /** As JSON. */
   readonly input: string | null;
-  /** Builds the previous state from the one after this entry. Null if there was none, or if the delta is too large. */
+  /** Builds the previous state from the one after this entry. Null if there was none, or if it is not kept. */
   readonly undo: Delta | null;
   readonly details: Details;
 }
@@ -61,6 +58,19 @@ export function appendEntry(
     start = next;
   }
   return history.slice(start) + separator + line;
+}
+
+export function lastEntryOf(history: string | undefined): string | undefined {
+  return history?.slice(history.lastIndexOf("\n") + 1);
+}
+
+/** Removes the deltas of all entries, so that nothing remains of the earlier states. */
+export function withoutStates(history: string | undefined): string | undefined {
+  const undoIndex = 7;
+  return (
+    history &&
+    (JSON.parse(`[${history}]`) as Line[]).map((line) => JSON.stringify(line.with(undoIndex, null))).join(separator)
+  );
 }
 
 function sequenceAt(history: string, lineStart: number): number {

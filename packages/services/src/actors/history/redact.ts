@@ -18,3 +18,24 @@ export function redactJson(json: string | undefined, { redact = false }: History
     return undefined;
   }
 }
+
+/** Whether the earlier state has a value in a redacted field that the later one lacks. A delta would preserve it. */
+export function erasesSecret(before: string, after: string, { redact = false }: HistoryOptions): boolean {
+  if (typeof redact === "boolean" || !redact.some((name) => before.includes(`${JSON.stringify(name)}:`))) return false;
+  try {
+    const kept = secretsIn(after, redact);
+    return [...secretsIn(before, redact)].some((secret) => !kept.has(secret));
+  } catch {
+    return true;
+  }
+}
+
+function secretsIn(json: string, names: readonly string[]): ReadonlySet<string> {
+  const secrets = new Set<string>();
+  JSON.stringify(JSON.parse(json), (name, value: unknown) => {
+    if (!names.includes(name)) return value;
+    if (value !== null && value !== "") secrets.add(JSON.stringify(value));
+    return undefined;
+  });
+  return secrets;
+}

@@ -55,7 +55,7 @@ const message: Shape = {
   by: optional(text),
   effect: optional(["the name and id of an effect", (value) => findShapeProblem(value, source, "") === undefined]),
 };
-const result: Shape = { transition: name, input: optional(json) };
+const result: Shape = { transition: optional(name), input: optional(json) };
 const rate: Shape = { count: integerAtLeast(1), perMs: integerAtLeast(1) };
 const limit: Shape = {
   key: optional(name),

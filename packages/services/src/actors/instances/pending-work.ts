@@ -42,7 +42,7 @@ export async function pendingWorkOf(
       ...effect,
       stack: stackOf(tag, effect),
       isRunning: effect.claim !== undefined && effect.result === undefined && now < effect.at,
-      ...(effect.result !== undefined && {
+      ...(effect.result?.transition !== undefined && {
         error: `the handler has finished, but transition ${JSON.stringify(effect.result.transition)} cannot run yet`,
       }),
     })),

@@ -1,7 +1,6 @@
 import type { PutStateRequestReceived } from "@quorate/protos/codecs";
 import type { Change } from "@quorate/replica";
 import { requirePermission } from "../../auth/context.ts";
-import { machinePermission } from "../../auth/required-permissions.ts";
 import { keyBytesMax } from "../../base/context.ts";
 import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { clusterSupports } from "../../base/features.ts";
@@ -55,10 +54,7 @@ export async function putState(
   const backupExcess = describeAlarmExcess(restored) ?? findLimitExcess(node, payload, restored);
   if (backupExcess !== undefined) throw invalidArgument("tag", `the instance would have ${backupExcess}`);
   checkSchedules(node, restored);
-  if (restored.pausedAt !== undefined) {
-    requirePermission(node, "putState", machinePermission("admin", machine, id));
-    if (!clusterSupports(node, "instanceHistory")) throw pauseUnsupportedError();
-  }
+  if (restored.pausedAt !== undefined && !clusterSupports(node, "instanceHistory")) throw pauseUnsupportedError();
   const step = repairStepOf("restore", clusterTime(node), node.caller.actor);
   const recorded = { machine: node.machines.get(machine) ?? { fingerprint: "" }, host: node, step };
 

@@ -95,7 +95,7 @@ export async function applyMessages(
   const bySender = Map.groupBy(progress.delivered, ({ delivery }) => delivery.sender);
   for (const [register, draft] of drafts) {
     const { outbox, write } = draft.finish(keysOf(bySender.get(register) ?? []));
-    outboxes.set(register, draft.isPaused ? [] : outbox);
+    outboxes.set(register, draft.pausedAt === undefined ? outbox : []);
     if (write !== undefined) writes.set(register, write.payload);
     if (write?.tag !== undefined) tags.set(register, write.tag);
     if (draft.isOverfilled) overfilled.add(register);

@@ -17,6 +17,8 @@ export class InstanceDraft {
   current: Current | undefined;
   /** Whether a transition took the outbox beyond its limits. */
   isOverfilled = false;
+  /** Kept apart like the outbox that it holds. */
+  readonly pausedAt: number | undefined;
   readonly #stored: Current | undefined;
   readonly #valueBytesMax: number;
   readonly #outbox: PendingMessage[];
@@ -26,6 +28,7 @@ export class InstanceDraft {
 
   constructor(stored: Current | undefined, { valueBytesMax }: { readonly valueBytesMax: number }) {
     const { outbox = [], ...others } = parseTag(stored?.tag);
+    this.pausedAt = others.pausedAt;
     this.#stored = stored;
     this.#valueBytesMax = valueBytesMax;
     this.#outbox = [...outbox];
@@ -33,10 +36,6 @@ export class InstanceDraft {
     const tag = outbox.length === 0 ? stored?.tag : encodeTag(others);
     this.current = stored && { payload: stored.payload, revision: stored.revision, version: stored.version, tag };
     this.#bytes = instanceBytes(undefined, stored?.tag) - instanceBytes(undefined, this.current?.tag);
-  }
-
-  get isPaused(): boolean {
-    return parseTag(this.current?.tag).pausedAt !== undefined;
   }
 
   /** Whether the outbox uses enough of its limits to be the reason why a transition does not fit. */
@@ -78,7 +77,7 @@ export class InstanceDraft {
     if (this.current === undefined || (!this.#isChanged && outbox.length === this.#outbox.length)) {
       return { outbox, write: undefined };
     }
-    const write = writeWithTag(this.current, { ...parseTag(this.current.tag), outbox });
+    const write = writeWithTag(this.current, { ...parseTag(this.current.tag), outbox, pausedAt: this.pausedAt });
     return { outbox, write: write.kind === "delete" && this.#stored === undefined ? undefined : write };
   }
 }

@@ -5,7 +5,7 @@ import { actor, createActorNode, executeStep, messageTo } from "../instances/act
 import { deleteState } from "../instances/delete-state.ts";
 import { putState } from "../instances/put-state.ts";
 import { describeInstance, readHistory } from "./describe.ts";
-import { pause, replaceState } from "./repair.ts";
+import { pause, replaceState, resume } from "./repair.ts";
 
 function start(history: AnyMachine["history"], valueBytesMax = 2 ** 20) {
   const machine = defineMachine({ ...actor, history } as never) as AnyMachine;
@@ -60,6 +60,25 @@ it.each([
   expect(await storedTag()).not.toContain("top secret");
 });
 
+it("does not keep a redacted value that has left the state", async () => {
+  const { run, history, storedTag } = start({ redact: ["card"] });
+  for (const state of [{ card: null }, { card: "top secret" }, { card: "top secret", n: 1 }]) await run({ state });
+  expect((await history()).entries[0]?.state).toEqual({ card: null });
+  await run({ state: { n: 1, card: "top secret" } });
+  await run({ state: "charged" });
+  expect(JSON.stringify([await storedTag(), await history()])).not.toContain("secret");
+});
+
+it("deleting a paused instance does not release its messages", async () => {
+  const { node, run, tag } = start(true);
+  await run({ state: 1, send: [messageTo("b")] });
+  await pause(node, instance, farDeadline());
+  await run({ delete: true });
+  expect((await tag()).pausedAt).toBeDefined();
+  await resume(node, instance, farDeadline());
+  expect(await tag()).toEqual({ outbox: [expect.objectContaining({ id: "b" })] });
+});
+
 it("stays within its size, and omits what is too large for an entry", async () => {
   const { run, history, tag } = start({ entries: 1_000, bytes: 1_024 });
   for (let index = 0; index < 30; index++) {
@@ -90,7 +109,7 @@ it("yields to a transaction that would be too large with it", async () => {
   expect(await txn(ids.map((id) => Object.assign(executeStep({ state: 3 }), { id })))).toMatchObject({
     succeeded: true,
   });
-  expect(await history("i1")).toMatchObject({ status: "live", entries: [] });
+  expect(await history("i1")).toMatchObject({ start: 2, entries: [{ sequence: 3 }] });
 });
 
 it("lasts as long as the final result", async () => {

@@ -1,5 +1,5 @@
 import { services } from "@quorate/protos/codecs";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import { JobCluster } from "../effects/effects.test-support.ts";
 
 const { Instance } = services;
@@ -13,7 +13,6 @@ const list = (condition: string, more: object = {}) => jobs.nodes.call("b", Inst
 beforeEach(async () => {
   jobs = await JobCluster.start();
 });
-afterEach(() => jobs.nodes.close());
 
 it("lists a retrying effect with its cause, and ends its backoff", async () => {
   await jobs.startEffects("1", { charge: slowRetry });
@@ -37,6 +36,15 @@ it("a cancellation runs onError, also during a pause, and the worker's result th
   expect(await jobs.state("1")).toMatchObject([{ code: "EFFECT_CANCELLED", attempts: 1 }]);
   expect(await jobs.complete("a", claimed, "paid")).toBe(false);
   await expect(jobs.nodes.call("b", Instance.CancelEffect, charge)).rejects.toThrow("no pending effect");
+});
+
+it("a cancelled effect without onError is listed as a failure", async () => {
+  await jobs.startEffects("1", { charge: { onError: undefined } });
+  await jobs.nodes.call("b", Instance.CancelEffect, charge);
+  expect([await jobs.pendingEffects("1"), await jobs.failureCauses()]).toMatchObject([
+    [],
+    [{ code: "EFFECT_CANCELLED" }],
+  ]);
 });
 
 it("of concurrent cancellations, one takes effect", async () => {

@@ -7,7 +7,7 @@ import { clusterSupports } from "../../base/features.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
 import { randomId } from "../../base/random.ts";
 import { checkSize, checkText, quoteForMessage } from "../../kv/kv.ts";
-import { remainingBackoffMs, withResult } from "../effects/attempts.ts";
+import { cancellation, remainingBackoffMs, withResult } from "../effects/attempts.ts";
 import type { EffectContext } from "../effects/context.ts";
 import { expireAttempts } from "../effects/results.ts";
 import { parseJson, registerOfInstance, requireMachine } from "../instances/execute.ts";
@@ -36,8 +36,6 @@ export interface RepairResult {
 /** The new content of an instance, a refusal, or undefined if there is nothing to do. */
 type Edit = { readonly tag: Tag; readonly payload?: Uint8Array; readonly source?: string } | ServiceError | undefined;
 
-const cancellation = { code: "EFFECT_CANCELLED", message: "cancelled by an administrator" };
-
 export function pause(node: EffectContext, instance: Instance, deadline: number): Promise<RepairResult> {
   return repair(node, instance, "pause", deadline, (tag, now) => {
     if (!clusterSupports(node, "instanceHistory")) return pauseUnsupportedError();
@@ -59,7 +57,7 @@ export function resume(node: EffectContext, instance: Instance, deadline: number
 
 export function retryEffect(node: EffectContext, request: EffectRequest, deadline: number): Promise<RepairResult> {
   return repairEffect(node, request, "retry-effect", deadline, (effect, now) =>
-    effect.claim === undefined && remainingBackoffMs(effect, now) > 0 ? [{ ...effect, at: now }] : undefined,
+    effect.claim === undefined && remainingBackoffMs(effect, now) > 0 ? { ...effect, at: now } : undefined,
   );
 }
 
@@ -71,9 +69,8 @@ export async function cancelEffect(
 ): Promise<RepairResult> {
   const result = await repairEffect(node, request, "cancel-effect", deadline, ({ error: _, ...effect }, now) => {
     if (effect.result !== undefined) return undefined;
-    if (effect.onError === undefined) return [];
     const input = JSON.stringify({ ...cancellation, attempts: effect.attempt } satisfies EffectError);
-    return [withResult(effect, { transition: effect.onError, input }, now)];
+    return withResult(effect, { transition: effect.onError, input }, now);
   });
   // The caller expects `onError` to have run. If it cannot run now, the voters retry it.
   const applying = expireAttempts(node, instanceRegister(request.machine, request.id));
@@ -118,7 +115,7 @@ async function repairEffect(
   request: EffectRequest,
   action: string,
   deadline: number,
-  replace: (effect: PendingEffect, now: number) => readonly PendingEffect[] | undefined,
+  replace: (effect: PendingEffect, now: number) => PendingEffect | undefined,
 ): Promise<RepairResult> {
   checkText("effect", request.effect, keyBytesMax);
   return await repair(node, request, action, deadline, ({ effects = [], ...others }, now) => {
@@ -128,10 +125,10 @@ async function repairEffect(
       const problem = `${describe(request)} has no pending effect ${quoteForMessage(request.effect)}`;
       return new ServiceError("NAME_NOT_FOUND", `${problem}; if it has failed, see \`quorate failures list\``);
     }
-    const replacements = replace(effect, now);
-    if (replacements === undefined) return undefined;
+    const replacement = replace(effect, now);
+    if (replacement === undefined) return undefined;
     return {
-      tag: { ...others, effects: effects.flatMap((each) => (each === effect ? replacements : each)) },
+      tag: { ...others, effects: effects.map((each) => (each === effect ? replacement : each)) },
       source: effect.name,
     };
   });
@@ -150,7 +147,9 @@ async function repair(
   const [now, { actor, known }] = [clusterTime(node), node.caller];
   const change: Change<Edit> = (current) => {
     if (current instanceof PendingDecision) return current as PendingDecision<never>;
-    if (current === undefined || isStateless(current))
+    // A pause also holds the messages of an instance that has been deleted since.
+    const isHeld = action === "resume" && parseTag(current?.tag).pausedAt !== undefined;
+    if (current === undefined || (isStateless(current) && !isHeld))
       return { kind: "keep", output: new ServiceError("KEY_NOT_FOUND", `${describe(instance)} has no stored state`) };
     const output = edit(parseTag(current.tag), now, current);
     if (output === undefined || output instanceof ServiceError) return { kind: "keep", output };

@@ -7,7 +7,7 @@ import { randomId } from "../../base/random.ts";
 import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
 import { finalResultOf, finishedRejection, rejectFinalResult } from "./final-result.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
-import { type MachineFacts, type Step, authorOf, operationIdOf } from "./job.ts";
+import { type MachineFacts, type Step, authorOf, hasStepCaller, operationIdOf } from "./job.ts";
 import { hasSchedules, schedulesUnsupported, withFirstRuns } from "./recurrence.ts";
 import { inheritFromReplaced, resolveIfPending } from "./replacement.ts";
 import {
@@ -67,15 +67,13 @@ export function toDecision(
   return tag === decision.tag ? decision : { ...decision, tag };
 }
 
-/** The end of an alarm or effect writes the instance anyway, so its transition is recorded even if it changes nothing. */
+/** No client sees the result of an alarm, message or effect, so its transition is recorded even if it changes nothing. */
 function payloadToRecord(
   result: RunnerResult,
   current: Stored | undefined,
   { step, machine, host }: Writer,
 ): Uint8Array | undefined {
-  const cause = step[9]?.cause;
-  if ((cause !== "alarm" && cause !== "effect") || result.kind === "rejected" || result.isDeleted === true)
-    return undefined;
+  if (!hasStepCaller(step) || result.kind === "rejected" || result.isDeleted === true) return undefined;
   return historyOptionsOf(machine, host) && unlessStateless(current)?.payload;
 }
 
@@ -215,14 +213,14 @@ function createPendingWork({ send = [], effects = {} }: Applied, current: Stored
 
 function buildNextTag(before: Tag, result: Applied, added: Tag, writer: Writer): Tag {
   const outbox = [...(before.outbox ?? []), ...(added.outbox ?? [])];
+  const { pausedAt, stacks } = before;
   const { state, output, keepResultMs: keepMs } = result;
   if (keepMs !== undefined && state !== undefined) {
-    return { outbox, result: { state, output, version: writer.machine.version, keepMs } };
+    return { outbox, pausedAt, result: { state, output, version: writer.machine.version, keepMs } };
   }
-  if (result.isDeleted === true) return { outbox };
+  if (result.isDeleted === true) return { outbox, pausedAt };
   const kept = (before.effects ?? []).filter(({ name }) => !Object.hasOwn(result.effects ?? {}, name));
   const alarms = result.alarms === undefined ? (before.alarms ?? {}) : applyAlarmChanges(before, result.alarms, writer);
-  const { pausedAt, stacks } = before;
   return {
     version: writer.machine.version,
     alarms,

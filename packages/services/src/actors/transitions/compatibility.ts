@@ -106,7 +106,11 @@ async function checkState(
 async function checkEffect(machine: HostedMachine, id: string, effect: PendingEffect): Promise<string | undefined> {
   const { result, code, at, onDone, onError } = effect;
   if (result !== undefined) {
-    return await checkCall(machine, machine, { ...result, machine: machine.name, id, code, at, effect });
+    const { transition, input } = result;
+    return (
+      transition &&
+      (await checkCall(machine, machine, { transition, input, machine: machine.name, id, code, at, effect }))
+    );
   }
   const missing = [onDone, onError].find((name) => name !== undefined && !Object.hasOwn(machine.transitions, name));
   if (missing !== undefined)

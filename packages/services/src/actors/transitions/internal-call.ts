@@ -91,8 +91,10 @@ export async function prepareCall(
       ? rolloutRetry
       : { kind: "failed", reason: "MACHINE_OUTDATED", message: newer };
   }
+  // The history must not record the fields that the schema removes.
+  const isRecorded = Boolean(machine.history ?? node.recordsHistory);
   const isDeferred =
-    mayDeferCheck && machine.acceptsUncheckedInput === true && machine.transitions[transition] === true;
+    mayDeferCheck && !isRecorded && machine.acceptsUncheckedInput === true && machine.transitions[transition] === true;
   const check = isDeferred
     ? ({ kind: "ok", input: call.input } as const)
     : await node.deadlines.within(deadline, checkCallInput(machine, call, stamp), runnerBusyError);
@@ -105,7 +107,7 @@ export async function prepareCall(
     const span =
       call.trace === undefined ? undefined : node.tracing?.resume?.(`${name}.${transition}`, call.trace, register);
     const traced = withTrace(step, span?.traceparent ?? call.trace);
-    const whole = (machine.history ?? node.recordsHistory) ? withStepCaller(traced, callerOf(call)) : traced;
+    const whole = isRecorded ? withStepCaller(traced, callerOf(call)) : traced;
     const change = machine.change(id, isDeferred ? withUncheckedInput(whole, stamp.inputVersion) : whole, node);
     const bounded = remainingRolloutMs(node, call.at) > 0 ? change : failIfOutdated(change);
     return { kind: "ready", change: endingSpan(withStateSizeLimit(bounded, node.valueBytesMax), span) };

@@ -49,6 +49,10 @@ export type Step = readonly [
 /** What the history records as the cause of a step, unless a client called it. */
 export type StepCaller = Pick<HistoryEntry, "cause" | "source">;
 
+export function hasStepCaller(step: Step): boolean {
+  return step[9] !== undefined;
+}
+
 export function withStepCaller(step: Step, caller: StepCaller): Step {
   const [
     transition,

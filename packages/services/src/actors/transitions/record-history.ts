@@ -2,8 +2,8 @@ import type { HistoryOptions, TransitionWork } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { clusterSupports } from "../../base/features.ts";
 import { computeDelta } from "../history/delta.ts";
-import { type NewEntry, appendEntry } from "../history/format.ts";
-import { redactJson } from "../history/redact.ts";
+import { type NewEntry, appendEntry, withoutStates } from "../history/format.ts";
+import { erasesSecret, redactJson } from "../history/redact.ts";
 import { summarizeWork } from "../history/work.ts";
 import { finalResultOf } from "./final-result.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
@@ -49,9 +49,10 @@ export function tagWithHistory(
   const after = options && storedStateOf(next);
   if (options === undefined || after === undefined) return withHistory(next.tag, undefined);
   const before = storedStateOf(current);
-  const [transition, given, now, seed, by, effect, inputVersion, alarm, , caller] = step;
+  const [transition, given, now, seed, by, effect, , alarm, , caller] = step;
   const [input, meta] = [redactJson(given ?? undefined, options), redactJson(effect?.meta, options)];
   const work = summarizeWork(started);
+  const forgets = before !== undefined && erasesSecret(before.state, after.state, options);
   const entry: NewEntry = {
     atMs: now ?? 0,
     seed: seed ?? 0,
@@ -59,13 +60,12 @@ export function tagWithHistory(
     version: after.version,
     fingerprint: machine.fingerprint,
     input: input ?? null,
-    undo: before === undefined ? null : computeDelta(after.state, before.state),
+    undo: before === undefined || forgets ? null : computeDelta(after.state, before.state),
     details: {
       cause: caller?.cause,
       source: caller?.source,
       by: by ?? undefined,
       omitted: input === (given ?? undefined) && meta === effect?.meta ? undefined : "redacted",
-      inputVersion: inputVersion ?? undefined,
       previousVersion: before?.version === after.version ? undefined : before?.version,
       effect: effect ? { ...effect, meta } : undefined,
       alarm: alarm ?? undefined,
@@ -73,10 +73,11 @@ export function tagWithHistory(
         work.length === 0 ? undefined : work.slice(0, workItemsMax).map((each) => [each.kind, each.name, each.target]),
       moreWork: work.length > workItemsMax ? work.length - workItemsMax : undefined,
       isCreated: before === undefined || undefined,
-      isDeleted: isStateless(next) || undefined,
+      isDeleted: started.isDeleted,
     },
   };
-  return withHistory(next.tag, appendEntry(historyOf(current?.tag), entry, options));
+  const history = historyOf(current?.tag);
+  return withHistory(next.tag, appendEntry(forgets ? withoutStates(history) : history, entry, options));
 }
 
 /** The state or the final state in a register, as JSON, and the version of the machine that wrote it. */

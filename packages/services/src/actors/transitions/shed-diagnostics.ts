@@ -1,24 +1,40 @@
 import { OperationError, type Transform } from "@quorate/replica";
-import { withoutDiagnostics } from "./tag-text.ts";
+import { lastEntryOf } from "../history/format.ts";
+import { historyOf, withHistory, withoutDiagnostics } from "./tag-text.ts";
 
-/** Runs a transaction. If it is too large with the histories and stacks of its instances, it drops them (R40). */
+/**
+ * Runs a transaction. If it is too large with the histories of its instances, it keeps only the last entry of each, or
+ * else drops them and the stacks (R40).
+ */
 export async function sheddingDiagnostics<Output>(
   transform: Transform<Output>,
   transact: (transform: Transform<Output>) => Promise<Output>,
 ): Promise<Output> {
-  try {
-    return await transact(transform);
-  } catch (error) {
-    if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE" || error.outcome !== "not-applied")
-      throw error;
+  let attempt = transform;
+  for (const reduce of reductions) {
+    try {
+      return await transact(attempt);
+    } catch (error) {
+      if (!(error instanceof OperationError) || error.reason !== "VALUE_TOO_LARGE" || error.outcome !== "not-applied")
+        throw error;
+    }
+    attempt = withReducedTags(transform, reduce);
   }
-  return await transact(async (...contents) => {
-    const resolution = await transform(...contents);
+  return await transact(attempt);
+}
+
+type Reduction = (tag: string) => string | undefined;
+
+const reductions: readonly Reduction[] = [(tag) => withHistory(tag, lastEntryOf(historyOf(tag))), withoutDiagnostics];
+
+function withReducedTags<Output>(transform: Transform<Output>, reduce: Reduction): Transform<Output> {
+  return async (contents) => {
+    const resolution = await transform(contents);
     const tags = new Map<string, string>();
     for (const [register, tag] of resolution.tags ?? []) {
-      const reduced = withoutDiagnostics(tag);
+      const reduced = reduce(tag);
       if (reduced !== undefined) tags.set(register, reduced);
     }
     return { ...resolution, tags };
-  });
+  };
 }

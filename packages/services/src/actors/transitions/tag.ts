@@ -88,7 +88,8 @@ export interface PendingEffect extends StartedEffect, Origin {
 
 /** The call of an effect's `onDone` or `onError` transition. */
 export interface StoredResult {
-  readonly transition: string;
+  /** Absent if an effect without `onError` was cancelled, and is to become a failure. */
+  readonly transition?: string | undefined;
   /** The input as JSON. */
   readonly input?: string | undefined;
 }
@@ -237,12 +238,13 @@ export function writeWithTag(current: Pick<Current, "payload">, tag: Tag): Insta
 }
 
 /**
- * Deletes the state, alarms and effects of an instance. Its messages and `result` stay in a stateless register, and its
- * history stays with the result.
+ * Deletes the state, alarms and effects of an instance. Its messages and `result` stay in a stateless register. A pause
+ * stays with the messages, and the history with the result.
  */
-export function deletionWrite({ outbox = [], history }: Tag, result?: FinalResult): InstanceWrite {
+export function deletionWrite({ outbox = [], pausedAt, history }: Tag, result?: FinalResult): InstanceWrite {
   if (outbox.length === 0 && result === undefined) return { kind: "delete" };
-  return { kind: "write", payload: new Uint8Array(), tag: encodeTag({ outbox, result, history: result && history }) };
+  const kept = { outbox, result, pausedAt: outbox.length > 0 ? pausedAt : undefined, history: result && history };
+  return { kind: "write", payload: new Uint8Array(), tag: encodeTag(kept) };
 }
 
 /** The alarms of an instance that may fire, by their names. */
