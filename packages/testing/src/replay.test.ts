@@ -49,7 +49,7 @@ beforeAll(async () => {
   await cluster.client.instances.resume(invoice, "1");
   await cluster.advance("1m");
   history = JSON.parse(JSON.stringify(await cluster.client.instances.history(invoice, "1")));
-  stored = (await one.read()).state;
+  stored = (await cluster.client.instances.describe(invoice, "1")).state;
 });
 
 it("reproduces the stored state from the entries of every cause", () => {

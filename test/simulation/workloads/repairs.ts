@@ -81,8 +81,8 @@ export class RepairWorkload implements Workload {
   async findUnfinishedWork({ client }: ClientProcess): Promise<string | undefined> {
     try {
       for (const id of ids) {
-        const { state, revision } = await client.machine(journal, id).read();
-        if (revision === undefined) continue;
+        const { state, status } = await client.instances.describe(journal, id);
+        if (status === "absent") continue;
         await client.instances.resume(journal, id);
         const unfinished = this.#checkJobs(logOf(state));
         if (unfinished !== undefined) return unfinished;
