@@ -1,7 +1,8 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Client } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { quorate } from "@quorate/harness";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import parcel from "./support/parcel.ts";
@@ -53,5 +54,28 @@ it("state machines run on nodes of release 0.2.0 and current nodes together, and
     await current.upgrade();
     await eventually("the first message", () => current.machine(parcel, "shared").execute("ship"));
     await waitForState("depot", { scans: 1 });
+  });
+});
+
+it("`quorate state` and `doctor` work with a node of release 0.4.0, and the later commands say that it is too old", async () => {
+  const { project, script } = await install("0.4.0");
+  const file = join(project, "parcel.ts");
+  copyFileSync(join(import.meta.dirname, "support/parcel.ts"), file);
+  await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
+    await cluster.form({ name: "n1", script, flags: ["--machines", file] });
+    const env = { QUORATE_ENDPOINTS: cluster.endpoints().join(), QUORATE_TIMEOUT: `${hangMs}ms` };
+    await quorate(["execute", "parcel", "p", "scan"], { env });
+    const state = ["state", "parcel", "p", "-w", "json"];
+    const { stdout } = await quorate(state, { env, script });
+    expect(stdout).toContain('"scans":1');
+    expect(await quorate(state, { env })).toMatchObject({ code: 0, stdout });
+    expect(await quorate(["doctor"], { env })).toMatchObject({
+      stdout: expect.not.stringContaining("instance"),
+      stderr: "",
+    });
+    for (const command of [["history"], ["instances", "pause"]]) {
+      const { stderr } = await quorate([...command, "parcel", "p"], { env });
+      expect(stderr).toMatch(/older release.*UNIMPLEMENTED, outcome: not-applied/);
+    }
   });
 });

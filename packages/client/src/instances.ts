@@ -97,7 +97,7 @@ export interface Instances {
   cancelEffect(machine: AnyMachine | string, id: string, effect: string, options?: CallOptions): Promise<RepairResult>;
   /** Holds the alarms, outgoing messages and waiting effects. Calls, incoming messages and running attempts continue. */
   pause(machine: AnyMachine | string, id: string, options?: CallOptions): Promise<RepairResult>;
-  /** Ends a pause. */
+  /** Ends a pause, also that of a deleted instance whose messages are still held. */
   resume(machine: AnyMachine | string, id: string, options?: CallOptions): Promise<RepairResult>;
   /** Replaces the state without running a transition, and keeps the pending work. */
   replaceState<Machine extends AnyMachine | string>(

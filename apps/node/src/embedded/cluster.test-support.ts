@@ -4,14 +4,14 @@ import { createTempDirectory } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { hangMs } from "@quorate/harness/wait";
 import { onTestFinished, vi } from "vitest";
-import { type OpenNode, open } from "./open.ts";
+import { type EmbeddedNode, open } from "./open.ts";
 import * as settings from "./options.ts";
 import type { OpenOptions } from "./options.ts";
 
 const { readOpenOptions } = settings;
 
 /** Opens a node whose timeouts only detect hangs, including those for which `open()` has no option. */
-export function openEmbeddedNode(options: OpenOptions): Promise<OpenNode> {
+export function openEmbeddedNode(options: OpenOptions): Promise<EmbeddedNode> {
   using _ = vi.spyOn(settings, "readOpenOptions").mockImplementation((given) => {
     const read = readOpenOptions(given);
     return { ...read, startOptions: { ...read.startOptions, requestTimeoutMs: hangMs, reconfigTimeoutMs: hangMs } };
@@ -21,7 +21,7 @@ export function openEmbeddedNode(options: OpenOptions): Promise<OpenNode> {
 
 export interface TestNodes {
   /** Opens a node on a free port, or reopens it on its directory and its previous port. */
-  readonly start: (name: string, options?: OpenOptions) => Promise<OpenNode>;
+  readonly start: (name: string, options?: OpenOptions) => Promise<EmbeddedNode>;
   readonly directoryOf: (name: string) => string;
   /** All messages that the node has logged. */
   readonly logOf: (name: string) => string;
@@ -32,7 +32,7 @@ export function createTestNodes(): TestNodes {
   const { path: folder, remove } = createTempDirectory("nodes");
   const urls = new Map<string, string>();
   const logs = new Map<string, string>();
-  const opening: Promise<OpenNode>[] = [];
+  const opening: Promise<EmbeddedNode>[] = [];
   const finished = new AbortController();
   onTestFinished(async () => {
     finished.abort();

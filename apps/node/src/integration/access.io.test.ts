@@ -19,7 +19,7 @@ import type { Grant } from "@quorate/services/auth/rights";
 import { UserIndex } from "@quorate/services/auth/user-index";
 import { startAuthorizedWatch } from "@quorate/services/watch/authorized-watch";
 import { realClock } from "@quorate/services/testing/platform.test-support";
-import { connectClient } from "./client.test-support.ts";
+import { collect, connectClient } from "./client.test-support.ts";
 
 const reminder = defineMachine({
   name: "reminder",
@@ -48,12 +48,6 @@ async function setUp() {
 }
 
 const notAppliedError = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
-
-async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const found: Item[] = [];
-  for await (const item of items) found.push(item);
-  return found;
-}
 
 describe("access control", () => {
   it("is not enforced until authentication is enabled", async () => {
