@@ -9,24 +9,26 @@ import { type ClusterLessonEntry, clusterLessons } from "./lessons/index.ts";
 import { Lazy } from "./ui/Lazy.tsx";
 import { HelpSheet, Shell } from "./ui/Shell.tsx";
 import { showToast } from "./ui/announce.ts";
-import { type Route, hashOf, parseRoute, replaceHash } from "./ui/routes.ts";
+import { type Route, consoleHome, hashOf, parseRoute, replaceHash } from "./ui/routes.ts";
 import { copyShareLink } from "./ui/share.ts";
 import { labels } from "./ui/labels.ts";
 
 const loadCluster = async () => (await import("./cluster/index.tsx")).ClusterPage;
 const loadClusterLesson = async () => (await import("./cluster/index.tsx")).ClusterLesson;
 const loadTrace = async () => (await import("./cluster/index.tsx")).TracePage;
-const loadLive = async () => (await import("./live/index.tsx")).LivePage;
+const loadConsole = async () => (await import("./live/index.tsx")).Console;
 
 /** The root component. The URL hash selects the page to show. */
 export function App(): JSX.Element {
-  const [route, setRoute] = useState<Route>(() => parseRoute(location.hash));
+  const [requested, setRequested] = useState<Route>(() => parseRoute(location.hash));
   const [isHelpOpen, setHelpOpen] = useState(false);
   const live = useLiveStatus();
+  // When a node serves the page, the visitor is probably an operator.
+  const route = requested.kind === "start" && live === "there" ? consoleHome : requested;
   const page = useMemo(() => new Page(() => setHelpOpen(true)), []);
   const sharing = useRef<Sharing["current"]>(undefined);
   useEffect(() => {
-    const onHashChange = () => setRoute(parseRoute(location.hash));
+    const onHashChange = () => setRequested(parseRoute(location.hash));
     addEventListener("hashchange", onHashChange);
     return () => removeEventListener("hashchange", onHashChange);
   }, []);
@@ -51,17 +53,15 @@ function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
   if (lesson !== undefined) return <Lazy key={lesson.id} load={loadClusterLesson} props={{ lesson }} />;
   switch (route.kind) {
     case "start":
-      // When a node serves the page, the visitor is probably an operator.
-      if (live === "asking") return <p class="notice">{labels.loading}</p>;
-      return live === "there" ? <Lazy load={loadLive} props={{ base: "../" }} /> : <LandingPage />;
+      return live === "asking" ? <p class="notice">{labels.loading}</p> : <LandingPage />;
     case "code":
     case "run":
     case "lesson":
       return <CodePage page={page} route={route} />;
     case "lessons":
       return <LessonList />;
-    case "live":
-      return <Lazy load={loadLive} props={{ base: "../" }} />;
+    case "console":
+      return <Lazy key="console" load={loadConsole} props={{ base: "../", route }} />;
     case "cluster":
       return <Lazy load={loadCluster} props={{ hash: route.state, onHash: showCluster, sharing }} />;
     case "trace":
@@ -95,7 +95,7 @@ async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<v
     case "lessons":
       return copyShareLink(location.hash);
     case "trace":
-    case "live":
+    case "console":
       return showToast(labels.shareNothing);
   }
 }

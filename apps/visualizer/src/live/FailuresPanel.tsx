@@ -1,10 +1,10 @@
 import type { JSX } from "preact";
-import { useRef, useState } from "preact/hooks";
-import { Button, Panel, Select } from "../ui/controls.tsx";
-import { formatRelativeTime } from "./format.ts";
+import { useState } from "preact/hooks";
+import { Panel, Select } from "../ui/controls.tsx";
+import { Outcome, RepairButtons, useAction } from "./actions.tsx";
+import { InstanceLink, RelativeTime, StackTrace } from "./details.tsx";
 import { Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
 import { type FailureAction, type WorkFailure, fetchFailures, resolveFailure } from "./machine-api.ts";
-import { browserHost } from "./polling.ts";
 import { usePolledRequest } from "./use-polled.ts";
 import { labels } from "./labels.ts";
 import { describeFailedCall } from "./work-text.ts";
@@ -12,61 +12,42 @@ import { describeFailedCall } from "./work-text.ts";
 const text = labels.failures;
 const kinds = ["", "alarm", "message", "effect"];
 const limit = 10;
-const actionTimeoutMs = 10_000;
 
 interface FailuresPanelProps {
   readonly base: string;
-  readonly machines: readonly string[];
+  /** Empty selects all machines. */
+  readonly machine: string;
+  /** Selects one instance. The panel is then hidden until it has something to report. */
+  readonly id?: string;
 }
 
 /** A paginated list of failed alarms, messages and effects, each of which can be retried or discarded. */
-export function FailuresPanel({ base, machines }: FailuresPanelProps): JSX.Element {
-  const [filter, setFilter] = useState({ machine: "", kind: "" });
+export function FailuresPanel({ base, machine, id = "" }: FailuresPanelProps): JSX.Element | null {
+  const [kind, setKind] = useState("");
   const [cursors, setCursors] = useState<readonly string[]>([]);
-  const [outcome, setOutcome] = useState<{ readonly isDone: boolean; readonly message: string }>();
-  const outcomeLine = useRef<HTMLParagraphElement>(null);
-  const query = { ...filter, limit, after: cursors.at(-1) };
+  const query = { machine, id, kind, limit, after: cursors.at(-1) };
   const queryKey = JSON.stringify([base, query]);
   const { value: page, problem, refresh } = usePolledRequest(queryKey, (signal) => fetchFailures(base, query, signal));
-  const updateFilter = (changes: Partial<typeof filter>): void => {
-    setFilter({ ...filter, ...changes });
+  const { outcome, run } = useAction(refresh);
+  const applyAction = (failure: WorkFailure, action: FailureAction): Promise<boolean> =>
+    run(
+      `${action} the ${text.subject(failure)}`,
+      (signal) => resolveFailure(base, failure.failureId, action, signal),
+      () => text.done[action](text.subject(failure)),
+    );
+  const selectKind = (value: string): void => {
+    setKind(value);
     setCursors([]);
   };
-  const applyAction = async (failure: WorkFailure, action: FailureAction): Promise<void> => {
-    const subject = text.subject(failure);
-    try {
-      const response = await resolveFailure(base, failure.failureId, action, AbortSignal.timeout(actionTimeoutMs));
-      const isDone = response.kind === "ok";
-      setOutcome({ isDone, message: isDone ? text.done[action](subject) : labels.refused(response.detail) });
-    } catch {
-      setOutcome({ isDone: false, message: text.unknownOutcome(action, subject) });
-    }
-    // The row with the focused button is about to disappear.
-    outcomeLine.current?.focus();
-    refresh();
-  };
-  const { machine, kind } = filter;
+  const isEmpty = (page?.items.length ?? 0) === 0 && cursors.length === 0;
+  if (id !== "" && isEmpty && outcome === undefined && problem === undefined) return null;
+  const filter = (
+    <Select label={text.kind} value={kind} values={kinds} textOf={formatFilterValue} onValue={selectKind} />
+  );
   return (
-    <Panel label={text.title} class="live-panel live-wide">
-      <form class="live-query" onSubmit={(event) => event.preventDefault()}>
-        <Select
-          label={labels.instances.machine}
-          value={machine}
-          values={[...new Set(["", ...machines, machine])]}
-          textOf={formatFilterValue}
-          onValue={(value) => updateFilter({ machine: value })}
-        />
-        <Select
-          label={text.kind}
-          value={kind}
-          values={kinds}
-          textOf={formatFilterValue}
-          onValue={(value) => updateFilter({ kind: value })}
-        />
-      </form>
-      <p ref={outcomeLine} role="status" tabIndex={-1} class={outcome?.isDone === false ? "live-warn" : "live-note"}>
-        {outcome?.message ?? text.subtitle}
-      </p>
+    <Panel label={text.title} class="live-panel live-wide" head={id === "" && filter}>
+      <p class="live-note">{text.subtitle}</p>
+      <Outcome outcome={outcome} />
       <Problem problem={problem} />
       {page === undefined && problem === undefined && <p class="live-note">{labels.pages.loading}</p>}
       {page?.items.length === 0 && (
@@ -92,24 +73,15 @@ export function FailuresPanel({ base, machines }: FailuresPanelProps): JSX.Eleme
 
 interface FailureRowProps {
   readonly failure: WorkFailure;
-  readonly onAction: (action: FailureAction) => Promise<void>;
+  readonly onAction: (action: FailureAction) => Promise<unknown>;
 }
 
 function FailureRow({ failure, onAction }: FailureRowProps): JSX.Element {
-  const [step, setStep] = useState<"idle" | "confirming" | "busy">("idle");
-  const { machine, id, kind, reason, message, failedAtMs, count } = failure;
-  const runAction = (action: FailureAction): void => {
-    setStep("busy");
-    void onAction(action).then(() => setStep("idle"));
-  };
-  const busy = step === "busy" ? text.busy : undefined;
-  const buttonProps = (label: string) => ({ label, name: `${label}: ${text.subject(failure)}`, reason: busy });
-  // Confirmation swaps the buttons' positions, so that a double click cannot discard a failure.
-  const isConfirming = step === "confirming";
+  const { machine, id, kind, reason, message, stack, failedAtMs, count } = failure;
   return (
     <tr role="row">
       <th scope="row" role="rowheader" class="mono">
-        {machine}/{id}
+        <InstanceLink machine={machine} id={id} />
       </th>
       <td role="cell" data-name={text.work} class="live-long">
         {kind} <span class="mono">{describeFailedCall(failure)}</span>
@@ -117,23 +89,18 @@ function FailureRow({ failure, onAction }: FailureRowProps): JSX.Element {
       <td role="cell" data-name={text.cause} class="live-long">
         {message}
         <small>{reason}</small>
+        <StackTrace stack={stack} />
       </td>
       <td role="cell" data-name={text.failed}>
-        <time title={new Date(failedAtMs).toLocaleString()}>
-          {formatRelativeTime(Math.min(0, failedAtMs - browserHost.now()))}
-        </time>
+        <RelativeTime atMs={failedAtMs} isPast />
         {count > 1 && <small>{text.times(count)}</small>}
       </td>
       <td role="cell" class="live-actions">
-        <Button
-          {...buttonProps(isConfirming ? text.confirm : text.retry)}
-          kind={isConfirming ? "danger" : "plain"}
-          onPress={() => runAction(isConfirming ? "discard" : "retry")}
-        />
-        <Button
-          {...buttonProps(isConfirming ? text.cancel : text.discard)}
-          kind={isConfirming ? "plain" : "danger"}
-          onPress={() => setStep(isConfirming ? "idle" : "confirming")}
+        <RepairButtons
+          text={text.buttons}
+          subject={text.subject(failure)}
+          onRetry={() => onAction("retry")}
+          onRemove={() => onAction("discard")}
         />
       </td>
     </tr>

@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { Panel, Select } from "../ui/controls.tsx";
 import { formatJson } from "./format.ts";
-import { InstanceDetails } from "./InstanceDetails.tsx";
+import { type ConsoleRoute, consoleHash, replaceHash } from "../ui/routes.ts";
 import { Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
 import { type Instance, fetchInstances } from "./machine-api.ts";
 import { usePolledRequest } from "./use-polled.ts";
@@ -14,22 +14,28 @@ const summaryLengthMax = 160;
 
 interface InstancesPanelProps {
   readonly base: string;
+  readonly route: ConsoleRoute;
   readonly machines: readonly string[];
 }
 
-/** A paginated list of the instances of one machine. It polls one page, and the pending work of one open instance. */
-export function InstancesPanel({ base, machines }: InstancesPanelProps): JSX.Element {
-  const [filter, setFilter] = useState({ machine: machines[0] ?? "", prefix: "", limit: 10 });
+/** A paginated list of the instances of one machine. It polls one page. */
+export function InstancesPanel({ base, route, machines }: InstancesPanelProps): JSX.Element {
+  const requested = { machine: route.machine || (machines[0] ?? ""), prefix: route.id };
+  const [filter, setFilter] = useState({ ...requested, limit: 10 });
   const [cursors, setCursors] = useState<readonly string[]>([]);
-  const [openId, setOpenId] = useState<string>();
+  useEffect(() => {
+    setFilter((before) => ({ ...before, ...requested }));
+    setCursors([]);
+  }, [route]);
   const query = { ...filter, after: cursors.at(-1) };
   const { value: page, problem } = usePolledRequest(JSON.stringify([base, query]), (signal) =>
     fetchInstances(base, query, signal),
   );
   const updateFilter = (changes: Partial<typeof filter>): void => {
-    setFilter({ ...filter, ...changes });
+    const next = { ...filter, ...changes };
+    setFilter(next);
     setCursors([]);
-    setOpenId(undefined);
+    replaceHash(consoleHash("machines", next.machine, next.prefix));
   };
   const { machine, prefix, limit } = filter;
   return (
@@ -49,6 +55,8 @@ export function InstancesPanel({ base, machines }: InstancesPanelProps): JSX.Ele
           values={limits}
           onValue={(value) => updateFilter({ limit: value })}
         />
+        {/* A finished instance is not in the list. */}
+        {prefix !== "" && <a href={consoleHash("instance", machine, prefix)}>{text.open}</a>}
       </form>
       <Problem problem={problem} />
       {page === undefined && problem === undefined && <p class="live-note">{labels.pages.loading}</p>}
@@ -58,16 +66,7 @@ export function InstancesPanel({ base, machines }: InstancesPanelProps): JSX.Ele
       {page !== undefined && page.items.length > 0 && (
         <Table label={text.title} class="live-instances" columns={[text.id, text.state, text.pending, text.version]}>
           {page.items.map((instance) => (
-            <InstanceRows
-              key={instance.id}
-              instance={instance}
-              onToggle={() => setOpenId(instance.id === openId ? undefined : instance.id)}
-              details={
-                instance.id === openId ? (
-                  <InstanceDetails base={base} machine={machine} instance={instance} />
-                ) : undefined
-              }
-            />
+            <InstanceRow key={instance.id} machine={machine} instance={instance} />
           ))}
         </Table>
       )}
@@ -76,43 +75,22 @@ export function InstancesPanel({ base, machines }: InstancesPanelProps): JSX.Ele
   );
 }
 
-interface InstanceRowsProps {
-  readonly instance: Instance;
-  /** Undefined while the instance is collapsed. */
-  readonly details: JSX.Element | undefined;
-  readonly onToggle: () => void;
-}
-
-function InstanceRows({
-  instance: { id, state, version, pending },
-  details,
-  onToggle,
-}: InstanceRowsProps): JSX.Element {
+function InstanceRow({ machine, instance }: { readonly machine: string; readonly instance: Instance }): JSX.Element {
+  const { id, state, version, pending } = instance;
   return (
-    <>
-      <tr role="row">
-        <th scope="row" role="rowheader">
-          <button type="button" class="live-disclosure mono" aria-expanded={details !== undefined} onClick={onToggle}>
-            {id}
-          </button>
-        </th>
-        <td role="cell" data-name={text.state} class="mono live-long">
-          {formatJson(state, summaryLengthMax)}
-        </td>
-        <td role="cell" data-name={text.pending}>
-          {text.counts(pending)}
-        </td>
-        <td role="cell" data-name={text.version}>
-          {version}
-        </td>
-      </tr>
-      {details !== undefined && (
-        <tr role="row">
-          <td role="cell" colSpan={4} class="live-long live-details">
-            {details}
-          </td>
-        </tr>
-      )}
-    </>
+    <tr role="row">
+      <th scope="row" role="rowheader" class="mono">
+        <a href={consoleHash("instance", machine, id)}>{id}</a>
+      </th>
+      <td role="cell" data-name={text.state} class="mono live-long">
+        {formatJson(state, summaryLengthMax)}
+      </td>
+      <td role="cell" data-name={text.pending}>
+        {text.counts(pending)}
+      </td>
+      <td role="cell" data-name={text.version}>
+        {version}
+      </td>
+    </tr>
   );
 }

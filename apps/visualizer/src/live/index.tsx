@@ -1,1 +1,1 @@
-export { LivePage } from "./LivePage.tsx";
+export { Console } from "./Console.tsx";

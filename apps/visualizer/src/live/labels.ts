@@ -1,19 +1,18 @@
 import { formatElapsed, formatTimeOfDay } from "./format.ts";
-import type { FailureAction, Instance, WorkFailure } from "./machine-api.ts";
+import type { Instance, WorkFailure } from "./machine-api.ts";
 import type { MemberInSets } from "./state.ts";
 
-/** The UI strings of the live page. */
+/** The UI strings of the console. */
 export const labels = {
-  title: "Live cluster",
-  titleOf: (name: string): string => `Live: ${name}`,
+  documentTitle: (page: string): string => `${page} · quorate`,
   waiting: "Connecting to the node…",
-  viewpoint: "This page shows the cluster as seen by this node.",
+  viewpoint: (node: string): string => `This page shows the cluster as seen by ${node}.`,
   otherNodes: "Every node serves this page at /ui/ on its --listen-http-url.",
   silent: (sinceMs: number, nowMs: number): string =>
     `No response from this node since ${formatTimeOfDay(sinceMs)} (${formatElapsed(nowMs - sinceMs)}).`,
   silentBefore: "The data below is from its last response.",
   stranger: "This page is not served by a quorate node.",
-  strangerHelp: "Start a node and open the page that it serves: http://127.0.0.1:4280/ui/#live",
+  strangerHelp: "Start a node and open the page that it serves: http://127.0.0.1:4280/ui/",
   refused: (detail: string): string => `The node returned an error: ${detail}.`,
   noResponse: "The node did not respond.",
   noMajority: (reached: number, count: number, needed: number, set: string): string =>
@@ -177,7 +176,7 @@ export const labels = {
     prefix: "ID prefix",
     id: "ID",
     state: "State",
-    stateOf: (id: string): string => `State of ${id}`,
+    open: "Open this ID",
     pending: "Pending",
     version: "Writes",
     counts: (pending: Instance["pending"]): string =>
@@ -186,13 +185,62 @@ export const labels = {
         .join(", ") || "–",
     none: (machine: string, prefix: string): string =>
       `No instances of ${machine}${prefix === "" ? "" : ` with the prefix ${prefix}`}.`,
-    alarms: "Alarms",
-    messages: "Messages",
-    effects: "Effects",
-    nonePending: "None pending.",
-    more: (count: number): string => `${count} more not shown.`,
-    notAddressable: "A browser cannot request the pending work of this ID. Use the command quorate state.",
   },
+
+  attention: {
+    title: "Needs attention",
+    instances: (count: number, hasMore: boolean, condition: string): string =>
+      `${count}${hasMore ? "+" : ""} ${condition} ${count === 1 && !hasMore ? "instance" : "instances"}`,
+    noWorker: (machine: string, type: string, ms: number): string =>
+      `${type} of ${machine} has waited ${formatElapsed(ms)} for a worker`,
+    unknown: (problem: string): string => `Cannot check for stuck instances. ${problem}`,
+  },
+
+  code: {
+    title: "Code on this node",
+    machine: "Machine",
+    version: "Version",
+    fingerprint: "Fingerprint",
+    none: "This node has not loaded any machines.",
+    fromFiles: "Loaded from the node's own files.",
+    running: "Running deployment",
+    deployments: "Deployments",
+    hash: "Hash",
+    status: "Status",
+    deployed: "Deployed",
+    size: "Size",
+    statuses: ["selected", "rollback target"],
+    earlier: "earlier",
+    outdated: "This node is not running the selected deployment.",
+  },
+
+  backlog: {
+    title: "Backlogs and limits",
+    subtitle: "Effects that are due and have not started, longest wait first.",
+    none: "No effect is waiting to start.",
+    effect: "Effect",
+    waiting: "Instances",
+    longest: "Longest wait",
+    limit: "Limit",
+    waitsFor: (isLimited: boolean): string => (isLimited ? "for its limit" : "for a worker"),
+    noLimit: "none",
+  },
+
+  conditions: {
+    retrying: { title: "Retrying", none: "No effect is retrying.", time: "Next attempt" },
+    paused: { title: "Paused", none: "No instance is paused.", time: "Paused" },
+    finished: { title: "Finished", none: "No final results are kept.", time: undefined },
+    effect: "Effect",
+    error: "Last error",
+    running: "running",
+    due: "due",
+  },
+
+  stack: "Stack trace",
+  causedBy: (cause: string): string => `Caused by: ${cause}`,
+  busy: "The request is in progress",
+  unknownOutcome: (request: string): string =>
+    `The request to ${request} may have been applied. Check the result before you repeat it.`,
 
   failures: {
     title: "Failures",
@@ -205,19 +253,13 @@ export const labels = {
     actions: "Actions",
     times: (count: number): string => `${count} times`,
     none: "No failures.",
-    retry: "Retry",
-    discard: "Discard",
-    confirm: "Confirm discard",
-    cancel: "Cancel",
-    busy: "The request is in progress",
+    buttons: { retry: "Retry", remove: "Discard", confirm: "Confirm discard", keep: "Cancel" },
     subject: ({ kind, name, transition, machine, id }: WorkFailure): string =>
       `${kind} ${name ?? transition ?? ""} of ${machine}/${id}`,
     done: {
       retry: (subject: string): string => `Queued the ${subject} for a retry.`,
       discard: (subject: string): string => `Discarded the ${subject}.`,
     },
-    unknownOutcome: (action: FailureAction, subject: string): string =>
-      `The node did not respond. The request to ${action} the ${subject} may have been applied.`,
   },
 
   registers: {

@@ -19,7 +19,7 @@ export interface InstancesQuery extends PageQuery {
   readonly machine: string;
 }
 
-/** The pending work of an instance (`/v1/machines/{machine}/{id}/pending`). Times are Unix times in milliseconds. */
+/** The pending work of an instance. Times are Unix times in milliseconds. */
 export interface PendingWork {
   readonly alarms: readonly {
     readonly name: string;
@@ -36,6 +36,7 @@ export interface PendingWork {
   }[];
   readonly effects: readonly {
     readonly name: string;
+    readonly effectId: string;
     readonly type: string;
     readonly isRunning: boolean;
     readonly attempt: number;
@@ -44,8 +45,30 @@ export interface PendingWork {
     readonly atMs: number;
     readonly queue: string | undefined;
     readonly error: string | undefined;
+    readonly cause?: string | undefined;
+    readonly stack?: string | undefined;
+    readonly limit?: EffectLimit | undefined;
     readonly input: unknown;
   }[];
+}
+
+export interface EffectLimit {
+  readonly key: string | undefined;
+  readonly concurrency: number | undefined;
+  readonly rate: { readonly count: number; readonly perMs: number } | undefined;
+}
+
+export type Condition = "retrying" | "failed" | "paused" | "finished";
+
+/** An instance that has a condition (`/v1/instances`). */
+export interface ListedInstance {
+  readonly machine: string;
+  readonly id: string;
+  readonly effect: string | undefined;
+  readonly error: string | undefined;
+  readonly cause: string | undefined;
+  /** The time of the next attempt, of the failure or of the pause. */
+  readonly atMs: number | undefined;
 }
 
 /** A failed alarm, message or effect (`/v1/failures`). */
@@ -56,6 +79,7 @@ export interface WorkFailure {
   readonly id: string;
   readonly reason: string;
   readonly message: string;
+  readonly stack: string | undefined;
   readonly failedAtMs: number;
   /** How often it has failed. */
   readonly count: number;
@@ -67,9 +91,10 @@ export interface WorkFailure {
   readonly input: unknown;
 }
 
-/** An empty `machine` or `kind` selects all. */
+/** An empty `machine`, `id` or `kind` selects all. */
 export interface FailuresQuery {
   readonly machine: string;
+  readonly id: string;
   readonly kind: string;
   readonly after: string | undefined;
   readonly limit: number;
@@ -87,14 +112,27 @@ export function fetchInstances(
   return fetchJson(url, signal, (fields) => decodePage(fields, "machines", decodeInstance));
 }
 
-export function fetchPendingWork(
+/** Fetches a page of the instances that have a condition. An empty `machine` selects all. */
+export function fetchByCondition(
   base: string,
-  machine: string,
-  id: string,
+  query: {
+    readonly condition: Condition;
+    readonly machine?: string;
+    readonly after?: string | undefined;
+    readonly limit: number;
+  },
   signal: AbortSignal,
-): Promise<ApiResponse<PendingWork>> {
-  const url = `${base}v1/machines/${encodeURIComponent(machine)}/${encodeURIComponent(id)}/pending`;
-  return fetchJson(url, signal, decodePendingWork);
+): Promise<ApiResponse<ListPage<ListedInstance>>> {
+  return fetchJson(`${base}v1/instances?${toSearchParams(query)}`, signal, (fields) =>
+    decodePage(fields, "instances", (each) => ({
+      machine: each.text("machine"),
+      id: each.text("id"),
+      effect: readOptionalText(each, "effect"),
+      error: readOptionalText(each, "error"),
+      cause: readOptionalText(each, "cause"),
+      atMs: each.has("at") ? Date.parse(each.text("at")) : undefined,
+    })),
+  );
 }
 
 export function fetchFailures(
@@ -142,7 +180,19 @@ function decodeInstance(fields: Fields): Instance {
   };
 }
 
-function decodePendingWork(fields: Fields): PendingWork {
+/** Decodes the optional field `limit`. */
+export function readLimit(parent: Fields): EffectLimit | undefined {
+  if (!parent.has("limit")) return undefined;
+  const limit = parent.fields("limit");
+  const rate = limit.has("rate") ? limit.fields("rate") : undefined;
+  return {
+    key: readOptionalText(limit, "key"),
+    concurrency: limit.has("concurrency") ? limit.number("concurrency") : undefined,
+    rate: rate && { count: rate.number("count"), perMs: rate.number("perMs") },
+  };
+}
+
+export function decodePendingWork(fields: Fields): PendingWork {
   return {
     alarms: fields.list("alarms").map((alarm) => ({
       name: alarm.text("name"),
@@ -159,6 +209,7 @@ function decodePendingWork(fields: Fields): PendingWork {
     })),
     effects: fields.list("effects").map((effect) => ({
       name: effect.text("name"),
+      effectId: effect.text("effectId"),
       type: effect.text("type"),
       isRunning: effect.text("status") === "running",
       attempt: effect.number("attempt"),
@@ -166,6 +217,9 @@ function decodePendingWork(fields: Fields): PendingWork {
       atMs: Date.parse(effect.text("at")),
       queue: readOptionalText(effect, "queue"),
       error: readOptionalText(effect, "error"),
+      cause: readOptionalText(effect, "cause"),
+      stack: readOptionalText(effect, "stack"),
+      limit: readLimit(effect),
       input: effect.json("input"),
     })),
   };
@@ -180,6 +234,7 @@ function decodeFailure(fields: Fields): WorkFailure {
     id: fields.text("id"),
     reason: readOptionalText(fields, "code") ?? fields.text("reason"),
     message: fields.text("message"),
+    stack: readOptionalText(fields, "stack"),
     failedAtMs: Date.parse(fields.text("failedAt")),
     count: fields.number("count"),
     name: readOptionalText(fields, "name"),

@@ -113,7 +113,7 @@ export interface PageQuery {
 /** A node's response: the requested value, or the reason why it is unavailable. */
 export type ApiResponse<Value> =
   | { readonly kind: "ok"; readonly value: Value }
-  | { readonly kind: "refused"; readonly reason: string; readonly detail: string };
+  | { readonly kind: "refused"; readonly reason: string; readonly detail: string; readonly mayBeApplied?: boolean };
 
 /** The responses from one poll of a node. */
 export interface PollResult {
@@ -167,14 +167,22 @@ export async function sendRequest<Value>(
   signal: AbortSignal,
   read: (response: Response) => Promise<Value>,
   method = "GET",
+  json?: string,
 ): Promise<ApiResponse<Value>> {
-  const response = await fetch(url, { method, signal, cache: "no-store", redirect: "error" });
+  const content = json === undefined ? {} : { body: json, headers: { "content-type": "application/json" } };
+  const response = await fetch(url, { ...content, method, signal, cache: "no-store", redirect: "error" });
   if (response.ok) return { kind: "ok", value: await read(response) };
   if (response.headers.get("content-type") !== "application/problem+json") {
     throw new StrangeAnswer(`${url} returned status ${response.status} with a body that is not a quorate response`);
   }
   const problem = fieldsOf(await readJson(response));
-  return { kind: "refused", reason: problem.text("reason"), detail: problem.text("detail") };
+  const mayBeApplied = method !== "GET" && problem.json("outcome") !== "not-applied";
+  return {
+    kind: "refused",
+    reason: problem.text("reason"),
+    detail: problem.text("detail"),
+    ...(mayBeApplied && { mayBeApplied }),
+  };
 }
 
 /** Parses the body. Throws {@link StrangeAnswer} if it is not JSON. */

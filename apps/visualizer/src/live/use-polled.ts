@@ -18,7 +18,11 @@ export function usePolling<Result>(
   useEffect(() => {
     const started = startPolling({ ...options, host: browserHost });
     polling.current = started;
-    return () => started.stop();
+    return () => {
+      started.stop();
+      // An action that ends after its page has closed must not restart the polling.
+      polling.current = undefined;
+    };
   }, inputs);
   return () => polling.current?.pollNow();
 }

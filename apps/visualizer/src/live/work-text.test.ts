@@ -5,6 +5,7 @@ import { describePendingWork } from "./work-text.ts";
 
 const effect = {
   name: "mail",
+  effectId: "1",
   type: "email",
   isRunning: false,
   attempts: 5,
@@ -16,7 +17,7 @@ const effect = {
 it.each<[Partial<PendingWork["effects"][number]>, string]>([
   [{ attempt: 0, atMs: 2_000 }, "attempt 1 of 5 is waiting for a worker"],
   [{ attempt: 1, atMs: 30_000, isRunning: true }, "running attempt 1 of 5, timeout in 30 s"],
-  [{ attempt: 2, atMs: 3 * 3_600_000, error: "down" }, "attempt 3 of 5 starts in 3 h; last error: down"],
+  [{ attempt: 2, atMs: 3 * 3_600_000, error: "down" }, "attempt 3 of 5 starts in 3 h"],
   [{ attempt: 2, atMs: -1 }, "attempt 3 of 5 is waiting for a worker"],
   [{ attempt: 5, atMs: -1 }, "attempt 5 of 5 has ended"],
 ])("a pending effect with the fields %j is displayed with the status %j", (fields, status) => {

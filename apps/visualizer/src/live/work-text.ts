@@ -1,5 +1,5 @@
-import { formatJson, formatRelativeTime } from "./format.ts";
-import type { PendingWork, WorkFailure } from "./machine-api.ts";
+import { formatDuration, formatJson, formatRelativeTime } from "./format.ts";
+import type { EffectLimit, PendingWork, WorkFailure } from "./machine-api.ts";
 
 const inputLengthMax = 160;
 
@@ -13,6 +13,7 @@ export interface WorkLine {
 export function describePendingWork(
   { alarms, messages, effects }: PendingWork,
   nowMs: number,
+  isPaused = false,
 ): Readonly<Record<keyof PendingWork, readonly WorkLine[]>> {
   return {
     alarms: alarms.map(({ name, transition, input, atMs }) => ({
@@ -28,7 +29,7 @@ export function describePendingWork(
       const status = first === effect ? describeEffectStatus(effect, nowMs) : `queued behind ${first?.name}`;
       return {
         call: `${effect.name}: ${formatCall(effect.type, effect.input)}`,
-        status: effect.error === undefined ? status : `${status}; last error: ${effect.error}`,
+        status: isPaused && !effect.isRunning ? "held until the instance is resumed" : status,
       };
     }),
   };
@@ -41,8 +42,19 @@ export function describeFailedCall({ name, to, type, transition, input }: WorkFa
   return subject === undefined ? call : `${subject}: ${call}`;
 }
 
+/** Describes a limit, such as "10 at a time, 100 per 1 s". */
+export function describeLimit({ key, concurrency, rate }: EffectLimit): string {
+  return [
+    concurrency && `${concurrency} at a time`,
+    rate && `${rate.count} per ${formatDuration(rate.perMs / 1_000)}`,
+    key && `key ${key}`,
+  ]
+    .filter(Boolean)
+    .join(", ");
+}
+
 function describeEffectStatus(
-  { isRunning, attempt, attempts, atMs }: PendingWork["effects"][number],
+  { isRunning, attempt, attempts, atMs, limit }: PendingWork["effects"][number],
   nowMs: number,
 ): string {
   if (isRunning) return `running attempt ${attempt} of ${attempts}, timeout ${formatRelativeTime(atMs - nowMs)}`;
@@ -51,7 +63,7 @@ function describeEffectStatus(
   const next = `attempt ${attempt + 1} of ${attempts}`;
   return attempt > 0 && atMs > nowMs
     ? `${next} starts ${formatRelativeTime(atMs - nowMs)}`
-    : `${next} is waiting for a worker`;
+    : `${next} is waiting for a worker${limit === undefined ? "" : " or for its limit"}`;
 }
 
 function formatCall(name: string, input: unknown): string {

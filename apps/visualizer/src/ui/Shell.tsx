@@ -3,7 +3,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { announced, toast } from "./announce.ts";
 import { Button, Select } from "./controls.tsx";
 import { keyTable } from "./keys.ts";
-import { type Route, hashOf } from "./routes.ts";
+import { type ConsoleRoute, type Route, consoleHash, hashOf } from "./routes.ts";
 import { applyTheme, theme, themes } from "./theme.ts";
 import { labels } from "./labels.ts";
 import "./shell.css";
@@ -11,7 +11,7 @@ import "./shell.css";
 /** The features of the top bar besides the section links. */
 export interface ShellProps {
   readonly route: Route;
-  /** Whether a node serves the page, so that the live view is available. */
+  /** Whether a node serves the page, so that the console is available. */
   readonly hasLive: boolean;
   readonly onShare: () => void;
   readonly onHelp: () => void;
@@ -20,26 +20,22 @@ export interface ShellProps {
 
 /** The page frame: the top bar and the ARIA live regions. */
 export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps): JSX.Element {
+  const isConsole = route.kind === "console";
   return (
     <>
       <header class="bar">
         <a class="bar-name" href="#">
-          <strong>{labels.name}</strong> <span>{labels.tagline}</span>
+          <strong>{labels.name}</strong> <span>{isConsole ? labels.consoleTagline : labels.tagline}</span>
         </a>
         <nav aria-label={labels.sections}>
-          {sections.map(({ label, kinds, to }) => (
-            <a key={label} href={hashOf(to)} aria-current={kinds.includes(route.kind) ? "page" : undefined}>
+          {(isConsole ? consoleLinks(route) : tutorialLinks(route, hasLive)).map(({ label, href, isCurrent }) => (
+            <a key={label} href={href} aria-current={isCurrent ? "page" : undefined}>
               {label}
             </a>
           ))}
-          {hasLive && (
-            <a href="#live" aria-current={["live", "start"].includes(route.kind) ? "page" : undefined}>
-              {labels.live}
-            </a>
-          )}
         </nav>
         <div class="bar-tools">
-          <Button label={labels.share} onPress={onShare} />
+          {!isConsole && <Button label={labels.share} onPress={onShare} />}
           <Select
             label={labels.theme}
             isLabelHidden
@@ -48,7 +44,7 @@ export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps)
             textOf={(name) => labels.themes[name]}
             onValue={applyTheme}
           />
-          <Button label={labels.help} title="?" onPress={onHelp} />
+          {!isConsole && <Button label={labels.help} title="?" onPress={onHelp} />}
         </div>
       </header>
       {children}
@@ -70,6 +66,26 @@ const sections: readonly { readonly label: string; readonly kinds: readonly Rout
   { label: labels.cluster, kinds: ["cluster"], to: { kind: "cluster", state: "" } },
   { label: labels.trace, kinds: ["trace"], to: { kind: "trace" } },
 ];
+
+interface Link {
+  readonly label: string;
+  readonly href: string;
+  readonly isCurrent: boolean;
+}
+
+function tutorialLinks({ kind }: Route, hasConsole: boolean): readonly Link[] {
+  const links = sections.map(({ label, kinds, to }) => ({ label, href: hashOf(to), isCurrent: kinds.includes(kind) }));
+  return hasConsole ? [...links, { label: labels.console, href: consoleHash("cluster"), isCurrent: false }] : links;
+}
+
+function consoleLinks(route: ConsoleRoute): readonly Link[] {
+  const links = (["cluster", "machines", "failures"] as const).map((page) => ({
+    label: labels.consolePages[page],
+    href: consoleHash(page),
+    isCurrent: page === route.page,
+  }));
+  return [...links, { label: labels.tutorial, href: hashOf({ kind: "lessons" }), isCurrent: false }];
+}
 
 interface HelpSheetProps {
   readonly isOpen: boolean;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Route, hashOf, parseRoute } from "./routes.ts";
+import { type Route, consoleHome, hashOf, parseRoute } from "./routes.ts";
 
 describe("routes", () => {
   const routes: readonly Route[] = [
@@ -11,11 +11,18 @@ describe("routes", () => {
     { kind: "cluster", state: "" },
     { kind: "cluster", state: "seed=7,nodes=3" },
     { kind: "trace" },
-    { kind: "live" },
+    consoleHome,
+    { kind: "console", page: "machines", machine: "order", id: "" },
+    { kind: "console", page: "instance", machine: "order", id: " a/../b?c=d&id=e#f+%2F\n😀" },
   ];
 
   it("round-trip through the URL hash", () => {
     for (const route of routes) expect(parseRoute(hashOf(route))).toEqual(route);
+  });
+
+  it("open the console for #live and for incomplete console URLs", () => {
+    for (const hash of ["#live", "#console", "#console/nothing?%"]) expect(parseRoute(hash)).toEqual(consoleHome);
+    expect(parseRoute("#console/instance?machine=order")).toMatchObject({ page: "machines", machine: "order" });
   });
 
   it("default to the landing page for an empty hash, and to code mode for an unknown one", () => {

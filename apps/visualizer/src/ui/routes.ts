@@ -8,10 +8,38 @@ export type Route =
   | { readonly kind: "lesson"; readonly id: string }
   | { readonly kind: "cluster"; readonly state: string }
   | { readonly kind: "trace" }
-  | { readonly kind: "live" };
+  | ConsoleRoute;
+
+/** A page of the console. An empty parameter is not set. */
+export interface ConsoleRoute {
+  readonly kind: "console";
+  readonly page: (typeof consolePages)[number];
+  readonly machine: string;
+  /** The ID of an instance. On the Machines page, a prefix of it. */
+  readonly id: string;
+}
+
+const consolePages = ["cluster", "machines", "instance", "failures"] as const;
+
+export const consoleHome: ConsoleRoute = { kind: "console", page: "cluster", machine: "", id: "" };
+
+/** The hash of a page of the console, with `#`. */
+export function consoleHash(page: ConsoleRoute["page"], machine = "", id = ""): string {
+  const query = String(new URLSearchParams(Object.entries({ machine, id }).filter(([, value]) => value !== "")));
+  return `#console/${page}${query === "" ? "" : "?"}${query}`;
+}
+
+function parseConsoleRoute(name: string | undefined, query: URLSearchParams): ConsoleRoute {
+  const [machine, id] = [query.get("machine") ?? "", query.get("id") ?? ""];
+  const page = consolePages.find((each) => each === name) ?? "cluster";
+  const isIncomplete = page === "instance" && (machine === "" || id === "");
+  return { kind: "console", page: isIncomplete ? "machines" : page, machine, id };
+}
 
 /** Parses a hash, with or without `#`. An unknown hash selects code mode, and an empty one the landing page. */
 export function parseRoute(hash: string): Route {
+  const match = /^#?console(?:\/([^?]*))?(\?.*)?$/.exec(hash);
+  if (match !== null) return parseConsoleRoute(match[1], new URLSearchParams(match[2]));
   const [name = "", rest = ""] = splitOnce(hash.replace(/^#/, ""));
   switch (name) {
     case "":
@@ -22,8 +50,9 @@ export function parseRoute(hash: string): Route {
       return { kind: "lesson", id: rest };
     case "lessons":
     case "trace":
-    case "live":
       return { kind: name };
+    case "live":
+      return consoleHome;
     case "cluster":
       return { kind: "cluster", state: rest };
     default:
@@ -46,8 +75,9 @@ export function hashOf(route: Route): string {
       return route.state === "" ? "#cluster" : `#cluster=${route.state}`;
     case "lessons":
     case "trace":
-    case "live":
       return `#${route.kind}`;
+    case "console":
+      return consoleHash(route.page, route.machine, route.id);
   }
 }
 

@@ -1,0 +1,87 @@
+import type { JSX } from "preact";
+import { Panel } from "../ui/controls.tsx";
+import { consoleHash } from "../ui/routes.ts";
+import { RelativeTime } from "./details.tsx";
+import { formatBytes } from "./format.ts";
+import { labels } from "./labels.ts";
+import { Problem, Table } from "./list-controls.tsx";
+import { type Deployment, fetchDeployment } from "./overview-api.ts";
+import { usePolledRequest } from "./use-polled.ts";
+
+const text = labels.code;
+
+/** The versions of the node's machines, and the deployments that the cluster stores. */
+export function CodePanel({ base }: { readonly base: string }): JSX.Element {
+  const { value, problem } = usePolledRequest(base, (signal) => fetchDeployment(base, signal));
+  return (
+    <Panel label={text.title} class="live-panel">
+      <Problem problem={problem ?? value?.problem} />
+      {value !== undefined && <Versions {...value} />}
+      {value !== undefined && value.deployments.length > 0 && <Deployments {...value} />}
+    </Panel>
+  );
+}
+
+function Versions({ machines, hash }: Deployment): JSX.Element {
+  if (machines.length === 0) return <p>{text.none}</p>;
+  return (
+    <>
+      <p class="live-note">
+        {hash === undefined ? (
+          text.fromFiles
+        ) : (
+          <>
+            {text.running} <Hash hash={hash} />
+          </>
+        )}
+      </p>
+      <Table label={text.title} columns={[text.machine, text.version, text.fingerprint]}>
+        {machines.map(({ name, version, fingerprint }) => (
+          <tr role="row" key={name}>
+            <th scope="row" role="rowheader" class="mono">
+              <a href={consoleHash("machines", name)}>{name}</a>
+            </th>
+            <td role="cell" data-name={text.version}>
+              {version}
+            </td>
+            <td role="cell" data-name={text.fingerprint} class="live-long">
+              <Hash hash={fingerprint} />
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </>
+  );
+}
+
+function Deployments({ deployments, hash: running }: Deployment): JSX.Element {
+  return (
+    <>
+      <h3>{text.deployments}</h3>
+      {deployments[0]?.hash !== running && <Problem problem={text.outdated} />}
+      <Table label={text.deployments} columns={[text.hash, text.status, text.size, text.deployed]}>
+        {deployments.map(({ hash, atMs, user, bytes }, index) => (
+          <tr role="row" key={index}>
+            <th scope="row" role="rowheader">
+              <Hash hash={hash} />
+            </th>
+            <td role="cell" data-name={text.status}>
+              {text.statuses[index] ?? text.earlier}
+            </td>
+            <td role="cell" data-name={text.size}>
+              {formatBytes(bytes)}
+            </td>
+            <td role="cell" data-name={text.deployed}>
+              <RelativeTime atMs={atMs} isPast />
+              {user !== undefined && <small>{user}</small>}
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </>
+  );
+}
+
+function Hash({ hash }: { readonly hash: string }): JSX.Element {
+  return <code title={hash}>{hash.slice(0, 12)}</code>;
+}

@@ -1,0 +1,125 @@
+import type { JSX } from "preact";
+import { useEffect, useReducer, useRef } from "preact/hooks";
+import { labels as shellLabels } from "../ui/labels.ts";
+import { type ConsoleRoute, consoleHash } from "../ui/routes.ts";
+import { AttentionBanner } from "./AttentionBanner.tsx";
+import { ClusterPage } from "./ClusterPage.tsx";
+import { FailuresPage } from "./FailuresPage.tsx";
+import { InstancePage } from "./instance/InstancePage.tsx";
+import { MachinesPage } from "./MachinesPage.tsx";
+import { pollNode } from "./node-api.ts";
+import { fetchBacklog } from "./overview-api.ts";
+import { browserHost } from "./polling.ts";
+import { type LiveState, reduceLiveState, initialState } from "./state.ts";
+import { laggingMembersWarning, lostMajorityWarnings, suspendedVoterWarning } from "./views.ts";
+import { labels } from "./labels.ts";
+import "./live.css";
+import { usePolledRequest, usePolling } from "./use-polled.ts";
+
+const intervalMs = 1_000;
+const timeoutMs = 3_000;
+
+/** The frame of the console's pages. `base` is the URL prefix of the node's REST API. */
+export function Console({ base, route }: { readonly base: string; readonly route: ConsoleRoute }): JSX.Element {
+  const [state, dispatch] = useReducer(reduceLiveState, initialState);
+  usePolling([base], {
+    intervalMs,
+    timeoutMs,
+    request: (signal) => pollNode(base, signal),
+    onResponse: (look, atMs) => dispatch({ kind: "looked", look, atMs }),
+    onFailure: (error, atMs) => dispatch({ kind: "failed", error, atMs }),
+  });
+  const { status, failure, membership } = state;
+  const isKnown = status !== undefined || membership !== undefined;
+  // A node that proxies requests need not have loaded the machines, so the backlog supplies their names.
+  const mayHaveMachines = status?.role !== undefined && (status.machines.length > 0 || status.role !== "voter");
+  const backlog = usePolledRequest(JSON.stringify([base, mayHaveMachines]), async (signal) =>
+    mayHaveMachines ? await fetchBacklog(base, signal) : { kind: "ok", value: { machines: [], effects: [] } },
+  );
+  const machines = [...new Set([...(status?.machines ?? []), ...(backlog.value?.machines ?? [])])].toSorted();
+  const { page, machine, id } = route;
+  return (
+    <main class="live" aria-busy={!isKnown && failure === undefined}>
+      <Heading route={route} node={status?.name} />
+      <Notices state={state} />
+      {failure === undefined && machines.length > 0 && page !== "instance" && (
+        <AttentionBanner base={base} backlog={backlog.value} />
+      )}
+      {isKnown && (
+        <div class={failure === undefined ? "live-body" : "live-body live-stale"}>
+          {page === "cluster" && <ClusterPage base={base} state={state} />}
+          {page === "machines" && <MachinesPage base={base} route={route} machines={machines} backlog={backlog} />}
+          {page === "failures" && <FailuresPage base={base} machine={machine} machines={machines} />}
+          {page === "instance" && <InstancePage key={`${machine}/${id}`} base={base} machine={machine} id={id} />}
+        </div>
+      )}
+    </main>
+  );
+}
+
+/** Names the page. A hash navigation does not reset the title, the focus or the scroll position, so this does. */
+function Heading({ route, node }: { readonly route: ConsoleRoute; readonly node: string | undefined }): JSX.Element {
+  const { page, machine, id } = route;
+  const title = page === "instance" ? `${machine}/${id}` : shellLabels.consolePages[page];
+  const heading = useRef<HTMLHeadingElement>(null);
+  useEffect(() => {
+    const previous = document.title;
+    document.title = labels.documentTitle(title);
+    heading.current?.focus();
+    scrollTo(0, 0);
+    return () => {
+      document.title = previous;
+    };
+  }, [title]);
+  return (
+    <header class="live-head">
+      <h1 ref={heading} tabIndex={-1}>
+        {page === "instance" ? (
+          <>
+            <a href={consoleHash("machines", machine)}>{machine}</a>/{id}
+          </>
+        ) : (
+          title
+        )}
+      </h1>
+      {node !== undefined && page === "cluster" && (
+        <p class="live-note">
+          {labels.viewpoint(node)} {labels.otherNodes}
+        </p>
+      )}
+    </header>
+  );
+}
+
+/** Warnings that affect how far the data below can be trusted. */
+function Notices({ state }: { readonly state: LiveState }): JSX.Element {
+  const { status, failure, refusal, answeredAtMs } = state;
+  const isSilent = failure?.kind === "silent";
+  const behind = laggingMembersWarning(state);
+  const suspended = suspendedVoterWarning(state);
+  return (
+    <div class="live-notices" role="status">
+      {answeredAtMs === undefined && failure === undefined && <p>{labels.waiting}</p>}
+      {isSilent && (
+        <p class="live-bad">
+          {labels.silent(failure.sinceMs, browserHost.now())} {answeredAtMs !== undefined && labels.silentBefore}
+        </p>
+      )}
+      {failure?.kind === "stranger" && (
+        <p class="live-bad">
+          {labels.stranger} {labels.strangerHelp}
+        </p>
+      )}
+      {failure === undefined && refusal !== undefined && <p class="live-warn">{labels.refused(refusal)}</p>}
+      {failure === undefined &&
+        lostMajorityWarnings(state).map((sentence) => (
+          <p key={sentence} class="live-bad">
+            {sentence}
+          </p>
+        ))}
+      {failure === undefined && suspended !== undefined && <p class="live-bad">{suspended}</p>}
+      {failure === undefined && behind !== undefined && <p class="live-warn">{behind}</p>}
+      {status?.insecure === true && <p class="live-warn">{labels.insecure}</p>}
+    </div>
+  );
+}

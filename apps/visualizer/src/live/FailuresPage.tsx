@@ -1,0 +1,101 @@
+import { Fragment, type JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Panel, Select } from "../ui/controls.tsx";
+import { consoleHash } from "../ui/routes.ts";
+import { InstanceLink, RelativeTime } from "./details.tsx";
+import { FailuresPanel } from "./FailuresPanel.tsx";
+import { labels } from "./labels.ts";
+import { Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
+import { type Condition, type ListedInstance, fetchByCondition } from "./machine-api.ts";
+import { browserHost } from "./polling.ts";
+import { usePolledRequest } from "./use-polled.ts";
+
+const text = labels.conditions;
+const limit = 10;
+
+interface Scope {
+  readonly base: string;
+  /** Empty selects all machines. */
+  readonly machine: string;
+}
+
+/** The failures, and the instances that are retrying, paused or finished. */
+export function FailuresPage({ machines, ...scope }: Scope & { readonly machines: readonly string[] }): JSX.Element {
+  return (
+    <>
+      <div class="live-wide">
+        <Select
+          label={labels.instances.machine}
+          value={scope.machine}
+          values={[...new Set(["", ...machines, scope.machine])]}
+          textOf={formatFilterValue}
+          onValue={(machine) => location.replace(consoleHash("failures", machine))}
+        />
+      </div>
+      <Fragment key={scope.machine}>
+        <ConditionPanel {...scope} condition="retrying" />
+        <FailuresPanel {...scope} />
+        <ConditionPanel {...scope} condition="paused" />
+        <ConditionPanel {...scope} condition="finished" />
+      </Fragment>
+    </>
+  );
+}
+
+function ConditionPanel({
+  base,
+  machine,
+  condition,
+}: Scope & { readonly condition: Exclude<Condition, "failed"> }): JSX.Element {
+  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const query = { condition, machine, limit, after: cursors.at(-1) };
+  const { value: page, problem } = usePolledRequest(JSON.stringify([base, query]), (signal) =>
+    fetchByCondition(base, query, signal),
+  );
+  const { title, none, time } = text[condition];
+  const isRetrying = condition === "retrying";
+  const hasPages = cursors.length > 0 || page?.next !== undefined;
+  const columns = [labels.failures.instance, ...(isRetrying ? [text.effect, text.error] : []), ...(time ? [time] : [])];
+  return (
+    <Panel label={title} class={isRetrying ? "live-panel live-wide" : "live-panel"}>
+      <Problem problem={problem} />
+      {page === undefined && problem === undefined && <p class="live-note">{labels.pages.loading}</p>}
+      {page?.items.length === 0 && <p>{hasPages ? labels.pages.empty : none}</p>}
+      {page !== undefined && page.items.length > 0 && (
+        <Table label={title} class={`live-${condition}`} columns={columns}>
+          {page.items.map((item) => (
+            <tr role="row" key={`${item.machine}/${item.id}`}>
+              <th scope="row" role="rowheader" class="mono">
+                <InstanceLink machine={item.machine} id={item.id} />
+              </th>
+              {isRetrying && <RetryCells {...item} />}
+              {condition === "paused" && item.atMs !== undefined && (
+                <td role="cell" data-name={time}>
+                  <RelativeTime atMs={item.atMs} isPast />
+                </td>
+              )}
+            </tr>
+          ))}
+        </Table>
+      )}
+      {hasPages && <Pager cursors={cursors} next={page?.next} onCursors={setCursors} />}
+    </Panel>
+  );
+}
+
+function RetryCells({ effect, error, cause, atMs }: ListedInstance): JSX.Element {
+  return (
+    <>
+      <td role="cell" data-name={text.effect} class="mono">
+        {effect}
+      </td>
+      <td role="cell" data-name={text.error} class="live-long">
+        {error}
+        {cause !== undefined && <small>{labels.causedBy(cause)}</small>}
+      </td>
+      <td role="cell" data-name={text.retrying.time} class="live-long">
+        {atMs === undefined ? text.running : atMs > browserHost.now() ? <RelativeTime atMs={atMs} /> : text.due}
+      </td>
+    </>
+  );
+}

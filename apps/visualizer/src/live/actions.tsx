@@ -1,0 +1,105 @@
+import type { JSX } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { Button } from "../ui/controls.tsx";
+import { labels } from "./labels.ts";
+import type { ApiResponse } from "./node-api.ts";
+
+/** Longer than the node's default request timeout, so that the node reports the cause. */
+const timeoutMs = 10_000;
+
+interface ActionOutcome {
+  readonly isDone: boolean;
+  readonly message: string;
+}
+
+interface Action {
+  readonly outcome: ActionOutcome | undefined;
+  readonly isBusy: boolean;
+  /** Sends a request once, and resolves with whether it succeeded. `description` completes "The request to". */
+  readonly run: <Value>(
+    description: string,
+    send: (signal: AbortSignal) => Promise<ApiResponse<Value>>,
+    describeResult: (value: Value) => string,
+  ) => Promise<boolean>;
+}
+
+/** Runs requests that change the cluster, and keeps the last outcome. */
+export function useAction(onSettled: () => void): Action {
+  const [outcome, setOutcome] = useState<ActionOutcome>();
+  const [isBusy, setBusy] = useState(false);
+  const run: Action["run"] = async (description, send, describeResult) => {
+    setBusy(true);
+    const response = await send(AbortSignal.timeout(timeoutMs)).catch(() => undefined);
+    const isDone = response?.kind === "ok";
+    if (isDone) setOutcome({ isDone, message: describeResult(response.value) });
+    else {
+      const cause = response === undefined ? labels.noResponse : labels.refused(response.detail);
+      const isUnknown = response === undefined || response.mayBeApplied === true;
+      setOutcome({ isDone, message: isUnknown ? `${cause} ${labels.unknownOutcome(description)}` : cause });
+    }
+    setBusy(false);
+    onSettled();
+    return isDone;
+  };
+  return { outcome, isBusy, run };
+}
+
+/** Reports an outcome and takes the focus, because the button that had it may disappear. */
+export function Outcome({ outcome }: Pick<Action, "outcome">): JSX.Element | null {
+  const line = useRef<HTMLParagraphElement>(null);
+  useLayoutEffect(() => line.current?.focus(), [outcome]);
+  if (outcome === undefined) return null;
+  return (
+    <p
+      ref={line}
+      role="status"
+      tabIndex={-1}
+      class={`live-outcome live-wide ${outcome.isDone ? "live-good" : "live-bad"}`}
+    >
+      {outcome.message}
+    </p>
+  );
+}
+
+interface RepairButtonsProps {
+  readonly text: Readonly<Record<"retry" | "remove" | "confirm" | "keep", string>> & { readonly warning?: string };
+  readonly subject: string;
+  /** Why a retry is not possible. */
+  readonly retryReason?: string | undefined;
+  readonly onRetry: () => Promise<unknown>;
+  readonly onRemove: () => Promise<unknown>;
+}
+
+/** Retries a piece of work, or removes it after confirmation. */
+export function RepairButtons({ text, subject, retryReason, onRetry, onRemove }: RepairButtonsProps): JSX.Element {
+  const [step, setStep] = useState<"idle" | "confirming" | "busy">("idle");
+  const run = (action: () => Promise<unknown>): void => {
+    setStep("busy");
+    void action().then(() => setStep("idle"));
+  };
+  const busy = step === "busy" ? labels.busy : undefined;
+  const named = (label: string) => ({ label, name: `${label}: ${subject}` });
+  // Confirmation swaps the buttons' positions, so that a double click cannot remove the work.
+  const isConfirming = step === "confirming";
+  return (
+    <>
+      <Button
+        {...named(isConfirming ? text.confirm : text.retry)}
+        reason={isConfirming ? undefined : (busy ?? retryReason)}
+        kind={isConfirming ? "danger" : "plain"}
+        onPress={() => run(isConfirming ? onRemove : onRetry)}
+      />
+      <Button
+        {...named(isConfirming ? text.keep : text.remove)}
+        reason={busy}
+        kind={isConfirming ? "plain" : "danger"}
+        onPress={() => setStep(isConfirming ? "idle" : "confirming")}
+      />
+      {isConfirming && text.warning !== undefined && (
+        <p role="alert" class="live-note">
+          {text.warning}
+        </p>
+      )}
+    </>
+  );
+}

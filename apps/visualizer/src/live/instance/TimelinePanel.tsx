@@ -1,0 +1,109 @@
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Button, Panel } from "../../ui/controls.tsx";
+import { CodeBlock, InstanceLink } from "../details.tsx";
+import { formatJson } from "../format.ts";
+import { Problem } from "../list-controls.tsx";
+import type { Polled } from "../use-polled.ts";
+import type { Address, History, HistoryEntry } from "./api.ts";
+import { text as pageText } from "./labels.ts";
+import { StateChanges } from "./StateChanges.tsx";
+
+const text = pageText.timeline;
+const inputLengthMax = 160;
+const detailsLengthMax = 20_000;
+const timeFormat = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium", hourCycle: "h23" });
+
+interface TimelinePanelProps {
+  readonly address: Address;
+  readonly history: Polled<History>;
+}
+
+/** The recorded transitions and repairs of an instance, newest first. */
+export function TimelinePanel({ address, history: { value, problem } }: TimelinePanelProps): JSX.Element {
+  const entries = value?.entries ?? [];
+  const dropped = (entries[0]?.sequence ?? 1) - 1;
+  const save = (): void => download(`${address.machine}-${address.id}.history.json`, value?.document);
+  return (
+    <Panel
+      label={text.title}
+      class="live-panel"
+      head={entries.length > 0 && <Button label={text.export} onPress={save} />}
+    >
+      <Problem problem={problem} />
+      {value?.isRecording === false && <p>{text.off}</p>}
+      {value?.isRecording === true && entries.length === 0 && <p>{text.empty}</p>}
+      {entries.length > 0 && (
+        <ol class="instance-timeline">
+          {entries
+            .map((entry, index) => (
+              <Entry
+                key={entry.sequence}
+                entry={entry}
+                before={index === 0 ? value?.start : entries[index - 1]?.state}
+              />
+            ))
+            .toReversed()}
+        </ol>
+      )}
+      {dropped > 0 && <p class="live-note">{text.dropped(dropped)}</p>}
+    </Panel>
+  );
+}
+
+function Entry({ entry, before }: { readonly entry: HistoryEntry; readonly before: unknown }): JSX.Element {
+  const { sequence, atMs, cause, transition, source, user, input, omitted, state, work, moreWork } = entry;
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <li data-cause={cause}>
+      <header>
+        <h3 class="mono">{transition}</h3>
+        <span>
+          {cause} {source !== undefined && <WorkName kind={cause} name={source} />}{" "}
+          {user !== undefined && text.by(user)}
+        </span>
+      </header>
+      <p class="live-note">
+        #{sequence} · <time title={new Date(atMs).toISOString()}>{timeFormat.format(atMs)}</time> ·{" "}
+        {text.code(entry.version, entry.fingerprint)}
+      </p>
+      {input !== undefined && <p class="mono">{formatJson(input, inputLengthMax)}</p>}
+      {omitted !== undefined && <p class="live-note">{text.omitted(omitted)}</p>}
+      {entry.isCreated ? (
+        <p>{text.created}</p>
+      ) : before === undefined || state === undefined ? (
+        <p class="live-note">{text.unknownChange}</p>
+      ) : (
+        <StateChanges before={before} after={state} />
+      )}
+      {work.map(({ kind, name, target }, index) => (
+        <p key={index}>
+          {target === null ? text.cancelled(kind) : text.started(kind)}{" "}
+          <code>
+            <WorkName kind={kind} name={name} />
+            {target !== null && target !== name && `: ${target}`}
+          </code>
+        </p>
+      ))}
+      {moreWork > 0 && <p class="live-note">{pageText.more(moreWork)}</p>}
+      {entry.isDeleted && <p>{text.deleted}</p>}
+      <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+        <summary>{text.details}</summary>
+        {isOpen && <CodeBlock label={text.details} text={formatJson({ input, state }, detailsLengthMax, "block")} />}
+      </details>
+    </li>
+  );
+}
+
+/** The name of an alarm or effect, or a link to the other end of a message. */
+function WorkName({ kind, name }: { readonly kind: string; readonly name: string }): JSX.Element {
+  const slash = name.indexOf("/");
+  if (kind !== "message" || slash < 0) return <span>{name}</span>;
+  return <InstanceLink machine={name.slice(0, slash)} id={name.slice(slash + 1)} />;
+}
+
+function download(name: string, value: unknown): void {
+  const href = URL.createObjectURL(new Blob([JSON.stringify(value, undefined, 2), "\n"], { type: "application/json" }));
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}
