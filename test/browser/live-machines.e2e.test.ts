@@ -9,7 +9,7 @@ import { region } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
 import { expectText } from "./support/assertions.ts";
 
-// Tests the instances and failures on the Live page of `quorate dev`, with authentication enabled.
+// Tests the instances and failures on the console of `quorate dev`, with authentication enabled.
 
 const markup = '<img src=x onerror="alert(1)">';
 const machines = `import { defineMachine, reject } from "@quorate/machine";
@@ -25,6 +25,7 @@ export const order = defineMachine({ name: "order", initial: { status: "new" }, 
 } });
 export const stock = defineMachine({ name: "stock", initial: 0, transitions: {
   add: { apply: (count) => ({ state: count + 5 }) },
+  reorder: { apply: (state) => ({ state, effects: { buy: { type: "purchase" } } }) },
   take: { apply: (count) => count > 0 ? { state: count - 1 } : reject("SOLD_OUT", null, ${JSON.stringify(markup)}) },
 } });`;
 
@@ -68,7 +69,7 @@ afterAll(async () => {
   directory.remove();
 });
 
-it("the Live page shows an instance's state and pending work as text, and updates them when they change", async () => {
+it("the console shows an instance's state and pending work as text, and updates them when they change", async () => {
   const id = `a/b?c#d ${markup}`;
   await execute("order", id, "create");
   // A message stays pending if it is retried while its receiver is not loaded.
@@ -77,24 +78,35 @@ it("the Live page shows an instance's state and pending work as text, and update
   await dev.waitFor(/loaded order, stock/);
   for await (const { failureId } of admin.failures.list()) await admin.failures.retry(failureId);
   const page = await open("ada");
-  const toggle = region(page, instances).getByRole("button", { name: id });
+  await expectText(page, "Code on this node", /order 1 \S+ stock 1 /);
   await expectText(page, instances, "1 alarm, 1 message, 1 effect");
-  await pressWithKeyboard(toggle);
-  expect(await toggle.getAttribute("aria-expanded")).toBe("true");
-  await expectText(page, instances, /expire: touch\(\)\s+due in (29|30) min/);
-  await expectText(page, instances, 'carrier/7: notify({ "count": 2 })');
-  await expectText(page, instances, /mail: email\(\{ "to": "ada" \}\)\s+attempt 1 of 5 is waiting for a worker/);
-  await expectText(page, instances, `"note": ${JSON.stringify(markup)}`);
-  expect(await page.getByRole("main").locator("img").count()).toBe(0);
+  await region(page, instances).getByRole("searchbox").fill("a/b?");
+  await pressWithKeyboard(region(page, instances).getByRole("link", { name: id }));
+  await eventually(async () => expect(await hasFocus(page.getByRole("heading", { name: id }))).toBe(true));
+  await page.reload();
+  await expectText(page, "Pending work", /expire: touch\(\)\s+due in (29|30) min/);
+  await expectText(page, "Pending work", 'carrier/7: notify({ "count": 2 })');
+  await expectText(page, "Pending work", /mail: email\(\{ "to": "ada" \}\)\s+attempt 1 of 5 is waiting for a worker/);
+  await expectText(page, "State", `"note": ${JSON.stringify(markup)}`);
   await execute("order", id, "touch");
-  await expectText(page, instances, '"status": "touched"');
-  expect(await hasFocus(toggle)).toBe(true);
+  await expectText(page, "State", '"status": "touched"');
+  await expectText(page, "Timeline", `note: ${JSON.stringify(markup)}`);
+  expect(await page.getByRole("main").locator("img").count()).toBe(0);
 
   await page.setViewportSize({ width: 360, height: 740 });
   expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);
+  await page.goBack();
+  expect(await region(page, instances).getByRole("searchbox").inputValue()).toBe("a/b?");
 });
 
-it("the Live page paginates the instances with one request per poll, regardless of the number of rows", async () => {
+it("the console shows the state of an instance whose ID cannot be part of a URL path", async () => {
+  await admin.machine("order", "..").execute("touch");
+  const page = await open("ada");
+  await region(page, instances).getByRole("link", { name: "..", exact: true }).click();
+  expect(await page.getByRole("group", { name: "State" }).innerText()).toContain("touched");
+});
+
+it("the console paginates the instances with one request per poll, regardless of the number of rows", async () => {
   const ids = Array.from({ length: 125 }, (_, index) => `p${String(index).padStart(3, "0")}`);
   await Promise.all(ids.map((id) => execute("stock", id, "add")));
   const page = await open("ada");
@@ -130,9 +142,10 @@ it("the Live page paginates the instances with one request per poll, regardless 
   expect(await panel.getByRole("button", { name: "Next page" }).getAttribute("aria-disabled")).toBe("true");
 });
 
-it("the Live page retries a failure, and discards one only after confirmation", async () => {
+it("the console retries a failure, and discards one only after confirmation", async () => {
   for (const id of ["f/1", "f/2"]) await execute("order", id, "ship");
-  const page = await open("ada");
+  const page = await open("ada", "Failures");
+  await expectText(page, "Needs attention", "2 failed instances");
   const panel = region(page, "Failures");
   const visibleIds = () => panel.getByRole("rowheader").allInnerTexts();
   await eventually(async () => expect(await visibleIds()).toEqual(["order/f/1", "order/f/2"]));
@@ -155,13 +168,21 @@ it("the Live page retries a failure, and discards one only after confirmation", 
   expect((await request("failures"))["failures"]).toEqual([]);
 });
 
-it("the Live page shows the node's error when the user lacks a permission", async () => {
+it("the console shows the node's error when the user lacks a permission", async () => {
   await execute("order", "g", "ship");
   browserFixture.ignoreErrors(/status of 403/);
-  const page = await open("bob");
+  const page = await open("bob", "Failures");
   await region(page, "Failures").getByRole("button", { name: "Retry: message take of order/g" }).click();
   await expectText(page, "Failures", /The node returned an error: .*bob/);
   expect((await request("failures"))["failures"]).toHaveLength(1);
+  await page.getByRole("link", { name: "order/g" }).click();
+  await page.getByRole("button", { name: "Pause" }).click();
+  await page.getByText(/The node returned an error: .*bob/).waitFor();
+  await execute("stock", "hidden", "reorder");
+  expect((await request("backlog"))["effects"]).toMatchObject([{ machine: "order" }, { oldestId: "hidden" }]);
+  await page.getByRole("link", { name: "Machines" }).click();
+  await page.reload();
+  await expectText(page, "Backlogs and limits", /^(?!.*hidden).*order: email/);
   await region(page, instances).getByRole("combobox", { name: "Machine" }).selectOption("stock");
   await expectText(page, instances, /The node returned an error: .*bob/);
   expect(await region(page, instances).getByRole("row").count()).toBe(0);
@@ -171,9 +192,11 @@ function printedUrl(label: string): string {
   return new RegExp(`^${label}: +(\\S+)`, "m").exec(dev.output())?.[1] ?? "";
 }
 
-function open(username: keyof typeof tokens): Promise<Page> {
+async function open(username: keyof typeof tokens, name = "Machines"): Promise<Page> {
   const options: BrowserContextOptions = { httpCredentials: { username, password: tokens[username] } };
-  return browserFixture.open(printedUrl("Live"), options);
+  const page = await browserFixture.open(printedUrl("Live"), options);
+  await pressWithKeyboard(page.getByRole("link", { name, exact: true }));
+  return page;
 }
 
 async function request(path: string, body?: object): Promise<Record<string, unknown>> {

@@ -9,7 +9,7 @@ import { region } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
 import { expectText } from "./support/assertions.ts";
 
-// What the Live page, doctor and the metrics report about one cluster with TLS and authentication: the voters n1 and n2,
+// What the console, doctor and the metrics report about one cluster with TLS and authentication: the voters n1 and n2,
 // the witness w1 and the standby s1. The tests run in order.
 
 const browserFixture = useBrowser();
@@ -57,7 +57,7 @@ it("doctor finds no problem with a witness or a standby, even if given only the 
   );
 });
 
-it("a standby's Live page shows roles, zones and autopilot, and its metrics count proxied calls", async () => {
+it("a standby's console shows roles, zones and autopilot, and its metrics count proxied calls", async () => {
   const page = await openLive("s1");
   await eventually(async () =>
     expect(await memberRows(page)).toEqual(["n1 voter a", "n2 voter b", "w1 witness c", "s1 standby b"]),
@@ -70,7 +70,7 @@ it("a standby's Live page shows roles, zones and autopilot, and its metrics coun
   expect(metrics).toContainEqual(expect.stringMatching(/^quorate_relay_requests_total [1-9]/));
 });
 
-it("the Live page escapes HTML in autopilot's status", async () => {
+it("the console escapes HTML in autopilot's status", async () => {
   const page = await openLive("n1");
   const explanation = '<img src="x"><i>markup</i>';
   await page.route("**/v1/autopilot", (route) =>
@@ -80,7 +80,7 @@ it("the Live page escapes HTML in autopilot's status", async () => {
   expect(await region(page, "Autopilot").locator("img, i").count()).toBe(0);
 });
 
-it("the Live page reports a failover and the replacement of the suspended voter", async () => {
+it("the console reports a failover and the replacement of the suspended voter", async () => {
   const page = await openLive("n1");
   browserFixture.ignoreErrors(/status of 50[34]/);
   await expectText(page, "This node", "Failures tolerated 1");

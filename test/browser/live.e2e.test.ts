@@ -25,7 +25,7 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") console.error(cluster.logs());
 });
 
-it("the Live page shows a restarted member as catching up until it is up to date", async () => {
+it("the console shows a restarted member as catching up until it is up to date", async () => {
   const page = await browserFixture.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
   await eventually(async () => expect(await dataStatusOf(page, "n3")).toBe("up to date"));
   await cluster.node("n3").kill();
@@ -52,12 +52,12 @@ it("the Live page shows a restarted member as catching up until it is up to date
     await eventually(async () => expect(await dataStatusOf(each, "n3")).toBe("up to date"));
 });
 
-it("the Live page shows members, registers and operation rates, and a change from three to five members", async () => {
+it("the console shows members, registers and operation rates, and a change from three to five members", async () => {
   const page = await browserFixture.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
   await expectText(page, "Members", /Epoch \d+, stable: quorum is 2 of 3\./);
   expect(await memberNames(page)).toEqual(["n1", "n2", "n3"]);
   await expectText(page, "This node", "Node n1");
-  expect(await page.getByRole("link", { name: "Live", exact: true }).count()).toBe(1);
+  expect(await page.getByRole("link", { name: "Cluster", exact: true }).getAttribute("aria-current")).toBe("page");
 
   const client = connect({ endpoints: cluster.endpoints("n1"), timeoutMs: hangMs });
   try {
@@ -89,7 +89,7 @@ it("the Live page shows members, registers and operation rates, and a change fro
   }
 });
 
-it("the Live page shows when the node stopped responding, and keeps its last data on screen", async () => {
+it("the console shows when the node stopped responding, and keeps its last data on screen", async () => {
   const page = await browserFixture.open(`${cluster.node("n3").info.httpUrl}/ui/#live`);
   await expectText(page, "This node", "Node n3");
   browserFixture.ignoreErrors(/ERR_CONNECTION_REFUSED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET/);

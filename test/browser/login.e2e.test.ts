@@ -4,7 +4,7 @@ import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { launchChromium } from "./support/chromium.ts";
 
-it("the Live page prompts for a token, and shows the cluster even after a slow login", async () => {
+it("the console prompts for a token, and shows the cluster even after a slow login", async () => {
   const [browser, cluster] = await Promise.all([launchChromium(), startCluster({ names: ["n1"], flags: [] })]);
   onTestFinished(async () => void (await Promise.all([browser.close(), cluster.close()])));
   const anonymous = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });

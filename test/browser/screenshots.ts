@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { freePort } from "@quorate/harness/ports";
 import { type Cluster, type ClusterOptions, startCluster } from "@quorate/harness";
-import { reject } from "@quorate/machine";
 import type { Page } from "playwright-core";
 import { button, deliver, deliverRoundTrips, press, region } from "./support/page-actions.ts";
 import { launchChromium } from "./support/chromium.ts";
@@ -61,8 +61,7 @@ async function captureView(name: string, url: string, act: (page: Page) => Promi
       await page.emulateMedia({ colorScheme: "light" });
     }
     await page.setViewportSize(phone);
-    if (name === "instances") await scrollToInstances(page);
-    else await page.evaluate("scrollTo(0, 0)");
+    await page.evaluate("scrollTo(0, 0)");
     if (tab !== undefined) await page.getByRole("tab", { name: tab, exact: true }).click();
     await saveScreenshots(page, `${name}-phone`);
   } finally {
@@ -123,7 +122,7 @@ async function setUpClusterView(page: Page): Promise<void> {
   await page.evaluate("scrollTo(0, 0)");
 }
 
-/** Starts a cluster, and captures the live view of its first node. */
+/** Starts a cluster, and captures the console of its first node. */
 async function captureLiveView(
   name: string,
   options: ClusterOptions,
@@ -154,33 +153,24 @@ async function setUpLiveView(page: Page, cluster: Cluster): Promise<void> {
     .waitFor();
 }
 
-/** Shows two open orders, and a paid one whose mail has failed. */
+/** Shows an order whose payment service is down. */
 async function setUpInstancesView(page: Page, cluster: Cluster): Promise<void> {
-  const panel = region(page, "State machine instances");
+  const payments = `http://127.0.0.1:${await freePort()}`;
+  const charge = () =>
+    fetch(payments).then(
+      () => null,
+      (error: Error) => Promise.reject(Object.assign(error, { retryAfterMs: 45 * 60_000 })),
+    );
   await withClient({ endpoints: cluster.endpoints("n1") }, async (client) => {
-    const handlers = {
-      charge: () => ({ chargeId: "ch-1" }),
-      email: () => reject("BOUNCED", {}, "the mailbox is full"),
-    };
-    client.work("order", handlers, { onError: () => {} });
+    client.work("order", { charge }, { onError: () => {} });
     await client.machine("article", "tea").execute("supply", { count: 6, priceCents: 450 });
-    await panel.getByRole("combobox", { name: "Machine" }).selectOption("order");
-    for (const id of ["1001", "1002", "1003"]) {
-      await client.machine("order", id).execute("place", { sku: "tea", count: 2, email: "buyer@example.com" });
-      const row = panel.getByRole("row").filter({ has: page.getByRole("button", { name: id }) });
-      await row.getByText(/"open"/).waitFor();
-    }
+    await client.machine("order", "1001").execute("place", { sku: "tea", count: 2, email: "buyer@example.com" });
+    await page.goto(page.url().replace("#live", "#console/instance?machine=order&id=1001"));
+    await region(page, "State")
+      .getByText(/"open"/)
+      .waitFor();
     await client.machine("order", "1001").execute("pay", { card: "4242" });
-    await page.getByText("the mailbox is full").waitFor();
-    await panel.getByText(/"paid"/).waitFor();
+    await page.getByText("Stack trace").waitFor();
+    await region(page, "Timeline").getByText('"paying"').waitFor();
   });
-  await panel.getByRole("button", { name: "1002" }).click();
-  await panel.getByRole("list", { name: "Alarms" }).waitFor();
-  await scrollToInstances(page);
-}
-
-async function scrollToInstances(page: Page): Promise<void> {
-  await region(page, "State machine instances").evaluate((panel) => panel.scrollIntoView({ block: "start" }));
-  // The page header would cover the panel's title.
-  await page.evaluate("scrollBy(0, -52)");
 }

@@ -45,6 +45,7 @@ export * as lockOperations from "./api/operations/locks.ts";
 export * as machineOperations from "./api/operations/machines.ts";
 export * as maintenanceOperations from "./api/operations/maintenance.ts";
 export { toClientError, toWireError } from "./api/failure.ts";
+export { backlogOperation } from "./api/backlog.ts";
 export type { AccessRule, Operation } from "./api/operation.ts";
 export { requestSizeOf, operationFor } from "./api/operations/session.ts";
 export { Pipeline, authorize } from "./api/pipeline.ts";

@@ -3,6 +3,7 @@ import * as v from "valibot";
 import { type Route, defineRoute } from "../route.ts";
 import { string } from "../schemas.ts";
 import { autopilotRoute } from "./autopilot.ts";
+import { backlogRoute } from "./backlog.ts";
 import { deploymentRoutes } from "./deployment.ts";
 import { failureRoutes } from "./failures.ts";
 import { effectRoutes } from "./effects.ts";
@@ -46,6 +47,7 @@ export function allRoutes(options: OperatorOptions): readonly Route[] {
     ...monitoringRoutes(options),
     ...statusRoutes,
     autopilotRoute,
+    backlogRoute,
     ...deploymentRoutes,
     ...data,
     openApi,
