@@ -9,6 +9,7 @@ import { eventually, hangMs } from "@quorate/harness/wait";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { orderHandlers } from "../../examples/shop/src/handlers.ts";
+import { httpPayments } from "../../examples/shop/src/http-payments.ts";
 import { article, order } from "../../examples/shop/src/shop.ts";
 import { expectText } from "./support/assertions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
@@ -56,15 +57,19 @@ it("an operator finds a stuck order, reads the cause, retries the charge and see
   await expectText(page, "Pending work", /attempt 2 of \d+ starts in \d\d min/);
   await region(page, "Pending work").getByText("Stack trace").click();
   await expectText(page, "Pending work", /TypeError: fetch failed .* at TCPConnectWrap/);
-  await expectText(page, "Timeline", /pay user by ada .*status: "open" → "paying"/);
+  await expectText(page, "Timeline", /pay call .* user ada .*status: "open" → "paying"/);
   await expectReadable(page);
 
-  const payments = createServer((_, response) => response.end("ch-1")).listen(port, "127.0.0.1");
+  const payments = createServer((_, response) => response.end('{"chargeId":"ch-1"}')).listen(port, "127.0.0.1");
   onTestFinished(() => void payments.close());
   await once(payments, "listening");
   await press(page, "Pending work", "Retry now: charge");
   await expectText(page, "State", '"status": "paid"');
-  await expectText(page, "Timeline", /charged effect charge .*"paying" → "paid".* retry-effect repair charge by ada/);
+  await expectText(
+    page,
+    "Timeline",
+    /charged result of effect charge .*"paying" → "paid".* retry-effect repair charge .* user ada/,
+  );
   await expectText(page, "Pending work", "None pending.");
 
   const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Timeline", "Export history")]);
@@ -86,6 +91,7 @@ it("the console shows a backlog with its limit, pauses and resumes, and cancels 
   const page = await open("#console/machines?machine=order");
   await expectText(page, "Backlogs and limits", /order: charge 2 .*order\/2001 10 at a time, 100 per 1 s/);
   await expectText(page, "State machine instances", "2002");
+  await expectText(page, "Code", /a voter.* order 1 /);
   await expectReadable(page);
   await region(page, "Backlogs and limits").getByRole("link", { name: "order/2001" }).click();
   await press(page, "Status", "Pause");
@@ -168,14 +174,8 @@ function open(hash: string): Promise<Page> {
 
 /** Runs the shop's handlers against a payment service on this port. Only an operator can end their backoff in time. */
 function startWorker(port: number): void {
-  async function charge(): Promise<string> {
-    try {
-      return await (await fetch(`http://127.0.0.1:${port}`, { method: "POST" })).text();
-    } catch (error) {
-      throw Object.assign(error as Error, { retryAfterMs: 45 * 60_000 });
-    }
-  }
-  const worker = client.work(order, orderHandlers({ charge }, { send: async () => {} }), { onError: () => {} });
+  const payments = httpPayments(new URL(`http://127.0.0.1:${port}`));
+  const worker = client.work(order, orderHandlers(payments, { send: async () => {} }), { onError: () => {} });
   onTestFinished(() => worker.close());
 }
 
@@ -200,7 +200,6 @@ async function expectReadable(page: Page): Promise<void> {
     await page.setViewportSize({ width, height: 800 });
     await page.screenshot({
       fullPage: true,
-      path: `/tmp/C-shots/${page.url().split("#")[1]?.replace(/\W/g, "")}-${width}.png`,
     });
     expect((await measureContrasts(page)).filter(({ ratio }) => ratio < 4.5)).toEqual([]);
     expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);

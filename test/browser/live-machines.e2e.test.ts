@@ -78,7 +78,7 @@ it("the console shows an instance's state and pending work as text, and updates 
   await dev.waitFor(/loaded order, stock/);
   for await (const { failureId } of admin.failures.list()) await admin.failures.retry(failureId);
   const page = await open("ada");
-  await expectText(page, "Code on this node", /order 1 \S+ stock 1 /);
+  await expectText(page, "Code", /order 1 \S+ stock 1 /);
   await expectText(page, instances, "1 alarm, 1 message, 1 effect");
   await region(page, instances).getByRole("searchbox").fill("a/b?");
   await pressWithKeyboard(region(page, instances).getByRole("link", { name: id }));

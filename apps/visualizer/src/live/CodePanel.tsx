@@ -10,25 +10,32 @@ import { usePolledRequest } from "./use-polled.ts";
 
 const text = labels.code;
 
+interface CodePanelProps {
+  readonly base: string;
+  /** Shown if the node only proxies requests and has no code of its own. */
+  readonly voterMachines: Deployment["machines"];
+}
+
 /** The versions of the node's machines, and the deployments that the cluster stores. */
-export function CodePanel({ base }: { readonly base: string }): JSX.Element {
+export function CodePanel({ base, voterMachines }: CodePanelProps): JSX.Element {
   const { value, problem } = usePolledRequest(base, (signal) => fetchDeployment(base, signal));
   return (
     <Panel label={text.title} class="live-panel">
       <Problem problem={problem ?? value?.problem} />
-      {value !== undefined && <Versions {...value} />}
+      {value !== undefined && <Versions {...value} voterMachines={voterMachines} />}
       {value !== undefined && value.deployments.length > 0 && <Deployments {...value} />}
     </Panel>
   );
 }
 
-function Versions({ machines, hash }: Deployment): JSX.Element {
+function Versions({ machines: own, hash, voterMachines }: Deployment & Omit<CodePanelProps, "base">): JSX.Element {
+  const [machines, source] = own.length > 0 ? [own, text.fromFiles] : [voterMachines, text.fromVoter];
   if (machines.length === 0) return <p>{text.none}</p>;
   return (
     <>
       <p class="live-note">
         {hash === undefined ? (
-          text.fromFiles
+          source
         ) : (
           <>
             {text.running} <Hash hash={hash} />

@@ -36,7 +36,8 @@ export function Console({ base, route }: { readonly base: string; readonly route
   const backlog = usePolledRequest(JSON.stringify([base, mayHaveMachines]), async (signal) =>
     mayHaveMachines ? await fetchBacklog(base, signal) : { kind: "ok", value: { machines: [], effects: [] } },
   );
-  const machines = [...new Set([...(status?.machines ?? []), ...(backlog.value?.machines ?? [])])].toSorted();
+  const voterMachines = backlog.value?.machines.map(({ name }) => name) ?? [];
+  const machines = [...new Set([...(status?.machines ?? []), ...voterMachines])].toSorted();
   const { page, machine, id } = route;
   return (
     <main class="live" aria-busy={!isKnown && failure === undefined}>

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { Panel, Select } from "../ui/controls.tsx";
 import { formatJson } from "./format.ts";
 import { type ConsoleRoute, consoleHash, replaceHash } from "../ui/routes.ts";
@@ -23,7 +23,7 @@ export function InstancesPanel({ base, route, machines }: InstancesPanelProps): 
   const requested = { machine: route.machine || (machines[0] ?? ""), prefix: route.id };
   const [filter, setFilter] = useState({ ...requested, limit: 10 });
   const [cursors, setCursors] = useState<readonly string[]>([]);
-  useEffect(() => {
+  useLayoutEffect(() => {
     setFilter((before) => ({ ...before, ...requested }));
     setCursors([]);
   }, [route]);

@@ -17,7 +17,7 @@ interface MachinesPageProps {
 export function MachinesPage({ base, route, machines, backlog }: MachinesPageProps): JSX.Element {
   return (
     <>
-      <CodePanel base={base} />
+      <CodePanel base={base} voterMachines={backlog.value?.machines ?? []} />
       <BacklogPanel {...backlog} />
       {machines.length > 0 && <InstancesPanel base={base} route={route} machines={machines} />}
     </>

@@ -197,11 +197,12 @@ export const labels = {
   },
 
   code: {
-    title: "Code on this node",
+    title: "Code",
     machine: "Machine",
     version: "Version",
     fingerprint: "Fingerprint",
     none: "This node has not loaded any machines.",
+    fromVoter: "This node has no code of its own. It relays requests to a voter, which runs these machines.",
     fromFiles: "Loaded from the node's own files.",
     running: "Running deployment",
     deployments: "Deployments",

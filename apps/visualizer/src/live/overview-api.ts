@@ -1,3 +1,4 @@
+import type { Fields } from "./decode.ts";
 import { type EffectLimit, readLimit } from "./machine-api.ts";
 import { type ApiResponse, fetchJson, readOptionalText } from "./node-api.ts";
 
@@ -19,7 +20,7 @@ export interface Deployment {
 
 /** A voter's machines, and the effects that wait to start, longest wait first (`/v1/backlog`). */
 export interface Backlog {
-  readonly machines: readonly string[];
+  readonly machines: Deployment["machines"];
   readonly effects: readonly {
     readonly machine: string;
     readonly type: string;
@@ -31,15 +32,13 @@ export interface Backlog {
   }[];
 }
 
+function decodeVersion(fields: Fields): Deployment["machines"][number] {
+  return { name: fields.text("name"), version: fields.number("version"), fingerprint: fields.text("fingerprint") };
+}
+
 export function fetchDeployment(base: string, signal: AbortSignal): Promise<ApiResponse<Deployment>> {
   return fetchJson(`${base}v1/deployment`, signal, (fields) => ({
-    machines: fields
-      .list("machines")
-      .map((each) => ({
-        name: each.text("name"),
-        version: each.number("version"),
-        fingerprint: each.text("fingerprint"),
-      })),
+    machines: fields.list("machines").map(decodeVersion),
     hash: readOptionalText(fields, "hash"),
     problem: readOptionalText(fields, "problem"),
     deployments: (fields.has("deployments") ? fields.list("deployments") : []).map((each) => ({
@@ -53,7 +52,7 @@ export function fetchDeployment(base: string, signal: AbortSignal): Promise<ApiR
 
 export function fetchBacklog(base: string, signal: AbortSignal): Promise<ApiResponse<Backlog>> {
   return fetchJson(`${base}v1/backlog`, signal, (fields) => ({
-    machines: fields.texts("machines"),
+    machines: fields.list("machines").map(decodeVersion),
     effects: fields.list("effects").map((each) => ({
       machine: each.text("machine"),
       type: each.text("type"),

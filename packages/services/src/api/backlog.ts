@@ -1,5 +1,6 @@
 import type { EffectLimit } from "@quorate/machine";
 import type { Offer } from "../actors/effects/ready-queues.ts";
+import { versionsOf } from "../actors/transitions/machine-code.ts";
 import { instanceOf, machinePrefix } from "../base/instance-register.ts";
 import type { Operation } from "./operation.ts";
 
@@ -18,7 +19,10 @@ interface Backlog {
 const groupsMax = 20;
 
 /** Summarizes the due effects that the caller may read, longest wait first. It reads a voter's index, without a quorum. */
-export const backlogOperation: Operation<unknown, { machines: readonly string[]; effects: readonly Backlog[] }> = {
+export const backlogOperation: Operation<
+  unknown,
+  { machines: ReturnType<typeof versionsOf>; effects: readonly Backlog[] }
+> = {
   permission: () => ({ kind: "some", right: "read", within: machinePrefix }),
   async run({ caller, effects, machines }) {
     const groups = new Map<string, { oldest: Offer; waitMs: number; readonly registers: Set<string> }>();
@@ -31,7 +35,7 @@ export const backlogOperation: Operation<unknown, { machines: readonly string[];
     }
     const longest = [...groups.values()].toSorted((a, b) => b.waitMs - a.waitMs).slice(0, groupsMax);
     return {
-      machines: [...machines.keys()].toSorted(),
+      machines: versionsOf(machines),
       effects: longest.map(({ oldest: { register, type, limited }, waitMs, registers }) => {
         const { machine, id } = instanceOf(register);
         const limiter = limited && effects.limiters.get(limited.limiter);

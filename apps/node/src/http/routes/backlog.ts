@@ -3,6 +3,8 @@ import * as v from "valibot";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, integer, string, withDescription } from "../schemas.ts";
 
+const machine = v.object({ name: string(), version: integer(), fingerprint: string() });
+
 const backlog = v.object({
   machine: string(),
   type: string(),
@@ -28,7 +30,7 @@ export const backlogRoute: Route = defineRoute({
   statuses: {
     200: "The 20 groups that have waited longest in one voter's store, among the instances that the caller may read.",
   },
-  result: v.object({ machines: arrayOf(string(), "The machines that the voter runs."), effects: arrayOf(backlog) }),
+  result: v.object({ machines: arrayOf(machine, "The machines that the voter runs."), effects: arrayOf(backlog) }),
   operation: backlogOperation,
   input: () => undefined,
   output: (result) => result,

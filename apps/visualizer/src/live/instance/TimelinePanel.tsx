@@ -59,13 +59,13 @@ function Entry({ entry, before }: { readonly entry: HistoryEntry; readonly befor
       <header>
         <h3 class="mono">{transition}</h3>
         <span>
-          {cause} {source !== undefined && <WorkName kind={cause} name={source} />}{" "}
-          {user !== undefined && text.by(user)}
+          {text.causes[cause] ?? cause} {source !== undefined && <WorkName kind={cause} name={source} />}
         </span>
       </header>
       <p class="live-note">
         #{sequence} · <time title={new Date(atMs).toISOString()}>{timeFormat.format(atMs)}</time> ·{" "}
         {text.code(entry.version, entry.fingerprint)}
+        {user !== undefined && text.user(user)}
       </p>
       {input !== undefined && <p class="mono">{formatJson(input, inputLengthMax)}</p>}
       {omitted !== undefined && <p class="live-note">{text.omitted(omitted)}</p>}

@@ -84,7 +84,8 @@ export const text = {
     empty: "No transitions are recorded.",
     off: "History is not being recorded. It needs the machine's history option, and a cluster whose nodes all support it.",
     dropped: (count: number): string => `${count} earlier ${count === 1 ? "entry is" : "entries are"} no longer kept.`,
-    by: (user: string): string => `by ${user}`,
+    causes: { user: "call", message: "message from", effect: "result of effect" } as Readonly<Record<string, string>>,
+    user: (user: string): string => ` · user ${user}`,
     code: (version: number, fingerprint: string): string => `version ${version} (${fingerprint})`,
     omitted: (why: string): string =>
       why === "redacted" ? "The input is redacted." : "The input was too large to keep.",
