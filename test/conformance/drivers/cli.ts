@@ -73,7 +73,7 @@ const calls: Calls<Target> = {
     cliCall(["get", ...toFlags({ ...options, order: reverse && "descend" })], ({ entries }) => ({
       entries: entries.map(({ key, value, version }) => ({ key, value, version })),
     })),
-  readState: ({ machine, id }) => cliCall(["state", machine, id], ({ status: _, ...read }) => read),
+  readState: ({ machine, id }) => cliCall(["state", machine, id], ({ status: _status, ...read }) => read),
   listStates: ({ machine, prefix }) =>
     cliCall(["state", machine, "--prefix", prefix], ({ machines }) => ({
       states: machines.map(({ id, state }) => ({ id, state })),
