@@ -35,5 +35,5 @@ export const historyField: AddedFields[string] = {
 /** An invalid option disables the history, because it may have been meant to redact something. */
 export function parseHistoryOption(value: unknown): { readonly history?: boolean | HistoryOptions } {
   if (value === undefined || value === null) return {};
-  return { history: historyField.accepts(value) && (value as boolean | HistoryOptions) };
+  return { history: historyField.accepts(value) && value };
 }

@@ -88,8 +88,8 @@ export function replay<Machine extends AnyMachine>(
   return { steps, state: steps.at(-1)?.state, difference };
 }
 
-function requireFirstEntry(machine: AnyMachine, history: InstanceHistory | undefined): HistoryEntry {
-  if (history === undefined || !(history?.entries instanceof Array))
+function requireFirstEntry(machine: AnyMachine, history: InstanceHistory): HistoryEntry {
+  if (!Array.isArray(Reflect.get(Object(history), "entries")))
     throw new TypeError("history must be the parsed output of `quorate history --json`");
   const [first] = history.entries;
   if (history.machine !== machine.name)

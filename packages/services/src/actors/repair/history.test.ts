@@ -139,7 +139,7 @@ it("records a replaced and a restored state, neither of which ends a pause", asy
     replaceState(node, { ...instance, stateJson: " 2", ifRevision }, farDeadline());
   await expect(replace(stale)).rejects.toMatchObject({ reason: "REVISION_MISMATCH" });
   await replace(revision);
-  await putState(node, backup as never, farDeadline());
+  await putState(node, backup, farDeadline());
   const { entries } = await history();
   expect(entries.map(({ transition, state }) => [transition, state])).toEqual([
     ["run", 1],

@@ -67,7 +67,7 @@ export async function cancelEffect(
   request: EffectRequest,
   deadline: number,
 ): Promise<RepairResult> {
-  const result = await repairEffect(node, request, "cancel-effect", deadline, ({ error: _, ...effect }, now) => {
+  const result = await repairEffect(node, request, "cancel-effect", deadline, ({ error: _error, ...effect }, now) => {
     if (effect.result !== undefined) return undefined;
     const input = JSON.stringify({ ...cancellation, attempts: effect.attempt } satisfies EffectError);
     return withResult(effect, { transition: effect.onError, input }, now);
