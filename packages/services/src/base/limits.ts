@@ -26,4 +26,4 @@ export function payloadLimits(valueBytesMax: number): {
 }
 
 /** The maximum size of a compressed bundle of state machine code, which is stored in one register. */
-export const bundleBytesMax: number = internalBytesMax;
+export const bundleBytesMax: number = 1024 * 1024;

@@ -15,7 +15,7 @@ import { clusterSupports } from "../base/features.ts";
 import { bundleBytesMax } from "../base/limits.ts";
 import type { ConditionContext } from "../cluster/health/condition.ts";
 import type { DeploymentFollower } from "./follower.ts";
-import { type Activation, requireWillingMembers, waitForActivation } from "./members.ts";
+import { type Activation, listRunningMachines, requireWillingMembers, waitForActivation } from "./members.ts";
 import {
   type Deployments,
   commitDeployments,
@@ -95,6 +95,7 @@ export async function rollBack(
   if (previous === undefined) {
     throw new ServiceError("NAME_NOT_FOUND", `no deployment before ${shortHash(selected.hash)} is kept`);
   }
+  await requireWillingMembers(node, node.access.userIndex.users.isEnabled);
   const source = node.deployment.sourceOf(await readStored(node, previous.hash, requestDeadline(node)), previous.hash);
   return await select(node, { ...options, source, before, after: () => before.slice(1) }, call);
 }
@@ -126,9 +127,10 @@ async function select(node: DeployContext, plan: Plan, call: DeployCall): Promis
         "the deployment timed out while it was checked; raise the timeout, or skip the check",
       );
   };
+  const running = before[0]?.machines ?? (await listRunningMachines(node));
   // This node loads the code again after the commit, so that all nodes switch at about the same time.
   const machines = await code.inspect(plan.source, call.signal, async (loaded) => {
-    if (force !== true) checkNoDowngrade(before[0]?.machines ?? code.machines.values(), loaded);
+    if (force !== true) checkNoDowngrade(running, loaded);
     if (force !== true && skipCheck !== true) await verifyInstances(node, loaded, throwIfAbandoned);
     return versionsOf(loaded);
   });
@@ -139,11 +141,15 @@ async function select(node: DeployContext, plan: Plan, call: DeployCall): Promis
   throwIfAbandoned();
   await commitDeployments(node, before, after, plan.bundle);
   deployment.refresh();
-  const isSuperseded = (): boolean => ![before[0]?.hash, after[0]?.hash].includes(deployment.deployments?.[0]?.hash);
+  const isSuperseded = (): Promise<boolean> =>
+    readStored(node, "", requestDeadline(node)).then(
+      (list) => decodeDeployments(list)[0]?.hash !== after[0]?.hash,
+      () => false,
+    );
   const deadline = Math.min(call.deadline, clock.now() + stageMsMax);
   return {
     hash,
     machines,
-    nodes: await waitForActivation(node, hash, deadline, () => !isAbandoned() && !isSuperseded()),
+    nodes: await waitForActivation(node, hash, deadline, async () => !isAbandoned() && !(await isSuperseded())),
   };
 }

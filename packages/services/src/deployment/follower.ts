@@ -16,6 +16,8 @@ import { type Deployments, decodeDeployments, hashOfBundle, readStored, shortHas
 const pollMs = 1_000;
 const readRetryMs = 200;
 const loadRetryMsMax = 30_000;
+/** A node that was cut off for longer may have missed a deployment, and its old code could fail overdue work. */
+const unconfirmedMsMax = 60_000;
 const notLoadedYet = "it is still reading or loading the deployed code";
 
 /** The settings of a node for deployed code. */
@@ -44,6 +46,7 @@ export class DeploymentFollower {
   #loaded = "";
   #failure: { readonly hash: string; readonly delayMs: number; readonly retryAt: number } | undefined;
   #cancelTimer: () => void = () => {};
+  #confirmedAt = Number.POSITIVE_INFINITY;
   #isRunning = false;
   #isOutdated = false;
 
@@ -121,6 +124,7 @@ export class DeploymentFollower {
 
   async #converge(): Promise<void> {
     const { code, clock, access } = this.#node;
+    if (clock.now() - this.#confirmedAt > unconfirmedMsMax) code.withhold(code.withheld ?? notLoadedYet);
     const hash = await this.#readSelected();
     if (hash === this.#loaded) {
       this.#failure = undefined;
@@ -128,8 +132,8 @@ export class DeploymentFollower {
     }
     if (this.#failure?.hash === hash && clock.now() < this.#failure.retryAt) return;
     await code.whileReplacing(async () => {
-      const [bundle] = await Promise.all([hash === "" ? undefined : this.#read(hash), access.refreshIfStale()]);
       try {
+        const [bundle] = await Promise.all([hash === "" ? undefined : this.#read(hash), access.refreshIfStale()]);
         await code.replace(bundle ? this.sourceOf(bundle, hash) : code.ownSource, this.#stopping.signal);
         [this.#loaded, this.#failure] = [hash, undefined];
         if (hash !== "") this.#node.log.info({ hash }, "activated the deployed code");
@@ -142,6 +146,7 @@ export class DeploymentFollower {
 
   async #readSelected(): Promise<string> {
     this.deployments = decodeDeployments(await this.#read(""));
+    this.#confirmedAt = this.#node.clock.now();
     this.#node.code.isDeployed = this.deployments.length > 0;
     return this.deployments[0]?.hash ?? "";
   }

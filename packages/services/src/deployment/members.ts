@@ -1,5 +1,6 @@
 import { membersOf } from "@quorate/membership";
 import { sleep } from "@quorate/primitives";
+import type { MachineVersion } from "../actors/transitions/machine-code.ts";
 import type { ConditionContext, DeploymentCondition } from "../cluster/health/condition.ts";
 import { runSurvey } from "../cluster/health/survey.ts";
 import { notAllowedError, unprotectedError } from "./follower.ts";
@@ -31,12 +32,18 @@ export async function requireWillingMembers(node: ConditionContext, isAuthEnable
   }
 }
 
+/** The machines that any reachable member runs. */
+export async function listRunningMachines(node: ConditionContext): Promise<readonly MachineVersion[]> {
+  const reports = await runSurvey(node, { timeoutMs: surveyMs, condition: "latest" });
+  return [...node.code.machines.values(), ...reports.flatMap(({ condition }) => condition?.machines ?? [])];
+}
+
 /** Waits until no reachable voter is still loading this deployment, while `isWanted` holds and the deadline allows. */
 export async function waitForActivation(
   node: ConditionContext,
   hash: string,
   deadline: number,
-  isWanted: () => boolean,
+  isWanted: () => Promise<boolean>,
 ): Promise<readonly Activation[]> {
   for (;;) {
     const voters = (await surveyMembers(node)).filter(({ isWitness }) => !isWitness);
@@ -46,7 +53,7 @@ export async function waitForActivation(
       return { node: name, state: condition.hash === hash ? "active" : "loading" };
     });
     const hasTime = node.clock.now() + surveyIntervalMs + 2 * surveyMs < deadline;
-    if (!hasTime || !isWanted() || activations.every(({ state }) => state !== "loading")) return activations;
+    if (!hasTime || activations.every(({ state }) => state !== "loading") || !(await isWanted())) return activations;
     await sleep(node.clock, surveyIntervalMs);
   }
 }

@@ -182,6 +182,17 @@ describe("R42: a node", () => {
     expect(await read()).toBe('["new"]');
   });
 
+  it("serves no machines after a minute without a quorum, until it has confirmed its code", async () => {
+    const { cluster, deploy, execute, waitForHash } = await start();
+    const { hash } = await deploy({ label: "new" });
+    for (const name of ["a", "b"]) await cluster.stop(name);
+    await cluster.sleep(70_000);
+    expect(cluster.node("c").machines.size).toBe(0);
+    await cluster.start("a");
+    await waitForHash("c", hash);
+    expect(await execute("c")).toMatchObject({ outputJson: '"new"' });
+  });
+
   it("is unhealthy and serves no machines until it can load the code", async () => {
     const { cluster, deploy, execute, hosts, waitForHash } = await start();
     hosts.broken = "c";
