@@ -60,7 +60,7 @@ const shownLengthMax = 200;
 /**
  * Runs the transitions of a history with their recorded inputs, times and random seeds, each on the result of the
  * previous one. States and inputs of earlier versions are migrated. No alarm, message or effect runs. Throws a TypeError
- * if the history is empty, or belongs to another machine or to a later version.
+ * if the history is empty, belongs to another machine or to a later version, or has only transitions that cannot run.
  */
 export function replay<Machine extends AnyMachine>(
   machine: Machine,
@@ -85,6 +85,18 @@ export function replay<Machine extends AnyMachine>(
     const { state, skipped } = outcome;
     return { entry, state: state ? (JSON.parse(state) as StateOf<Machine>) : undefined, ...(skipped && { skipped }) };
   });
+  const omitted = steps.find(({ skipped }) => skipped === "input-omitted")?.entry;
+  // A test that expects no difference would otherwise pass with any code.
+  if (
+    difference === undefined &&
+    steps.every(({ skipped }) => skipped !== undefined) &&
+    history.entries.some(({ cause }) => cause !== "repair")
+  ) {
+    const cause = omitted
+      ? `pass the input of step ${omitted.sequence} (${omitted.transition}) in the option inputs`
+      : "its earlier states were not kept";
+    throw new TypeError(`no transition of the history can be replayed; ${cause}`);
+  }
   return { steps, state: steps.at(-1)?.state, difference };
 }
 

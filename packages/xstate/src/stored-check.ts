@@ -14,6 +14,7 @@ interface StoredCheck {
   readonly id: string;
   readonly now: number;
   readonly call?: PendingCall;
+  readonly isReplacement?: true;
 }
 
 /**
@@ -22,7 +23,10 @@ interface StoredCheck {
  * two cannot disagree, and discards the result.
  */
 export function createChecker(step: Step): object {
-  const check = (state: StoredSystem, { call, ...moment }: StoredCheck): void => {
+  const check = (state: StoredSystem, { call, isReplacement, ...moment }: StoredCheck): void => {
+    // The next event would start the chart again, and repeat its effects.
+    if (isReplacement && !state.isStarted)
+      throw new Error('it must have "isStarted": true, as `quorate state` prints it');
     if (!state.isStarted) return;
     try {
       step(state, { ...moment, random: () => 0, isInternal: true }, (system) => call && deliver(system, call));

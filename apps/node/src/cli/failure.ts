@@ -71,9 +71,9 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   NAME_EXISTS: "choose another name, or modify the existing user or role",
   NAME_NOT_FOUND: "check the name with `quorate user list`, `quorate role list` or `quorate token list`",
   UNKNOWN_MACHINE:
-    "start the nodes with `--machines FILE`, or run `quorate machines reload` if the file has changed; `quorate machines status` lists each node's machines",
+    "start the nodes with `--machines FILE`, or run `quorate machines reload` or `deploy` if the file has changed; `quorate machines status` lists each node's machines",
   TRANSITION_FAILED:
-    "see the node's log for the stack trace; if the failure persists, fix the machine's code and run `quorate machines reload`",
+    "see the node's log for the stack trace; if the failure persists, fix the machine's code and run `quorate machines reload` or `deploy`",
   INSTANCE_DELETED: "omit --match to accept any final result; a transition leaves one only if it returns keepResultMs",
   UNKNOWN_TRANSITION: "use a transition that the machine defines",
   REVISION_MISMATCH: "read the key again, and retry with its current revision",

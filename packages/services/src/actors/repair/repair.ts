@@ -6,13 +6,14 @@ import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { clusterSupports } from "../../base/features.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
 import { randomId } from "../../base/random.ts";
-import { checkSize, checkText, quoteForMessage } from "../../kv/kv.ts";
+import { checkSize, checkText, quoteForMessage, readRegister } from "../../kv/kv.ts";
 import { cancellation, remainingBackoffMs, withResult } from "../effects/attempts.ts";
 import type { EffectContext } from "../effects/context.ts";
 import { expireAttempts } from "../effects/results.ts";
 import { parseJson, registerOfInstance, requireMachine } from "../instances/execute.ts";
 import { repairStepOf } from "../transitions/job.ts";
 import { tagWithHistory } from "../transitions/record-history.ts";
+import type { PendingCall } from "../transitions/stored-check.ts";
 import { type PendingEffect, type Tag, encodeTag, isStateless, parseTag } from "../transitions/tag.ts";
 import { pauseUnsupportedError, runnerBusyError } from "../transitions/transition-error.ts";
 import { outdatedRejection } from "../transitions/transition-result.ts";
@@ -35,6 +36,8 @@ export interface RepairResult {
 
 /** The new content of an instance, a refusal, or undefined if there is nothing to do. */
 type Edit = { readonly tag: Tag; readonly payload?: Uint8Array; readonly source?: string } | ServiceError | undefined;
+
+const quotedNamesMax = 5;
 
 export function pause(node: EffectContext, instance: Instance, deadline: number): Promise<RepairResult> {
   return repair(node, instance, "pause", deadline, (tag, now) => {
@@ -83,18 +86,21 @@ export async function replaceState(
   request: Instance & { readonly stateJson: string; readonly ifRevision: string },
   deadline: number,
 ): Promise<RepairResult> {
-  const { id, stateJson, ifRevision } = request;
+  const { stateJson, ifRevision } = request;
   const machine = requireMachine(node, request.machine);
   const { version } = machine;
   checkText("if_revision", ifRevision, keyBytesMax);
   checkSize("state", Buffer.byteLength(stateJson), node.valueBytesMax);
   const encoded = encodeJson(parseJson("state", stateJson), "state");
   if (encoded.kind === "not-json") throw invalidArgument("state", encoded.message);
-  const checking = machine.migrated(id, { state: encoded.text, version }, { id, now: clusterTime(node) });
-  const check = await node.deadlines.within(deadline, checking, runnerBusyError);
-  if (check === undefined || "isFinal" in check) throw runnerBusyError();
-  if (check.kind === "rejected")
-    throw invalidArgument("state", `${machine.name} cannot use this state: ${check.message}`);
+  if (machine.hasChecker) {
+    const problem = await node.deadlines.within(
+      deadline,
+      findStateProblem(node, request, encoded.text, deadline),
+      runnerBusyError,
+    );
+    if (problem !== undefined) throw invalidArgument("state", `${machine.name} cannot use this state: ${problem}`);
+  }
   const payload = Buffer.from(encoded.text);
   return await repair(node, request, "replace-state", deadline, (tag, _, current) => {
     const { revision } = current;
@@ -107,6 +113,35 @@ export async function replaceState(
     if (excess) return new ServiceError("VALUE_TOO_LARGE", `the instance would have ${excess}`);
     return { tag: { ...tag, version }, payload };
   });
+}
+
+/** Asks a machine whose states refer to its code whether it can continue from this one, with the pending work. */
+async function findStateProblem(
+  node: EffectContext,
+  instance: Instance,
+  state: string,
+  deadline: number,
+): Promise<string | undefined> {
+  const [machine, { id }] = [requireMachine(node, instance.machine), instance];
+  const { alarms = {}, effects = [] } = parseTag(
+    (await readRegister(node, registerOfInstance(machine, id), deadline))?.tag,
+  );
+  const check = async (call?: PendingCall): Promise<string | undefined> => {
+    const stored = { id, now: clusterTime(node), isReplacement: true, ...(call && { call }) } as const;
+    const result = await machine.migrated(id, { state, version: machine.version }, stored);
+    if (result === undefined || "isFinal" in result) throw runnerBusyError();
+    return result.kind === "rejected" ? result.message : undefined;
+  };
+  const problem = await check();
+  if (problem !== undefined) return problem;
+  const results = effects.flatMap(({ name, onDone }) =>
+    onDone ? [[name, { transition: onDone, effect: name }] as const] : [],
+  );
+  for (const [name, call] of [...Object.entries(alarms), ...results]) {
+    if ((await check(call)) !== undefined)
+      return `nothing in it awaits the pending ${quoteForMessage(name)}; send an event to leave the current state`;
+  }
+  return undefined;
 }
 
 /** `replace` returns what takes the effect's place, or undefined if there is nothing to do. */
@@ -123,7 +158,10 @@ async function repairEffect(
       effects.find(({ id }) => id === request.effect) ?? effects.find(({ name }) => name === request.effect);
     if (effect === undefined) {
       const problem = `${describe(request)} has no pending effect ${quoteForMessage(request.effect)}`;
-      return new ServiceError("NAME_NOT_FOUND", `${problem}; if it has failed, see \`quorate failures list\``);
+      const names = effects.slice(0, quotedNamesMax).map(({ name }) => quoteForMessage(name));
+      const advice =
+        names.length > 0 ? `its effects include ${names.join(", ")}` : "if it has failed, see `quorate failures list`";
+      return new ServiceError("NAME_NOT_FOUND", `${problem}; ${advice}`);
     }
     const replacement = replace(effect, now);
     if (replacement === undefined) return undefined;

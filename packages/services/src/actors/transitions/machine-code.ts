@@ -326,7 +326,8 @@ export function checkNoDowngrade(active: Iterable<MachineVersion>, next: Machine
       nextVersion === undefined
         ? `removes state machine ${name}, which makes its instances unavailable`
         : `lowers the version of state machine ${name} from ${version} to ${nextVersion}, which makes migrated instances unavailable`;
-    const advice = "if that is intended, use --force or the option force";
+    const alternative = nextVersion === undefined ? "" : "give the earlier code a higher version, or ";
+    const advice = `${alternative}if that is intended, use --force or the option force`;
     throw new ServiceError("INVALID_ARGUMENT", `the new code ${problem}; ${advice}`);
   }
 }

@@ -15,6 +15,8 @@ export interface StoredCheck {
   readonly id: string;
   readonly now: number;
   readonly call?: PendingCall;
+  /** Set for a state that an administrator has supplied. */
+  readonly isReplacement?: true;
 }
 
 /** Throws if the code cannot use the state, or cannot make the call in that state. */

@@ -17,7 +17,7 @@ export function toTransitionError(
   }
   if ("isLevel" in rejection) return new ServiceError("MEMBER_OUTDATED", rejection.message);
   if ("isOutdated" in rejection) {
-    const detail = `${rejection.message}; update this node's machine file and run \`quorate machines reload\`, or use another node`;
+    const detail = `${rejection.message}; load that version with \`quorate machines reload\` or \`deploy\`, or use another node`;
     return new ServiceError("MACHINE_OUTDATED", detail, { machine: site.machine });
   }
   if ("isUnavailable" in rejection) return new ServiceError("NOT_READY", `${rejection.message}; use another node`);
