@@ -2,7 +2,6 @@ import { type AnyMachine, defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { readPendingWork } from "../instances/pending-work.ts";
-import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";
 import { inlineMachines } from "../transitions/inline.ts";
 import { JobCluster, job } from "./effects.test-support.ts";
 
@@ -18,16 +17,12 @@ const stricter = defineMachine({
 
 /** Starts and claims an effect, and then replaces the code of all nodes. */
 async function claimThenRedeploy(machine: AnyMachine, input?: string) {
-  const loaded = Object.fromEntries(names.map((name) => [name, new Map(inlineMachines([job]))]));
-  const jobs = new JobCluster(
-    await StandbyCluster.of(names, { optionsOf: (name) => ({ machines: loaded[name] ?? new Map() }) }),
-  );
-  const deploy = (name: string, code: AnyMachine): void => {
-    for (const [key, hosted] of inlineMachines([code])) loaded[name]?.set(key, hosted);
-  };
+  const jobs = await JobCluster.start();
+  const deploy = (name: string, code: AnyMachine): Promise<void> =>
+    jobs.nodes.node(name).code.replace({ load: async () => inlineMachines([code]) }, new AbortController().signal);
   await jobs.startEffects("1", { x: { timeoutMs: 3_000, input } });
   const effect = await jobs.claimOne();
-  for (const name of names) deploy(name, machine);
+  for (const name of names) await deploy(name, machine);
   return { jobs, effect, deploy };
 }
 
@@ -56,7 +51,7 @@ describe("R34: an effect result whose transition the receiving node cannot run",
 
   it("is applied by a node that has the code", async () => {
     const { jobs, effect, deploy } = await claimThenRedeploy(removed);
-    deploy("c", job);
+    await deploy("c", job);
     await jobs.complete("a", effect, "sent");
     await waitUntilEffectsEnd(jobs);
     expect([await jobs.state("1"), await jobs.failureCauses()]).toEqual([["sent"], []]);
@@ -65,7 +60,7 @@ describe("R34: an effect result whose transition the receiving node cannot run",
   it("is stored and applied later if it is a permanent error", async () => {
     const { jobs, effect, deploy } = await claimThenRedeploy(removed);
     expect(await jobs.fail("a", effect, { permanent: true, code: "BAD" })).toBe(true);
-    deploy("c", job);
+    await deploy("c", job);
     await waitUntilEffectsEnd(jobs);
     expect(await jobs.state("1")).toMatchObject([{ code: "BAD", attempts: 1 }]);
   });
@@ -73,7 +68,7 @@ describe("R34: an effect result whose transition the receiving node cannot run",
   it("is not applied after the effect was cancelled", async () => {
     const { jobs, effect, deploy } = await claimThenRedeploy(removed);
     await jobs.complete("a", effect, "sent");
-    for (const name of names) deploy(name, job);
+    for (const name of names) await deploy(name, job);
     await jobs.startEffects("1", { x: null });
     await jobs.sleep(30_000);
     expect([await jobs.state("1"), await jobs.failureCauses()]).toEqual([[], []]);
