@@ -55,6 +55,7 @@ beforeAll(async () => {
 it("reproduces the stored state from the entries of every cause", () => {
   const { steps, state, difference } = replay(invoice, history);
   expect([state, difference]).toEqual([stored, undefined]);
+  expect(steps[5]?.result).toMatchObject({ effects: { charge: { onDone: "paid" } } });
   expect(steps.map(({ entry, skipped }) => [entry.transition, entry.cause, entry.source ?? skipped])).toEqual([
     ["add", "user", undefined],
     ["add", "user", undefined],

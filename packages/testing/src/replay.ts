@@ -25,7 +25,7 @@ export interface Replay<State = unknown> {
   readonly steps: readonly ReplayStep<State>[];
   /** The state after the last step. */
   readonly state: State | undefined;
-  /** The first step whose result is not the recorded one. */
+  /** The first step with another state, or other names or targets of its work. A history has no outputs or inputs of work. */
   readonly difference: ReplayDifference | undefined;
 }
 
@@ -34,6 +34,8 @@ export interface ReplayStep<State = unknown> {
   readonly entry: HistoryEntry;
   /** The state afterwards, if it is known. */
   readonly state: State | undefined;
+  /** What the local transition returned, with its output and the inputs of its work as JSON text. */
+  readonly result?: TransitionRun;
   /** Why no transition ran. The recorded state is then used, unless the entry is a repair that kept the state. */
   readonly skipped?: "repair" | "input-omitted" | "state-unknown";
 }
@@ -47,7 +49,7 @@ export interface ReplayDifference {
 }
 
 /** `state` is undefined if it is unknown, and null before the instance is created. */
-interface Outcome extends Pick<ReplayStep, "skipped"> {
+interface Outcome extends Pick<ReplayStep, "skipped" | "result"> {
   readonly state: string | null | undefined;
   readonly problem?: string | undefined;
 }
@@ -82,8 +84,13 @@ export function replay<Machine extends AnyMachine>(
     if (problem !== undefined)
       difference ??= { sequence, transition, message: `step ${sequence} (${transition}): ${problem}` };
     before = outcome;
-    const { state, skipped } = outcome;
-    return { entry, state: state ? (JSON.parse(state) as StateOf<Machine>) : undefined, ...(skipped && { skipped }) };
+    const { state, skipped, result } = outcome;
+    return {
+      entry,
+      state: state ? (JSON.parse(state) as StateOf<Machine>) : undefined,
+      ...(skipped && { skipped }),
+      ...(result && { result }),
+    };
   });
   const omitted = steps.find(({ skipped }) => skipped === "input-omitted")?.entry;
   // A test that expects no difference would otherwise pass with any code.
@@ -122,12 +129,12 @@ function runEntry(machine: AnyMachine, id: string, entry: Call, state: Outcome["
   if (entry.omitted !== undefined) return { ...recorded, skipped: "input-omitted" };
   if (state === undefined) return { ...recorded, skipped: "state-unknown" };
   const result = runRecorded(machine, id, entry, state ?? undefined);
-  if (result.kind === "rejected") return { state, problem: `rejected: ${result.message}` };
+  if (result.kind === "rejected") return { state, result, problem: `rejected: ${result.message}` };
   const after = result.state ?? state ?? JSON.stringify(machine.initial);
   const problem = recorded.state
     ? findDifference("state", JSON.parse(recorded.state), JSON.parse(after))
     : recorded.problem;
-  return { state: after, problem: problem ?? findWorkDifference(entry, result) };
+  return { state: after, result, problem: problem ?? findWorkDifference(entry, result) };
 }
 
 function runRecorded(machine: AnyMachine, id: string, entry: Call, state: string | undefined): TransitionRun {

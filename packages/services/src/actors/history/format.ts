@@ -1,7 +1,7 @@
 import type { HistoryEntry, HistoryOptions, HistoryWork, Moment } from "@quorate/machine";
 import { type Delta, applyDelta } from "./delta.ts";
 
-// The stored form of an instance's history (R40): JSON arrays, one per line, so that a write parses none of them.
+// The stored form of an instance's history (R40): JSON arrays, one per line, so that a write parses only the last.
 
 /** The fields that most entries lack. */
 export interface Details
@@ -23,18 +23,23 @@ export interface NewEntry extends Pick<HistoryEntry, "atMs" | "seed" | "transiti
   readonly details: Details;
 }
 
+/**
+ * The last line. Every write carries the whole history, so an earlier line is relative to its successor: it has the time
+ * until that, no sequence, and none of the trailing fields that are equal.
+ */
 type Line = readonly [
-  sequence: number,
   atMs: number,
   seed: number,
-  transition: string,
-  version: number,
-  fingerprint: string,
-  input: NewEntry["input"],
   undo: NewEntry["undo"],
+  input: NewEntry["input"],
+  transition: string,
   details: Details,
+  fingerprint: string,
+  version: number,
+  sequence: number,
 ];
 
+const [undoIndex, sequenceIndex] = [2, 8] as const;
 const separator = ",\n";
 const fingerprintLength = 8;
 /** The total size of the states in a decoded history. Standard gRPC clients reject messages above 4 MiB. */
@@ -46,18 +51,38 @@ export function appendEntry(
   entry: NewEntry,
   { entries = 20, bytes = 32 * 1024 }: HistoryOptions,
 ): string {
-  if (history === undefined) return encodeWithin(1, entry, bytes / 2);
-  const sequence = sequenceAt(history, history.lastIndexOf("\n") + 1) + 1;
-  const line = encodeWithin(sequence, entry, bytes / 2);
-  let excessBytes = Buffer.byteLength(history) + separator.length + Buffer.byteLength(line) - bytes;
+  if (history === undefined) return encodeWithin(1, entry, bytes / 2).text;
+  const lines = history.split(separator);
+  const previous = JSON.parse(lines.pop() ?? "") as Line;
+  const { line, text } = encodeWithin(previous[sequenceIndex] + 1, entry, bytes / 2);
+  lines.push(JSON.stringify(toRelative(previous, line)), text);
+  const kept = lines.slice(-entries);
+  const joined = kept.join(separator);
   let start = 0;
-  while (excessBytes > 0 || sequence - sequenceAt(history, start) >= entries) {
-    const next = history.indexOf("\n", start) + 1;
-    if (next === 0) return line;
-    excessBytes -= Buffer.byteLength(history.slice(start, next));
-    start = next;
+  for (let index = 0, excess = Buffer.byteLength(joined) - bytes; excess > 0 && index < kept.length - 1; index++) {
+    const dropped = kept[index] + separator;
+    excess -= Buffer.byteLength(dropped);
+    start += dropped.length;
   }
-  return history.slice(start) + separator + line;
+  return joined.slice(start);
+}
+
+function toRelative(line: Line, next: Line): readonly unknown[] {
+  const isEqual = (index: number): boolean =>
+    line[index] === next[index] ||
+    (typeof line[index] === "object" && JSON.stringify(line[index]) === JSON.stringify(next[index]));
+  let last = sequenceIndex - 1;
+  while (last > undoIndex && isEqual(last)) last--;
+  return [next[0] - line[0], ...line.slice(1, last + 1)];
+}
+
+/** Returns the complete lines, newest first. */
+function parseLines(history: string): readonly Line[] {
+  let next: Line | undefined;
+  return (JSON.parse(`[${history}]`) as Line[]).toReversed().map((line) => {
+    const absolute = next && { 0: next[0] - line[0], [sequenceIndex]: next[sequenceIndex] - 1 };
+    return (next = Object.assign([], next, line, absolute));
+  });
 }
 
 export function lastEntryOf(history: string | undefined): string | undefined {
@@ -66,33 +91,32 @@ export function lastEntryOf(history: string | undefined): string | undefined {
 
 /** Removes the deltas of all entries, so that nothing remains of the earlier states. */
 export function withoutStates(history: string | undefined): string | undefined {
-  const undoIndex = 7;
   return (
     history &&
     (JSON.parse(`[${history}]`) as Line[]).map((line) => JSON.stringify(line.with(undoIndex, null))).join(separator)
   );
 }
 
-function sequenceAt(history: string, lineStart: number): number {
-  return Number(history.slice(lineStart + 1, history.indexOf(",", lineStart)));
-}
-
 /** Omits the largest parts of an entry until it fits, so that one entry cannot displace all others. */
-function encodeWithin(sequence: number, entry: NewEntry, bytesMax: number): string {
+function encodeWithin(
+  sequence: number,
+  entry: NewEntry,
+  bytesMax: number,
+): { readonly line: Line; readonly text: string } {
   const { atMs, seed, transition, version, fingerprint, input, undo, details } = entry;
   const line: Line = [
-    sequence,
     atMs,
     seed,
-    transition,
-    version,
-    fingerprint.slice(0, fingerprintLength),
-    input,
     undo,
+    input,
+    transition,
     details,
+    fingerprint.slice(0, fingerprintLength),
+    version,
+    sequence,
   ];
   const text = JSON.stringify(line);
-  if (Buffer.byteLength(text) <= bytesMax) return text;
+  if (Buffer.byteLength(text) <= bytesMax) return { line, text };
   const { work, moreWork = 0, effect, alarm, source } = details;
   const reductions: (readonly [part: unknown, rest: Partial<NewEntry>])[] = [
     [input, { input: null, details: { ...details, omitted: "too-large" } }],
@@ -105,7 +129,7 @@ function encodeWithin(sequence: number, entry: NewEntry, bytesMax: number): stri
     .filter(([part]) => part !== null && part !== undefined)
     .map(([part, rest]) => ({ length: JSON.stringify(part).length, rest }))
     .toSorted((one, other) => other.length - one.length);
-  return largest === undefined ? text : encodeWithin(sequence, { ...entry, ...largest.rest }, bytesMax);
+  return largest === undefined ? { line, text } : encodeWithin(sequence, { ...entry, ...largest.rest }, bytesMax);
 }
 
 /** Decodes a history, and derives the states of its entries from the last one. */
@@ -116,8 +140,8 @@ export function decodeHistory(
 ): { readonly start?: HistoryEntry["state"]; readonly entries: readonly HistoryEntry[] } {
   if (history === undefined) return { entries: [] };
   let [state, bytes] = [lastState, Buffer.byteLength(lastState ?? "")];
-  const entries = (JSON.parse(`[${history}]`) as Line[]).toReversed().map((line): HistoryEntry => {
-    const [sequence, atMs, seed, transition, version, fingerprint, input, undo, details] = line;
+  const entries = parseLines(history).map((line): HistoryEntry => {
+    const [atMs, seed, undo, input, transition, details, fingerprint, version, sequence] = line;
     const { cause = "user", by, work = [], effect, ...others } = details;
     const after = state;
     state = after === undefined || undo === null ? undefined : applyDelta(after, undo);
