@@ -9,14 +9,17 @@ import { createBundleSource } from "./bundle-source.ts";
 import { bundleMachines } from "./bundler.ts";
 
 /** Bundles `main.ts` of a project, and deletes the project. */
-async function bundleProject(files: Readonly<Record<string, string>>): Promise<Uint8Array> {
+async function bundleProject(
+  files: Readonly<Record<string, string>>,
+  warn?: (message: string) => void,
+): Promise<Uint8Array> {
   const folder = mkdtempSync(join(tmpdir(), "quorate bundle é-"));
   try {
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, name)), { recursive: true });
       writeFileSync(join(folder, name), text);
     }
-    return await bundleMachines([join(folder, "main.ts")]);
+    return await bundleMachines([join(folder, "main.ts")], warn);
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -87,4 +90,16 @@ it.each([
 
 it("rejects bytes that are not a bundle", async () => {
   await expect(load(Buffer.from("export default 1"))).rejects.toThrow("the bundle is malformed");
+});
+
+it("warns of a computed module name, and leaves out the files that could match it", async () => {
+  const project = {
+    "main.ts": 'import "./texts.cjs";',
+    "texts.cjs": 'exports.load = (name) => require("./texts/" + name);',
+  };
+  const warnings: string[] = [];
+  const withSecret = (secret: string) =>
+    bundleProject({ ...project, "texts/private.json": secret }, (line) => warnings.push(line));
+  expect(await withSecret("1")).toEqual(await withSecret("2"));
+  expect(warnings[0]).toContain("texts.cjs computes the module name ./texts/");
 });

@@ -39,11 +39,15 @@ function rejectAddon(file: string): { errors: { text: string }[] } {
 }
 
 /** Bundles state machine files and their dependencies, without running them. Rejects with the cause and its location. */
-export async function bundleMachines(files: readonly string[]): Promise<Uint8Array> {
+export async function bundleMachines(files: readonly string[], warn?: (message: string) => void): Promise<Uint8Array> {
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new Error(`${missing}: no such file`);
   const entries = files.map((file) => realpathSync(file));
-  const inputs = Object.entries(await findModules(entries)).filter(([file]) => !file.startsWith("<data:"));
+  const inputs = importedModules(await findModules(entries), entries);
+  for (const [file, { imports }] of inputs) {
+    for (const { path } of imports)
+      if (path.includes("*")) warn?.(`${file} computes the module name ${path}; such modules are not deployed`);
+  }
   // Relative paths give the same hash in every checkout.
   const root = commonDirectory(inputs.map(([file]) => resolve(file)));
   // esbuild appends the import attributes to a file that is imported both with and without them.
@@ -93,6 +97,16 @@ async function findModules(entries: readonly string[]): Promise<Metafile["inputs
     const { text, location } = first;
     throw new Error(location === null ? text : `${location.file}:${location.line}: ${text}`, { cause });
   }
+}
+
+/** For a computed name, esbuild also reports every file that could match it, which may be private. */
+function importedModules(
+  inputs: Metafile["inputs"],
+  entries: readonly string[],
+): [string, Metafile["inputs"][string]][] {
+  const reached = new Set(Object.keys(inputs).filter((file) => entries.includes(resolve(file))));
+  for (const file of reached) for (const { path } of inputs[file]?.imports ?? []) reached.add(path);
+  return Object.entries(inputs).filter(([file]) => reached.has(file) && !file.startsWith("<data:"));
 }
 
 function commonDirectory(files: readonly string[]): string {

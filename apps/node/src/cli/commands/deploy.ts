@@ -30,7 +30,7 @@ export function deployCommand(shell: Shell): Command {
     .argument("<file...>", filesHelp)
     .action((files: string[], { dryRun, force, skipCheck }: DeployOptions) =>
       runWithClient(command, shell, deployKind, "", async (session) => {
-        const bundle = await bundleFiles(files);
+        const bundle = await bundleFiles(shell, files);
         const options = { dryRun, force, skipCheck, timeoutMs: session.timeoutMs };
         await select(session, dryRun ? "would deploy" : "deployed", () =>
           session.client.machines.deploy(bundle, options),
@@ -68,7 +68,7 @@ export function bundleCommand(shell: Shell): Command {
     .requiredOption("--out <file>", "the file to write")
     .action((files: string[], { out }: { out: string }) =>
       runWithClient(command, shell, READ, "", async ({ writeOut }) => {
-        const bundle = await bundleFiles(files);
+        const bundle = await bundleFiles(shell, files);
         await writeFile(out, bundle).catch((error: Error) => {
           throw new InvalidInput(`cannot write ${out}: ${error.message}`, "pass another path in --out");
         });
@@ -89,9 +89,10 @@ function addSharedOptions(command: Command): Command {
     .option("--force", "accept code that removes a state machine or lowers its version; implies --skip-check");
 }
 
-async function bundleFiles(files: readonly string[]): Promise<Uint8Array> {
+async function bundleFiles({ stderr }: Shell, files: readonly string[]): Promise<Uint8Array> {
   const { bundleMachines } = await import("../run-bundler.ts");
-  return await bundleMachines(files).catch((error: Error) => {
+  const warn = (message: string): void => void stderr.write(`warning: ${escapeControls(message)}\n`);
+  return await bundleMachines(files, warn).catch((error: Error) => {
     throw new InvalidInput(error.message, "correct the file and try again");
   });
 }
