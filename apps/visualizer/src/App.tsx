@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Sharing } from "./cluster/index.tsx";
 import { CodePage } from "./code/CodePage.tsx";
 import { LessonList } from "./code/lesson/LessonList.tsx";
@@ -27,7 +27,8 @@ export function App(): JSX.Element {
   const route = requested.kind === "start" && live === "there" ? consoleHome : requested;
   const page = useMemo(() => new Page(() => setHelpOpen(true)), []);
   const sharing = useRef<Sharing["current"]>(undefined);
-  useEffect(() => {
+  // An ordinary effect runs after the first paint, and would miss a link that is followed before it.
+  useLayoutEffect(() => {
     const onHashChange = () => setRequested(parseRoute(location.hash));
     addEventListener("hashchange", onHashChange);
     return () => removeEventListener("hashchange", onHashChange);

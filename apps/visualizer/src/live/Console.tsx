@@ -63,10 +63,13 @@ function Heading({ route, node }: { readonly route: ConsoleRoute; readonly node:
   const { page, machine, id } = route;
   const title = page === "instance" ? `${machine}/${id}` : shellLabels.consolePages[page];
   const heading = useRef<HTMLHeadingElement>(null);
+  const hasNavigated = useRef(false);
   useEffect(() => {
     const previous = document.title;
     document.title = labels.documentTitle(title);
-    heading.current?.focus();
+    // The console loads after the navigation bar, where the user may already have moved the focus.
+    if (hasNavigated.current || document.activeElement === document.body) heading.current?.focus();
+    hasNavigated.current = true;
     scrollTo(0, 0);
     return () => {
       document.title = previous;
