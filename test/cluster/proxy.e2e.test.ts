@@ -11,6 +11,7 @@ import { eventually, hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, type TestContext } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
 
 async function cli(...args: readonly string[]): Promise<void> {
   expect(await quorate(args)).toMatchObject({ code: 0 });
@@ -161,6 +162,7 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
       pathOf("node.key"),
       "--trusted-ca-file",
       pathOf("ca.pem"),
+      ...longTimeoutFlags,
     ];
     const { grpcUrl } = (await cluster.start("n1", ["--form", ...flags])).info;
     for (const name of ["n2", "n3"]) await cluster.start(name, ["--join", grpcUrl, ...flags]);
