@@ -39,7 +39,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E2",
     breaks: "a gateway retries a batch that may be in the entries that it skipped",
     rewrites: [{ file: `${source}/log/replicated-log.ts`, from: "proposals.dropInDoubt()", to: "{}" }],
-    killer: byClientSimulation(8_000_006),
+    killer: byTest(logTests, "trimmed before it is confirmed"),
   },
   {
     name: "etcd-forwarded-batch-not-applied",

@@ -1,4 +1,4 @@
-import { type Mutant, byClientSimulation, byTest } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const keyTtlTest = `${services}/leases/key-ttl.test.ts`;
@@ -36,7 +36,7 @@ export const ttl: readonly Mutant[] = [
     rule: "R24",
     breaks: "a forwarded put loses its TTL",
     rewrites: [{ file: `${services}/kv/commands.ts`, from: "change && changeWithTtl(change, ttlMs)", to: "change" }],
-    killer: byClientSimulation(769),
+    killer: byTest(`${services}/kv/commands.test.ts`, "keeps its TTL"),
   },
   {
     name: "ttl-tag-before-upgrade",

@@ -1,5 +1,5 @@
 import { services } from "@quorate/protos/codecs";
-import { beforeEach, expect, it } from "vitest";
+import { beforeEach, expect, it, vi } from "vitest";
 import { JobCluster } from "../effects/effects.test-support.ts";
 
 const { Instance } = services;
@@ -72,10 +72,15 @@ it("a pause holds alarms, effects and start timeouts without writing, but not a 
 
 it("a node that has missed a pause fires the alarm only after it has ended", async () => {
   await jobs.startEffects("1", {}, "a", { soon: { transition: "note", input: "rang", afterMs: 5_000 } });
-  const stale = await jobs.nodes.node("a").replica().read("machine/job/1", Infinity);
-  await jobs.nodes.call("a", Instance.Pause, instance);
   await jobs.sleep(1_000);
-  for (const name of ["a", "b", "c"]) jobs.nodes.node(name).alarms.stored("machine/job/1", stale, false);
+  for (const name of ["a", "b", "c"]) {
+    const { alarms } = jobs.nodes.node(name);
+    const stored = alarms.stored.bind(alarms);
+    vi.spyOn(alarms, "stored").mockImplementation((register, current, isOwn) => {
+      if (current?.tag?.includes("pausedAt") !== true) stored(register, current, isOwn);
+    });
+  }
+  await jobs.nodes.call("a", Instance.Pause, instance);
   await jobs.sleep(30_000);
   expect(await jobs.state("1")).toEqual([]);
   await jobs.nodes.call("a", Instance.Resume, instance);
