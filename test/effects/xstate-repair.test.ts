@@ -21,7 +21,7 @@ it("repairs an XState instance, and replays its history", async () => {
   const { instances } = cluster.client;
   await cluster.client.machine(order, "1").execute("start", undefined);
   const { state, revision = "" } = await instances.describe(order, "1");
-  const replace = (next: unknown) => instances.replaceState("order", "1", next as never, { ifRevision: revision });
+  const replace = (next: unknown) => instances.replaceState("order", "1", next, { ifRevision: revision });
   await expect(replace({ value: "paid" })).rejects.toThrow("isStarted");
   await expect(replace({ ...state, value: "nowhere" })).rejects.toThrow("nowhere");
   await expect(replace({ ...state, value: "paid" })).rejects.toThrow("nothing in it awaits");

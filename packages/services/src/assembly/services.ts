@@ -159,17 +159,9 @@ const defaultBudget = { bytesMax: 64 * 1024 * 1024, waitingMax: 1_000 };
 
 /** Assembles the services of a node. They reject requests with NOT_READY until `start` is called. */
 export function createServices(options: ServicesOptions): Services {
-  const {
-    name,
-    clock,
-    random,
-    log,
-    requestTimeoutMs = 5_000,
-    budgets,
-    version = "0.0.0",
-    host = noDiagnostics,
-  } = options;
-  const { valueBytesMax = 1024 * 1024, ttlBytesMax = 1024 ** 3, isSoleCode, recordsHistory } = options;
+  const { name, clock, random, log, requestTimeoutMs = 5_000, budgets, version = "0.0.0" } = options;
+  const { host = noDiagnostics, isSoleCode, recordsHistory } = options;
+  const { valueBytesMax = 1024 * 1024, ttlBytesMax = 1024 ** 3 } = options;
   let attached: Replica | undefined;
   const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
   const base = { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) };

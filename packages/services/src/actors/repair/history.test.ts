@@ -133,7 +133,13 @@ it("lasts as long as the final result", async () => {
 it("records a replaced and a restored state, neither of which ends a pause", async () => {
   const { node, run, history, storedTag, tag } = start(true);
   const { revision: stale = "" } = await run({ state: 1 });
-  const backup = { ...instance, state: Buffer.from("1"), tag: await storedTag(), absent: false, pendingWork: "" };
+  const backup = {
+    ...instance,
+    state: Buffer.from("1"),
+    tag: (await storedTag()) ?? "",
+    absent: false,
+    pendingWork: "",
+  };
   const { revision } = await pause(node, instance, farDeadline());
   const replace = (ifRevision: string) =>
     replaceState(node, { ...instance, stateJson: " 2", ifRevision }, farDeadline());
