@@ -58,6 +58,15 @@ const commands: Readonly<Record<string, string>> = {
   "machines status": "",
   "machines reload": "",
   "machines check": "machines.ts",
+  "machines deploy": tempFilePath("machines.js"),
+  "machines rollback": "",
+  history: "m id",
+  "instances list": "paused",
+  "instances pause": "m id",
+  "instances resume": "m id",
+  "instances retry-effect": "m id e",
+  "instances cancel-effect": "m id e",
+  "instances replace-state": "m id 1 --if-revision r",
   "failures list": "",
   "failures retry": "--all",
   "failures discard": "--all",
@@ -89,7 +98,17 @@ const commands: Readonly<Record<string, string>> = {
   "token revoke": "id",
   whoami: "",
 };
-const offline = ["start", "dev", "backup inspect", "backup get", "rescue", "cert", "completion", "version"];
+const offline = [
+  "start",
+  "dev",
+  "backup inspect",
+  "backup get",
+  "machines bundle",
+  "rescue",
+  "cert",
+  "completion",
+  "version",
+];
 
 const sockets: Socket[] = [];
 /** Accepts connections and never responds. */
@@ -97,6 +116,7 @@ const hung = createServer((socket) => sockets.push(socket.on("error", () => unde
 
 beforeAll(async () => {
   await once(hung.listen(0, "127.0.0.1"), "listening");
+  writeFileSync(tempFilePath("machines.js"), "export {};");
   writeFileSync(tempFilePath("in.jsonl"), '{"key":"k","value":"v"}\n');
   writeFileSync(tempFilePath("txn.json"), '{"then":[{"put":{"key":"k","value":"v"}}]}');
   await runCli(["backup", "save", tempFilePath("in.backup")], { answers: { backup: createBackup(1) } });
