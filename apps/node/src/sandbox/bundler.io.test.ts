@@ -83,6 +83,7 @@ it.each([
     /must be at most 1048576 bytes/,
     { "main.ts": 'import "./big.json";', "big.json": `"${randomBytes(1_100_000).toString("base64")}"` },
   ],
+  [/style\.css: only TypeScript/, { "main.ts": 'import "./style.css";', "style.css": "" }],
   [/broken at \/quorate-bundle\/main\.ts:3/, { "main.ts": 'export type T = 1;\n\nthrow new Error("broken");' }],
 ])("rejects code with the error %s", async (expected, files) => {
   await expect(bundleProject(files).then(load)).rejects.toThrow(expected);
@@ -96,6 +97,8 @@ it("warns of a computed module name, and leaves out the files that could match i
   const project = {
     "main.ts": 'import "./texts.cjs";',
     "texts.cjs": 'exports.load = (name) => require("./texts/" + name);',
+    "texts/README.md": "# Texts",
+    "texts/LICENSE": "Apache License 2.0",
   };
   const warnings: string[] = [];
   const withSecret = (secret: string) =>

@@ -12,6 +12,8 @@ import { compile } from "./typescript.ts";
 /** Packages that find an addon at run time, which hides its file from the bundler. */
 const addonLoaders = /^(bindings|node-gyp-build(-optional-packages)?|(@mapbox\/)?node-pre-gyp)$/;
 
+const moduleFiles = /\.([cm]?[jt]s|json)$/;
+
 const sandboxRules: Plugin = {
   name: "quorate",
   setup(bundler) {
@@ -29,6 +31,10 @@ const sandboxRules: Plugin = {
         return { errors: [{ text: (error as Error).message }] };
       }
     });
+    // A computed module name also matches files that are not modules, such as a README.
+    bundler.onLoad({ filter: /./, namespace: "file" }, ({ path }) =>
+      moduleFiles.test(path) ? undefined : { contents: "" },
+    );
   },
 };
 
@@ -54,6 +60,7 @@ export async function bundleMachines(files: readonly string[], warn?: (message: 
   const pathOf = (file: string): string => relative(root, file.replace(/ with \{.*\}$/, ""));
   const modules = inputs.map(([file, { format, imports }]): BundledModule => {
     const path = pathOf(file);
+    if (!moduleFiles.test(path)) throw new Error(`${file}: only TypeScript, JavaScript and JSON files can be deployed`);
     const text = readFileSync(resolve(root, path), "utf8");
     return {
       path,
