@@ -4,7 +4,7 @@ import { type AddedFields, isObject } from "./fields.ts";
 export interface HistoryOptions {
   /** The number of entries, from 1 to 1,000. Default: 20. */
   readonly entries?: number | undefined;
-  /** Their total size in bytes, from 1,024 to 65,536. Default: 32,768. */
+  /** Their total size in bytes, from 1,024 to 49,152. Default: 32,768. */
   readonly bytes?: number | undefined;
   /** The names of the input fields, at any depth, whose values are not recorded. `true` records no input at all. */
   readonly redact?: boolean | readonly string[] | undefined;
@@ -15,7 +15,8 @@ const isBetween = (min: number, max: number) => (value: unknown) =>
 
 const checks = new Map<string, (value: unknown) => boolean>([
   ["entries", isBetween(1, 1_000)],
-  ["bytes", isBetween(1_024, 65_536)],
+  // A peer message reserves 256 KiB for an instance's metadata, of which the alarms can take 192 KiB.
+  ["bytes", isBetween(1_024, 49_152)],
   [
     "redact",
     (value) => typeof value === "boolean" || (Array.isArray(value) && value.every((name) => typeof name === "string")),
@@ -24,7 +25,7 @@ const checks = new Map<string, (value: unknown) => boolean>([
 
 /** Earlier releases ignored the option, so an invalid one causes only a warning. */
 export const historyField: AddedFields[string] = {
-  form: "a boolean or { entries: 1 to 1000, bytes: 1024 to 65536, redact: true or an array of field names }",
+  form: "a boolean or { entries: 1 to 1000, bytes: 1024 to 49152, redact: true or an array of field names }",
   accepts: (value) =>
     typeof value === "boolean" ||
     (isObject(value) &&

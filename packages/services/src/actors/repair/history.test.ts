@@ -103,9 +103,9 @@ it("does not count toward the size limit of an instance", async () => {
 });
 
 it("yields to a transaction that would be too large with it", async () => {
-  const { run, txn, history } = start({ bytes: 65_536 });
+  const { run, txn, history } = start({ bytes: 49_152 });
   const ids = Array.from({ length: 64 }, (_, index) => `i${index}`);
-  for (const id of ids) for (const state of [1, 2]) await run({ state, output: "x".repeat(30_000) }, id);
+  for (const id of ids) for (const state of [1, 2]) await run({ state, output: "x".repeat(24_000) }, id);
   expect(await txn(ids.map((id) => Object.assign(executeStep({ state: 3 }), { id })))).toMatchObject({
     succeeded: true,
   });
