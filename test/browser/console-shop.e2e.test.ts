@@ -198,9 +198,6 @@ async function expectReadable(page: Page): Promise<void> {
   ] as const) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 800 });
-    await page.screenshot({
-      fullPage: true,
-    });
     expect((await measureContrasts(page)).filter(({ ratio }) => ratio < 4.5)).toEqual([]);
     expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);
   }
