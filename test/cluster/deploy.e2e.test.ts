@@ -180,6 +180,10 @@ it("REST deploys and rolls back through a standby, and doctor reports a voter wi
     const rollBack = async (query: string) =>
       (await fetch(`${httpUrl}/v1/deployment/rollback${query}`, { method: "POST" })).json();
     expect(await rollBack("")).toMatchObject({ detail: expect.stringContaining("lowers the version") });
+    const otherHash = "0".repeat(12);
+    expect(await rollBack(`?force=true&ifHash=${otherHash}`)).toMatchObject({ reason: "REVISION_MISMATCH" });
+    const guarded = await quorate(["machines", "rollback", "--force", "--if-hash", otherHash, "--endpoints", grpcUrl]);
+    expect(guarded).toMatchObject({ code: 4, stderr: expect.stringContaining(`not ${otherHash}`) });
     expect(await rollBack("?force=true")).toMatchObject({ machines: [{ version: 1 }], nodes: [{ state: "active" }] });
 
     const joined = await cluster.spawn("b", ["--join", grpcUrl]).ready;

@@ -19,6 +19,8 @@ export interface DeployOptions extends CallOptions {
 export interface RollbackOptions extends DeployOptions {
   /** Removes all deployments, so that each node runs its `--machines` files again. */
   readonly toFiles?: boolean | undefined;
+  /** Fails with `REVISION_MISMATCH` unless the hash of the selected deployment starts with these 12 or more digits. */
+  readonly ifHash?: string | undefined;
 }
 
 /** A committed deployment or rollback, or the result of a dry run. */
@@ -42,7 +44,7 @@ export interface BundleDeployment extends Deployment {
    * voters to load it. It is safe to repeat.
    */
   deploy(bundle: Uint8Array, options?: DeployOptions): Promise<DeployResult>;
-  /** Removes the selected deployment and selects the previous one. After an unknown outcome, check `status` first. */
+  /** Removes the selected deployment and selects the previous one. It is safe to repeat only with `ifHash`. */
   rollback(options?: RollbackOptions): Promise<DeployResult>;
 }
 
@@ -65,9 +67,13 @@ export function createBundleDeploymentApi(runner: Runner, isEmbedded: boolean): 
       return decodeResult(await runner.runUnary("machines.deploy", "write", Deploy, { ...flags, bundle }, limits));
     },
     async rollback(options = {}) {
-      requireOptionsWith(significant.all, options, ...flagNames, "toFiles");
+      requireOptionsWith(significant.all, options, ...flagNames, "toFiles", "ifHash");
+      const { ifHash } = options;
+      if (ifHash !== undefined && typeof ifHash !== "string")
+        throw invalidArgument(`ifHash must be a string, got ${describeValue(ifHash)}`);
       const { flags, limits } = splitOptions(options);
-      return decodeResult(await runner.runUnary("machines.rollback", "write", Rollback, flags, limits));
+      const request = { ...flags, ...(ifHash !== undefined && { ifHash }) };
+      return decodeResult(await runner.runUnary("machines.rollback", "write", Rollback, request, limits));
     },
   };
 }

@@ -426,11 +426,19 @@ export const schema: Namespace = {
               }
             },
             "RollbackRequest": {
+              "oneofs": {
+                "_ifHash": { "oneof": [ "ifHash" ] }
+              },
               "fields": {
                 "toFiles": { "type": "bool", "id": 1 },
                 "force": { "type": "bool", "id": 2 },
                 "skipCheck": { "type": "bool", "id": 3 },
-                "dryRun": { "type": "bool", "id": 4 }
+                "dryRun": { "type": "bool", "id": 4 },
+                "ifHash": {
+                  "type": "string",
+                  "id": 5,
+                  "options": { "proto3_optional": true }
+                }
               }
             },
             "NodeActivation": {

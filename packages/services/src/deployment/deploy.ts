@@ -14,6 +14,7 @@ import { ServiceError, invalidArgument } from "../base/error.ts";
 import { clusterSupports } from "../base/features.ts";
 import { bundleBytesMax } from "../base/limits.ts";
 import type { ConditionContext } from "../cluster/health/condition.ts";
+import { quoteForMessage } from "../kv/kv.ts";
 import type { DeploymentFollower } from "./follower.ts";
 import { type Activation, listRunningMachines, requireWillingMembers, waitForActivation } from "./members.ts";
 import {
@@ -34,6 +35,11 @@ export interface DeployOptions {
   readonly force?: boolean | undefined;
   readonly skipCheck?: boolean | undefined;
   readonly dryRun?: boolean | undefined;
+}
+
+interface RollbackOptions extends DeployOptions {
+  readonly toFiles?: boolean | undefined;
+  readonly ifHash?: string | undefined;
 }
 
 export interface DeployResult {
@@ -84,12 +90,20 @@ export async function deploy(
 /** Removes the selected deployment and selects the previous one. With `toFiles`, it removes all of them. */
 export async function rollBack(
   node: DeployContext,
-  { toFiles, ...options }: DeployOptions & { readonly toFiles?: boolean | undefined },
+  { toFiles, ifHash, ...options }: RollbackOptions,
   call: DeployCall,
 ): Promise<DeployResult> {
+  if (ifHash !== undefined && !/^[\da-f]{12,64}$/.test(ifHash)) {
+    const message = `the expected hash must be 12 to 64 lowercase hexadecimal digits, got ${quoteForMessage(ifHash)}`;
+    throw invalidArgument("if_hash", message);
+  }
   const before = await begin(node, call);
   const [selected, previous] = before;
   if (selected === undefined) throw new ServiceError("NAME_NOT_FOUND", "no code is deployed");
+  if (ifHash !== undefined && !selected.hash.startsWith(ifHash)) {
+    const message = `the selected deployment is ${selected.hash.slice(0, ifHash.length)}, not ${ifHash}`;
+    throw new ServiceError("REVISION_MISMATCH", message, { hash: selected.hash });
+  }
   if (toFiles === true)
     return await select(node, { ...options, source: node.code.ownSource, before, after: () => [] }, call);
   if (previous === undefined) {

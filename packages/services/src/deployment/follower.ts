@@ -1,5 +1,5 @@
 import { supports } from "@quorate/membership";
-import { messageOf } from "@quorate/primitives";
+import { backoffMs, messageOf } from "@quorate/primitives";
 import { services } from "@quorate/protos/codecs";
 import type { MachineCode, MachineSource } from "../actors/transitions/machine-code.ts";
 import type { Access } from "../auth/access.ts";
@@ -44,7 +44,7 @@ export class DeploymentFollower {
   readonly #stopping = new AbortController();
   /** The hash of the loaded bundle; empty for the node's own code. */
   #loaded = "";
-  #failure: { readonly hash: string; readonly delayMs: number; readonly retryAt: number } | undefined;
+  #failure: { readonly hash: string; readonly retries: number; readonly retryAt: number } | undefined;
   #cancelTimer: () => void = () => {};
   #confirmedAt = Number.POSITIVE_INFINITY;
   #isRunning = false;
@@ -154,8 +154,8 @@ export class DeploymentFollower {
   #recordFailure(hash: string, error: unknown): void {
     if (this.#stopping.signal.aborted) return;
     const { code, clock, log } = this.#node;
-    const delayMs = this.#failure?.hash === hash ? Math.min(2 * this.#failure.delayMs, loadRetryMsMax) : pollMs;
-    this.#failure = { hash, delayMs, retryAt: clock.now() + delayMs };
+    const retries = this.#failure?.hash === hash ? this.#failure.retries + 1 : 0;
+    this.#failure = { hash, retries, retryAt: clock.now() + backoffMs(pollMs, retries, loadRetryMsMax) };
     const problem = `it cannot load ${hash === "" ? "its files" : `deployment ${shortHash(hash)}`}: ${messageOf(error)}`;
     if (problem !== code.withheld) log.error(`this node serves no state machines, because ${problem}`);
     code.withhold(problem);

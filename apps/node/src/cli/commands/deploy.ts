@@ -16,6 +16,7 @@ const knownErrors: Readonly<Record<string, readonly [ExitCode, string]>> = {
   INVALID_ARGUMENT: [ExitCode.invalidInput, "correct the cause and try again; the nodes keep their code"],
   LOCKED: [ExitCode.preconditionFailed, "check `quorate machines status`, and try again"],
   NAME_NOT_FOUND: [ExitCode.preconditionFailed, "deploy the earlier code with `quorate machines deploy`"],
+  REVISION_MISMATCH: [ExitCode.preconditionFailed, "check `quorate machines status`; it may already be rolled back"],
   OUTCOME_UNKNOWN: [ExitCode.outcomeUnknown, "check `quorate machines status` before you try again"],
 };
 
@@ -48,9 +49,10 @@ export function rollbackCommand(shell: Shell): Command {
   );
   return addSharedOptions(command)
     .option("--to-files", "remove all deployments, so that each node runs its --machines files again")
-    .action(({ dryRun, force, skipCheck, toFiles }: RollbackOptions) =>
+    .option("--if-hash <hash>", "roll back only if this deployment is selected, so that a retry cannot remove another")
+    .action(({ dryRun, force, skipCheck, toFiles, ifHash }: RollbackOptions) =>
       runWithClient(command, shell, deployKind, "", (session) => {
-        const options = { dryRun, force, skipCheck, toFiles, timeoutMs: session.timeoutMs };
+        const options = { dryRun, force, skipCheck, toFiles, ifHash, timeoutMs: session.timeoutMs };
         return select(session, dryRun ? "would roll back to" : "rolled back to", () =>
           session.client.machines.rollback(options),
         );

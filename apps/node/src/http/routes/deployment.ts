@@ -1,7 +1,7 @@
 import { deployBundle, deploymentStatus, rollBackDeployment } from "@quorate/services/internal";
 import { bundleBytesMax } from "@quorate/services/values";
 import * as v from "valibot";
-import { booleanParameter } from "../query.ts";
+import { booleanParameter, stringParameter } from "../query.ts";
 import { rawBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, integer, string } from "../schemas.ts";
@@ -82,10 +82,14 @@ export const deploymentRoutes: readonly Route[] = [
     summary: "Remove the selected deployment, and select the previous one",
     method: "POST",
     path: "/v1/deployment/rollback",
-    query: { ...options, toFiles: booleanParameter("Remove all deployments, so that each node runs its own files.") },
+    query: {
+      ...options,
+      toFiles: booleanParameter("Remove all deployments, so that each node runs its own files."),
+      ifHash: stringParameter("Fail unless the hash of the selected deployment starts with these 12 or more digits."),
+    },
     statuses: { 200: "The previous code is selected." },
     result: selected,
-    errors: ["NAME_NOT_FOUND", "LOCKED", "MEMBER_OUTDATED"],
+    errors: ["NAME_NOT_FOUND", "REVISION_MISMATCH", "LOCKED", "MEMBER_OUTDATED"],
     operation: rollBackDeployment,
     input: ({ query }) => query,
     output: (result) => result,

@@ -100,6 +100,41 @@ describe("R42: a deployment", () => {
     await testbed.call("b", Stage, { reloadId: "r" });
   });
 
+  it("is rolled back only once by requests that name its hash", async () => {
+    const { testbed, deploy, labels } = await start();
+    for (const label of "12") await deploy({ label });
+    const { hash } = await deploy({ label: "3" });
+    const rollBack = (ifHash: string, via = "a") => testbed.call(via, Rollback, { ifHash });
+    await expect(rollBack("")).rejects.toThrow("must be 12 to 64");
+    const results = await Promise.allSettled(voters.map((via) => rollBack(hash.slice(0, 12), via)));
+    expect(results.filter(({ status }) => status === "fulfilled")).toHaveLength(1);
+    await expect(rollBack(hash)).rejects.toMatchObject({ reason: "REVISION_MISMATCH" });
+    expect(await labels()).toBe("2,2,2");
+  });
+
+  it("is refused if authentication is enabled while it is checked", async () => {
+    const { testbed, cluster, deploy, hosts, countRegisters } = await start();
+    hosts.loadMs["a"] = 2_000;
+    const anonymous = deploy({ label: "x" }).catch((error: unknown) => error);
+    await cluster.sleep(500);
+    await testbed.enableAuthentication("b");
+    expect(await anonymous).toMatchObject({ reason: "UNAUTHENTICATED" });
+    expect(await countRegisters()).toBe(0);
+  });
+
+  it("stops waiting for a slow node when a later one is selected", async () => {
+    const { cluster, deploy, hosts, waitForHash } = await start();
+    hosts.loadMs["c"] = 20_000;
+    const { clock } = cluster.node("a");
+    const startedAt = clock.now();
+    const first = deploy({ label: "x" });
+    await waitForHash("b", hashOfBundle(bundleOf({ label: "x" })));
+    const second = deploy({ label: "y" }, {}, "b");
+    await first;
+    expect(clock.now() - startedAt).toBeLessThan(2_000);
+    await second;
+  });
+
   it("stores bundles of the maximum size, whatever the value limit is", async () => {
     const { testbed, labels } = await start();
     const deploy = (label: string, bytes: number) => testbed.call("a", Deploy, { bundle: bundleOf({ label }, bytes) });

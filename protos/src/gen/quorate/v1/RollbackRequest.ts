@@ -6,6 +6,8 @@ export interface RollbackRequest {
   'force'?: (boolean);
   'skipCheck'?: (boolean);
   'dryRun'?: (boolean);
+  'ifHash'?: (string);
+  '_ifHash'?: "ifHash";
 }
 
 export interface RollbackRequest__Output {
@@ -13,4 +15,6 @@ export interface RollbackRequest__Output {
   'force': (boolean);
   'skipCheck': (boolean);
   'dryRun': (boolean);
+  'ifHash'?: (string);
+  '_ifHash'?: "ifHash";
 }
