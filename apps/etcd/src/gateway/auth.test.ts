@@ -168,3 +168,11 @@ it("keeps a token when other accounts change, and adds watches to a stream after
   await watch.send({ createRequest: own });
   expect(watch.take()).toEqual(["0: created at 1", "1: created at 1"]);
 });
+
+it("lets a caller look up only its own name, which is empty if it is anonymous", async () => {
+  const { a } = await openSecured();
+  expect(await call(a, "userGet", { name: "app" }, app)).toMatchObject({ roles: ["app"] });
+  await expect(call(a, "userGet", { name: "" }, app)).rejects.toThrow("permission denied");
+  await expect(call(a, "userGet", { name: "app" })).rejects.toThrow("user name is empty");
+  await expect(call(a, "userGet", { name: "" })).rejects.toThrow("user name not found");
+});

@@ -70,7 +70,8 @@ function readCalls(
     async userGet({ name }, context) {
       await replica.sync();
       const permissions = access.permissions(context);
-      if (permissions.user?.name !== name) permissions.requireRoot();
+      // As in etcd, an anonymous caller has the empty name, which no user can have.
+      if ((permissions.user?.name ?? "") !== name) permissions.requireRoot();
       return { header: replica.header(), roles: findUser(replica.store.auth, name).roles };
     },
     async userList(_, context) {
