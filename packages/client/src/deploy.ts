@@ -2,7 +2,7 @@ import { services } from "@quorate/protos/calls";
 import type { DeployResponseReceived } from "@quorate/protos/contract";
 import { type Deployment, type MachineVersion, createDeploymentApi, decodeVersions } from "./deployment.ts";
 import { significant } from "./input/options.ts";
-import { describeValue, invalidArgument, requireBooleans, requireOptionsWith } from "./input/validate.ts";
+import { describeValue, invalidArgument, requireBooleans, requireOptionsWith, requireText } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
 /** The options of a deployment. `timeoutMs` is 2 minutes by default, and the node allows at most an hour. */
@@ -69,10 +69,8 @@ export function createBundleDeploymentApi(runner: Runner, isEmbedded: boolean): 
     async rollback(options = {}) {
       requireOptionsWith(significant.all, options, ...flagNames, "toFiles", "ifHash");
       const { ifHash } = options;
-      if (ifHash !== undefined && typeof ifHash !== "string")
-        throw invalidArgument(`ifHash must be a string, got ${describeValue(ifHash)}`);
       const { flags, limits } = splitOptions(options);
-      const request = { ...flags, ...(ifHash !== undefined && { ifHash }) };
+      const request = { ...flags, ...(ifHash !== undefined && { ifHash: requireText("ifHash", ifHash) }) };
       return decodeResult(await runner.runUnary("machines.rollback", "write", Rollback, request, limits));
     },
   };
