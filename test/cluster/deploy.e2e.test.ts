@@ -151,8 +151,11 @@ it("with TLS, authentication and a witness, a standby relays the deployment of a
     await client.auth.change({ enabled: true });
     const { hash } = await eventually(async () => await client.machines.deploy(await bundle()));
     await client.machine("job", "1").execute("send", { type: "go" });
-    await client.machines.deploy(await bundle("export const input = 1;"));
-    expect(await openClient(cluster, "w", { token, discovery: false }).machines.rollback()).toMatchObject({ hash });
+    const { hash: ifHash } = await client.machines.deploy(await bundle("export const input = 1;"));
+    expect(await openClient(cluster, "w", { token, discovery: false }).machines.rollback({ ifHash })).toMatchObject({
+      hash,
+    });
+    await expect(client.machines.rollback({ ifHash })).rejects.toMatchObject({ reason: "REVISION_MISMATCH" });
     client.work(((await import(file)) as { default: AnyMachine }).default);
     await eventually(async () =>
       expect((await client.machine("job", "1").get()).state).toMatchObject({ value: "done" }),
@@ -182,6 +185,8 @@ it("REST deploys and rolls back through a standby, and doctor reports a voter wi
     expect(await rollBack("")).toMatchObject({ detail: expect.stringContaining("lowers the version") });
     const otherHash = "0".repeat(12);
     expect(await rollBack(`?force=true&ifHash=${otherHash}`)).toMatchObject({ reason: "REVISION_MISMATCH" });
+    for (const guard of [`if-hash=${otherHash}`, `hash=${otherHash}`, "ifHash=", "dry-run"])
+      expect(await rollBack(`?force=true&${guard}`), guard).toMatchObject({ reason: "INVALID_ARGUMENT" });
     const guarded = await quorate(["machines", "rollback", "--force", "--if-hash", otherHash, "--endpoints", grpcUrl]);
     expect(guarded).toMatchObject({ code: 4, stderr: expect.stringContaining(`not ${otherHash}`) });
     expect(await rollBack("?force=true")).toMatchObject({ machines: [{ version: 1 }], nodes: [{ state: "active" }] });

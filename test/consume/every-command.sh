@@ -107,7 +107,8 @@ quorate machines reload
 quorate machines status | prints door
 quorate machines bundle door.ts --out door.bundle | prints wrote
 quorate machines deploy door.ts | prints 'n0: active'
-quorate machines rollback --to-files | prints 'n0: active'
+deployed=$(quorate machines status | awk '/^n0/ { print $NF }')
+quorate machines rollback --to-files --if-hash "$deployed" | prints 'n0: active'
 
 # Backups
 echo 'a passphrase for the backup' >secret
