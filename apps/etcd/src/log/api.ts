@@ -88,6 +88,10 @@ export interface ReplicatedLog<Machine, Result> {
   /** The state after some committed entry. It never goes back, but the object is replaced after a long lag. */
   readonly machine: Machine;
   readonly status: LogStatus;
+  /** Identifies this process in the entries that it writes. Clients must not learn it (E8). */
+  readonly processId: string;
+  /** The process that wrote the entry at `status.position`. Undefined if that entry came from a checkpoint. */
+  readonly lastWriter: { readonly id: string; readonly url: string } | undefined;
   /** Commits a command at most once, and resolves with its result once `machine` has applied it. */
   submit(command: Uint8Array): Promise<Result>;
   /** While the task runs, this gateway writes its commands itself, which makes it the writer. */

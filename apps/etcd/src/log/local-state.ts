@@ -28,6 +28,8 @@ export class LocalState<Machine extends StateMachine<Result>, Result> {
   position = 0;
   /** The gateway that wrote the last entry. */
   writer: Peer | undefined;
+  /** The entry that named `writer`. Checkpoints name none. */
+  writerPosition = 0;
   checkpointPosition = 0;
   /** The changes after `checkpointPosition`. Every gateway keeps them, because any may write the next checkpoint. */
   unsaved: Changes[] = [];
@@ -59,6 +61,7 @@ export class LocalState<Machine extends StateMachine<Result>, Result> {
     }
     this.position = position;
     this.writer = writer;
+    this.writerPosition = position;
     this.noteCheckpoint(checkpointPosition);
     if (position > this.checkpointPosition) {
       this.unsaved.push({ position, records });

@@ -94,6 +94,15 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     return this.#state.machine;
   }
 
+  get processId(): string {
+    return this.#self.id;
+  }
+
+  get lastWriter(): Peer | undefined {
+    const { writer, writerPosition, position } = this.#state;
+    return writerPosition === position ? writer : undefined;
+  }
+
   get status(): LogStatus {
     const { position, checkpointPosition, writer } = this.#state;
     return {
