@@ -23,6 +23,9 @@ export interface Membership {
   promoteMember(id: bigint): Promise<void>;
 }
 
+/** What the recovery of a rescued namespace gives up only with the operator's consent (E10). */
+export type Loss = "keys" | "auth";
+
 export interface GatewayOptions {
   readonly client: Registers & Pick<Client, "members">;
   readonly namespace: string;
@@ -47,6 +50,9 @@ export interface GatewayOptions {
   readonly onFatal: (error: Error) => void;
   /** Called with the cause when the NOSPACE alarm is raised, and with undefined when it clears. */
   readonly onAlarm?: ((cause: string | undefined) => void) | undefined;
+  /** Reports the state in which a restored or rescued namespace continues, and what was dropped. */
+  readonly onRecovery?: ((message: string) => void) | undefined;
+  readonly acceptedLosses?: readonly Loss[] | undefined;
   /** Cancels opening, which otherwise waits until the cluster is available. */
   readonly signal?: AbortSignal | undefined;
   /** Defaults to 2 GiB. */
