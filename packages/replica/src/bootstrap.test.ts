@@ -92,8 +92,17 @@ describe("a store's reservation for a cluster bootstrap", () => {
     ["token", buildReserveRequest({ token: "other" })],
     ["list", buildReserveRequest({ list: ["former=x", "self=y", "third=z"] })],
     ["former", buildReserveRequest({ former: "store-other" as StoreId })],
-  ])("rejects a second reservation request with a different %s", async (_, body) => {
+  ])("is replaced by a request that differs only in its %s", async (_, body) => {
     const { request, clock, replica } = await startReservedNode();
+    const responses = request(former, noConfiguration, body, anyone);
+    await clock.settle();
+    expect(responses).toEqual([{ kind: "reserved" }]);
+    await replica.close();
+  });
+
+  it("rejects another founder with another token", async () => {
+    const { request, clock, replica } = await startReservedNode();
+    const body = buildReserveRequest({ token: "other", former: "store-other" as StoreId });
     const responses = request(former, noConfiguration, body, anyone);
     await clock.settle();
     expect(responses).toMatchObject([{ kind: "refused", why: "reserved" }]);
@@ -119,16 +128,9 @@ describe("bootstrapping from an initial member list", () => {
     await cluster.add("c"),
   ];
   const notAppliedError = (reason: string) => ({ reason, outcome: "not-applied" });
-  const isProbe = ({ messages }: Frame) => messages.some(({ body }) => body.kind === "probe");
-  /** Returns a function that reports whether any node has acknowledged a reservation since this call. */
-  const watchReservations = () => {
-    let isReserved = false;
-    cluster.network.filter(({ messages }) => {
-      isReserved ||= messages.some(({ body }) => body.kind === "reserved");
-      return "deliver";
-    });
-    return () => isReserved;
-  };
+  /** Cuts the network as soon as the founder has written the first configuration. */
+  const interruptFounder = (founder: TestNode) =>
+    cluster.network.filter(() => (stageOf(founder) === "forming" ? "drop" : "deliver"));
   const stageOf = ({ replica }: TestNode) => replica.status().stage.kind;
 
   it("creates one cluster of all listed nodes", async () => {
@@ -145,11 +147,10 @@ describe("bootstrapping from an initial member list", () => {
     expect(await cluster.get(c, "k")).toBe("v");
   });
 
-  it("keeps a change that the other members made before the bootstrapping node finished", async () => {
+  it("keeps a change that the other members made right after the commit", async () => {
     const [a, b, c] = await startThreeNodes();
     void a.replica.formWith(initialCluster(names)).catch(() => undefined);
     await cluster.until("b has the initial members", () => b.replica.status().configuration?.epoch === 3);
-    expect(stageOf(a)).toBe("forming");
     const target = toTargets([a, b, c, await cluster.add("d")]);
     const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, allowDegraded: true };
     await b.replica.reconfigure(request, () => {}, cluster.now() + 30_000);
@@ -161,9 +162,8 @@ describe("bootstrapping from an initial member list", () => {
   it("waits for nodes that start later", async () => {
     const a = await cluster.add("a");
     const forming = a.replica.formWith(initialCluster(names));
-    const isReserved = watchReservations();
     await cluster.add("b");
-    await cluster.until("b is reserved", isReserved);
+    await cluster.until("a misses c", () => /c does not respond/.test(a.replica.status().bootstrapProblem ?? ""));
     expect(stageOf(a)).toBe("blank");
     await cluster.add("c");
     await forming;
@@ -172,7 +172,7 @@ describe("bootstrapping from an initial member list", () => {
 
   it("serves no clients until it commits, and resumes after the bootstrapping node restarts", async () => {
     const [a, b, c] = await startThreeNodes();
-    cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
+    interruptFounder(a);
     const first = a.replica.formWith(initialCluster(names)).catch((error: unknown) => error);
     await cluster.until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
     await expect(cluster.put(a, "k", "early")).rejects.toMatchObject(notAppliedError("NOT_READY"));
@@ -190,32 +190,26 @@ describe("bootstrapping from an initial member list", () => {
     expect(stageOf(a)).toBe("member");
   });
 
-  it("can be repeated after a restart, but not with a different list or token", async () => {
+  it("can be repeated after a restart, with a corrected list and token", async () => {
     const [a] = await startThreeNodes();
-    cluster.network.filter((frame) => (isProbe(frame) ? "drop" : "deliver"));
+    interruptFounder(a);
     void a.replica.formWith(initialCluster(names)).catch(() => undefined);
     await cluster.until("the bootstrapping node wrote the first configuration", () => stageOf(a) === "forming");
     a.crash();
     await a.restart();
-    await expect(a.replica.formWith(initialCluster(["a", "b"]))).rejects.toMatchObject(
-      notAppliedError("STORE_MISMATCH"),
-    );
-    await expect(a.replica.formWith(initialCluster(names, "other"))).rejects.toMatchObject(
-      notAppliedError("STORE_MISMATCH"),
-    );
-    const again = a.replica.formWith(initialCluster(names));
+    const again = a.replica.formWith(initialCluster(["a", "b"], "other"));
     cluster.network.filter(undefined);
     await again;
-    expect(stageOf(a)).toBe("member");
+    expect(a.replica.status()).toMatchObject({ stage: { kind: "member" }, configuration: { members: { length: 2 } } });
   });
 
   it("fails if a node is reserved for another bootstrap", async () => {
     const [a] = await startThreeNodes();
-    const isReserved = watchReservations();
-    const first = a.replica.formWith(initialCluster(["a", "b", "missing"])).catch((error: unknown) => error);
-    await cluster.until("b is reserved", isReserved);
+    interruptFounder(a);
+    void a.replica.formWith(initialCluster(["a", "b"], "other")).catch(() => undefined);
+    await cluster.until("b is reserved", () => stageOf(a) === "forming");
     a.crash();
-    expect(await first).toMatchObject(notAppliedError("NOT_READY"));
+    cluster.network.filter(undefined);
     const other = cluster.node("c").replica.formWith(initialCluster(["c", "b"]));
     await expect(other).rejects.toMatchObject({
       ...notAppliedError("STORE_MISMATCH"),

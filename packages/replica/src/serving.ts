@@ -16,13 +16,13 @@ interface ServingState {
 }
 
 /** Throws unless this node serves clients: it must be a voter of a bootstrapped cluster (R12, W1). */
-export function checkServing({ host, currentConfiguration }: ServingState): void {
+export function checkServing({ host, currentConfiguration }: ServingState, bootstrapProblem?: string): void {
   const stage = stageOf(host.state);
   const { configuration } = currentConfiguration;
   // No configuration is active until the cluster's bootstrap is durable.
   if (stage.kind === "blank" || configuration === undefined)
-    throw notReadyError("this node has not joined a cluster yet");
-  if (stage.kind === "forming") throw notReadyError("the cluster bootstrap has not finished yet");
+    throw notReadyError(bootstrapProblem ?? "this node has not joined a cluster yet");
+  if (stage.kind === "forming") throw notReadyError(bootstrapProblem ?? "the cluster bootstrap has not finished yet");
   const { role } = currentConfiguration;
   if (stage.kind !== "retired" && role === "voter") return;
   const members = votersOf(configuration).map(({ address }) => address);

@@ -1,6 +1,7 @@
 import {
   type ConfigurationHistory,
   type ConfigurationEntry,
+  decidersOf,
   defaultRetainedEntries,
   extendConfigurationHistory,
   levelOf,
@@ -83,10 +84,23 @@ export function adopt(
   replaceHistory(pending, state.history, retained);
   installConfiguration(pending, entry);
   const retired = computeRetirement(state, history);
-  const newIdentity = { ...identity, cluster: request.cluster, reservation: undefined, ...(retired && { retired }) };
+  // The bootstrap ends in this batch, because the next configuration may leave the founder alone again (R44).
+  const forming = identity.forming && hasCommittedOthers({ identity, history }) ? undefined : identity.forming;
+  const newIdentity = {
+    ...identity,
+    forming,
+    cluster: request.cluster,
+    reservation: undefined,
+    ...(retired && { retired }),
+  };
   pending.putMeta(encodeIdentityMeta(newIdentity));
   const after = raiseFormatLevel(pending, { ...state, identity: newIdentity, history: retained }, level);
   return { state: after, answer: buildAdoptionResponse(after), link: entry };
+}
+
+/** Whether any other store has been a committed member. */
+export function hasCommittedOthers({ identity, history }: Pick<DurableState, "identity" | "history">): boolean {
+  return history.some(({ configuration }) => decidersOf(configuration).some(({ store }) => store !== identity.store));
 }
 
 /** Writes the difference between the stored configuration history and a later one. */
@@ -187,7 +201,11 @@ function dropAbortedAttempts({ identity }: DurableState, entries: ConfigurationH
   return entries.slice(entries.slice(0, lastExcluded + 1).findLastIndex(includesStore) + 1);
 }
 
-/** Handles a `reserve` request: a blank store promises the bootstrapping node not to form a cluster itself. */
+/**
+ * Handles a `reserve` request: a blank store promises the founder not to form a cluster itself. A request with the same
+ * token or founder replaces the reservation. That is safe because the store has not joined the earlier founder, which
+ * cannot finish without it (R44).
+ */
 export function reserveForBootstrap(
   pending: PendingBatch,
   state: DurableState,
@@ -195,10 +213,7 @@ export function reserveForBootstrap(
 ): { readonly state: DurableState; readonly answer: ResponseBody } {
   const { identity } = state;
   const existing = identity.reservation;
-  if (
-    existing !== undefined &&
-    (existing.token !== token || existing.former !== former || existing.list.join() !== list.join())
-  ) {
+  if (existing !== undefined && existing.token !== token && existing.former !== former) {
     const detail = `the store is already reserved by store ${existing.former} to bootstrap a cluster with token ${existing.token}`;
     return { state, answer: { kind: "refused", why: "reserved", detail } };
   }
