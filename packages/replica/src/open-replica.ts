@@ -87,7 +87,7 @@ class OpenReplica implements Replica {
     this.#bootstrap = new Bootstrap({
       ...options,
       core: () => this.#core,
-      change: (request) => this.#runReconfigure(request, () => {}, Number.POSITIVE_INFINITY),
+      change: (request, deadline) => this.#runReconfigure(request, () => {}, deadline),
       isStopped: () => this.#stopped,
     });
     options.transport.listen((frame, connection) => {
@@ -134,6 +134,7 @@ class OpenReplica implements Replica {
       process: ballots.proposer,
       cluster: host.state.identity.cluster,
       stage: stageOf(host.state),
+      bootstrapProblem: this.#bootstrap.problem,
       role: currentConfiguration.role,
       ...(unreachable && { unreachable }),
       ...(full.length > 0 && { full }),
@@ -324,6 +325,11 @@ class OpenReplica implements Replica {
     return this.#bootstrap.formWith(initial);
   }
 
+  async tryBootstrap(initial: InitialCluster): Promise<void> {
+    this.#checkRunning();
+    return this.#bootstrap.attempt(initial);
+  }
+
   async reconfigure(
     request: ReconfigureRequest,
     onProgress: (progress: Progress) => void,
@@ -471,7 +477,7 @@ class OpenReplica implements Replica {
   /** Throws unless this node serves clients, and `keys` are valid. */
   #checkServing(keys?: readonly string[]): void {
     this.#checkRunning();
-    checkServing(this.#core);
+    checkServing(this.#core, this.#bootstrap.problem);
     if (this.#draining) throw drainingError();
     if (keys !== undefined) for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
   }

@@ -1,5 +1,6 @@
 // The pure step functions, exported for model checking. They are not covered by the package's compatibility guarantees.
 export { adopt } from "./acceptor/adoption.ts";
+export { type Occupants, locateMembers, planAddressUpdate } from "./address-update.ts";
 export { Ballots } from "./acceptor/ballots.ts";
 export type { Change, Current, Decision } from "./api/change.ts";
 export { decodeConfiguration, encodeConfiguration } from "./encoding/configuration-codec.ts";

@@ -4,6 +4,7 @@ import { type ChangeStage, type ChangeState, type Probing, progressOf } from "./
 import { type HeartbeatResponses, type MemberSets, findMissingMembers, joiningMembersOf } from "../commit-rule.ts";
 import { type Member, enterJoint, validateMembers, storesIn, membersNotIn } from "../configuration.ts";
 import { noFaultToleranceMessage } from "./failure-detector.ts";
+import { acceptDisplacedMembers } from "./displaced.ts";
 import { validateProbeResponse, listsSameMembers } from "../plan.ts";
 import { majorityOfVoters, suspendedIn, votersIn } from "../roles.ts";
 import { concurrentChangeRejection, finishChange, formatNodes, rejectChange, finishUnchanged } from "./outcome.ts";
@@ -38,8 +39,9 @@ export function handleProbingEvent(state: ChangeState, stage: Probing, event: Ch
 }
 
 /** Advances once all required nodes have responded, and fails on timeout. */
-export function advanceProbing(state: ChangeState, stage: Probing): ChangeStage {
-  const hasTimedOut = state.nowMs - stage.sinceMs >= state.limits.probeMs;
+export function advanceProbing(state: ChangeState, probing: Probing): ChangeStage {
+  const hasTimedOut = state.nowMs - probing.sinceMs >= state.limits.probeMs;
+  const stage = hasTimedOut ? acceptDisplacedMembers(probing) : probing;
   const missing =
     checkRequiredResponses(stage) ?? (state.allowDegraded ? undefined : checkFaultTolerance(stage, hasTimedOut));
   if (missing !== undefined) return hasTimedOut ? rejectChange(state, missing) : stage;

@@ -180,6 +180,8 @@ export interface ReplicaStatus {
   readonly cluster: string | undefined;
   /** The store's membership stage. */
   readonly stage: Stage;
+  /** Why the initial cluster has not formed, and the remedy. */
+  readonly bootstrapProblem?: string | undefined;
   /** This node's role in its configuration. Undefined if the store is blank or retired. */
   readonly role?: Role | undefined;
   /**
@@ -423,9 +425,14 @@ export interface Replica {
   form(): Promise<string>;
   /**
    * Bootstraps a cluster with the given members and resolves with its id. Call it only on the member with the lowest
-   * name. It retries until all members are committed.
+   * name. It retries until all members are committed. Until then, another call replaces the list.
    */
   formWith(initial: InitialCluster): Promise<string>;
+  /**
+   * Calls {@link formWith} if this node is the founder, and otherwise checks that the founder is running. Repeat it on
+   * every initial member until that is a member; {@link ReplicaStatus.bootstrapProblem} reports what it waits for.
+   */
+  tryBootstrap?(initial: InitialCluster): Promise<void>;
   /**
    * Changes the cluster's members, and resolves with the resulting stable configuration. At the deadline it rejects
    * with OUTCOME_UNKNOWN while the change continues in the background; `status()` reports its progress. A dry run, or a
@@ -460,7 +467,7 @@ export interface Replica {
 export interface InitialCluster {
   /** All initial members, including this node. */
   readonly members: readonly Target[];
-  /** Identifies this bootstrap. A node that is reserved for one token rejects all others. */
+  /** Identifies this bootstrap. A node that is reserved for one token rejects other founders with another token. */
   readonly token: string;
 }
 
