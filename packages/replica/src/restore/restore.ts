@@ -1,4 +1,4 @@
-import { type ConfigurationId, type NodeId, initialConfiguration } from "@quorate/membership";
+import { type ConfigurationId, type NodeId, type Stable, initialConfiguration } from "@quorate/membership";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { adopt } from "../acceptor/adoption.ts";
 import { Ballots } from "../acceptor/ballots.ts";
@@ -13,10 +13,10 @@ import {
   readDurableState,
   stageOf,
 } from "../encoding/durable-state.ts";
-import { absentEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import { newId } from "../encoding/ids.ts";
 import { configurationKey } from "../encoding/keys.ts";
 import type { BackupEntry } from "./backup-entry.ts";
+import { type StagedRegisters, Staging } from "./staging.ts";
 
 /** Options for {@link restoreCluster}. */
 export interface RestoreClusterOptions {
@@ -30,6 +30,13 @@ export interface RestoreClusterOptions {
   readonly random: Random;
   /** The cluster's initial format level (R26). Default: the newest level. */
   readonly firstLevel?: number;
+  /**
+   * Returns the cluster's first epoch, once the store is known to be blank. An epoch above 1 requires format level 4.
+   * Default: 1.
+   */
+  readonly firstEpoch?: () => Promise<number>;
+  /** Edits the registers after all pages are written. */
+  readonly repair?: (registers: StagedRegisters) => Promise<void>;
   /** A hook that is awaited after all data is written, and before the cluster's configuration is written. */
   readonly beforeBirth?: () => Promise<void>;
 }
@@ -61,40 +68,24 @@ export async function restoreCluster(
       throw notAppliedError("STORE_MISMATCH", "the store must be empty to create a cluster in it");
     }
     const ballots = new Ballots(newId(options.random) as Ballots["proposer"], head.counter, () => {});
-    const registers = await writeRegisters(store, state, ballots, pages);
+    const epoch = (await options.firstEpoch?.()) ?? 1;
+    const staging = new Staging(store, [encodeIdentityMeta(state.identity)], ballots, epoch);
+    for await (const page of pages) await staging.add(page);
+    await options.repair?.(staging);
+    await staging.flush();
+    const registers = staging.count;
     await options.beforeBirth?.();
-    return { cluster: await writeInitialConfiguration(options, state, ballots, registers), registers };
+    return { cluster: await writeInitialConfiguration(options, state, ballots, registers, epoch), registers };
   } finally {
     await store.close();
   }
 }
 
-/** Writes the restored registers. The store remains blank until the final batch, which writes the configuration. */
-async function writeRegisters(
-  store: AcceptorStore,
-  { identity }: DurableState,
-  ballots: Ballots,
-  pages: AsyncIterable<readonly BackupEntry[]>,
-): Promise<number> {
-  const { forgotten } = absentEnvelope({ floor: zeroBallot, epoch: firstEpoch });
-  const meta = [encodeIdentityMeta(identity)];
-  let registersTotal = 0;
-  for await (const page of pages) {
-    if ((store.room?.() ?? "ample") !== "ample") {
-      throw notAppliedError("NOSPACE", "not enough disk space to restore the data");
-    }
-    const ballot = ballots.draw(firstEpoch);
-    registersTotal += page.length;
-    const registers = page.map(({ key, payload, version, tag }) => {
-      const value = encodeEnvelope({ ballot, index: 0, version, payload, tag, entries: [], forgotten });
-      return [key, { promised: ballot, accepted: ballot, value }] as const;
-    });
-    await store.write({ registers, meta, counter: ballots.counter, registersTotal, isUnfinished: true });
-  }
-  return registersTotal;
+/** A cluster that starts after epoch 1 looks like one whose earlier configurations were truncated (T4). */
+function startingAt(epoch: number, initial: Stable, random: Random): Stable {
+  if (epoch === 1) return initial;
+  return { ...initial, epoch, parent: newId(random) as ConfigurationId, since: epoch, joined: [epoch] };
 }
-
-const firstEpoch = 1;
 
 /** Creates the cluster by writing its first configuration in one atomic batch, and returns its id. */
 async function writeInitialConfiguration(
@@ -102,11 +93,12 @@ async function writeInitialConfiguration(
   state: DurableState,
   ballots: Ballots,
   registers: number,
+  epoch: number,
 ): Promise<string> {
   const cluster = newId(random);
   const self = { node, store: state.identity.store, address };
-  const configuration = initialConfiguration(self, newId(random) as ConfigurationId, firstLevel);
-  const entries = [{ configuration, ballot: ballots.draw(0) }];
+  const initial = initialConfiguration(self, newId(random) as ConfigurationId, firstLevel);
+  const entries = [{ configuration: startingAt(epoch, initial, random), ballot: ballots.draw(epoch - 1) }];
   const pending = new PendingBatch(new RegisterCache(0), new Map([[configurationKey, undefined]]), zeroBallot);
   const { answer, state: after } = adopt(pending, { ballots, observe: () => {} }, state, { cluster, entries });
   if (answer.kind !== "adopted")

@@ -1,0 +1,109 @@
+import { type Register, zeroBallot } from "@quorate/synod";
+import type { Ballots } from "../acceptor/ballots.ts";
+import { notAppliedError } from "../api/error.ts";
+import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
+import { absentEnvelope, decodeContent, encodeEnvelope } from "../encoding/envelope.ts";
+import { isAtOrBelow } from "../encoding/keys.ts";
+import { cursorBefore, withPrefix } from "../encoding/ranges.ts";
+import type { BackupEntry } from "./backup-entry.ts";
+
+/** The registers of a restore, before their cluster exists. Calls must not overlap. */
+export interface StagedRegisters {
+  /** Reads a register. */
+  get(key: string): Promise<BackupEntry | undefined>;
+  /** Yields pages of the registers with a prefix, in key order. A page reflects the changes made before it was read. */
+  scan(prefix: string): AsyncIterable<readonly BackupEntry[]>;
+  /** Writes a register without a tag, and increments its version. */
+  put(key: string, payload: Uint8Array): Promise<void>;
+  /** Deletes a register if it exists. */
+  delete(key: string): Promise<void>;
+}
+
+/** The size of a page, and of the changes that share one write to the store. */
+const entriesMax = 1_000;
+const bytesMax = 1024 * 1024;
+
+/** Keeps the registers of a restore in a store, which remains blank until a later batch writes its configuration. */
+export class Staging implements StagedRegisters {
+  /** The number of registers, including unwritten changes. */
+  count = 0;
+  readonly #store: AcceptorStore;
+  readonly #meta: StoreBatch["meta"];
+  readonly #ballots: Ballots;
+  readonly #epoch: number;
+  readonly #changes = new Map<string, BackupEntry | undefined>();
+  #changedBytes = 0;
+
+  constructor(store: AcceptorStore, meta: StoreBatch["meta"], ballots: Ballots, epoch: number) {
+    [this.#store, this.#meta, this.#ballots, this.#epoch] = [store, meta, ballots, epoch];
+  }
+
+  /** Writes registers that do not exist yet. */
+  async add(page: readonly BackupEntry[]): Promise<void> {
+    this.count += page.length;
+    await this.#write(page.map((entry) => [entry.key, entry]));
+  }
+
+  async get(key: string): Promise<BackupEntry | undefined> {
+    if (this.#changes.has(key)) return this.#changes.get(key);
+    const [register] = await this.#store.get([key]);
+    return register && decodeEntry(key, register);
+  }
+
+  async *scan(prefix: string): AsyncGenerator<readonly BackupEntry[], void, void> {
+    const { end } = withPrefix(prefix);
+    for (let after: string | undefined = cursorBefore(prefix); after !== undefined && isAtOrBelow(after, end); ) {
+      await this.flush();
+      const { entries, last } = await this.#store.list(after, entriesMax, bytesMax, end);
+      yield entries.filter(([key]) => key.startsWith(prefix)).map(([key, register]) => decodeEntry(key, register));
+      after = last ? undefined : entries.at(-1)?.[0];
+    }
+  }
+
+  async put(key: string, payload: Uint8Array): Promise<void> {
+    const before = await this.get(key);
+    if (before === undefined) this.count++;
+    await this.#change(key, { key, payload, version: (before?.version ?? 0) + 1 });
+  }
+
+  async delete(key: string): Promise<void> {
+    if ((await this.get(key)) === undefined) return;
+    this.count--;
+    await this.#change(key, undefined);
+  }
+
+  /** Writes the buffered changes. */
+  async flush(): Promise<void> {
+    if (this.#changes.size === 0) return;
+    await this.#write([...this.#changes]);
+    this.#changes.clear();
+    this.#changedBytes = 0;
+  }
+
+  async #change(key: string, entry: BackupEntry | undefined): Promise<void> {
+    this.#changes.set(key, entry);
+    this.#changedBytes += entry?.payload.length ?? 0;
+    if (this.#changes.size >= entriesMax || this.#changedBytes >= bytesMax) await this.flush();
+  }
+
+  async #write(changes: readonly (readonly [string, BackupEntry | undefined])[]): Promise<void> {
+    if ((this.#store.room?.() ?? "ample") !== "ample") {
+      throw notAppliedError("NOSPACE", "not enough disk space to restore the data");
+    }
+    const { forgotten } = absentEnvelope({ floor: zeroBallot, epoch: this.#epoch });
+    const ballot = this.#ballots.draw(this.#epoch);
+    const encode = ({ payload, version, tag }: BackupEntry): Register => {
+      const value = encodeEnvelope({ ballot, index: 0, version, payload, tag, entries: [], forgotten });
+      return { promised: ballot, accepted: ballot, value };
+    };
+    const registers = changes.map(([key, entry]) => [key, entry && encode(entry)] as const);
+    const { counter } = this.#ballots;
+    await this.#store.write({ registers, meta: this.#meta, counter, registersTotal: this.count, isUnfinished: true });
+  }
+}
+
+/** A restore writes neither promises nor tombstones, so every register has a payload. */
+function decodeEntry(key: string, { value }: Register): BackupEntry {
+  const { payload, version, tag } = decodeContent(value as Uint8Array);
+  return { key, payload: payload as Uint8Array, version, tag };
+}
