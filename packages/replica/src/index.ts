@@ -10,6 +10,7 @@ export { placementTuning } from "./api/placement-tuning.ts";
 export type { Contents, Resolution, Transform } from "./api/transaction.ts";
 export type { Watch, WatchEvent, WatchFilter, WatchQuery } from "./api/watching.ts";
 export { type RestoredCluster, type RestoreClusterOptions, restoreCluster } from "./restore/restore.ts";
+export type { StagedRegisters } from "./restore/staging.ts";
 export type { BackupEntry } from "./restore/backup-entry.ts";
 export { findUndecidedTransactions, mergeStoreRegisters } from "./restore/merge-stores.ts";
 export { type MemberStore, type SurvivingStore, type Survey, surveyStores } from "./restore/survey.ts";
