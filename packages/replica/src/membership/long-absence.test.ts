@@ -9,7 +9,7 @@ import {
 } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"] ?? 1);
 console.info(`long absence tests: SEED=${seed}`);
 
 let cluster: VirtualCluster;

@@ -75,7 +75,8 @@ describe("backup file format", () => {
       expect(totals.instances).toEqual([{ name: "counter", count: 1, bytes: 5 }]);
       expect(await verifyBackup(streamChunks(file), secret)).toEqual(metadata);
     }
-    expect(file.includes("n1")).toBe(secret === undefined);
+    // The text must be too long to occur by chance in the ciphertext.
+    expect(file.includes(JSON.stringify(metadata.members))).toBe(secret === undefined);
   });
 
   it("round-trips entries that consist mostly of metadata, such as state machine instances with many alarms", async () => {
