@@ -23,9 +23,7 @@ import {
 import { readGatewayData } from "./support/gateway-log.ts";
 import { finishReport, readLevel5Data, readTransactions } from "./support/level-5.ts";
 import { finishPendingWork, readPendingWork, type PendingWork } from "./support/pending-work.ts";
-import { dataArchivePath, releases, timeoutFlags } from "./support/release.ts";
-
-const preload = join(import.meta.dirname, "support/stored-addresses.ts");
+import { dataArchivePath, redirectionEnv, releases, timeoutFlags } from "./support/release.ts";
 
 function readExpectedData(folder: string): Stored {
   const stored: Stored = JSON.parse(readFileSync(join(folder, "expected.json"), "utf8"));
@@ -62,8 +60,7 @@ async function startStoredMembers(cluster: Cluster, { members, level5 }: Stored)
   const nodes = await Promise.all(
     Object.entries(members).map(async ([name, url]) => ({ name, url, port: await freePort() })),
   );
-  const ports = [...nodes.map(({ port }) => [port, port]), ...nodes.map(({ url, port }) => [new URL(url).port, port])];
-  const env = { NODE_OPTIONS: `--import=${preload}`, PORTS_TODAY: JSON.stringify(Object.fromEntries(ports)) };
+  const env = redirectionEnv(nodes);
   const start = async ({ name, url, port }: (typeof nodes)[number]): Promise<void> => {
     const urls = ["--listen-url", `http://127.0.0.1:${port}`, "--advertise-url", url];
     const { info } = await cluster.start(name, [...machineFlags(directory), ...urls], { env, settle: false });

@@ -8,14 +8,16 @@ import { readManifest } from "../../tools/workspace.ts";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { pack, packPackages } from "./support/archive.ts";
 import { readContents, type Stored } from "./support/contents.ts";
+import { archiveEtcdMembers } from "./support/etcd-members.ts";
 import { saveBackup, writeFeatureData } from "./support/features.ts";
 import { writeGatewayData } from "./support/gateway-log.ts";
 import { crashDuringTransactions, writeLevel5Data } from "./support/level-5.ts";
+import { archiveDeployedCluster } from "./support/level-6.ts";
 import { writePendingWork } from "./support/pending-work.ts";
-import { dataArchivePath, packagesArchivePath } from "./support/release.ts";
+import { dataArchivePath, extraArchivePath, packagesArchivePath } from "./support/release.ts";
 
 // Archives the packages of the current version and the data that its nodes store, for the tests in this directory:
-// `npm run keep`.
+// `npm run keep`. It needs etcdctl.
 
 const machines = ["tally.ts", "order.ts", "pending-work-machine.ts", "level-5-machine.ts"].map((file) =>
   join(import.meta.dirname, "support", file),
@@ -83,6 +85,8 @@ if (existsSync(dataArchivePath(version))) {
 } else {
   mkdirSync(join(import.meta.dirname, version), { recursive: true });
   await packPackages(await packAll(createTempDirectory("pack").path), packagesArchivePath(version));
+  await archiveDeployedCluster(extraArchivePath(version, "deployed"));
+  await archiveEtcdMembers(extraArchivePath(version, "etcd-members"));
   await archiveData(dataArchivePath(version));
   console.log(`kept release ${version} in test/released/${version}`);
 }

@@ -1,9 +1,9 @@
 /**
  * The newest format level that this release reads and writes (R26). The level increases whenever stored data changes in
- * a way that an older release would reject or misread. Levels up to 5 (release 0.4.0) are closed: new formats share
- * level 6 until the next release.
+ * a way that an older release would reject or misread. Levels up to 6 (release 0.5.0) are closed: new formats share
+ * level 7 until the next release.
  */
-export const newestLevel = 6;
+export const newestLevel = 7;
 
 /** The first format level of each feature that an older release would reject or misread (R26). */
 export const featureLevels = {

@@ -64,7 +64,8 @@ export async function post(target: Target, path: string, body: object): Promise<
   return response.body;
 }
 
-async function runCli(target: Target, line: string): Promise<void> {
+/** Runs a `quorate` command that must succeed, in the folder of the target. */
+export async function runCli(target: Target, line: string): Promise<void> {
   const env = { QUORATE_ENDPOINTS: target.grpcUrl };
   const { code, stderr } = await quorate(line.split(" "), { cwd: target.directory, env });
   if (code !== 0) throw new Error(`quorate ${line} exited with ${code}: ${stderr}`);

@@ -13,7 +13,7 @@ export const releases: readonly string[] = globSync("*/data.tar.gz", { cwd: here
   .toSorted();
 
 /** The format level to which the current code upgrades a cluster. */
-export const currentLevel = 6;
+export const currentLevel = 7;
 
 /** Flags that keep a node of any release from timing out on a slow host. */
 export const timeoutFlags: readonly string[] = [`--request-timeout=${hangMs}ms`, `--reconfig-timeout=${hangMs}ms`];
@@ -21,6 +21,22 @@ export const timeoutFlags: readonly string[] = [`--request-timeout=${hangMs}ms`,
 /** The archive of a release's data directories and the responses that its nodes gave. */
 export function dataArchivePath(release: string): string {
   return join(here, release, "data.tar.gz");
+}
+
+/** The clusters that are archived beside the main one, since release 0.5.0. */
+type ExtraArchive = "deployed" | "etcd-members";
+
+export function extraArchivePath(release: string, name: ExtraArchive): string {
+  return join(here, release, `${name}.tar.gz`);
+}
+
+/** The environment of a process that connects only to the current ports, also when it dials a stored URL. */
+export function redirectionEnv(moved: readonly { url: string; port: number }[]): Record<string, string> {
+  const ports = [...moved.map(({ port }) => [port, port]), ...moved.map(({ url, port }) => [new URL(url).port, port])];
+  return {
+    NODE_OPTIONS: `--import=${join(import.meta.dirname, "stored-addresses.ts")}`,
+    PORTS_TODAY: JSON.stringify(Object.fromEntries(ports)),
+  };
 }
 
 /** The archive of a release's packages. */
