@@ -26,6 +26,24 @@ export function openRing(client: Pick<Client, "get" | "compareAndSet">, prefix: 
   return new RegisterRing(client, prefix, size);
 }
 
+/** Repairs a ring after a rescue, which can leave each register at a different point in time. */
+export interface RingRepair {
+  /** Reads which position the register of `position` holds or is reserved for. That is 0 if it was never used. */
+  inspect(position: number, options?: CallOptions): Promise<{ readonly position: number; readonly isWritten: boolean }>;
+  /** Like {@link Ring.reserve}, but the earlier positions of the register need not have been written. */
+  skipTo(position: number, options?: CallOptions): Promise<void>;
+}
+
+/** Returns the repair operations of the ring that {@link openRing} returns for the same arguments. */
+export function openRingRepair(
+  client: Pick<Client, "get" | "compareAndSet">,
+  prefix: string,
+  size: number,
+): RingRepair {
+  requirePositive("size", size);
+  return new RegisterRing(client, prefix, size);
+}
+
 /** A state of a register. Its stage only increases, and it is never deleted, so a delayed write always fails (E1). */
 interface Slot {
   /** Twice the position, plus one once it is written. */
@@ -40,7 +58,7 @@ const writtenStage = (position: number): number => 2 * position + 1;
 /** The stage in 8 bytes and the ring's size in 4. */
 const headerBytes = 12;
 
-class RegisterRing implements Ring {
+class RegisterRing implements Ring, RingRepair {
   readonly #client: Pick<Client, "get" | "compareAndSet">;
   readonly #prefix: string;
   readonly #size: number;
@@ -70,10 +88,26 @@ class RegisterRing implements Ring {
     await this.#advance(position, reservedStage(position), new Uint8Array(), startDeadline(options));
   }
 
+  async inspect(position: number, options: CallOptions = {}): ReturnType<RingRepair["inspect"]> {
+    checkOptions("get", options);
+    const { stage } = await this.#fetch(this.#keyOf(position), options);
+    return { position: Math.floor(stage / 2), isWritten: stage % 2 === 1 };
+  }
+
+  async skipTo(position: number, options: CallOptions = {}): Promise<void> {
+    checkOptions("idempotent", options);
+    await this.#advance(position, reservedStage(position), new Uint8Array(), startDeadline(options), 0);
+  }
+
   /** Moves a register to `stage`, unless it is already there or further. Resolves with its state and value. */
-  async #advance(position: number, stage: number, value: Uint8Array, deadline: Deadline): Promise<Slot> {
+  async #advance(
+    position: number,
+    stage: number,
+    value: Uint8Array,
+    deadline: Deadline,
+    stageMin = position > this.#size ? writtenStage(position - this.#size) : 0,
+  ): Promise<Slot> {
     const key = this.#keyOf(position);
-    const stageMin = position > this.#size ? writtenStage(position - this.#size) : 0;
     const stored = Buffer.concat([Buffer.alloc(headerBytes), value]);
     stored.writeUInt32BE(this.#size, stored.writeBigUInt64BE(BigInt(stage)));
     for (let slot = this.#lastSeen.get(key); ; slot = undefined) {

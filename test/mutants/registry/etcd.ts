@@ -144,7 +144,7 @@ export const etcd: readonly Mutant[] = [
     rewrites: [
       {
         file: `${source}/gateway/open-log.ts`,
-        from: "restoredRevision(log.machine.revision, Date.now(), allowsShort)",
+        from: "restoredRevision(Math.max(last, marker?.revision ?? 0), Date.now(), marker !== undefined)",
         to: "0",
       },
     ],

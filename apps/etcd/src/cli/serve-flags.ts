@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { lacksUsage } from "@quorate/client/tls";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import type { Compaction } from "../gateway/api.ts";
+import type { Compaction, Loss } from "../gateway/api.ts";
 import type { CertificateFiles } from "../server/certificates.ts";
 import { type ClusterFlags, addClusterFlags } from "./cluster-flags.ts";
 import { UsageError, durationMs, integerBetween, parseBoolean, parseList, parseUrls, rejectIf } from "./flag-values.ts";
@@ -19,6 +19,7 @@ export interface ServeFlags extends ClusterFlags {
   readonly keyFile?: string;
   readonly trustedCaFile?: string;
   readonly leaveOnStop?: boolean;
+  readonly unsafeAcceptLoss?: readonly Loss[];
   readonly clientCertAuth?: boolean;
   readonly peerCertFile?: string;
   readonly peerKeyFile?: string;
@@ -106,6 +107,7 @@ export function addServeFlags(command: Command): Command {
       integerBetween(1_024, requestBytesMax),
       1.5 * mebibyte,
     )
+    .option("--unsafe-accept-loss <kinds>", "start after a rescue that has lost keys, auth, or both", parseLosses)
     .option("--max-txn-ops <count>", "most operations in a transaction", integerBetween(1, 65_536), 128)
     .addOption(new Option("--auto-compaction-mode <mode>", "unit of the retention").choices(["periodic", "revision"]))
     .option(
@@ -239,4 +241,10 @@ export function compactionOf({
   if (mode !== "revision" && retentionMs >= 1_000) return { mode: "periodic", retentionMs };
   const expected = mode === "revision" ? "a number of revisions" : "a number of hours or a duration of at least 1s";
   throw new UsageError(`--auto-compaction-retention must be ${expected}, got ${text}`);
+}
+
+function parseLosses(text: string): readonly Loss[] {
+  const kinds = parseList(text);
+  if (kinds.every((kind) => kind === "keys" || kind === "auth")) return kinds;
+  throw new InvalidArgumentError('It must be "keys", "auth" or "keys,auth".');
 }

@@ -4,6 +4,8 @@ import type { Logger } from "pino";
 import { Counter, Registry, collectDefaultMetrics } from "prom-client";
 import type { Gateway, GatewayOptions } from "../gateway/api.ts";
 import { openGateway } from "../gateway/gateway.ts";
+import { RecoveryRefusal } from "../gateway/recovery.ts";
+import { StartRefusal } from "../member/settings.ts";
 import { loadCertificates } from "../server/certificates.ts";
 import type { Listener } from "../server/listener.ts";
 import { PeerTunnels } from "../server/peers.ts";
@@ -81,6 +83,7 @@ export async function runGateway(
       onError: createErrorReporter(log, registry),
       onAlarm: (cause) =>
         cause === undefined ? log.info("alarm NOSPACE cleared") : log.warn(`alarm NOSPACE raised: ${cause}`),
+      onRecovery: (message) => log.warn(message),
       onFatal: lifetime.stop,
       signal,
     });
@@ -90,7 +93,7 @@ export async function runGateway(
     await lifetime.stopped;
     log.info("shutting down");
   } catch (error) {
-    if (!signal.aborted) throw error;
+    if (!signal.aborted) throw error instanceof RecoveryRefusal ? new StartRefusal(error.message) : error;
   } finally {
     await server.close(signal.aborted && lifetime.failure === undefined ? shutdownGraceMs : 0);
     await gateway?.close();
@@ -106,6 +109,7 @@ function gatewaySettingsOf(flags: ServeFlags) {
     namespace,
     maxRequestBytes,
     maxTxnOps,
+    acceptedLosses: flags.unsafeAcceptLoss,
     leavesOnStop: flags.leaveOnStop,
     quotaBytes: flags.quotaBackendBytes || undefined,
     compaction: compactionOf(flags),

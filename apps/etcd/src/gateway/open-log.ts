@@ -5,8 +5,10 @@ import { openReplicatedLog } from "../log/replicated-log.ts";
 import { timers } from "../log/timing.ts";
 import { encodeCommand, isLeaseRenewal } from "../store/commands.ts";
 import { Store } from "../store/store.ts";
+import { type AdoptionMarker, writeMarker } from "./adoption-marker.ts";
 import type { GatewayOptions } from "./api.ts";
-import { logPrefix, shortRevisionsKey } from "./namespace.ts";
+import { logPrefix } from "./namespace.ts";
+import { recoverNamespace } from "./recovery.ts";
 import type { StoreLog } from "./replica.ts";
 import { restoredRevision } from "./restored-revision.ts";
 
@@ -57,6 +59,7 @@ export async function servePeer(log: StoreLog, request: Uint8Array): Promise<Uin
 async function tryOpen(options: GatewayOptions, observer: Observer): Promise<StoreLog> {
   const { client, signal, sizes, timeoutMs = 7_000 } = options;
   const { clusterId } = await client.members({ signal });
+  const marker = await recoverNamespace(options, clusterId);
   const tag = tagOf(clusterId);
   const log: StoreLog = await openReplicatedLog({
     ...observer,
@@ -71,16 +74,29 @@ async function tryOpen(options: GatewayOptions, observer: Observer): Promise<Sto
     sizes,
   });
   try {
-    const marker = shortRevisionsKey(options.namespace);
-    const allowsShort = (await client.get(marker, { signal })) !== undefined;
-    const adopt = { clusterId, revision: restoredRevision(log.machine.revision, Date.now(), allowsShort) };
-    if (log.machine.clusterId !== clusterId) await log.submit(encodeCommand({ adopt }));
-    if (!allowsShort) await client.put(marker, "", { signal }).catch(ignoreFullDisks);
+    if (log.machine.clusterId !== clusterId) await adopt(log, clusterId, marker, options);
+    if (marker?.clusterId !== clusterId) await writeMarker(options, log.machine).catch(ignoreFullDisks);
     return log;
   } catch (error) {
     await log.close();
     throw error;
   }
+}
+
+async function adopt(
+  log: StoreLog,
+  clusterId: string,
+  marker: AdoptionMarker | undefined,
+  { onRecovery }: GatewayOptions,
+): Promise<void> {
+  const { clusterId: original, revision: last, auth } = log.machine;
+  // A rescue can return to a state from before an earlier jump.
+  const revision = restoredRevision(Math.max(last, marker?.revision ?? 0), Date.now(), marker !== undefined);
+  // A member that was down cannot know that authentication was enabled meanwhile.
+  const access = auth.isEnabled ? "enabled" : "DISABLED";
+  if (original !== "")
+    onRecovery?.(`restoring the keys, users and roles of revision ${last}; authentication is ${access}`);
+  await log.submit(encodeCommand({ adopt: { clusterId, revision } }));
 }
 
 function ignoreFullDisks(error: unknown): void {

@@ -1,5 +1,5 @@
 import type { StateMachine } from "./api.ts";
-import { type Changes, type Manifest, type Segment, segmentCodec } from "./format.ts";
+import { type Changes, type Manifest, type Segment, segmentCodec, sweptAtOf } from "./format.ts";
 import type { AnyState } from "./local-state.ts";
 import { findMerge, sizeOf, splitIntoSegments, takeBytes } from "./segments.ts";
 import type { Storage } from "./storage.ts";
@@ -97,7 +97,7 @@ export class Checkpointer {
 
     // The position, the unsaved changes and the sweep's decisions must come from one state, so nothing is awaited here.
     state.requireIntact();
-    const { position } = state;
+    const { position, digest } = state;
     const unsaved = [...state.unsaved];
     this.#lastSavedBytes = state.unsavedBytes;
     const kept = sweep ? stored.map((old) => ({ ...old, records: old.records.filter(sweep.isNeeded) })) : stored;
@@ -110,19 +110,21 @@ export class Checkpointer {
     const segments = [...manifest.segments.filter((segment) => !includes(replaced, segment)), ...added];
     segments.sort((a, b) => a.last - b.last);
     const sweptThrough = Math.max(manifest.sweptThrough, sweep ? (replaced.at(-1)?.last ?? 0) : 0);
-    if (!(await storage.writeManifest({ generation, position, sweptThrough, segments }, expected))) {
-      return await storage.deleteBlobs(added);
-    }
+    const sweptAt = sweep && replaced.length > 0 ? position : sweptAtOf(manifest);
+    const next = { generation, position, sweptThrough, segments, digest, sweptAt };
+    if (!(await storage.writeManifest(next, expected))) return await storage.deleteBlobs(added);
     state.noteCheckpoint(position);
     this.#storedBytes = sizeOf(segments);
     if (sweep) sweep.remaining = sweep.remaining.slice(selected.length);
     if (sweep?.remaining.length === 0) this.#sweep = undefined;
     // The entries of the new checkpoint stay for gateways that lag slightly.
-    await Promise.all([storage.deleteBlobs(replaced), storage.trim(manifest.position, state.position)]);
+    await Promise.all([
+      storage.deleteBlobs(replaced),
+      storage.trim(manifest.position, state.position),
+      storage.copyManifest(next),
+    ]);
     if (sweep?.remaining.length !== 0) return;
-    // Earlier writers can leave blobs behind. No later manifest can add a segment of this generation or an older one.
-    await storage.collectBlobs("segments", generation, segments);
-    await storage.collectBlobs("entries", manifest.position, []);
+    await storage.collectGarbage(next, manifest.position);
   }
 
   /** A sweep frees at least a third of the checkpoint, so its cost is proportional to the writes. */
@@ -191,9 +193,7 @@ export class Checkpointer {
     const segments: Segment[] = [];
     try {
       for (const part of ranges.flatMap((range) => splitIntoSegments(range, this.#storage.sizes.segmentBytes))) {
-        const encoded = segmentCodec.encode(part);
-        const blob = await this.#storage.writeBlob("segments", generation, encoded);
-        segments.push({ ...blob, bytes: encoded.length, last: (part.at(-1) as Changes).position });
+        segments.push(await this.#storage.writeSegment(generation, part));
         this.#rememberOutlines(segments.at(-1) as Segment, part);
       }
       return segments;

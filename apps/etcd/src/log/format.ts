@@ -1,3 +1,4 @@
+import { crc32 } from "node:zlib";
 import protobuf from "protobufjs";
 import { LogError } from "./api.ts";
 
@@ -30,6 +31,13 @@ export interface Entry {
   /** The last checkpoint that the writer knew. */
   readonly checkpointPosition: number;
   readonly batches: readonly Batch[];
+  /** The {@link digestOf} the previous entry, or 0 if it is unknown. */
+  readonly previousDigest?: number | undefined;
+}
+
+/** Distinguishes the entries that competed for a position. A rescue can yield one that lost (E10). */
+export function digestOf(batchIds: readonly string[]): number {
+  return crc32(batchIds.join());
 }
 
 /** An immutable value in the registers `KEY/0`, `KEY/1` and so on. */
@@ -58,6 +66,17 @@ export interface Manifest {
   /** No record after this position has been dropped. */
   readonly sweptThrough: number;
   readonly segments: readonly Segment[];
+  /** The {@link digestOf} the entry at `position`, or 0 if it is unknown. */
+  readonly digest?: number | undefined;
+  /** See {@link sweptAtOf}. */
+  readonly sweptAt?: number | undefined;
+}
+
+export const emptyManifest: Manifest = { generation: 0, position: 0, sweptThrough: 0, segments: [] };
+
+/** The position at which a sweep last dropped records. The segments cannot restore an earlier state (E10). */
+export function sweptAtOf({ sweptAt, sweptThrough, position }: Manifest): number {
+  return sweptAt ?? (sweptThrough === 0 ? 0 : position);
 }
 
 export interface PeerRequest {
@@ -99,6 +118,12 @@ const boolean: Field<boolean> = { write: (writer, value) => writer.bool(value), 
 const string: Field<string> = { write: (writer, value) => writer.string(value), read: (reader) => reader.string() };
 const bytes: Field<Uint8Array> = { write: (writer, value) => writer.bytes(value), read: (reader) => reader.bytes() };
 
+/** A number at the end of a value. Releases up to 0.5.0 omit all such fields, and ignore them. */
+const appendedNumber: Field<number | undefined> = {
+  write: (writer, value) => value === undefined || number.write(writer, value),
+  read: (reader) => (reader.pos < reader.len ? number.read(reader) : undefined),
+};
+
 function list<Item>(item: Field<Item>, countMax = Number.POSITIVE_INFINITY): Field<readonly Item[]> {
   return {
     write(writer, items) {
@@ -122,7 +147,7 @@ function optional<Value>(field: Field<Value>): Field<Value | undefined> {
   };
 }
 
-function struct<Value>(fields: { readonly [Name in keyof Value]: Field<Value[Name]> }): Field<Value> {
+function struct<Value>(fields: { readonly [Name in keyof Required<Value>]: Field<Value[Name]> }): Field<Value> {
   const names = Object.keys(fields) as (keyof Value)[];
   return {
     write(writer, value) {
@@ -169,6 +194,7 @@ export const entryCodec: Codec<Entry> = codec(
     writer: struct<Peer>({ id: string, url: string }),
     checkpointPosition: number,
     batches: list(batch),
+    previousDigest: appendedNumber,
   }),
   ({ batches }) => batches,
 );
@@ -192,6 +218,8 @@ export const manifestCodec: Codec<Manifest> = codec(
     position: number,
     sweptThrough: number,
     segments: list(struct<Segment>({ key: string, chunks: number, bytes: number, last: number })),
+    digest: appendedNumber,
+    sweptAt: appendedNumber,
   }),
 );
 

@@ -1,6 +1,6 @@
 import { messageOf } from "@quorate/primitives";
 import { LogError, type StateMachine } from "./api.ts";
-import { type Changes, type Peer, entryCodec, totalBytes } from "./format.ts";
+import { type Changes, type Peer, digestOf, entryCodec, totalBytes } from "./format.ts";
 
 export interface StateObserver<Result> {
   /** Whether this gateway needs the results of a batch. */
@@ -26,6 +26,8 @@ interface RecentLimits {
 export class LocalState<Machine extends StateMachine<Result>, Result> {
   machine: Machine;
   position = 0;
+  /** The digest of the entry at `position`, or 0 if it is unknown. */
+  digest = 0;
   /** The gateway that wrote the last entry. */
   writer: Peer | undefined;
   /** The entry that named `writer`. Checkpoints name none. */
@@ -67,7 +69,9 @@ export class LocalState<Machine extends StateMachine<Result>, Result> {
       this.unsaved.push({ position, records });
       this.unsavedBytes += totalBytes(records);
     }
-    this.#remember({ encoded, batchIds: batches.map(({ id }) => id) });
+    const batchIds = batches.map(({ id }) => id);
+    this.digest = digestOf(batchIds);
+    this.#remember({ encoded, batchIds });
     this.#observer.onChange();
   }
 
@@ -87,10 +91,12 @@ export class LocalState<Machine extends StateMachine<Result>, Result> {
   }
 
   /** Adopts a machine that was restored to `position` from a checkpoint, unless the state is already that far. */
-  skipTo(position: number, machine: Machine): void {
+  skipTo(position: number, machine: Machine, digest = 0): void {
+    if (position === this.position) this.digest ||= digest;
     if (position <= this.position) return;
     this.machine = machine;
     this.position = position;
+    this.digest = digest;
     this.#recent = [];
     this.#recentBytes = 0;
     this.noteCheckpoint(position);

@@ -92,7 +92,7 @@ export class Reader {
       state.change(() => restoreAfter(state.machine, state.position, changes));
       state.skipTo(last, state.machine);
     });
-    if (isComplete) state.skipTo(manifest.position, state.machine);
+    if (isComplete) state.skipTo(manifest.position, state.machine, manifest.digest);
   }
 
   async #restoreAll(manifest: Manifest): Promise<void> {
@@ -106,7 +106,7 @@ export class Reader {
     });
     if (!isComplete) return;
     this.#rebuild = undefined;
-    this.#state.skipTo(manifest.position, machine);
+    this.#state.skipTo(manifest.position, machine, manifest.digest);
   }
 
   /** Reads the segments after a position, in order. Resolves with false at one that has been deleted. */

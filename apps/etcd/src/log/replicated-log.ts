@@ -1,12 +1,5 @@
 import { backoffMs, withTimeout } from "@quorate/primitives";
-import {
-  LogError,
-  type LogOptions,
-  type LogSizes,
-  type LogStatus,
-  type ReplicatedLog,
-  type StateMachine,
-} from "./api.ts";
+import { LogError, type LogOptions, type LogStatus, type ReplicatedLog, type StateMachine } from "./api.ts";
 import { Checkpointer, sweepPauseMs } from "./checkpointer.ts";
 import { type Peer, requestCodec, responseCodec } from "./format.ts";
 import { LocalState } from "./local-state.ts";
@@ -15,10 +8,9 @@ import { Proposals } from "./proposals.ts";
 import { Reader } from "./reader.ts";
 import { isSameSecret } from "./secrets.ts";
 import { Sequencer } from "./sequencer.ts";
-import { Storage, randomId, toLogError } from "./storage.ts";
+import { Storage, defaultSizes, randomId, toLogError } from "./storage.ts";
 import { Condition, timers } from "./timing.ts";
 
-const defaultSizes: LogSizes = { ringSize: 512, chunkBytes: 512 * 1_024, segmentBytes: 2 * 2 ** 20 };
 /** Callers that join the same read within this time also share a timer. */
 const sharedTimeoutMs = 10;
 const checkpointRetryMsMax = 5_000;

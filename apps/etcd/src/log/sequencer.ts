@@ -157,7 +157,8 @@ export class Sequencer<Result> {
   async #write(batches: readonly Proposal[]): Promise<void> {
     const { self, state, storage, reader, timeoutMs } = this.#parts;
     const position = state.position + 1;
-    const entry = entryCodec.encode({ writer: self, checkpointPosition: state.checkpointPosition, batches });
+    const { checkpointPosition, digest: previousDigest } = state;
+    const entry = entryCodec.encode({ writer: self, checkpointPosition, batches, previousDigest });
     for (const batch of batches) batch.attemptsInDoubt++;
     const noteFailure = (): void => batches.forEach((batch) => batch.attemptsInDoubt--);
     const writing = storage.writeEntry(position, entry, this.#roundTime.boundMs(attemptMsMin, timeoutMs));

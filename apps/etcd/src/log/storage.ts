@@ -1,8 +1,17 @@
 import { type CallOptions, type Entry, type ExpectedEntry, QuorateError } from "@quorate/client";
-import { type Ring, openRing } from "@quorate/log";
+import { type Ring, type RingRepair, openRing, openRingRepair } from "@quorate/log";
 import { mapConcurrently, messageOf } from "@quorate/primitives";
 import { LogError, type LogSizes, type Registers } from "./api.ts";
-import { type BlobRef, type Manifest, manifestCodec, slotCodec } from "./format.ts";
+import {
+  type BlobRef,
+  type Changes,
+  type Manifest,
+  type Segment,
+  emptyManifest,
+  manifestCodec,
+  segmentCodec,
+  slotCodec,
+} from "./format.ts";
 import { ReadWindow } from "./read-window.ts";
 
 /** `entries` are numbered by their position, and `segments` by the generation of the manifest that adds them. */
@@ -14,7 +23,11 @@ const concurrentChunks = 4;
 const concurrentKeys = 64;
 /** Every read of the next position returns the old entry in its register, so only one up to this size may stay there. */
 const retainedBytesMax = 1_024;
-const emptyManifest: Manifest = { generation: 0, position: 0, sweptThrough: 0, segments: [] };
+
+export const defaultSizes: LogSizes = { ringSize: 512, chunkBytes: 512 * 1_024, segmentBytes: 2 * 2 ** 20 };
+
+/** The position that a register of the ring holds or is reserved for. */
+export type Slot = Awaited<ReturnType<RingRepair["inspect"]>>;
 
 /** The registers of a log: the ring of entries, immutable blobs, and the manifest. It rejects with the client's errors. */
 export class Storage {
@@ -22,6 +35,7 @@ export class Storage {
   readonly #client: Registers;
   readonly #prefix: string;
   readonly #ring: Ring;
+  readonly #repair: RingRepair;
   readonly #options: CallOptions;
   /** Health checks and takeovers read entries, so these must not wait behind the segments of a sweep. */
   readonly #windows = { entries: new ReadWindow(), segments: new ReadWindow() };
@@ -31,11 +45,12 @@ export class Storage {
   readonly #smallEntries = new Map<number, number>();
   readonly #takenRequests = new Map<PauseRequest, string | undefined>();
 
-  constructor(client: Registers, prefix: string, sizes: LogSizes, signal: AbortSignal) {
+  constructor(client: Registers, prefix: string, sizes: LogSizes, signal: AbortSignal | undefined) {
     this.sizes = sizes;
     this.#client = client;
     this.#prefix = prefix;
     this.#ring = openRing(client, `${prefix}ring/`, sizes.ringSize);
+    this.#repair = openRingRepair(client, `${prefix}ring/`, sizes.ringSize);
     this.#options = { signal };
   }
 
@@ -67,6 +82,18 @@ export class Storage {
     for (const blob of discarded) this.#largeEntries.delete(blob);
   }
 
+  /** Reads the registers of the positions after `position`, in that order. */
+  inspectRing(position: number): Promise<readonly Slot[]> {
+    return mapConcurrently(this.#lapAfter(position), concurrentKeys, (next) =>
+      this.#repair.inspect(next, this.#options),
+    );
+  }
+
+  /** Discards every position up to that of a committed manifest, whether or not it was written. */
+  async discardEntries({ position }: Manifest): Promise<void> {
+    await mapConcurrently(this.#lapAfter(position), concurrentKeys, (next) => this.#repair.skipTo(next, this.#options));
+  }
+
   async readManifest(): Promise<{ readonly manifest: Manifest; readonly expected: ExpectedEntry }> {
     const stored = await this.#client.get(`${this.#prefix}manifest`, this.#options);
     if (stored === undefined) return { manifest: emptyManifest, expected: { absent: true } };
@@ -85,6 +112,36 @@ export class Storage {
     }
   }
 
+  /**
+   * Replaces the copy of the previous manifest. Each copy has its own key, so a voter that returns from an outage keeps
+   * the list of the segments that it has (E10). These keys sort last, so background repair removes them last.
+   */
+  async copyManifest(manifest: Manifest): Promise<void> {
+    const keyOf = (generation: number): string => `${this.#prefix}versions/${generation}`;
+    await Promise.all([
+      this.#client.put(keyOf(manifest.generation), manifestCodec.encode(manifest), this.#options),
+      this.#client.delete(keyOf(manifest.generation - 1), this.#options),
+    ]);
+  }
+
+  async readManifestCopies(): Promise<readonly Manifest[]> {
+    const keys = [...(await this.#listNumbered("versions")).keys()];
+    const copies = await mapConcurrently(keys, concurrentChunks, (key) => this.#client.get(key, this.#options));
+    return copies.flatMap((copy) => (copy === undefined ? [] : manifestCodec.decode(copy.value)));
+  }
+
+  /** Resolves with the keys of the segments that have all their chunks. */
+  async findStored(segments: readonly Segment[]): Promise<ReadonlySet<string>> {
+    const chunks = await this.#listNumbered("segments");
+    return new Set(segments.filter((each) => this.#keysOf(each).every((key) => chunks.has(key))).map(({ key }) => key));
+  }
+
+  async writeSegment(generation: number, changes: readonly Changes[]): Promise<Segment> {
+    const encoded = segmentCodec.encode(changes);
+    const blob = await this.writeBlob("segments", generation, encoded);
+    return { ...blob, bytes: encoded.length, last: (changes.at(-1) as Changes).position };
+  }
+
   /** Deletes what it has written if it fails, so that retries cannot fill the disks. */
   async writeBlob(kind: BlobKind, number: number, value: Uint8Array): Promise<BlobRef> {
     const { chunkBytes } = this.sizes;
@@ -95,7 +152,7 @@ export class Storage {
       );
       return blob;
     } catch (error) {
-      // `collectBlobs` finds whatever this leaves.
+      // `collectGarbage` finds whatever this leaves.
       this.deleteBlobs([blob]).catch(() => undefined);
       throw error;
     }
@@ -123,15 +180,15 @@ export class Storage {
     return this.#deleteKeys(blobs.flatMap((blob) => this.#keysOf(blob)));
   }
 
-  /** Deletes the blobs that are numbered up to `through`, except those in `kept`. */
-  async collectBlobs(kind: BlobKind, through: number, kept: readonly BlobRef[]): Promise<void> {
-    const prefix = `${this.#prefix}${kind}/`;
-    const keptKeys = new Set(kept.flatMap((blob) => this.#keysOf(blob)));
-    const garbage: string[] = [];
-    for await (const key of this.#client.listKeys({ prefix, ...this.#options })) {
-      if (Number.parseInt(key.slice(prefix.length), 10) <= through && !keptKeys.has(key)) garbage.push(key);
-    }
-    await this.#deleteKeys(garbage);
+  /** Deletes what earlier writers left behind. No later manifest can add a segment of this generation or an older one. */
+  async collectGarbage({ generation, segments }: Manifest, trimmedThrough: number): Promise<void> {
+    const kept = new Set(segments.flatMap((blob) => this.#keysOf(blob)));
+    const collect = async (kind: BlobKind | "versions", through: number): Promise<void> => {
+      const found = [...(await this.#listNumbered(kind))];
+      await this.#deleteKeys(found.filter(([key, number]) => number <= through && !kept.has(key)).map(([key]) => key));
+    };
+    await collect("segments", generation);
+    await Promise.all([collect("entries", trimmedThrough), collect("versions", generation - 1)]);
   }
 
   async request(kind: PauseRequest): Promise<void> {
@@ -144,6 +201,20 @@ export class Storage {
     const isNew = revision !== this.#takenRequests.get(kind);
     this.#takenRequests.set(kind, revision);
     return isNew;
+  }
+
+  /** Resolves with the position or generation of each key. */
+  async #listNumbered(kind: BlobKind | "versions"): Promise<ReadonlyMap<string, number>> {
+    const prefix = `${this.#prefix}${kind}/`;
+    const numbers = new Map<string, number>();
+    for await (const key of this.#client.listKeys({ prefix, ...this.#options })) {
+      numbers.set(key, Number.parseInt(key.slice(prefix.length), 10));
+    }
+    return numbers;
+  }
+
+  #lapAfter(position: number): number[] {
+    return Array.from({ length: this.sizes.ringSize }, (_, index) => position + 1 + index);
   }
 
   async #entryIn(slot: Uint8Array | "trimmed"): Promise<Uint8Array | "trimmed"> {

@@ -1,6 +1,7 @@
 import { messageOf } from "@quorate/primitives";
 import type { GatewayOptions } from "../gateway/api.ts";
 import { logPrefix, membersPrefix } from "../gateway/namespace.ts";
+import { recoverNamespace } from "../gateway/recovery.ts";
 import type { StoreLog } from "../gateway/replica.ts";
 import { formatMax } from "../log/format.ts";
 import { openReplicatedLog } from "../log/replicated-log.ts";
@@ -41,6 +42,7 @@ export async function withDestination<Result>(
 ): Promise<Result> {
   const { client, namespace, quotaBytes, signal, warn } = options;
   const { clusterId } = await client.members({ signal });
+  await recoverNamespace({ ...options, onRecovery: warn }, clusterId);
   const log: StoreLog = await openReplicatedLog({
     client,
     prefix: logPrefix(namespace),

@@ -11,7 +11,8 @@ import { execute } from "./execute.ts";
 import { type KeyRange, fromKey } from "./keys.ts";
 import { checkNotMigrating } from "./migration.ts";
 import { type Lease, type StoreRecord, recordCodec } from "./records.ts";
-import { State } from "./state.ts";
+import { repairPartial } from "./repair-partial.ts";
+import { type Context, State } from "./state.ts";
 import { Transaction } from "./transaction.ts";
 import { type Version, countBefore, toKeyValue } from "./versions.ts";
 
@@ -171,11 +172,7 @@ export class Store implements StateMachine<Result> {
 
   apply(encoded: Uint8Array, position: number, isLocal: boolean, emit: (record: Uint8Array) => void): Result {
     const state = this.#state;
-    const write = (fields: Partial<StoreRecord>): void => {
-      const record = { epoch: state.epoch, ...fields };
-      this.#applyRecord(record);
-      emit(recordCodec.encode(record));
-    };
+    const write = this.#writerTo(emit);
     try {
       const command = decodeCommand(encoded);
       const response = execute({ state, position, quotaBytes: command.quotaBytes, isLocal, write }, command);
@@ -185,6 +182,11 @@ export class Store implements StateMachine<Result> {
       // A failed allocation is not the same on every gateway, so it cannot be the command's result.
       throw error;
     }
+  }
+
+  /** Restores the invariants of a state that was loaded with records missing (E10). */
+  repairPartial(position: number, emit: (record: Uint8Array) => void): void {
+    repairPartial({ state: this.#state, position, quotaBytes: 0, isLocal: false, write: this.#writerTo(emit) });
   }
 
   restore(record: Uint8Array): void {
@@ -201,6 +203,15 @@ export class Store implements StateMachine<Result> {
     const [change, imported] = [record.change, record.imported].map((kv) => kv && { ...kv, value: noBytes });
     // The encoder returns a view of a shared pool, which an outline would keep alive.
     return new Uint8Array(recordCodec.encode({ ...record, change, imported }));
+  }
+
+  #writerTo(emit: (record: Uint8Array) => void): Context["write"] {
+    const { epoch } = this.#state;
+    return (fields) => {
+      const record = { epoch, ...fields };
+      this.#applyRecord(record);
+      emit(recordCodec.encode(record));
+    };
   }
 
   #applyRecord(record: StoreRecord): void {
