@@ -1,6 +1,8 @@
 import {
   type Exploration,
   type Scope,
+  copyScopes,
+  copySystem,
   snapshotScopes,
   snapshotSystem,
   engineSystem,
@@ -65,6 +67,7 @@ export const runs: readonly ExploreRun[] = [
     ),
   ),
   ...snapshotScopes.map((scope) => productionRun(scope, (limits) => explore(snapshotSystem(scope), limits))),
+  ...copyScopes.map((scope) => productionRun(scope, (limits) => explore(copySystem(scope), limits))),
   ...ticketScopes.map((scope) => productionRun(scope, (limits) => exploreTickets(scope, limits))),
   {
     name: "2016",

@@ -37,12 +37,14 @@ interface ConfigurationBase {
    * format level 4 on.
    */
   readonly joined?: readonly number[];
+  /** From format level 7 on, the value that `since` had when the cluster reached that level (R43). Default: 1. */
+  readonly trustedSince?: number;
 }
 
 /**
  * The membership epochs that a configuration carries, so that its predecessors can be deleted from the history (T1).
  */
-export type Lineage = Pick<ConfigurationBase, "since" | "joined">;
+export type Lineage = Pick<ConfigurationBase, "since" | "joined" | "trustedSince">;
 
 /** A configuration with one set of members. A data quorum is a majority of its voters. */
 export interface Stable extends ConfigurationBase {

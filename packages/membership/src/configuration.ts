@@ -94,22 +94,24 @@ export function withSoleVoter(members: readonly Member[], survivor: StoreId): re
 }
 
 /**
- * Returns the membership epochs (`since` and `joined`) that `child` inherits from `parent` (T1). The members of a
+ * Returns the membership epochs that `child` inherits from `parent` (T1). The members of a
  * parent below format level 4 count as having joined in its epoch: each of them recorded the new level in that epoch,
  * so none is further behind (T5).
  */
 export function inheritLineage(parent: Configuration, child: Configuration, since: number = parent.epoch): Lineage {
   if (!supports(child, "truncation")) return {};
   const keepsMembers = parent.kind === "stable" && child.kind === "stable";
-  return {
+  const lineage = {
     since: keepsMembers ? (parent.since ?? Math.min(since, parent.epoch)) : child.epoch,
     joined: membersOf(child).map(({ store }) =>
       findMember(parent, store) === undefined ? child.epoch : (joinEpochOf(parent, store) ?? parent.epoch),
     ),
   };
+  const trustedSince = supports(parent, "trustedBallots") ? (parent.trustedSince ?? 1) : lineage.since;
+  return supports(child, "trustedBallots") && trustedSince > 1 ? { ...lineage, trustedSince } : lineage;
 }
 
-/** Adds the inherited membership epochs (`since` and `joined`) to `child`, and validates the result. */
+/** Adds the inherited membership epochs to `child`, and validates the result. */
 export function withLineage<C extends Configuration>(parent: Configuration, child: C, since?: number): C {
   return assertValidConfiguration({ ...child, ...inheritLineage(parent, child, since) });
 }
@@ -272,13 +274,14 @@ function validateRoleChanges({ old, new: members }: Joint): string | undefined {
 }
 
 function validateLineage(configuration: Configuration): string | undefined {
-  const { epoch, since, joined } = configuration;
+  const { epoch, since, joined, trustedSince = 1 } = configuration;
   if (!supports(configuration, "truncation")) {
     const isAbsent = since === undefined && joined === undefined;
     return isAbsent ? undefined : `the fields since and joined require format level ${featureLevels.truncation}`;
   }
   const isEpoch = (value = 0): boolean => Number.isSafeInteger(value) && value >= 1 && value <= epoch;
   if (!isEpoch(since)) return `since must be an epoch from 1 to ${epoch}, got ${since}`;
+  if (!isEpoch(trustedSince)) return `trustedSince must be an epoch from 1 to ${epoch}, got ${trustedSince}`;
   const isComplete = joined?.length === membersOf(configuration).length && joined.every((each) => isEpoch(each));
   return isComplete ? undefined : `joined must hold an epoch from 1 to ${epoch} for each member`;
 }

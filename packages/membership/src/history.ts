@@ -127,9 +127,10 @@ export function isValidSuccessor(parent: Configuration, child: Configuration): b
   return sameMembers(child.members, parent.new) || sameMembers(child.members, parent.old);
 }
 
-/** Whether the membership epochs of `child` (`since` and `joined`) are those that follow from `parent` (T1). */
+/** Whether the membership epochs of `child` are those that follow from `parent` (T1). */
 function inheritsLineage(parent: Configuration, child: Configuration): boolean {
-  const { since, joined = [] } = inheritLineage(parent, child, child.since);
+  const { since, joined = [], trustedSince } = inheritLineage(parent, child, child.since);
+  if (child.trustedSince !== trustedSince) return false;
   return child.since === since && joined.every((epoch, index) => child.joined?.[index] === epoch);
 }
 

@@ -1,3 +1,4 @@
+export { firstTrustedEpoch, isScanComplete, mayCopy } from "./trusted-ballots.ts";
 export {
   type ConfigurationHistory,
   type HistoryUpdate,

@@ -56,6 +56,8 @@ export const featureLevels = {
   instanceHistory: 6,
   /** State machine code that is stored in the cluster. Older releases would keep running the code in their files. */
   deployedCode: 6,
+  /** Reads that trust ballots from before a membership change (R43). Older releases would copy unchosen values. */
+  trustedBallots: 7,
 } as const;
 
 export type Feature = keyof typeof featureLevels;

@@ -164,7 +164,7 @@ export function acceptVerdict(
 /**
  * Evaluates the replies to a quorum read in `epoch` (R8). The register is absent if a quorum replied and no reply has a
  * value. A value is returned only if a quorum reports the highest accepted ballot seen, and that ballot's epoch is
- * between `since`, the first epoch with the current members, and `epoch`. An older value may have been copied to the
+ * between `since`, the first epoch whose ballots are trusted, and `epoch`. An older value may have been copied to the
  * members without ever being chosen.
  */
 export function readVerdict(

@@ -2248,7 +2248,8 @@ export const schema: Namespace = {
                 "_parent": { "oneof": [ "parent" ] },
                 "members": { "oneof": [ "stable", "joint" ] },
                 "_level": { "oneof": [ "level" ] },
-                "_since": { "oneof": [ "since" ] }
+                "_since": { "oneof": [ "since" ] },
+                "_trustedSince": { "oneof": [ "trustedSince" ] }
               },
               "fields": {
                 "epoch": { "type": "double", "id": 1 },
@@ -2272,7 +2273,12 @@ export const schema: Namespace = {
                 },
                 "joined": { "rule": "repeated", "type": "double", "id": 8 },
                 "witnesses": { "rule": "repeated", "type": "string", "id": 9 },
-                "suspended": { "rule": "repeated", "type": "string", "id": 10 }
+                "suspended": { "rule": "repeated", "type": "string", "id": 10 },
+                "trustedSince": {
+                  "type": "double",
+                  "id": 11,
+                  "options": { "proto3_optional": true }
+                }
               }
             },
             "MemberSet": {

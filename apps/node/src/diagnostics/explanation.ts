@@ -114,7 +114,7 @@ function describeNextOperation(analysis: RegisterAnalysis): string {
   if (verdict.kind === "absent") return `the next read finds no value, and the next write creates one`;
   if (verdict.kind === "value") return `the next read ${found}, and the next write ${describeNextWrite(quorum, votes)}`;
   if (chosen !== undefined && sameBallot(chosen, highest)) {
-    return `the next read ${found} after rewriting the register, because the configuration has changed (epoch ${highest.epoch}, now ${epoch})`;
+    return `the next read ${found}, and the next write takes two round trips, because the configuration has changed (epoch ${highest.epoch}, now ${epoch})`;
   }
   const few = namesThatAccepted(votes, highest).join(" and ");
   const otherwise =

@@ -12,6 +12,7 @@ import {
 } from "./change-state.ts";
 import { type Joint, type Member, findMember, storesIn } from "../configuration.ts";
 import { majorityOfVoters, votersIn } from "../roles.ts";
+import { isScanComplete, scanSources } from "../trusted-ballots.ts";
 import { isValidScanPage, mergeScanPages } from "./merge.ts";
 import { lastResponseTimeMs } from "./failure-detector.ts";
 
@@ -92,11 +93,11 @@ export function bulkCopyEffects(state: ChangeState, stage: InJoint, task: BulkCo
 
 function handleScanned(stage: InJoint, task: BulkCopy, event: EventOf<"scanned">): InJoint {
   const { store, after, page } = event;
-  const { old, epoch } = stage.link.configuration;
-  if (task.pages === undefined || after !== task.cursor || !storesIn(votersIn(old)).includes(store)) return stage;
+  const { configuration } = stage.link;
+  if (task.pages === undefined || after !== task.cursor || !scanSources(configuration).includes(store)) return stage;
   const before = task.pages.get(store);
   if (before !== undefined && (before.values !== undefined || page.values === undefined)) return stage;
-  if (!isValidScanPage(page, after, epoch)) return stage;
+  if (!isValidScanPage(page, after, configuration.epoch)) return stage;
   const keysTotal = Math.max(stage.keysTotal, page.total);
   const slow = new Set(task.slow);
   slow.delete(store);
@@ -129,17 +130,17 @@ function withRounds(task: BulkCopy, keys: readonly string[]): BulkCopy {
   return { ...task, rounds: new Set([...task.rounds, ...keys]), roundsTotal: task.roundsTotal + keys.length };
 }
 
-/** Whether a majority of the old voters has returned the range (R5), at least one of them with values. */
+/** Whether enough stores have returned the range (R5, R43), at least one of them with values. */
 function isRangeScanned({ link }: InJoint, task: BulkCopy): boolean {
   const pages = task.pages ?? new Map();
   const hasValues = [...pages.values()].some(({ values }) => values !== undefined);
-  return hasValues && isQuorum(majorityOfVoters(votersIn(link.configuration.old)), [...pages.keys()]);
+  return hasValues && isScanComplete(link.configuration, [...pages.keys()]);
 }
 
 function mergeScannedRange(state: ChangeState, stage: InJoint, task: BulkCopy): InJoint {
   const { nowMs, limits } = state;
   const pages = task.pages ?? new Map();
-  const { bound, copies, lacking, rounds, bytes } = mergeScanPages(pages);
+  const { bound, copies, lacking, rounds, bytes } = mergeScanPages(pages, stage.link.configuration);
   const { copyKeysPerSecond, copyBytesPerSecond } = limits;
   const paceMs = 1_000 * Math.max((copies.keys.length + rounds.length) / copyKeysPerSecond, bytes / copyBytesPerSecond);
   const after: BulkCopy = {
@@ -228,10 +229,11 @@ function scanEffects(state: ChangeState, stage: InJoint, task: BulkCopy): readon
   const selected = selectStoresToScan(state, stage, task);
   const hasValues = [...pages.values()].some(({ values }) => values !== undefined);
   const isLate = state.nowMs - task.pagesSinceMs >= state.limits.retryMs;
-  const targets = isLate ? storesIn(votersIn(configuration.old)) : selected;
+  const targets = isLate ? scanSources(configuration) : selected;
+  const voters = storesIn(votersIn(configuration.old));
   return targets.flatMap((store): Effect[] => {
     // Only one store needs to return values. If it does not respond in time, request values from the other stores too.
-    const values = !hasValues && (isLate || store === selected[0]);
+    const values = !hasValues && (isLate ? voters.includes(store) : store === selected[0]);
     const has = pages.get(store);
     if (has !== undefined && !(values && has.values === undefined)) return [];
     // A member whose address is changing is already at its new address.
@@ -243,17 +245,17 @@ function scanEffects(state: ChangeState, stage: InJoint, task: BulkCopy): readon
 }
 
 /**
- * Selects a minimal majority of the old voters to scan, preferring the local store, then those that stay. Slow stores
- * come last.
+ * Selects just enough stores to scan, preferring the local store, then those that stay. Slow stores and a returning
+ * voter come last.
  */
 function selectStoresToScan({ self }: ChangeState, { link }: InJoint, task: BulkCopy): readonly StoreId[] {
   const old = votersIn(link.configuration.old);
   const staying = new Set(storesIn(link.configuration.new));
   const scanPriority = (store: StoreId): number =>
     (task.slow.has(store) ? 4 : 0) + (store === self ? 0 : staying.has(store) ? 1 : 2);
-  const stores = storesIn(old).toSorted((a, b) => scanPriority(a) - scanPriority(b));
-  const quorum = majorityOfVoters(old);
-  const count = stores.findIndex((_, index) => isQuorum(quorum, stores.slice(0, index + 1))) + 1;
+  const voters = storesIn(old).toSorted((a, b) => scanPriority(a) - scanPriority(b));
+  const stores = [...new Set([...voters, ...scanSources(link.configuration)])];
+  const count = stores.findIndex((_, index) => isScanComplete(link.configuration, stores.slice(0, index + 1))) + 1;
   return stores.slice(0, count);
 }
 

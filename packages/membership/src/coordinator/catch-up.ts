@@ -1,9 +1,8 @@
-import { isQuorum } from "@quorate/synod";
 import type { EventOf, Effect, Page } from "../change.ts";
 import { type ChangeState, type InJoint, type JointTask, beginCommitting, addProgress } from "./change-state.ts";
-import { type Joint, type Member, findMember, storesIn, membersNotIn } from "../configuration.ts";
+import { type Joint, type Member, findMember } from "../configuration.ts";
 import { compareByCodePoint, isAscending, isAtOrBelowBound } from "../keys.ts";
-import { majorityOfVoters, votersIn } from "../roles.ts";
+import { isScanComplete, scanSources } from "../trusted-ballots.ts";
 
 /** The maximum number of keys in one `copy` effect. */
 export const copyKeysMax = 256;
@@ -21,7 +20,7 @@ export function stepCatchUp(stage: InJoint, event: EventOf<"paged" | "copied">):
   const { task } = stage;
   if (event.kind === "paged") {
     if (task.kind !== "list" || event.after !== task.cursor || task.pages.has(event.store)) return stage;
-    if (!storesIn(votersIn(stage.link.configuration.old)).includes(event.store)) return stage;
+    if (!scanSources(stage.link.configuration).includes(event.store)) return stage;
     if (!isValidPage(event.page, task.cursor)) return stage;
     const keysTotal = Math.max(stage.keysTotal, event.page.total);
     return { ...stage, keysTotal, task: { ...task, pages: new Map(task.pages).set(event.store, event.page) } };
@@ -32,11 +31,11 @@ export function stepCatchUp(stage: InJoint, event: EventOf<"paged" | "copied">):
   return { ...stage, task: { ...task, copying } };
 }
 
-/** Advances once a majority of the old voters has returned its page (W7), or every key of a batch has been copied. */
+/** Advances once enough stores have returned their pages (R5, R43), or every key of a batch has been copied. */
 export function advanceCatchUp(state: ChangeState, stage: InJoint): InJoint {
   const { task } = stage;
   if (task.kind === "list") {
-    const listed = isQuorum(majorityOfVoters(votersIn(stage.link.configuration.old)), [...task.pages.keys()]);
+    const listed = isScanComplete(stage.link.configuration, [...task.pages.keys()]);
     return listed ? { ...stage, task: mergeKeyPages(task) } : stage;
   }
   if (task.kind !== "copy" || task.copying.size > 0) return stage;
@@ -51,10 +50,10 @@ export function catchUpEffects(
 ): readonly Effect[] {
   const { epoch } = configuration;
   if (task.kind === "copy") return [{ kind: "copy", epoch, keys: [...task.copying], holders }];
-  return membersNotIn(votersIn(configuration.old), task.pages).map((old): Effect => {
+  return scanSources(configuration).flatMap((store): Effect[] => {
     // A member whose address is changing is already at its new address.
-    const member = findMember(configuration, old.store) ?? old;
-    return { kind: "list", epoch, member, after: task.cursor };
+    const member = findMember(configuration, store);
+    return member === undefined || task.pages.has(store) ? [] : [{ kind: "list", epoch, member, after: task.cursor }];
   });
 }
 

@@ -1,6 +1,8 @@
 import { type Ballot, type StoreId, compareBallots, sameBallot, zeroBallot } from "@quorate/synod";
 import type { Copies, ScanPage } from "../change.ts";
+import type { Joint } from "../configuration.ts";
 import { compareByCodePoint, isAboveBound, isAscending, isAtOrBelowBound } from "../keys.ts";
+import { mayCopy } from "../trusted-ballots.ts";
 
 /** The merged pages of a majority of the old members, up to the lowest end of any page (R5). */
 export interface MergedRange {
@@ -11,8 +13,8 @@ export interface MergedRange {
   /** For each scanned store, the copies that it lacks. */
   readonly lacking: ReadonlyMap<StoreId, Copies>;
   /**
-   * The keys whose highest ballot appeared only in pages without values, or only with a transaction record (M10). They
-   * must be rewritten by a Paxos round.
+   * The keys whose highest ballot appeared only in pages without values, only with a transaction record (M10), or in too
+   * few stores (R43). They must be rewritten by a Paxos round.
    */
   readonly rounds: readonly string[];
   /** The approximate size of the keys and values in `copies`. */
@@ -27,6 +29,7 @@ interface Columns {
 
 /** A position in a store's page, and the copies that the store is missing. */
 interface Cursor {
+  readonly store: StoreId;
   readonly page: ScanPage;
   readonly recorded: ReadonlySet<string>;
   readonly missing: Columns;
@@ -37,12 +40,12 @@ interface Cursor {
  * Merges pages that start at the same key, taking the highest ballot for each key, including tombstones (R6). It stops
  * at the lowest end of any page, because the keys beyond it are not covered by a majority (R5).
  */
-export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>): MergedRange {
+export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>, joint: Joint): MergedRange {
   const bound = lowestPageEnd(pages);
   const byStore = new Map(
     [...pages].map(([store, page]): [StoreId, Cursor] => [
       store,
-      { page, recorded: new Set(page.recorded), missing: emptyColumns(), at: 0 },
+      { store, page, recorded: new Set(page.recorded), missing: emptyColumns(), at: 0 },
     ]),
   );
   const cursors = [...byStore.values()];
@@ -50,7 +53,7 @@ export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>): MergedRan
   const rounds: string[] = [];
   let bytes = 0;
   for (let key = lowestKey(cursors); key !== undefined && isAtOrBelowBound(key, bound); key = lowestKey(cursors)) {
-    const { ballot, value } = findHighestAccepted(cursors, key);
+    const { ballot, value } = findHighestAccepted(cursors, key, joint);
     if (value === undefined) rounds.push(key);
     else {
       append(copies, key, ballot, value);
@@ -105,9 +108,11 @@ function lowestKey(cursors: readonly Cursor[]): string | undefined {
   return lowest;
 }
 
+/** Returns the highest ballot of a key, and its value if that can be copied. */
 function findHighestAccepted(
   cursors: readonly Cursor[],
   key: string,
+  joint: Joint,
 ): { readonly ballot: Ballot; readonly value: Uint8Array | undefined } {
   let ballot = zeroBallot;
   let value: Uint8Array | undefined;
@@ -122,6 +127,10 @@ function findHighestAccepted(
     // One store without a record proves that the value's transaction, if any, is finished (M5).
     if (order >= 0) isFinished = !recorded.has(key) || (order === 0 && isFinished);
   }
+  const holders = cursors
+    .filter(({ page, at }) => page.keys[at] === key && sameBallot(page.ballots[at] as Ballot, ballot))
+    .map(({ store }) => store);
+  if (!mayCopy(joint, ballot, holders)) return { ballot, value: undefined };
   return { ballot, value: isFinished ? value : undefined };
 }
 

@@ -42,6 +42,7 @@ function canonicalConfiguration(value: unknown): Configuration {
     level,
     since,
     joined,
+    trustedSince,
     members,
     cut,
     old,
@@ -53,7 +54,8 @@ function canonicalConfiguration(value: unknown): Configuration {
     parent,
     ...levelFields(level as number | undefined),
     ...parseLineage(since, joined),
-  } as Pick<Configuration, "epoch" | "id" | "parent" | "level" | "since" | "joined">;
+    ...(trustedSince === undefined ? {} : { trustedSince }),
+  } as Pick<Configuration, "epoch" | "id" | "parent" | "level" | keyof Lineage>;
   assert(kind === "stable" || kind === "joint", `configuration kind must be stable or joint, got ${String(kind)}`);
   return assertValidConfiguration(
     kind === "stable"

@@ -187,7 +187,8 @@ export class Lister {
     for (let retries = 0; clock.now() < deadline; retries++) {
       if (currentConfiguration.role === "suspended") throw suspendedError();
       const quorumContext = currentConfiguration.dataQuorumContext();
-      const { context, quorum, since, gate } = quorumContext;
+      const { context, quorum, gate } = quorumContext;
+      const since = quorumContext.trustedSince ?? quorumContext.since;
       if (gate?.isOpen === false && !(await gate.waitUntilOpen(Math.min(deadline, clock.now() + roundMs)))) continue;
       const timing = { deadline, backoffMs: backoffMs(backoffMinMs, retries, roundMs) };
       const pages = await requestQuorumPages(this.#options, quorumContext, { end: range.end, ...request }, timing);

@@ -18,8 +18,8 @@ export interface ScannedKey {
   /** The highest ballot at which any store accepted a value. */
   readonly ballot: Ballot;
   /**
-   * A value that was chosen at some moment during the scan. Undefined if the stores disagree or the value predates a
-   * membership change; the key must then be read individually.
+   * A value that was chosen at some moment during the scan. Undefined if the stores disagree or the ballot is not
+   * trusted; the key must then be read individually.
    */
   readonly value: Uint8Array | undefined;
 }
@@ -35,10 +35,7 @@ export interface PassResult {
 
 interface Context {
   readonly self: StoreId;
-  /**
-   * The epoch in which the pages were requested. `since` is the first epoch with the same members; see {@link
-   * isFromCurrentMembers}.
-   */
+  /** The epoch in which the pages were requested. `since` is the first epoch whose ballots are trusted (R8). */
   readonly epoch: number;
   readonly since: number;
   readonly quorum: Quorum;
@@ -96,7 +93,7 @@ function mergeIdenticalPages(
   const endIndex = end === undefined ? keys.length : lowerBoundIndex(end, keys);
   for (let index = lowerBoundIndex(from, keys); index < endIndex; index++) {
     const ballot = ballots[index] as Ballot;
-    const isChosen = context !== undefined && isFromCurrentMembers(ballot, context);
+    const isChosen = context !== undefined && isTrusted(ballot, context);
     found.push({ key: keys[index] as string, ballot, value: isChosen ? values?.[index] : undefined });
   }
   const coversRange = upTo !== undefined && end !== undefined && compareKeys(upTo, end) >= 0;
@@ -107,7 +104,7 @@ function mergeIdenticalPages(
  * Whether a quorum's acceptance of this ballot proves that it was chosen (R8). A page is read after its request
  * arrives, and may show accepts from a later epoch with other members.
  */
-function isFromCurrentMembers(ballot: Ballot, { epoch, since }: Context): boolean {
+function isTrusted(ballot: Ballot, { epoch, since }: Context): boolean {
   return ballot.epoch >= since && ballot.epoch <= epoch;
 }
 
@@ -126,15 +123,12 @@ function lowestKey(cursors: readonly Cursor[]): string | undefined {
   return least;
 }
 
-/**
- * Returns the local store's value if a quorum accepted it at the highest ballot seen, and the members have not changed
- * since.
- */
+/** Returns the local store's value if a quorum holds it at the highest ballot seen, and that ballot is trusted. */
 function findChosenValue(holders: readonly Cursor[], context: Context): Uint8Array | undefined {
   const { self, quorum } = context;
   const local = holders.find(({ store }) => store === self);
   const ballot = local && ballotOf(local);
-  if (local === undefined || ballot === undefined || !isFromCurrentMembers(ballot, context)) return undefined;
+  if (local === undefined || ballot === undefined || !isTrusted(ballot, context)) return undefined;
   const agreeing = holders.filter((each) => sameBallot(ballotOf(each), ballot));
   if (agreeing.length < holders.length && holders.some((each) => compareBallots(ballotOf(each), ballot) > 0)) {
     return undefined;

@@ -12,6 +12,7 @@ import {
   votersOf,
   registerQuorum,
   snapshotStoresOf,
+  firstTrustedEpoch,
   membersUnchangedSince,
 } from "@quorate/membership";
 import { type StoreId, assert, unanimityOf } from "@quorate/synod";
@@ -162,6 +163,7 @@ export class CurrentConfiguration {
       members: votersOf(configuration),
       quorum: dataQuorum(configuration),
       since: membersUnchangedSince(this.#options.host.state.history),
+      trustedSince: firstTrustedEpoch(this.#options.host.state.history),
       overlapsSince: this.#overlapsSince(configuration),
       ...(this.#gate === undefined ? {} : { gate: this.#gate }),
     };

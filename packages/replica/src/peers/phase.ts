@@ -19,8 +19,10 @@ export interface QuorumContext {
   readonly context: Context;
   readonly members: readonly Member[];
   readonly quorum: Quorum;
-  /** The first epoch with these members. A value chosen since then counts as chosen in the current epoch (R8). */
+  /** The first epoch with these members. */
   readonly since: number;
+  /** A ballot from this epoch or a later one is chosen if a quorum holds it (R8, R43). Default: `since`. */
+  readonly trustedSince?: number;
   /** The quorums of all epochs from this one on share a store with `quorum` (R17). Default: the previous epoch. */
   readonly overlapsSince?: number;
   /** Delays rounds while a backup snapshot is being taken. Absent if rounds may start immediately. */

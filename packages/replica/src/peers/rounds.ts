@@ -318,7 +318,8 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
     body.kind === "conflict" && ballots.observeBallot(body.highest);
   const read: PhaseRules["read"] = {
     counts: (body): body is Observed => body.kind === "observed" && ballots.observeBallot(body.accepted),
-    verdict: ({ quorum, since, context }, responses) => readVerdict(quorum, context.epoch, responses, since),
+    verdict: ({ quorum, since, trustedSince = since, context }, responses) =>
+      readVerdict(quorum, context.epoch, responses, trustedSince),
   };
   const prepare: PhaseRules["prepare"] = {
     counts: (body): body is Promised | Conflict =>

@@ -1,3 +1,5 @@
+export { type CopyScope, copySystem } from "./copies/system.ts";
+export { copyScopes } from "./scopes/copies.ts";
 export { directed } from "./directed.ts";
 export { type EngineState, engineSystem } from "./engine.ts";
 export type { Engine, EngineClient, EnginePromise, EngineScope, EngineView } from "./engine-scope.ts";

@@ -1,6 +1,12 @@
 import { getOrInsert } from "@quorate/primitives";
 import { decodeConfiguration, isTombstone, readRecords } from "@quorate/replica/steps";
-import { type Configuration, type ConfigurationEntry, findMember, membersUnchangedSince } from "@quorate/membership";
+import {
+  type Configuration,
+  type ConfigurationEntry,
+  findMember,
+  firstTrustedEpoch,
+  membersUnchangedSince,
+} from "@quorate/membership";
 import type { Frame, RequestBody } from "@quorate/replica";
 import {
   type Ballot,
@@ -15,7 +21,7 @@ import {
 } from "@quorate/synod";
 import type { Disk, DurableBatch, Image, Write } from "../world/disk.ts";
 import { textOf } from "../text.ts";
-import { expectedDataQuorum, expectedRegisterQuorum, survivorOf } from "./layout.ts";
+import { choosesData, expectedRegisterQuorum, survivorOf } from "./layout.ts";
 import { proposedValuesOf } from "./proposed-values.ts";
 import { TransactionLedger } from "./transaction-ledger.ts";
 
@@ -236,9 +242,13 @@ export class ClusterObserver {
     const stores = this.#storesThatAccepted(key, ballot);
     if (stores.has(store)) return;
     stores.add(store);
+    this.#chooseIfQuorum(key, ballot);
+  }
+
+  #chooseIfQuorum(key: string, ballot: Ballot): void {
     const highest = this.chosen.get(key);
     if (highest !== undefined && compareBallots(ballot, highest) <= 0) return;
-    if (this.#isQuorum(key, ballot, stores)) this.#choose(key, ballot);
+    if (this.#isQuorum(key, ballot, this.#storesThatAccepted(key, ballot))) this.#choose(key, ballot);
   }
 
   /**
@@ -301,9 +311,9 @@ export class ClusterObserver {
     if (!this.proposals.has(configuration.id)) this.proposals.set(configuration.id, { configuration, by });
   }
 
-  /** A failover chooses every value that the survivor has accepted since the last membership change (W5). */
+  /** A failover chooses every value that the survivor holds under a trusted ballot (W5). */
   #recordFailover(store: StoreView): void {
-    const since = lastMembershipChangeEpoch(store, store.configuration?.epoch ?? 0);
+    const since = firstTrustedEpoch([...store.chain.values()]);
     for (const [key, { accepted, value }] of store.image.registers) {
       if (key === configurationKey || value === undefined || accepted.epoch < since) continue;
       if (compareBallots(accepted, this.chosen.get(key) ?? zeroBallot) > 0) this.#choose(key, accepted);
@@ -335,8 +345,8 @@ export class ClusterObserver {
   #isQuorum(key: string, ballot: Ballot, stores: ReadonlySet<StoreId>): boolean {
     const configuration = this.links.get(ballot.epoch)?.configuration;
     if (configuration === undefined) return false;
-    const quorumIn = key === configurationKey ? expectedRegisterQuorum : expectedDataQuorum;
-    return isQuorum(quorumIn(configuration), [...stores]);
+    if (key === configurationKey) return isQuorum(expectedRegisterQuorum(configuration), [...stores]);
+    return choosesData(this.links, ballot.epoch, [...stores]);
   }
 
   #recordCollection(key: string, ballot: Ballot): void {
@@ -369,7 +379,18 @@ export class ClusterObserver {
     const { epoch } = link.configuration;
     store.chain.set(epoch, link);
     if (epoch > (store.configuration?.epoch ?? 0)) store.configuration = link.configuration;
-    if (!this.links.has(epoch)) this.links.set(epoch, link);
+    if (this.links.has(epoch)) return;
+    this.links.set(epoch, link);
+    if (this.links.get(epoch - 1)?.configuration.kind === "joint") this.#recountVotes(epoch - 1);
+  }
+
+  /** Counts the votes of a joint epoch again, because its successor needs fewer of them (R43). */
+  #recountVotes(epoch: number): void {
+    for (const { image } of this.stores.values()) {
+      for (const [key, { accepted }] of image.registers) {
+        if (accepted.epoch === epoch && this.wasAccepted(key, accepted)) this.#chooseIfQuorum(key, accepted);
+      }
+    }
   }
 }
 

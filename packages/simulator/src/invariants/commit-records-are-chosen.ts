@@ -1,8 +1,8 @@
 import { isReserved } from "@quorate/replica";
 import { decodeEnvelope, hasTransactionState } from "@quorate/replica/steps";
-import { type Ballot, type StoreId, formatBallot, isQuorum } from "@quorate/synod";
+import { type Ballot, type StoreId, formatBallot } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
-import { expectedDataQuorum } from "./layout.ts";
+import { choosesData } from "./layout.ts";
 import type { ClusterObserver } from "./cluster-observer.ts";
 import { proposedValuesOf } from "./proposed-values.ts";
 import { firstProblem } from "../collections.ts";
@@ -19,7 +19,7 @@ interface Vote {
 interface Unchosen {
   readonly primaryKey: string;
   /** The stores that voted for it, by ballot. */
-  readonly votes: Map<string, StoreId[]>;
+  readonly votes: Map<string, { readonly epoch: number; readonly stores: readonly StoreId[] }>;
 }
 
 /**
@@ -31,12 +31,11 @@ export function commitRecordsAreChosen(): Invariant {
   const unchosen = new Map<string, Unchosen>();
   const chosen = new Set<string>();
   const countVote = ({ key, ballot, store }: Vote, transaction: string, observer: ClusterObserver): void => {
-    const record = unchosen.get(transaction) ?? { primaryKey: key, votes: new Map<string, StoreId[]>() };
-    const stores = [...(record.votes.get(formatBallot(ballot)) ?? []), store];
-    record.votes.set(formatBallot(ballot), stores);
+    const record: Unchosen = unchosen.get(transaction) ?? { primaryKey: key, votes: new Map() };
+    const stores = [...(record.votes.get(formatBallot(ballot))?.stores ?? []), store];
+    record.votes.set(formatBallot(ballot), { epoch: ballot.epoch, stores });
     unchosen.set(transaction, record);
-    const configuration = observer.links.get(ballot.epoch)?.configuration;
-    if (configuration === undefined || !isQuorum(expectedDataQuorum(configuration), [...new Set(stores)])) return;
+    if (!choosesData(observer.links, ballot.epoch, stores)) return;
     unchosen.delete(transaction);
     chosen.add(transaction);
   };
@@ -49,6 +48,8 @@ export function commitRecordsAreChosen(): Invariant {
       countVote(vote, transactionState.commitRecord.transaction, observer);
     const record = stamp && unchosen.get(stamp.transaction);
     if (record === undefined || record.primaryKey === key) return undefined;
+    if ([...record.votes.values()].some(({ epoch, stores }) => choosesData(observer.links, epoch, stores)))
+      return undefined;
     return `transaction ${stamp?.transaction} writes ${key}, but its commit record on ${record.primaryKey} is not chosen`;
   };
   return {

@@ -9,6 +9,7 @@ import { framesAreValid } from "./frames-are-valid.ts";
 import type { Invariant } from "./invariant.ts";
 import { recordsNeedTheirFormatLevel } from "./mixed-versions.ts";
 import { newVotersHaveAllData } from "./new-voters-have-all-data.ts";
+import { oldBallotsOnAQuorumAreChosen } from "./old-ballots-are-chosen.ts";
 import { oneClusterInvariant } from "./one-cluster.ts";
 import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
@@ -48,6 +49,7 @@ export function allInvariants(retainedLinks: number): readonly Invariant[] {
     durableBeforeResponse(),
     catchUpIsComplete(),
     newVotersHaveAllData(),
+    oldBallotsOnAQuorumAreChosen(),
     oneClusterInvariant(),
     onlyMembersVote(),
     responsesMatchAdoptedEpoch(),

@@ -185,7 +185,7 @@ function decodeEntry(link: wire.ConfigurationLinkReceived, processes: Processes)
 }
 
 function decodeConfiguration(received: wire.ConfigurationReceived): Configuration {
-  const { members, stable, joint, since, joined, witnesses, suspended } = received;
+  const { members, stable, joint, since, joined, trustedSince, witnesses, suspended } = received;
   const withRoles = (list: readonly wire.MemberReceived[], suspendedStores: readonly string[]): readonly Member[] =>
     list.map(decodeMember).map((member) => {
       if (witnesses.includes(member.store)) return { ...member, role: "witness" };
@@ -197,6 +197,7 @@ function decodeConfiguration(received: wire.ConfigurationReceived): Configuratio
     parent: received.parent as Configuration["parent"],
     ...decodeLevel(received.level),
     ...(since === undefined ? {} : { since: checkUint(since, "since") }),
+    ...(trustedSince === undefined ? {} : { trustedSince: checkUint(trustedSince, "trustedSince") }),
     ...(joined.length === 0 ? {} : { joined: joined.map((each) => checkUint(each, "joined")) }),
   };
   if (members === "stable") {

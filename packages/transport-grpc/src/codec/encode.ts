@@ -218,7 +218,7 @@ function encodeEntry({ configuration, ballot }: ConfigurationLink, processes: Pr
 }
 
 function encodeConfiguration(configuration: Configuration): wire.Configuration {
-  const { id, parent, level, since, joined } = configuration;
+  const { id, parent, level, since, joined, trustedSince } = configuration;
   const epoch = checkUint(configuration.epoch);
   const common = {
     epoch,
@@ -226,6 +226,7 @@ function encodeConfiguration(configuration: Configuration): wire.Configuration {
     ...(parent === undefined ? {} : { parent }),
     ...(level === undefined ? {} : { level: checkUint(level) }),
     ...(since === undefined ? {} : { since: checkUint(since) }),
+    ...(trustedSince === undefined ? {} : { trustedSince: checkUint(trustedSince) }),
     ...(joined === undefined ? {} : { joined: joined.map((each) => checkUint(each)) }),
     ...encodeRoles(
       configuration.kind === "stable" ? configuration.members : [...configuration.old, ...configuration.new],

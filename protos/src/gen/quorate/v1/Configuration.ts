@@ -14,10 +14,12 @@ export interface Configuration {
   'joined'?: (number | string)[];
   'witnesses'?: (string)[];
   'suspended'?: (string)[];
+  'trustedSince'?: (number | string);
   '_parent'?: "parent";
   'members'?: "stable"|"joint";
   '_level'?: "level";
   '_since'?: "since";
+  '_trustedSince'?: "trustedSince";
 }
 
 export interface Configuration__Output {
@@ -31,8 +33,10 @@ export interface Configuration__Output {
   'joined': (number)[];
   'witnesses': (string)[];
   'suspended': (string)[];
+  'trustedSince'?: (number);
   '_parent'?: "parent";
   'members'?: "stable"|"joint";
   '_level'?: "level";
   '_since'?: "since";
+  '_trustedSince'?: "trustedSince";
 }
