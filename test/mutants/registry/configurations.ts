@@ -68,7 +68,7 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/catch-up.ts",
-        from: "const listed = isQuorum(majorityOfVoters(votersIn(stage.link.configuration.old)), [...task.pages.keys()]);",
+        from: "const listed = isScanComplete(stage.link.configuration, [...task.pages.keys()]);",
         to: "const listed = task.pages.size > 0;",
       },
     ],

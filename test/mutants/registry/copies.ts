@@ -113,7 +113,7 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/bulk-copy.ts",
-        from: "  return hasValues && isQuorum(majorityOfVoters(votersIn(link.configuration.old)), [...pages.keys()]);",
+        from: "  return hasValues && isScanComplete(link.configuration, [...pages.keys()]);",
         to: "  return hasValues;",
       },
     ],

@@ -52,6 +52,7 @@ import { time } from "./time.ts";
 import { tls } from "./tls.ts";
 import { transactionRecords } from "./transaction-records.ts";
 import { transactions } from "./transactions.ts";
+import { trustedBallots } from "./trusted-ballots.ts";
 import { truncation } from "./truncation.ts";
 import { ttl } from "./ttl.ts";
 import { volatilePromises } from "./volatile-promises.ts";
@@ -70,6 +71,7 @@ export const mutants: readonly Mutant[] = [
   ...copies,
   ...newcomers,
   ...levels,
+  ...trustedBallots,
   ...truncation,
   ...failover,
   ...autopilot,

@@ -139,10 +139,10 @@ describe("explainRegister", () => {
     expect(next).toContain("1 of n1, and 2 of n2, n3, but only n1 and n2");
   });
 
-  it("predicts that a read rewrites a value accepted before a membership change (R8)", () => {
+  it("predicts that a write prepares again after a membership change (R1)", () => {
     const all = ["n1", "n2", "n3"].map((name) => responseWithBallots(name, "2.9.p1"));
     const { next } = explainRegister(three, all);
-    expect(next).toContain("returns version 4 after rewriting");
+    expect(next).toContain("returns version 4, and the next write takes two round trips, because");
   });
 
   it("predicts that a read finds no value for a missing or deleted key", () => {

@@ -1,6 +1,8 @@
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { ScanPage } from "../change.ts";
+import { enterJoint } from "../configuration.ts";
+import { createStableConfig, parseMembers, toConfigurationId } from "../roles.test-support.ts";
 import { isValidScanPage, mergeScanPages } from "./merge.ts";
 
 /**
@@ -16,8 +18,10 @@ function parsePage(text: string, end?: string, { digest = false }: { digest?: bo
   return { keys: entries.map(([key = ""]) => key), ballots, values: digest ? undefined : values, end, total: 9 };
 }
 
+const joint = enterJoint(createStableConfig("s1 s2 s3"), parseMembers("s2 s3 s4"), toConfigurationId("c8"));
+
 function mergeAndDescribe(pages: Readonly<Record<string, ScanPage>>) {
-  const { copies, lacking, ...rest } = mergeScanPages(new Map(Object.entries(pages) as [StoreId, ScanPage][]));
+  const { copies, lacking, ...rest } = mergeScanPages(new Map(Object.entries(pages) as [StoreId, ScanPage][]), joint);
   const formatCopies = ({ keys, ballots }: typeof copies) =>
     keys.map((key, index) => `${key}${ballots[index]?.counter}`).join(" ");
   return {

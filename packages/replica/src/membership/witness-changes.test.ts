@@ -71,7 +71,7 @@ describe.each(["copy", "identity"] as const)("a membership change with the catch
     expect(w.replica.status()).toMatchObject({ registers: 1, role: undefined, stage: { kind: "retired" } });
   });
 
-  it("reads nothing from a suspended voter, and restores it before the sole voter is removed", async () => {
+  it("reads no values from a suspended voter, and restores it before the sole voter is removed", async () => {
     const failover = { timeoutMs: failoverMs, returnAfterMs: 60_000, returnAfterMaxMs: 60_000 };
     const cluster = await startWitnessCluster(2, { limits: { ...limits, failover } });
     const { a, b, w } = cluster;
@@ -79,7 +79,7 @@ describe.each(["copy", "identity"] as const)("a membership change with the catch
     await cluster.put(a, "k", "1");
     const scanned: string[] = [];
     cluster.network.filter((frame, _, to) => {
-      if (containsKind(frame, "list") || containsKind(frame, "scan")) scanned.push(to);
+      if (frame.messages.some(({ body }) => body.kind === "scan" && body.values)) scanned.push(to);
       return "deliver";
     });
     cluster.network.heal();
