@@ -1,9 +1,8 @@
-import { once } from "node:events";
 import { featureLevels, supports } from "@quorate/membership";
 import type { Logger } from "../base/log.ts";
 import type { NodeComponents } from "./compose.ts";
 import { becomeMember } from "./joining/bootstrap.ts";
-import { updatePeerUrlIfChanged } from "./joining/peer-url-update.ts";
+import { maintainPeerUrl } from "./joining/peer-url-update.ts";
 import { standbyFile } from "./metadata-files.ts";
 import type { RunningNode } from "./open.ts";
 import { eraseRemovedStore, shouldReturnAsStandby } from "./standby/return-as-standby.ts";
@@ -72,8 +71,7 @@ async function serveAsMember(self: StandbyNode, reportReady: () => void): Promis
   const stopListening = services.role.onChange(() => void (isRemoved(self) && removed.abort()));
   try {
     if ((await standbyFile.read(options.dataDirectory)) !== undefined) await standbyFile.remove(options.dataDirectory);
-    await updatePeerUrlIfChanged({ ...self, signal });
-    if (!signal.aborted) await once(signal, "abort");
+    await maintainPeerUrl({ ...self, signal });
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {

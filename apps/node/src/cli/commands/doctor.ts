@@ -1,6 +1,7 @@
-import type { CallOptions, ConnectedClient, TlsOptions } from "@quorate/client";
+import type { CallOptions, ConnectedClient, NodeStatus, TlsOptions } from "@quorate/client";
 import type { Command } from "commander";
 import { getOrInsert } from "@quorate/primitives";
+import { diagnoseBootstrap } from "../../diagnostics/bootstrap-findings.ts";
 import type { ClusterReport, NodeReport } from "../../diagnostics/cluster-findings.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
 import { surveyCluster } from "../../diagnostics/survey.ts";
@@ -53,18 +54,32 @@ async function examineCluster(
 ): Promise<readonly Finding[]> {
   const { diagnoseCluster } = await import("../../diagnostics/cluster-findings.ts");
   const options = { timeoutMs };
+  const statuses: NodeStatus[] = [];
+  const checkHealth = async (endpoint: string): Promise<NodeStatus> => {
+    const status = await client.status(endpoint, { timeoutMs: Math.max(timeoutMs, healthCheckMs), checkHealth: true });
+    statuses.push(status);
+    return status;
+  };
+  // Before a node's first start, its cluster is expected to be waiting for it.
+  const findBootstrapProblems = () => (localName === undefined ? diagnoseBootstrap(statuses) : []);
   const examineNode = async (endpoint: string): Promise<NodeReport> => {
     const sentAt = shell.now();
-    const examined = await client.examine(endpoint, options);
+    const examined = await client.examine(endpoint, options).catch(async (error: unknown) => {
+      // A node without a cluster cannot be examined, but its health check says what it is waiting for.
+      if (isQuorateError(error) && error.reason === "NOT_READY") await checkHealth(endpoint).catch(() => undefined);
+      throw error;
+    });
     const roundTripMs = Math.max(0, shell.now() - sentAt - examined.tookMs);
     const aheadMs = examined.wallMs + roundTripMs / 2 - Date.now();
-    const status = await client.status(endpoint, { timeoutMs: Math.max(timeoutMs, healthCheckMs), checkHealth: true });
+    const status = await checkHealth(endpoint);
     const isServing = status.health ? !status.health.notReady : (await client.health(endpoint, options)) === "serving";
     return { ...examined, status, isServing, aheadMs, unsureMs: roundTripMs / 2 };
   };
   try {
     const examinePermitted = restrictToPermittedUrls(endpoints, discovery, examineNode);
     const report = await collectClusterReport(client, endpoints, examinePermitted, options);
+    const unformed = findBootstrapProblems();
+    if (unformed.length > 0) return unformed;
     const findings = diagnoseCluster(report, localName);
     if (!report.answers.some(({ answer }) => answer.isServing && answer.status.machines.length > 0)) return findings;
     const passed = findings.filter(({ urgency }) => urgency === "ok");
@@ -72,6 +87,8 @@ async function examineCluster(
   } catch (error) {
     // An authentication failure is not a problem of the cluster, so it is reported as in any other command.
     if (!isQuorateError(error) || authFailures.has(error.reason)) throw error;
+    const unformed = findBootstrapProblems();
+    if (unformed.length > 0) return unformed;
     const found = `no cluster member responded: ${error.message}`;
     return [{ urgency: "must", about: "cluster", check: "endpoints", found, todo: connectionHint(error.message) }];
   }

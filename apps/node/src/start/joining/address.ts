@@ -21,6 +21,8 @@ export function advertisedAddressOf(
 ): string {
   const member = configuration === undefined ? undefined : findMember(configuration, store);
   if (stage.kind === "blank" || stage.kind === "retired" || member === undefined) return initialAddress(options);
+  // The list of an unfinished bootstrap can still be corrected.
+  if (stage.kind === "forming" && options.bootstrapMode.kind === "initial-cluster") return initialAddress(options);
   return addressOfMember(options, member.address);
 }
 

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { levelOf, findMember, type Configuration, featureLevels, supports } from "@quorate/membership";
-import { OperationError } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { ExitCode } from "../../base/exit-code.ts";
 import { logUnreachable } from "./log-unreachable.ts";
@@ -102,8 +101,8 @@ async function runBootstrapMode(bootstrap: Bootstrap): Promise<void> {
   const { replica, options } = bootstrap;
   const { bootstrapMode } = options;
   const { stage } = replica.status();
-  // A member needs no bootstrap, and a replica that began to form a cluster resumes by itself.
-  if (stage.kind === "member" || stage.kind === "forming") return;
+  // A replica that began to form a cluster resumes by itself, but its list may have been corrected.
+  if (stage.kind === "member" || (stage.kind === "forming" && bootstrapMode.kind !== "initial-cluster")) return;
   switch (bootstrapMode.kind) {
     case "none":
     case "wrong":
@@ -131,18 +130,17 @@ async function formInitialCluster(
   bootstrap: Bootstrap,
   bootstrapMode: BootstrapMode & { readonly kind: "initial-cluster" },
 ): Promise<void> {
-  const { replica, options, signal, encrypt, log } = bootstrap;
-  const [lowestName] = bootstrapMode.members.map(({ node }) => node).toSorted();
+  const { replica, options, signal, encrypt } = bootstrap;
   const others = bootstrapMode.members.filter(({ node }) => node !== options.name);
   const listed = others.map(
     ({ node, address }) => [node, connectToPeer(address, signal, encrypt, options.token)] as const,
   );
   const peers = listed.map(([, peer]) => peer);
   const own = connectToPeer(bootstrap.address, signal, encrypt);
-  const logThrottle = new LogThrottle();
   try {
     await Promise.all([
       retryForming(),
+      logBootstrapProblems(bootstrap),
       logUnreachable(listed, bootstrap),
       warnIfListedUrlIsWrong(own, bootstrap),
       warnIfFormedWithout(peers, others, bootstrap),
@@ -154,23 +152,20 @@ async function formInitialCluster(
   async function retryForming(): Promise<never> {
     for (;;) {
       await rejectIfListedWithOtherStore(bootstrap, peers);
-      if (options.name === lowestName && replica.status().stage.kind === "blank") await tryFormCluster();
-      else await sleep(membershipPollMs, undefined, { signal });
-    }
-  }
-
-  async function tryFormCluster(): Promise<void> {
-    try {
-      await replica.formWith({ members: bootstrapMode.members, token: bootstrapMode.token });
-    } catch (error) {
-      // A listed node may be reformatting its store. If it belongs to a cluster, the check of its member list detects
-      // that.
-      if (!(error instanceof OperationError) || error.reason !== "STORE_MISMATCH") throw error;
-      if (logThrottle.shouldLog(error.message)) {
-        log.warn({ reason: error.reason }, `cannot form the initial cluster yet, retrying: ${error.message}`);
-      }
+      signal.throwIfAborted();
+      await replica.tryBootstrap?.(bootstrapMode);
       await sleep(membershipPollMs, undefined, { signal });
     }
+  }
+}
+
+/** Logs why the cluster has not formed. The nodes never start at the same moment, so a brief problem is ignored. */
+async function logBootstrapProblems({ replica, signal, log }: Bootstrap): Promise<never> {
+  const logThrottle = new LogThrottle();
+  for (let previous: string | undefined; ; await sleep(2 * membershipPollMs, undefined, { signal })) {
+    const problem = replica.status().bootstrapProblem;
+    if (problem !== undefined && problem === previous && logThrottle.shouldLog(problem)) log.warn(problem);
+    previous = problem;
   }
 }
 
@@ -197,6 +192,8 @@ async function rejectIfListedWithOtherStore(bootstrap: Bootstrap, peers: readonl
   const self = nodeIdentityOf(bootstrap);
   for (const list of lists) {
     if (list.status === "rejected") continue;
+    // No member can be replaced before the initial members are committed. The founder retries, or reports the remedy.
+    if (list.value.members.length === 1 && list.value.joining.length > 0) continue;
     const listing = listingStatusOf(list.value, self);
     if (listing.kind === "other-store") throw storeMismatchError(list.value, listing.member, self, bootstrap.options);
   }

@@ -1,9 +1,12 @@
-import { type Stable, findMember } from "@quorate/membership";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Stable, findMember, membersOf } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
+import { type Occupants, locateMembers, planAddressUpdate } from "@quorate/replica/steps";
 import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf } from "./identity.ts";
 import { PeerRequestError, type PeerClient, fetchMembers, connectToPeer } from "./peer-client.ts";
-import type { BootstrapMode } from "../settings/bootstrap-mode.ts";
+import { replicaLimits } from "../settings/limits.ts";
+import { type BootstrapMode, initialClusterUrlOf } from "../settings/bootstrap-mode.ts";
 import { retryWithBackoff } from "./backoff.ts";
 import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
@@ -11,14 +14,40 @@ const retryMaxMs = 5_000;
 /** The timeout of the change in a single-member cluster, which waits for no peer. */
 const soleVoterTimeoutMs = 10_000;
 
+/** How often a member compares its recorded address with the one that it last saw. */
+const pollMs = 1_000;
+
 /**
- * Updates the configuration after a member was started at a new address. Another member coordinates the change, which
- * verifies that this store is reachable there. Resolves when the configuration is up to date.
+ * Keeps this member's address in the configuration correct (R44). Rejects when the signal is aborted, and never
+ * resolves: a member that was down learns only later that its address was given to another one.
  */
-export async function updatePeerUrlIfChanged(bootstrap: Bootstrap): Promise<void> {
-  const { replica, options, address, signal, log } = bootstrap;
-  const known = configuredAddress(replica);
-  if (known === undefined || known === address || (await reachesThisNode(known, bootstrap))) return;
+export async function maintainPeerUrl(given: Bootstrap): Promise<never> {
+  const { replica, options, signal } = given;
+  const bootstrap = { ...given, address: await chooseAddress(given) };
+  for (let checked: string | undefined; ; await sleep(pollMs, undefined, { signal })) {
+    const known = configuredAddress(replica);
+    if (known === undefined || known === checked) continue;
+    // At the start, --advertise-url also replaces an address that works. Later, such an address is the operator's choice.
+    const isOverridden = checked === undefined && options.advertiseUrl !== undefined;
+    checked = known;
+    if (known === bootstrap.address || (!isOverridden && (await reachesThisNode(known, bootstrap)))) continue;
+    await updatePeerUrl(bootstrap, known);
+    // The change may yet be aborted, which restores the previous address.
+    checked = bootstrap.address;
+  }
+}
+
+/** A URL in `--initial-cluster` that differs from the recorded one is a correction if it works, and outdated if not. */
+async function chooseAddress(bootstrap: Bootstrap): Promise<string> {
+  const { options, address } = bootstrap;
+  const listed = initialClusterUrlOf(options.bootstrapMode, options.name);
+  if (listed === undefined || listed === address || options.advertiseUrl !== undefined) return address;
+  return (await reachesThisNode(listed, bootstrap)) ? listed : address;
+}
+
+/** Another member coordinates the change, which verifies that this store is reachable at the new address. */
+async function updatePeerUrl(bootstrap: Bootstrap, known: string): Promise<void> {
+  const { options, address, signal, log } = bootstrap;
   log.info(
     { from: known, to: address },
     `the peer URL of ${options.name} has changed; updating the cluster membership`,
@@ -29,7 +58,7 @@ export async function updatePeerUrlIfChanged(bootstrap: Bootstrap): Promise<void
   try {
     await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
       const problem = await tryUpdateViaAnyPeer(bootstrap, peers);
-      if (problem !== undefined) report(problem);
+      if (problem !== undefined) report(`${problem}${describeConflict(bootstrap)}`);
       return problem === undefined;
     });
     signal.throwIfAborted();
@@ -40,12 +69,20 @@ export async function updatePeerUrlIfChanged(bootstrap: Bootstrap): Promise<void
 }
 
 /**
- * Whether the configured address still reaches this node, for example through a proxy that the flags do not mention.
+ * Whether an address reaches this node, for example through a proxy that the flags do not mention.
  */
 async function reachesThisNode(known: string, { replica, options, signal, encrypt }: Bootstrap): Promise<boolean> {
-  if (options.advertiseUrl !== undefined) return false;
   const { header } = (await fetchMembers(known, signal, encrypt, await readMemberToken(options.dataDirectory))) ?? {};
   return header?.member === options.name && header.clusterId === replica.status().cluster;
+}
+
+/** Returns the remedy if another member is recorded at this node's address. */
+function describeConflict({ replica, address }: Bootstrap): string {
+  const { configuration, store } = replica.status();
+  const other =
+    configuration && membersOf(configuration).find((each) => each.address === address && each.store !== store);
+  if (other === undefined) return "";
+  return `. ${address} is recorded for ${other.node}; if this persists, give each of the two its own URL and start both, or remove ${other.node} if it is lost`;
 }
 
 function configuredAddress(replica: Replica): string | undefined {
@@ -59,17 +96,23 @@ async function tryUpdateViaAnyPeer(bootstrap: Bootstrap, peers: Map<string, Peer
   const { configuration, store } = replica.status();
   const known = configuredAddress(replica);
   if (configuration === undefined || known === undefined || known === address) return undefined;
+  const occupants = await locateMembers(replica, address, performance.now() + 2 * replicaLimits(options).roundMs);
   if (configuration.kind === "joint") return "a membership change is in progress";
   const others = configuration.members.filter((member) => member.store !== store);
   // A witness or a suspended voter cannot coordinate a change.
-  if (others.every(({ role }) => role !== undefined)) return await updateAsSoleVoter(bootstrap, configuration);
+  if (others.every(({ role }) => role !== undefined))
+    return await updateAsSoleVoter(bootstrap, configuration, occupants);
   const problems: string[] = [];
-  // If all members have moved, only the URLs on the command line are reachable.
-  for (const url of new Set([...others.map((member) => member.address), ...bootstrapUrlsOf(options.bootstrapMode)])) {
+  // Another member may be at this one's old address. If all have moved, only the URLs in the flags are reachable.
+  for (const url of new Set([
+    ...others.map((member) => member.address),
+    known,
+    ...bootstrapUrlsOf(options.bootstrapMode),
+  ])) {
     if (url === address) continue;
     const peer = peers.get(url) ?? connectToPeer(url, signal, encrypt, await readMemberToken(options.dataDirectory));
     peers.set(url, peer);
-    const problem = await tryUpdateViaPeer(peer, bootstrap);
+    const problem = await tryUpdateViaPeer(peer, bootstrap, occupants);
     signal.throwIfAborted();
     if (problem === undefined) return undefined;
     problems.push(problem);
@@ -77,7 +120,11 @@ async function tryUpdateViaAnyPeer(bootstrap: Bootstrap, peers: Map<string, Peer
   return problems.join("; ");
 }
 
-async function tryUpdateViaPeer(peer: PeerClient, bootstrap: Bootstrap): Promise<string | undefined> {
+async function tryUpdateViaPeer(
+  peer: PeerClient,
+  bootstrap: Bootstrap,
+  occupants: Occupants,
+): Promise<string | undefined> {
   const { store, cluster } = bootstrap.replica.status();
   try {
     const list = await peer.members();
@@ -86,11 +133,13 @@ async function tryUpdateViaPeer(peer: PeerClient, bootstrap: Bootstrap): Promise
       return `the peer belongs to another cluster, ${header?.clusterId}`;
     if (listingStatusOf(list, nodeIdentityOf(bootstrap)).kind !== "listed")
       return "the peer's member list does not contain this node's store";
-    const members = list.members.map(({ name, peerUrl, storeId }) => ({
-      name,
-      peerUrl: storeId === store ? bootstrap.address : peerUrl,
-    }));
-    await peer.reconfigure(members, header.epoch);
+    if (header.member === bootstrap.options.name) return "another member must confirm the new URL";
+    const members = list.members.map(({ name, peerUrl, storeId }) => ({ name, address: peerUrl, store: storeId }));
+    const target = planAddressUpdate(members, store, bootstrap.address, occupants);
+    await peer.reconfigure(
+      target.map(({ name, address }) => ({ name, peerUrl: address })),
+      header.epoch,
+    );
     return undefined;
   } catch (error) {
     if (error instanceof PeerRequestError) return error.message;
@@ -102,9 +151,10 @@ async function tryUpdateViaPeer(peer: PeerClient, bootstrap: Bootstrap): Promise
 async function updateAsSoleVoter(
   { replica, options, address }: Bootstrap,
   { members, epoch }: Stable,
+  occupants: Occupants,
 ): Promise<string | undefined> {
   const { store } = replica.status();
-  const target = members.map((member) => (member.store === store ? { ...member, address } : member));
+  const target = planAddressUpdate(members, store, address, occupants);
   const request = { target, replace: [], expectedEpoch: epoch, dryRun: false };
   const deadline = performance.now() + Math.max(soleVoterTimeoutMs, options.requestTimeoutMs);
   try {
