@@ -90,6 +90,8 @@ export const heldDeliveryMsMax = 100;
 export class Network {
   /** While set, single messages of a frame are dropped, delayed or duplicated too. */
   messageFaults: MessageFaults | undefined;
+  /** While set, a connection reports the store that it reaches, which lets replicas route around a wrong address. */
+  storeOf?: (node: string) => PeerConnection["store"];
   readonly #options: NetworkOptions;
   readonly #endpoints = new Map<string, Endpoint>();
   /** The partitioned directions, as `from>to`. */
@@ -113,11 +115,19 @@ export class Network {
     const endpoint = new Endpoint(node, address, owner, protocol);
     const endpoints = this.#endpoints;
     endpoints.set(address, endpoint);
+    const storeAt = (to: string): PeerConnection["store"] => {
+      if (this.storeOf === undefined) return undefined;
+      const peer = endpoints.get(to);
+      return peer?.owner.alive === true ? this.storeOf(peer.node) : null;
+    };
     return {
       connect: (to) =>
         getOrInsert(endpoint.links, to, () => ({
           send: (frame) => this.#send(frame, endpoint, to, undefined),
           localProtocol: protocol,
+          get store() {
+            return storeAt(to);
+          },
           get protocol() {
             return negotiatedProtocol(endpoint, endpoints.get(to));
           },

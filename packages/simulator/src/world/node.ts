@@ -13,7 +13,8 @@ export class ProcessDied extends Error {
 /** A simulated node: its disk and its current process. */
 export class SimNode {
   readonly name: NodeId;
-  readonly address: string;
+  /** The address of the current or next process. */
+  address: string;
   readonly disk: Disk;
   /** The ID of the current process once it has sent a frame, and the last durable batch when it opened the disk. */
   process: ProposerId | undefined;
