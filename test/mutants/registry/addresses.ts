@@ -1,0 +1,54 @@
+import { type Mutant, byTest } from "../mutant.ts";
+
+const adoption = "packages/replica/src/acceptor/adoption.ts";
+const bootstrap = "packages/replica/src/bootstrap.ts";
+const mistakes = "packages/replica/src/bootstrap-mistakes.test.ts";
+const simulation = "packages/simulator/src/address-mistakes.test.ts";
+
+/** Mutants of the bootstrap and of address updates. */
+export const addresses: readonly Mutant[] = [
+  {
+    name: "founder-ignores-names",
+    rule: "R44",
+    breaks: "a node that has the founder's name wrong creates a second cluster",
+    rewrites: [{ file: "packages/replica/src/initial-members.ts", from: "found.node === target.node", to: "true" }],
+    killer: byTest(simulation, "one cluster forms"),
+  },
+  {
+    name: "reservation-outlives-founder",
+    rule: "R44",
+    breaks: "the cluster never forms after its founder was wiped",
+    rewrites: [{ file: adoption, from: "existing.token !== token && ", to: "" }],
+    killer: byTest(simulation, "one cluster forms"),
+  },
+  {
+    name: "founder-releases-any-reservation",
+    rule: "R44",
+    breaks: "two nodes create a cluster from the same list",
+    rewrites: [
+      { file: bootstrap, from: "reservation.list.join() === canonicalMemberList(members).join()", to: "false" },
+    ],
+    killer: byTest(mistakes, "do not both create a cluster"),
+  },
+  {
+    name: "founder-serves-before-commit",
+    rule: "R44",
+    breaks: "the founder serves alone if adding the initial members is aborted",
+    rewrites: [{ file: adoption, from: "decidersOf(configuration).some(", to: "membersOf(configuration).some(" }],
+    killer: byTest(mistakes, "does not prevent it: b, joining"),
+  },
+  {
+    name: "address-update-moves-one-member",
+    rule: "R44",
+    breaks: "members that have swapped addresses can never record them",
+    rewrites: [{ file: "packages/replica/src/address-update.ts", from: "displaced !== undefined;", to: "false;" }],
+    killer: byTest(simulation, "swapped addresses converge"),
+  },
+  {
+    name: "displaced-member-must-respond",
+    rule: "R44",
+    breaks: "a member cannot record the address of one that is down",
+    rewrites: [{ file: "packages/membership/src/coordinator/displaced.ts", from: "!isDisplaced ||", to: "true ||" }],
+    killer: byTest(simulation, "swapped addresses converge"),
+  },
+];
