@@ -13,7 +13,7 @@ import {
 import type { ResultThunk, BatchItem } from "./batches.ts";
 import type { Registers } from "./claim.ts";
 import { reasonAndOutcomeOf, createError } from "./error.ts";
-import { type Journal, keyPrefixOf } from "./journal.ts";
+import { type Journal, keyPrefixOf, randomBatchId } from "./journal.ts";
 import type { Deadline } from "./deadline.ts";
 
 /**
@@ -35,6 +35,8 @@ export interface ReplayState {
   readonly state: string;
   readonly version: number;
   readonly next: number;
+  /** The id of the batch before `next`, if it is known. */
+  readonly lastId?: string | undefined;
 }
 
 /** The output of a command, and the state after it. */
@@ -90,12 +92,12 @@ export class Fold {
         // If the commands produce no events, no write confirms that the cached state is current, so their results are
         // valid only after catching up with the log.
         if (evaluation.events.length === 0 && isCurrent) return evaluation;
-        const version = versionOf(this.definition);
+        const header = { id: randomBatchId(), after: cached.lastId, machineVersion: versionOf(this.definition) };
         if (
           evaluation.events.length > 0 &&
-          (await this.journal.tryWriteBatch(cached.next, evaluation.events, deadline, version)) === "placed"
+          (await this.journal.tryWriteBatch(cached.next, evaluation.events, deadline, header)) === "placed"
         ) {
-          this.cached = evaluation.after;
+          this.cached = { ...evaluation.after, lastId: header.id };
           return evaluation;
         }
       }
@@ -142,11 +144,11 @@ export class Fold {
     for (;;) {
       try {
         const batches = this.journal.readBatches(cached.next, deadline.remainingOptions());
-        for await (const { number, events, machineVersion = 1 } of batches) {
+        for await (const { number, id, events, machineVersion = 1 } of batches) {
           this.rejectNewerVersion(machineVersion);
           let { state, version } = cached;
           for (const event of events) state = this.replayEvent(state, event as unknown as Transition, ++version);
-          cached = { state, version, next: number + 1 };
+          cached = { state, version, next: number + 1, lastId: id };
         }
         this.cached = cached;
         return;
@@ -185,7 +187,7 @@ export class Fold {
     const entry = await this.client.get(this.snapshotKey, deadline.remainingOptions());
     if (entry === undefined) return this.initialState();
     const stored = JSON.parse(new TextDecoder().decode(entry.value)) as Snapshot;
-    const { state, version, next, machineVersion: known = this.legacySnapshotVersion } = stored;
+    const { state, version, next, lastId, machineVersion: known = this.legacySnapshotVersion } = stored;
     // Release 0.2.0 recorded no machine version. A complete log does not need such a snapshot. With a trimmed log it is
     // read as that release read it, without migration, so that existing programs keep working.
     if (known === undefined && (await this.journal.readBounds(deadline.remainingOptions())).begin === 0)
@@ -194,7 +196,7 @@ export class Fold {
     this.rejectNewerVersion(machineVersion);
     const result = migrated(this.definition, JSON.stringify(state), machineVersion);
     if (result.kind === "rejected") throw rejectionError(`${this.definition.name}.migrate`, result);
-    return { state: result.state, version, next };
+    return { state: result.state, version, next, lastId };
   }
 
   /** Older code must not interpret, or write on top of, what a newer version of the machine stored (R30). */

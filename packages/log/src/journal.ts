@@ -8,9 +8,19 @@ import type { Deadline } from "./deadline.ts";
 /** Events that were appended together, in one register. The registers of a log are numbered without a gap. */
 export interface Batch {
   readonly number: number;
+  readonly id: string;
   readonly events: readonly Json[];
   /** The version of the machine that wrote the events. Absent for version 1, in plain logs, and in release 0.2.0. */
   readonly machineVersion?: number | undefined;
+}
+
+/** What a writer stores with its events. The ids let a rescue recognize a batch that lost its race (R45). */
+interface BatchHeader {
+  /** The same for all attempts of one append. */
+  readonly id: string;
+  /** The id of the batch on whose state a machine computed the events. */
+  readonly after?: string | undefined;
+  readonly machineVersion?: number;
 }
 
 /** The metadata of a log. Every field only increases. */
@@ -26,6 +36,8 @@ interface Bounds {
    * whether it was part of the log. Release 0.2.0 drops this field whenever it updates the bounds.
    */
   readonly trimmedIds?: Readonly<Record<number, string>>;
+  /** Tells a rescue that the trimmed log is unusable without its snapshot (R45). */
+  readonly isMachine?: true;
 }
 
 /** The interval, in batches, at which the `reached` hint is updated. */
@@ -62,6 +74,7 @@ export class Journal {
   private readonly client: Registers;
   private readonly prefix: string;
   private readonly boundsKey: string;
+  private readonly isMachine: boolean;
   private losses = 0;
   private lastSeenLate: number | undefined;
   private pauseMs = 0;
@@ -70,7 +83,8 @@ export class Journal {
   /** When the last reply arrived. Latency is not idle time: an extra read would starve a writer that is losing races. */
   private activeAt = Number.NEGATIVE_INFINITY;
 
-  constructor(client: Registers, name: string) {
+  constructor(client: Registers, name: string, isMachine = false) {
+    this.isMachine = isMachine;
     this.client = client;
     this.name = name;
     this.prefix = `${keyPrefixOf(name)}events/`;
@@ -90,8 +104,9 @@ export class Journal {
    */
   async append(known: number | undefined, events: readonly string[], deadline: Deadline): Promise<number> {
     let at = known ?? (await this.findEnd(deadline.remainingOptions()));
+    const id = randomBatchId();
     for (;;) {
-      const placed = await this.tryWriteBatch(at, events, deadline);
+      const placed = await this.tryWriteBatch(at, events, deadline, { id });
       if (placed === "placed") return at;
       at =
         placed === "taken" && this.losses % lossesMax !== 0 ? at + 1 : await this.findEnd(deadline.remainingOptions());
@@ -106,16 +121,16 @@ export class Journal {
     at: number,
     events: readonly string[],
     deadline: Deadline,
-    machineVersion = 1,
+    { id, after, machineVersion = 1 }: BatchHeader,
   ): Promise<"placed" | "taken" | "trimmed"> {
     if (this.pauseMs > 0) await sleep(this.pauseMs);
     this.pauseMs = 0;
     if (performance.now() - this.activeAt > idleMs) await this.readBounds(deadline.remainingOptions());
     if (this.knownBegin > at) return "trimmed";
     const startedAt = performance.now();
-    const id = randomBatchId();
+    const previous = after === undefined ? "" : `"after":${JSON.stringify(after)},`;
     const version = machineVersion === 1 ? "" : `"machineVersion":${machineVersion},`;
-    const value = `{"id":"${id}",${version}"events":[${events.join()}]}`;
+    const value = `{"id":"${id}",${previous}${version}"events":[${events.join()}]}`;
     const { isMine, inDoubtError } = await claimRegister(this.client, this.keyOf(at), value, deadline);
     this.activeAt = performance.now();
     if (!isMine && inDoubtError === undefined) return await this.recordLostRace(deadline);
@@ -246,6 +261,7 @@ export class Journal {
         begin: first,
         reached: Math.max(old.reached, reached),
         late: old.late + late,
+        ...((this.isMachine || old.isMachine === true) && { isMachine: true }),
         ...(kept.length > 0 && { trimmedIds: Object.fromEntries(kept) }),
       };
     };
@@ -256,8 +272,8 @@ export class Journal {
   private async *readChunks(from: number, options: CallOptions): AsyncGenerator<readonly Batch[], void> {
     let [chunk, bytes]: [Batch[], number] = [[], 0];
     for await (const { key, value } of this.client.list(this.listOptionsFrom(from, options))) {
-      const { events, machineVersion } = JSON.parse(decoder.decode(value)) as Omit<Batch, "number">;
-      chunk.push({ number: this.numberOf(key), events, machineVersion });
+      const { id, events, machineVersion } = JSON.parse(decoder.decode(value)) as Omit<Batch, "number">;
+      chunk.push({ number: this.numberOf(key), id, events, machineVersion });
       bytes += value.length;
       if (chunk.length < chunkMax && bytes < chunkBytesMax) continue;
       yield chunk;
@@ -299,7 +315,7 @@ function parseBatchId(value: Uint8Array): string | undefined {
   return /^\{"id":"(\d+)"/.exec(decoder.decode(value.subarray(0, 32)))?.[1];
 }
 
-function randomBatchId(): string {
+export function randomBatchId(): string {
   return crypto.getRandomValues(new BigUint64Array(1)).join("");
 }
 

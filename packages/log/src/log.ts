@@ -54,7 +54,12 @@ interface SerializedEvents extends BatchItem {
 export function openLog<Event = Json>(client: Registers, name: string): Log<Event> {
   if (typeof name !== "string" || name === "")
     throw new TypeError(`log name must be a non-empty string, got ${name === "" ? '""' : typeof name}`);
-  const journal = new Journal(client, name);
+  return logOf(new Journal(client, name));
+}
+
+/** Returns the log in these registers. */
+export function logOf<Event>(journal: Journal): Log<Event> {
+  const { name } = journal;
   let known: number | undefined;
   const batches = new Batcher<SerializedEvents, number>(async (items, deadline) => {
     const texts = items.flatMap((item) => item.texts);

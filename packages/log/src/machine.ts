@@ -5,7 +5,7 @@ import type { Registers } from "./claim.ts";
 import { createError, invalidArgument } from "./error.ts";
 import { type Command, type CommandResult, Fold, type Transition } from "./fold.ts";
 import { Journal } from "./journal.ts";
-import { type Log, openLog } from "./log.ts";
+import { type Log, logOf } from "./log.ts";
 import { checkOptions } from "./options.ts";
 import { positionOf } from "./position.ts";
 
@@ -64,7 +64,7 @@ export function logMachine<Machine extends AnyMachine>(
     return results;
   });
   const machine = {
-    log: openLog<Transition>(client, name),
+    log: logOf<Transition>(new Journal(client, name, true)),
     async execute(transition: string, input?: unknown, options: CallOptions = {}): Promise<Executed<Json>> {
       checkOptions("append", options);
       const { output, version } = await batches.submit(parseCommand(definition, transition, input), options);
