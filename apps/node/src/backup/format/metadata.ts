@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { tryOrUndefined } from "../../base/try.ts";
+import type { BackupDeployment } from "./deployed-code.ts";
 
 /** The newest backup format. This release reads it and every earlier one. */
 export const newestFormat = 4;
@@ -40,6 +41,8 @@ export interface BackupMetadata extends BackupIdentity {
    * consistent snapshot.
    */
   readonly rescued?: readonly string[] | undefined;
+  /** What a restore will do to make rescued data consistent (R45). Releases up to 0.5.0 did not record it. */
+  readonly repairs?: readonly string[] | undefined;
 }
 
 /** The count and size of one group of registers. */
@@ -67,6 +70,8 @@ export interface BackupTotals {
   readonly prefixes: readonly GroupTotals[];
   /** The instances, grouped by machine name. */
   readonly instances: readonly GroupTotals[];
+  /** Absent if the backup has no list of deployments. Readers take it from the entries, because older trailers lack it. */
+  readonly deployments?: readonly BackupDeployment[];
 }
 
 /** The last part of a backup. */
@@ -89,6 +94,7 @@ const metadataSchema: v.GenericSchema<unknown, BackupMetadata> = v.object({
   writtenBy: text,
   since: v.optional(v.object(identityFields)),
   rescued: v.optional(v.array(text)),
+  repairs: v.optional(v.array(text)),
 });
 
 const totalsSchema: v.GenericSchema<unknown, BackupTotals> = v.object({

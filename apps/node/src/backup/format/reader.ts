@@ -6,6 +6,7 @@ import { type Entry, decodeBlock } from "./block.ts";
 import { type Frame, readFrames, frameKinds } from "./frame.ts";
 import { BackupError, truncatedBackupError, corruptBackupError } from "./backup-error.ts";
 import { BackupCipher } from "./cipher.ts";
+import { parseDeployments } from "./deployed-code.ts";
 
 const decompress = promisify(zstdDecompress);
 /** This limit exceeds any valid block and protects against decompression bombs. */
@@ -50,13 +51,16 @@ async function readMetadata(decoder: FrameDecoder): Promise<BackupMetadata> {
 }
 
 async function* readEntries(decoder: FrameDecoder): AsyncGenerator<readonly Entry[], BackupTotals, void> {
+  let deployments: BackupTotals["deployments"];
   for (;;) {
     const body = await decoder.next(frameKinds.contents);
-    if (body === undefined) return decoder.totals;
+    if (body === undefined) return { ...decoder.totals, ...(deployments && { deployments }) };
     const block = await decompress(body, { maxOutputLength: blockBytesMax }).catch((error: unknown) => {
       throw corruptBackupError("a block cannot be decompressed", error);
     });
-    yield decodeBlock(block);
+    const entries = decodeBlock(block);
+    for (const entry of entries) deployments ??= parseDeployments(entry);
+    yield entries;
   }
 }
 

@@ -1,5 +1,6 @@
 import type { GroupTotals, BackupTotals } from "./metadata.ts";
 import type { Entry } from "./block.ts";
+import { parseDeployments } from "./deployed-code.ts";
 
 /** The number of groups that are reported by name; smaller groups are summed. */
 const groupsMax = 20;
@@ -50,8 +51,11 @@ export class TotalsCounter {
   #count = 0;
   #bytes = 0;
   #deleted = 0;
+  #deployments: BackupTotals["deployments"];
 
-  add({ key, payload }: Entry): void {
+  add(entry: Entry): void {
+    const { key, payload } = entry;
+    this.#deployments ??= parseDeployments(entry);
     if (payload === undefined) {
       this.#deleted++;
       return;
@@ -90,6 +94,7 @@ export class TotalsCounter {
       ...this.#countsByKind,
       prefixes: this.#prefixes.largest,
       instances: this.#instances.largest,
+      ...(this.#deployments && { deployments: this.#deployments }),
     };
   }
 }

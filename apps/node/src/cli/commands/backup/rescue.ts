@@ -39,6 +39,7 @@ export function rescueCommand(shell: Shell): Command {
     if (unsafe !== true) failUsage(command, whyUnsafe);
     if (flags.out === undefined) return failUsage(command, "--out is required: the backup file to write");
     let { out } = flags;
+    let codeFlag = "";
     await runOffline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
       const [{ readPassphrase }, { rescueToBackup }, { StoreError }] = await Promise.all([
         import("../../../backup/files.ts"),
@@ -61,6 +62,7 @@ export function rescueCommand(shell: Shell): Command {
       if (writeOut === undefined || writeOut === "simple") sink.write(formatStores(rescued));
       const isEncrypted = passphrase !== undefined;
       const { metadata, totals, fileBytes, survey } = rescued;
+      if (totals.deployments !== undefined) codeFlag = " --allow-deploy";
       const directories = survey.members.map(({ member, store }) => {
         return { member: member.node, directory: store.directory, writtenAt: store.writtenAt.toISOString() };
       });
@@ -68,7 +70,7 @@ export function rescueCommand(shell: Shell): Command {
       writeBackupSummary(sink, writeOut, out, { metadata, totals, isEncrypted, fileBytes }, { directories, leftOut });
     });
     if (shell.exitCode === ExitCode.ok && out !== "-") {
-      shell.stderr.write(`next: quorate start --form --restore ${out}, with an empty --data-dir\n`);
+      shell.stderr.write(`next: quorate start --form --restore ${out}${codeFlag}, with an empty --data-dir\n`);
     }
   });
 }

@@ -53,6 +53,8 @@ function summaryToJson(file: string, { metadata, totals, isEncrypted, fileBytes 
     whole: since === null,
     since,
     mayMiss: rescued,
+    repairs: metadata.repairs ?? null,
+    deployments: totals.deployments ?? (since === null ? [] : null),
     keys,
     machines,
     leases,
@@ -88,8 +90,19 @@ function formatSummaryLines({ metadata, totals, isEncrypted, fileBytes }: Backup
     ...formatGroupLines("", totals.prefixes),
     ...formatGroupLines("machine ", totals.instances),
     ...(rescued ?? []).map((doubt) => `may be missing: ${doubt}`),
-    "not included: the membership, revisions, and state machine code",
+    ...(metadata.repairs ?? []).map((repair) => `a restore will ${escapeControls(repair)}`),
+    `deployed code: ${formatDeployedCode(totals, since !== undefined)}`,
+    "not included: the membership, revisions, and the files of --machines",
   ];
+}
+
+function formatDeployedCode({ deployments }: BackupTotals, isDifferential: boolean): string {
+  if (deployments === undefined && isDifferential) return "as in the full backup";
+  const [selected, ...earlier] = deployments ?? [];
+  if (selected === undefined) return "none";
+  const machines = selected.machines.map(({ name, version }) => `${name} version ${version}`).join(", ");
+  const others = earlier.length === 0 ? "" : ` and ${pluralize(earlier.length, "earlier deployment")}`;
+  return escapeControls(`${selected.hash.slice(0, 12)} (${machines})${others}; restore with --allow-deploy to run it`);
 }
 
 function formatGroupLines(what: string, groups: readonly GroupTotals[]): readonly string[] {
