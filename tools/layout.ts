@@ -131,6 +131,7 @@ const libraries: readonly Folder[] = [
       "cluster/autopilot",
       "cluster",
       "deployment",
+      "restore",
       "watch",
       "assembly",
       "api",

@@ -74,6 +74,13 @@ export type { Precondition } from "./idempotency/idempotency.ts";
 export { registerOfKey, quoteForMessage } from "./kv/kv.ts";
 export { LeaseAges } from "./leases/ages.ts";
 export { leasePrefix } from "./leases/content.ts";
+export {
+  type RestoreResult,
+  type RestoreSource,
+  abridgeForRepair,
+  rescueRegisters,
+  restoreFrom,
+} from "./restore/restore.ts";
 export { RestoredFences } from "./locks/fencing-tokens.ts";
 export { parseJson } from "./actors/instances/execute.ts";
 export { type Run, remoteChange } from "./actors/transitions/evaluation.ts";

@@ -1,18 +1,12 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import {
-  type Failpoint,
-  type RestoredCluster,
-  type BackupEntry,
-  OperationError,
-  restoreCluster,
-} from "@quorate/replica";
+import { type Failpoint, type BackupEntry, OperationError } from "@quorate/replica";
 import { StoreError, openLevelStore, refuseLeftovers } from "@quorate/store-level";
 import type { BackupFiles } from "../../backup/files.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupError } from "../../backup/format/backup-error.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { RestoredFences } from "@quorate/services/internal";
+import { type RestoreResult, type RestoreSource, restoreFrom } from "@quorate/services/internal";
 import { systemRandom } from "@quorate/transport-grpc/system";
 import type { Logger } from "../../base/log.ts";
 import { memberFile } from "../metadata-files.ts";
@@ -58,7 +52,17 @@ export async function restoreIfRequested({ options, failpoint, log }: RestoreOpt
       refuseLeftovers(dataDirectory, before);
       await verifyBackupFiles(restore);
     }
-    const { cluster, registers } = await runRestore(restore, verifyAndClaim, { options, failpoint, log });
+    const { cluster, registers, repairs, isClockBehind } = await runRestore(restore, verifyAndClaim, {
+      options,
+      failpoint,
+      log,
+    });
+    for (const repair of repairs) log.warn(`repair of the rescued data: ${repair}`);
+    if (isClockBehind) {
+      log.warn(
+        "the system clock is earlier than a previous restore recorded in this backup; correct the clock, or another restore could reuse fencing tokens",
+      );
+    }
     log.info({ clusterId: cluster, registers }, "restored the backup into a new cluster");
   } catch (error) {
     if (error instanceof OperationError && error.reason === "STORE_MISMATCH") return warnIgnored();
@@ -84,16 +88,18 @@ async function runRestore(
   restore: BackupFiles,
   verifyAndClaim: () => Promise<void>,
   { options, failpoint, log }: RestoreOptions,
-): Promise<RestoredCluster> {
+): Promise<RestoreResult> {
   const { openMergedBackup } = await import("../../backup/backup-set.ts");
-  const pages = async function* (): AsyncGenerator<readonly BackupEntry[], void, void> {
+  const open = async (): Promise<RestoreSource> => {
     await verifyAndClaim();
     const { metadata, entries } = await openMergedBackup(restore);
     const facts = { clusterId: metadata.cluster, takenAt: metadata.takenAt, epoch: metadata.epoch };
     log.info(facts, "restoring a backup; the node serves requests once the restore completes");
-    yield* withProgressLog(generateRestorePages(entries, log), log);
+    const { epoch, rescued = [] } = metadata;
+    return { epoch, isPartial: rescued.length > 0, pages: withProgressLog(entries, log) };
   };
-  return await restoreCluster(
+  return await restoreFrom(
+    open,
     {
       node: options.name,
       address: initialAddress(options),
@@ -101,35 +107,18 @@ async function runRestore(
       random: systemRandom,
       beforeBirth: () => failpoint(restoreFailpoint),
     },
-    pages(),
+    Date.now(),
   );
 }
 
-/** The initial registers of the new cluster. */
-async function* generateRestorePages(
-  pages: AsyncIterable<readonly Entry[]>,
-  log: Logger,
-): AsyncGenerator<readonly BackupEntry[], void, void> {
-  const fences = new RestoredFences(Date.now());
-  for await (const page of pages) {
-    yield page.flatMap((entry) => (entry.payload === undefined ? [] : [fences.restoreRegister(entry)]));
-  }
-  yield fences.additionalRegisters();
-  if (fences.isClockBehind) {
-    log.warn(
-      "the system clock is earlier than a previous restore recorded in this backup; correct the clock, or another restore could reuse fencing tokens",
-    );
-  }
-}
-
-/** Logs progress periodically. */
+/** Yields the registers that exist, and logs progress periodically. */
 async function* withProgressLog(
-  pages: AsyncIterable<readonly BackupEntry[]>,
+  pages: AsyncIterable<readonly Entry[]>,
   log: Logger,
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
   let [registers, loggedAt] = [0, performance.now()];
   for await (const page of pages) {
-    yield page;
+    yield page.filter((entry) => entry.payload !== undefined);
     registers += page.length;
     if (performance.now() - loggedAt < progressIntervalMs) continue;
     loggedAt = performance.now();

@@ -1,0 +1,93 @@
+import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { hasWitness } from "@quorate/membership";
+import { type Survey, findUndecidedTransactions, surveyStores } from "@quorate/replica";
+import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
+import { BackupError } from "./format/backup-error.ts";
+
+/** A surviving store and the time of its last write. */
+export interface SurvivingStore extends StoreCopy {
+  readonly directory: string;
+  readonly writtenAt: Date;
+}
+
+/** The open stores that survived a disaster. */
+export interface Survivors {
+  readonly survey: Survey<SurvivingStore>;
+  /** The members that hold data. */
+  readonly voters: Survey<SurvivingStore>["members"];
+  /** Describes the data that may be missing; empty if the stores have every acknowledged write. */
+  readonly mayMiss: readonly string[];
+  /** A temporary directory. */
+  readonly scratch: string;
+}
+
+/** Opens the directories for the duration of `use`, without modifying them. Rejects with a StoreError or a BackupError. */
+export async function withSurvivors<Result>(
+  directories: readonly string[],
+  scratchPrefix: string,
+  use: (survivors: Survivors) => Promise<Result>,
+): Promise<Result> {
+  // `mkdtemp` makes the directory private, and unique even where containers share a PID.
+  const scratch = await mkdtemp(scratchPrefix);
+  const stores: SurvivingStore[] = [];
+  try {
+    for (const [index, directory] of directories.entries()) {
+      const writtenAt = await lastWriteTime(directory);
+      stores.push({ directory, writtenAt, ...(await openStoreCopy(directory, join(scratch, String(index)))) });
+    }
+    const survey = surveyStores(stores);
+    if (typeof survey === "string") {
+      throw new BackupError("BACKUPS_APART", survey, "pass data directories of members of the same cluster");
+    }
+    return await use({
+      survey,
+      voters: membersWithData(survey),
+      mayMiss: await describePossibleLosses(survey),
+      scratch,
+    });
+  } finally {
+    for (const store of stores) await store.close();
+    await rm(scratch, { recursive: true, force: true });
+  }
+}
+
+/** A witness's store only helps to identify the newest configuration. */
+function membersWithData({ members }: Survey<SurvivingStore>): Survey<SurvivingStore>["members"] {
+  return members.filter(({ member }) => member.role !== "witness");
+}
+
+/** Describes the data that may be missing; empty if the backup is complete. */
+async function describePossibleLosses(survey: Survey<SurvivingStore>): Promise<readonly string[]> {
+  const { missing, isMajority, configuration } = survey;
+  const members = membersWithData(survey);
+  const damaged = members.filter(({ store }) => store.damage !== undefined);
+  if (isMajority && damaged.length === 0) return [];
+  const rolledBack = members.filter(({ lostBatches }) => lostBatches > 0);
+  const undecided = (await findUndecidedTransactions(members.map(({ store }) => store))).length;
+  const transactions = undecided === 1 ? "1 undecided transaction" : `${undecided} undecided transactions`;
+  const missingNames = missing.map(({ node }) => node).join(", ");
+  const why = hasWitness(configuration)
+    ? "a witness holds no copy of them"
+    : "fewer than a majority of the members survive";
+  const last = members.map(({ member, store }) => `${member.node} at ${store.writtenAt.toISOString()}`).join(", ");
+  return [
+    ...damaged.map(({ member, store }) => {
+      return `unreadable data of ${member.node}: ${store.damage?.message.split(".\n", 1)[0]}`;
+    }),
+    ...rolledBack.map(({ member, store, lostBatches }) => {
+      return `the last ${lostBatches} write batches of ${member.node}: ${store.directory} is older than the state that its peers saw`;
+    }),
+    ...(missing.length === 0 ? [] : [`writes stored only on ${missingNames}, because ${why}`]),
+    ...(undecided === 0 ? [] : [`the writes of ${transactions}, which may have committed on other members`]),
+    `writes made after the last write to these stores: ${last}`,
+    "as a result, keys may have stale values, deleted keys may reappear, and transactions may be partially applied",
+  ];
+}
+
+async function lastWriteTime(directory: string): Promise<Date> {
+  const names = await readdir(directory).catch(() => []);
+  const logs = names.filter((name) => /\.(log|ldb)$/.test(name));
+  const times = await Promise.all(logs.map(async (name) => (await stat(join(directory, name))).mtimeMs));
+  return new Date(Math.max(0, ...times));
+}

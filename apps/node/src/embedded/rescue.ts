@@ -1,0 +1,58 @@
+import { mkdir } from "node:fs/promises";
+import { resolve } from "node:path";
+import { rescueRegisters, restoreFrom } from "@quorate/services/internal";
+import { openLevelStore } from "@quorate/store-level";
+import { systemRandom } from "@quorate/transport-grpc/system";
+import { withSurvivors } from "../backup/survivors.ts";
+import { initialAddress } from "../start/joining/address.ts";
+import { readOptions } from "../start/settings/options.ts";
+
+/** The options of {@link rescue}. */
+export interface RescueOptions {
+  /** The surviving data directories. Their nodes must be stopped. They are not modified. */
+  readonly from: readonly string[];
+  /** The data directory to create, which must be absent or empty. Temporary files are created next to it. */
+  readonly dir: string;
+  /** The name of the new cluster's only member. */
+  readonly name: string;
+  /** The URL at which other nodes will reach that member. */
+  readonly advertise: string;
+}
+
+/** The result of {@link rescue}. */
+export interface Rescued {
+  /** The id of the new cluster. */
+  readonly clusterId: string;
+  /** The id of the cluster to which the surviving directories belong. */
+  readonly previousClusterId: string;
+  /** Describes the writes that may be missing. Empty if the directories have every acknowledged write. */
+  readonly mayMiss: readonly string[];
+  /** Describes what was dropped or changed to make the data consistent. */
+  readonly repairs: readonly string[];
+}
+
+/**
+ * Creates a new single-member cluster in `dir` from the directories that survived the loss of a majority, like
+ * `quorate rescue` followed by a restore. Acknowledged writes may be lost. Start the node with `open`.
+ */
+export async function rescue({ from, dir, name, advertise }: RescueOptions): Promise<Rescued> {
+  const options = readOptions(
+    new Map([
+      ["name", { value: name, origin: "name" }],
+      ["advertise-url", { value: advertise, origin: "advertise" }],
+    ]),
+  );
+  await mkdir(dir, { recursive: true, mode: 0o700 });
+  return await withSurvivors(from, `${resolve(dir)}.scratch-`, async ({ survey, voters, mayMiss }) => {
+    const pages = rescueRegisters(voters.map(({ store }) => store));
+    const source = { epoch: survey.configuration.epoch, isPartial: mayMiss.length > 0, pages };
+    const target = {
+      node: options.name,
+      address: initialAddress(options),
+      store: openLevelStore({ directory: dir }),
+      random: systemRandom,
+    };
+    const { cluster, repairs } = await restoreFrom(async () => source, target, Date.now());
+    return { clusterId: cluster, previousClusterId: survey.cluster, mayMiss, repairs };
+  });
+}

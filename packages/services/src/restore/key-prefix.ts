@@ -1,0 +1,2 @@
+/** The prefix of the registers that hold keys. */
+export const keyPrefix = "kv/";
