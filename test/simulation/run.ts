@@ -9,6 +9,15 @@ import { History } from "./history.ts";
 import { absent } from "./model.ts";
 import { Nodes, urlOf } from "./nodes.ts";
 import { type Plan, generatePlan } from "./plan.ts";
+import { rescueScenarioOf } from "./rescue-scenarios.ts";
+import {
+  type RescuePhase,
+  type RescueScenario,
+  type Rescued,
+  rescueMinority,
+  rescuePlanOf,
+  restoreRescued,
+} from "./rescue.ts";
 import { restoreRegisters } from "./restore.ts";
 import { ActorWorkload, type ShopBackup, hasShopWorkload } from "./workloads/actors.ts";
 import { checkContention } from "./workloads/contention.ts";
@@ -46,6 +55,12 @@ export interface RunResult {
 /** The API that the workloads of a run use. */
 type Api = "native" | "etcd" | "etcd-access";
 
+/** The first half of a rescue scenario or, with `rescued`, the second. */
+interface RescueRun {
+  readonly scenario: RescueScenario;
+  readonly rescued?: Rescued | undefined;
+}
+
 type Backup = ShopBackup | EtcdBackup;
 
 /** Long enough for a lease of the etcd API to be renewed and to expire. */
@@ -63,6 +78,8 @@ const nodesMax = 11;
 
 /** Runs one seed: the real client, services and replicas in virtual time. Runs in one thread must not overlap. */
 export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult> {
+  const scenario = rescueScenarioOf(seed);
+  if (scenario !== undefined) return await runAndRescue(seed, traceEvents, scenario);
   if (hasOnlyEtcdWorkload(seed)) return await runGateways(seed, traceEvents);
   const result = await runAndRestore(seed, traceEvents, "native");
   if (result.violation !== undefined || !hasEtcdWorkload(seed)) return result;
@@ -84,6 +101,17 @@ async function runAndRestore(seed: number, traceEvents: number, api: Api): Promi
   return combine({ ...result, counts: { ...result.counts, "backup restored": 1 } }, restored, "restored cluster");
 }
 
+/** Runs a scenario until a disaster, and continues it on a cluster that is restored from the surviving stores. */
+async function runAndRescue(seed: number, traceEvents: number, scenario: RescueScenario): Promise<RunResult> {
+  const plan = rescuePlanOf(seed);
+  const run = new SeedRun(seed, traceEvents, undefined, plan);
+  const result = await executeRun(run, { scenario });
+  if (result.violation !== undefined) return result;
+  const cluster = { ...plan.cluster, nodes: 3, witness: false, changes: 0 };
+  const next = new SeedRun(seed + 2 ** 31, traceEvents, undefined, { ...plan, cluster });
+  return combine(result, { ...(await executeRun(next, { scenario, rescued: run.rescued })), seed }, "rescued cluster");
+}
+
 /** Adds the run on a further cluster to one that found no violation. */
 function combine(first: RunResult, second: RunResult, cluster: string): RunResult {
   const { seed, violation } = second;
@@ -99,7 +127,7 @@ function combine(first: RunResult, second: RunResult, cluster: string): RunResul
   };
 }
 
-async function executeRun(run: SeedRun, api: Api): Promise<RunResult> {
+async function executeRun(run: SeedRun, api: Api | RescueRun): Promise<RunResult> {
   const onRejection = (error: unknown): void => run.fail(error);
   // From here on the run continues in microtasks, as `drainMicrotasks` requires.
   await new Promise(setImmediate);
@@ -123,6 +151,8 @@ export async function runTwice(seed: number, traceEvents = 0): Promise<RunResult
 }
 
 class SeedRun {
+  /** What was rescued, if the run ended in a disaster. */
+  rescued: Rescued | undefined;
   readonly #seed: number;
   readonly #plan: Plan;
   readonly #simulation: Simulation;
@@ -137,8 +167,7 @@ class SeedRun {
   #etcd: EtcdWorkload | undefined;
   #isOver = false;
 
-  constructor(seed: number, traceEvents: number, restored?: Backup) {
-    const plan = generatePlan(seed);
+  constructor(seed: number, traceEvents: number, restored?: Backup, plan: Plan = generatePlan(seed)) {
     const simulation = new Simulation(restored === undefined ? seed : (seed + 2 ** 31) % 2 ** 32, {
       plan: { ...randomReplicaConditions(seed), ...plan.cluster },
       guestOf: (name, clock) =>
@@ -171,10 +200,11 @@ class SeedRun {
     return this.#etcd?.backup ?? this.#shop?.backup;
   }
 
-  async execute(api: Api): Promise<void> {
+  async execute(api: Api | RescueRun): Promise<void> {
     const simulation = this.#simulation;
     const globals = new VirtualGlobals(simulation.time, simulation.stream.fork("globals"));
     try {
+      if (typeof api === "object") return await this.#runRescue(api, globals);
       const isFormed = await simulation.bootstrap();
       const limitMs = 10 * recoveryMsMax * slowdownFactor(this.#plan);
       const scenario = () => (api === "native" ? this.#runScenario(globals) : this.#runEtcdScenario(globals, api));
@@ -303,6 +333,40 @@ class SeedRun {
     const auditor = this.#createClientProcess("auditor");
     await auditor.spawn(() => this.#drainWorkloads([workload], auditor));
     await this.#checkResources([...workload.processes, auditor], globals);
+  }
+
+  async #runRescue({ scenario, rescued }: RescueRun, globals: VirtualGlobals): Promise<void> {
+    const [simulation, context] = [this.#simulation, this.#context];
+    const createProcess = (name: string): ClientProcess => this.#createClientProcess(name);
+    if (rescued === undefined && !(await simulation.bootstrap())) return;
+    await simulation.run("workload", 10 * recoveryMsMax, async () => {
+      if (rescued === undefined) {
+        void this.#runUnderFaults(scenario.before(context, createProcess));
+        this.rescued = await rescueMinority(context, scenario.phaseMs, scenario.mixesAges === true);
+        return;
+      }
+      const workload = scenario.after(context, createProcess, await restoreRescued(context, rescued));
+      const running = this.#runUnderFaults(workload);
+      await simulation.time.sleep(scenario.phaseMs);
+      this.#isOver = true;
+      simulation.stopFaults();
+      await running;
+      await simulation.stableMembers();
+      const auditor = createProcess("auditor");
+      await auditor.spawn(() => this.#drainWorkloads([workload], auditor));
+      // Waiting for unused locks and limiters to expire takes longer than the rest of a run.
+      if (this.#seed % 10 === 0) await this.#checkResources([...workload.processes, auditor], globals);
+    });
+  }
+
+  /** Resolves when the workload and the last client fault have ended. */
+  async #runUnderFaults(workload: Pick<RescuePhase, "run" | "processes">): Promise<void> {
+    const simulation = this.#simulation;
+    const faults = new ClientFaults(this.#context, this.#network, workload.processes);
+    simulation.startFaults();
+    faults.resetDeadConnections();
+    await Promise.all([workload.run(workload.processes), simulation.changeMembers(), faults.inject()]);
+    await simulation.time.sleep(faults.endsAtMs - simulation.time.nowMs);
   }
 
   #optionalWorkloads(): readonly Workload[] {

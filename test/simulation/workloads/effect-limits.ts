@@ -40,8 +40,11 @@ export class EffectLimitWorkload implements Workload {
   readonly #workers = new Map<ClientProcess, { close(): Promise<void> }>();
   #workersStarted = 0;
 
-  constructor(context: Context, createProcess: (name: string) => ClientProcess) {
-    const stream = context.simulation.stream.fork("effect limit workload");
+  constructor(
+    context: Context,
+    createProcess: (name: string) => ClientProcess,
+    stream: Stream = context.simulation.stream.fork("effect limit workload"),
+  ) {
     [this.#context, this.#stream, this.#createProcess] = [context, stream, createProcess];
     const [concurrency, rate] = [stream.between(1, 3), { count: stream.between(1, 4), perMs: stream.pick([50, 300]) }];
     const limits = [

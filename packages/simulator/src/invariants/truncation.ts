@@ -103,11 +103,14 @@ export function noTruncationBeforeUpgrade(): Invariant {
 
 /** Every chosen configuration up to an epoch, oldest first. */
 function historyUntil(epoch: number, { links }: ClusterObserver): readonly Configuration[] {
-  return Array.from({ length: epoch }, (_, index) => links.get(index + 1)?.configuration ?? []).flat();
+  // A restored cluster does not start at epoch 1.
+  const first = Math.min(...links.keys());
+  return Array.from({ length: epoch - first + 1 }, (_, index) => links.get(first + index)?.configuration ?? []).flat();
 }
 
 function epochAfterLast(history: readonly Configuration[], matches: (each: Configuration) => boolean): number {
-  return (history.findLast(matches)?.epoch ?? 0) + 1;
+  const last = history.findLast(matches);
+  return last === undefined ? (history[0]?.epoch ?? 1) : last.epoch + 1;
 }
 
 function storedEpochs({ image }: StoreView): readonly number[] {
