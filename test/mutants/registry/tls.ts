@@ -3,6 +3,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 const nodesOnly = byTest("apps/node/src/grpc/peer-only.io.test.ts", "a client certificate cannot make peer RPCs");
 
 const peerRules = "apps/node/src/start/security/peer-authenticator.test.ts";
+const admission = "apps/node/src/net/tls/peer-admission.io.test.ts";
 const toggled = byTest(
   "apps/node/src/start/security/peer-authentication.io.test.ts",
   "requires the peer key on new and open peer streams",
@@ -100,5 +101,49 @@ export const tls: readonly Mutant[] = [
       },
     ],
     killer: userCertificates,
+  },
+  {
+    name: "revoked-peer-stays-connected",
+    rule: "R27",
+    breaks: "a connection stays open after its certificate is revoked",
+    rewrites: [
+      { file: "apps/node/src/net/tls/peer-admission.ts", from: "() => this.#closeRevoked()", to: "() => undefined" },
+    ],
+    killer: byTest(admission, "closes and refuses the connections of a revoked peer"),
+  },
+  {
+    name: "revoked-peer-is-dialed",
+    rule: "R27",
+    breaks: "a node opens a stream to a peer whose certificate is revoked",
+    rewrites: [
+      {
+        file: "apps/node/src/net/tls/peer-admission.ts",
+        from: "return this.#track(socket);",
+        to: "return void this.#track(socket);",
+      },
+    ],
+    killer: byTest(admission, "closes and refuses the connections of a revoked peer"),
+  },
+  {
+    name: "revoked-client-acts-as-peer",
+    rule: "R27",
+    breaks: "the clients' revocation list does not apply to the peer port",
+    rewrites: [
+      { file: "apps/node/src/net/tls/peer-admission.ts", from: 'this.clientCaRelation !== "same-name"', to: "false" },
+    ],
+    killer: byTest(admission, "list, unless it is missing"),
+  },
+  {
+    name: "peer-address-unchecked",
+    rule: "R27",
+    breaks: "any certificate is exempt from the address check once a peer was dialed",
+    rewrites: [
+      {
+        file: "apps/node/src/net/tls/peer-admission.ts",
+        from: "fingerprint === certificate.fingerprint256",
+        to: 'fingerprint !== ""',
+      },
+    ],
+    killer: byTest(admission, "admits a caller from another address only if"),
   },
 ];

@@ -66,11 +66,7 @@ const groups: readonly (readonly [ForeignFlag["treatment"], reason: string, flag
     "use one --peer-cert-file that allows serverAuth and clientAuth",
     "peer-client-cert-file peer-client-key-file",
   ],
-  [
-    "refuse",
-    "restrict the peers with --peer-cert-allowed-cn",
-    "peer-crl-file peer-cert-allowed-hostname peer-skip-client-san-verification?=true",
-  ],
+  ["refuse", "restrict the peers with --peer-cert-allowed-cn", "peer-cert-allowed-hostname"],
   ["refuse", "the JSON API rejects all requests from browsers", "cors=* host-whitelist=*"],
   ["refuse", "the JSON API is always served, with the same authentication as gRPC", "enable-grpc-gateway?=true"],
   ["refuse", "the default tokens already work at every member", "auth-token=simple"],
@@ -90,5 +86,7 @@ export const foreignFlags: ReadonlyMap<string, ForeignFlag> = new Map(
 
 /** Whether ignoring a setting of this name could weaken security. It also matches names that etcd does not have. */
 export function isSecuritySetting(name: string): boolean {
+  // Ignoring this one leaves a check enabled.
+  if (name === "peer-skip-client-san-verification") return false;
   return /cert|tls|auth|cipher|crl|crypt|security|allowed|cors|whitelist|grpc-gateway|-san-|(key|ca)-file/.test(name);
 }

@@ -16,6 +16,8 @@ export interface MemberFlags extends ServeFlags {
   readonly failoverTimeout?: number;
   readonly peerClientCertAuth?: boolean;
   readonly peerCertAllowedCn?: readonly string[];
+  readonly peerCrlFile?: string;
+  readonly peerSkipClientSanVerification?: boolean;
   readonly peerAutoTls?: boolean;
 }
 
@@ -45,6 +47,11 @@ export function memberOptions(): readonly Option[] {
     new Option("--listen-client-http-urls <urls>", "additional client URLs").argParser(parseUrls),
     new Option("--peer-client-cert-auth [bool]", "implied by --peer-trusted-ca-file").argParser(parseBoolean),
     new Option("--peer-cert-allowed-cn <names>", "common names that peer certificates may have").argParser(parseList),
+    new Option("--peer-crl-file <file>", "reject the peer certificates in this revocation list"),
+    new Option(
+      "--peer-skip-client-san-verification [bool]",
+      "admit peers from addresses that their certificates lack",
+    ).argParser(parseBoolean),
     new Option("--peer-auto-tls [bool]", "encrypt peer traffic without authentication").argParser(parseBoolean),
   ].map((option) => option.helpGroup("A member, which also accepts etcd's other flags and ETCD_* variables:"));
 }

@@ -25,6 +25,8 @@ export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => vo
   const url = advertisedUrlOf(flags);
   const listenUrl = listenPeerUrls.find((each) => normalizePeerUrl(each) === url) ?? externalUrlOf(flags);
   if (listenPeerUrls.length > 1) warn(`a member has one peer URL; listening only on ${listenUrl}`);
+  if (flags.trustedCaFile !== undefined && flags.peerTrustedCaFile === undefined && !isLoopback(listenUrl))
+    warn(`clients need a certificate, but any caller of ${listenUrl} can act as a peer; set --peer-trusted-ca-file`);
   const restartsAlone = hasStore && flags.initialClusterState === "existing" && peers.length <= 1;
   return {
     name,
@@ -94,6 +96,10 @@ function peerTlsOf(flags: MemberFlags, listenUrl: string): NodeSettings["tls"] {
   // As in etcd, a certificate takes precedence.
   const peerAutoTls = flags.peerAutoTls === true && peerCertFile === undefined;
   const tls = { peerCertFile, peerKeyFile, peerTrustedCaFile, peerClientCertAuth, peerCertAllowedCn, peerAutoTls };
+  rejectIf(
+    flags.peerCrlFile !== undefined && peerTrustedCaFile === undefined,
+    "--peer-crl-file requires --peer-trusted-ca-file",
+  );
   if (listenUrl.startsWith("http:")) {
     rejectIf(
       Object.values(tls).some(Boolean),
@@ -118,10 +124,20 @@ function peerTlsOf(flags: MemberFlags, listenUrl: string): NodeSettings["tls"] {
   return {
     ...tls,
     // The peer port also serves the native API, which bypasses etcd's roles.
-    ...(hasCa && { trustedCaFile: peerTrustedCaFile, clientCertAuth: true }),
+    ...(hasCa && { trustedCaFile: peerTrustedCaFile, clientCertAuth: true, peerAdmission: peerAdmissionOf(flags) }),
     // A node cannot restrict the suites of TLS 1.2, so it does without that version.
     tlsMinVersion: minVersion === "TLSv1.3" || ciphers !== undefined ? "TLS1.3" : "TLS1.2",
   };
+}
+
+function peerAdmissionOf(flags: MemberFlags): NonNullable<NodeSettings["tls"]>["peerAdmission"] {
+  const {
+    peerCrlFile: crlFile,
+    clientCrlFile,
+    trustedCaFile: clientCaFile,
+    peerSkipClientSanVerification: skips,
+  } = flags;
+  return { crlFile, clientCrlFile, clientCaFile, ...(skips !== undefined && { addressCheck: skips ? "off" : "all" }) };
 }
 
 function tokenOf(flags: MemberFlags): string | undefined {

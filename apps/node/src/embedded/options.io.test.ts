@@ -10,6 +10,7 @@ const anObject = /^`tls` must be an object/;
 it.each([
   [{ tls: true }, anObject],
   [{ tls: false }, anObject],
+  [{ tls: { peerAdmission: {} } }, /^tls.peerAdmission requires `peersOnly`/],
   [{ peersOnly: true }, /^`peersOnly` requires an https/],
   [{ tls: null }, anObject],
   [{ tls: [] }, anObject],

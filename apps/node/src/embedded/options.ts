@@ -5,7 +5,7 @@ import { type StartOptions, readOptions } from "../start/settings/options.ts";
 import { type FlagValue, UsageError } from "../start/settings/sources.ts";
 import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
 import { isOptionsObject } from "./object.ts";
-import { type OpenTls, tlsOptionsToFlags, tlsOptionOf } from "./tls.ts";
+import { type OpenTls, readPeerAdmission, tlsOptionsToFlags, tlsOptionOf } from "./tls.ts";
 import type { LogEntry, LogOptions } from "./log.ts";
 import type { LogLevel } from "../base/log.ts";
 import { describeType } from "../base/text.ts";
@@ -147,7 +147,9 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
   // An empty token usually comes from an unset environment variable.
   const startOptions = {
     ...read,
-    ...(readPeersOnly(options, read) && { tls: { ...read.tls, peersOnly: true } }),
+    ...(readPeersOnly(options, read) && {
+      tls: { ...read.tls, peersOnly: true, peerAdmission: readPeerAdmission(options.tls) },
+    }),
     token: token === "" ? undefined : checkToken(token),
     ...(http === undefined && { listenHttp: undefined }),
   };
@@ -156,12 +158,13 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
   return { startOptions, definitions, timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
 }
 
-function readPeersOnly({ peersOnly = false }: OpenOptions, { listen, tls }: StartOptions): boolean {
+function readPeersOnly({ peersOnly = false, tls: given }: OpenOptions, { listen, tls }: StartOptions): boolean {
   if (typeof peersOnly !== "boolean")
     throw new UsageError(`\`peersOnly\` must be a boolean, got ${describeType(peersOnly)}`);
   const { certAuth, trustedCaFile } = tls.clients;
   if (peersOnly && !(listen.secure && certAuth && trustedCaFile === (tls.peers.trustedCaFile ?? trustedCaFile)))
     throw new UsageError("`peersOnly` requires an https:// URL, tls.clientCertAuth, and one CA for clients and peers");
+  if (!peersOnly && given?.peerAdmission !== undefined) throw new UsageError("tls.peerAdmission requires `peersOnly`");
   return peersOnly;
 }
 

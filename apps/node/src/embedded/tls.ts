@@ -1,3 +1,6 @@
+import { resolve } from "node:path";
+import * as v from "valibot";
+import type { PeerAdmissionSettings } from "../net/tls/settings.ts";
 import { type FlagName, toCamelCase, tlsFlags } from "../start/settings/flags.ts";
 import { UsageError, type FlagValue } from "../start/settings/sources.ts";
 import { isOptionsObject } from "./object.ts";
@@ -31,6 +34,28 @@ export interface OpenTls {
   readonly peerCertAllowedCn?: readonly string[] | undefined;
   /** The minimum TLS version. Default: `TLS1.2`. */
   readonly tlsMinVersion?: "TLS1.2" | "TLS1.3" | undefined;
+  /** Checks revocation and the addresses of callers, as on etcd's peer port. It requires `peersOnly`. */
+  readonly peerAdmission?: PeerAdmissionSettings | undefined;
+}
+
+const optionalPath = v.optional(
+  v.pipe(
+    v.string(),
+    v.transform((path) => resolve(path)),
+  ),
+);
+const peerAdmissionSchema = v.strictObject({
+  crlFile: optionalPath,
+  clientCrlFile: optionalPath,
+  clientCaFile: optionalPath,
+  addressCheck: v.optional(v.picklist(["all", "except-members", "off"])),
+});
+
+/** Validates the one TLS option that has no flag. Throws a {@link UsageError}. */
+export function readPeerAdmission({ peerAdmission }: OpenTls = {}): PeerAdmissionSettings | undefined {
+  const result = v.safeParse(v.optional(peerAdmissionSchema), peerAdmission);
+  if (result.success) return result.output;
+  throw new UsageError(`tls.peerAdmission is invalid: ${result.issues[0].message}`);
 }
 
 /** Maps the options to their flags. Throws a {@link UsageError} for an unknown option. */
@@ -41,6 +66,7 @@ export function tlsOptionsToFlags(tls: OpenTls = {}): readonly (readonly [FlagNa
       `\`tls\` must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${describeType(tls)}`,
     );
   return Object.entries(tls).flatMap(([option, value]) => {
+    if (option === "peerAdmission") return [];
     const flag = tlsFlags.find(({ name }) => toCamelCase(name) === option);
     if (flag === undefined) {
       const known = tlsFlags.map(({ name }) => toCamelCase(name)).join(", ");

@@ -15,6 +15,8 @@ export interface Destination {
   readonly socket?: Socket | undefined;
   /** The server name to send (SNI). Default: `host`. */
   readonly serverName?: string | undefined;
+  /** Called once the server's certificate is verified. A returned reason fails the connection. */
+  readonly check?: ((socket: TLSSocket) => string | undefined) | undefined;
 }
 
 /** A TLS connection attempt in progress. */
@@ -59,6 +61,8 @@ export function secure(destination: Destination, credentials: Credentials): Secu
         const certificate = socket.getPeerX509Certificate();
         return fail(refusal(code, { certificate, host, authorities, now: new Date() }));
       }
+      const rejection = destination.check?.(socket);
+      if (rejection !== undefined) return fail(rejection);
       isVerified = true;
       // In TLS 1.3 the server rejects a client certificate only after the handshake, so wait for its first bytes.
       socket.on("readable", onReadable);

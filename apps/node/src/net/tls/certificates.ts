@@ -11,9 +11,11 @@ import {
   untimely,
 } from "@quorate/client/tls";
 import type { Clock } from "@quorate/replica";
+import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../../base/log.ts";
 import { type CertificateInFile, certificatesInUse } from "./chain.ts";
 import type { Identities, Identity } from "./identities.ts";
+import { PeerAdmission } from "./peer-admission.ts";
 import { type TlsRoleSettings, type TlsSettings, effectiveClientSettings, effectivePeerSettings } from "./settings.ts";
 import { authorityExpiresSoon, expiresSoon } from "./expiry.ts";
 
@@ -25,6 +27,7 @@ const pollMs = 1_000;
 /** A node's current certificates, reloaded when their files change. */
 export class Certificates {
   readonly settings: TlsSettings;
+  readonly admission: PeerAdmission | undefined;
   readonly #log: Logger;
   readonly #selfSigned: Pair | undefined;
   readonly #renewalCallbacks = new Set<() => void>();
@@ -41,6 +44,14 @@ export class Certificates {
     this.#now = this.#readIdentities();
     this.#inUse = certificatesInUse(this.#now);
     this.#warnOfExpiry();
+    this.admission =
+      settings.peerAdmission && new PeerAdmission(settings.peerAdmission, () => this.#now.peers, systemClock, log);
+    if (this.admission?.clientCaRelation === "shared" && settings.peers.allowedNames === undefined) {
+      log.warn(
+        "clients and peers share a CA, so a client certificate with serverAuth can act as a peer, with full access to the data; " +
+          "list the members' common names in --peer-cert-allowed-cn, or give them their own --peer-trusted-ca-file",
+      );
+    }
   }
 
   get now(): Identities {
@@ -59,6 +70,7 @@ export class Certificates {
     const reloadIfChanged = createReloader(this.#files, this.#log, () => this.#reload());
     const schedulePoll = (): void => {
       this.#warnOfExpiry();
+      void this.admission?.refresh();
       if (!isStopped) cancel = clock.after(pollMs, () => void reloadIfChanged().then(schedulePoll));
     };
     schedulePoll();

@@ -8,7 +8,8 @@ export interface CertificateInFile {
   readonly origin: string;
 }
 
-function parseCertificates(pem: string): readonly X509Certificate[] {
+/** Parses all certificates of a PEM text. */
+export function parseCertificates(pem: string): readonly X509Certificate[] {
   return certificatesIn(pem).map((text) => new X509Certificate(text));
 }
 
@@ -61,14 +62,30 @@ export function findMissingUsage(chain: string, authorities: string): string | u
   return undefined;
 }
 
-/** Whether the peer CA and the client CA overlap, so that one accepts certificates issued by the other. */
-export function sharesAuthority({ clients, peers }: Identities): boolean {
-  const ofPeers = parseCertificates(peers.authorities?.text ?? "");
-  const ofClients = parseCertificates(clients.authorities?.text ?? "");
+/** `shared` CAs accept each other's certificates. `same-name` CAs do not, but differ only in their keys. */
+export type AuthorityRelation = "shared" | "same-name" | "separate";
+
+/** Compares the PEM texts of the client CAs and the peer CAs. */
+export function compareAuthorities(clients: string, peers: string): AuthorityRelation {
+  const [ofClients, ofPeers] = [parseCertificates(clients), parseCertificates(peers)];
   const anyChainsTo = (ones: readonly X509Certificate[], others: readonly X509Certificate[]): boolean =>
     ones.some((one) => issuersOf([one], others) !== undefined);
   // A client CA that is the root above the peer CA accepts whatever the peer CA issues, too.
-  return anyChainsTo(ofClients, ofPeers) || anyChainsTo(ofPeers, ofClients);
+  if (anyChainsTo(ofClients, ofPeers) || anyChainsTo(ofPeers, ofClients)) return "shared";
+  return ofClients.some(({ subject }) => ofPeers.some((each) => each.subject === subject)) ? "same-name" : "separate";
+}
+
+/** Whether the peer CA and the client CA overlap, so that one accepts certificates issued by the other. */
+export function sharesAuthority({ clients, peers }: Identities): boolean {
+  return compareAuthorities(clients.authorities?.text ?? "", peers.authorities?.text ?? "") === "shared";
+}
+
+/** Adds the issuers among the PEM `authorities` to a chain, because a caller need not present those. */
+export function withTrustedIssuers(chain: readonly X509Certificate[], authorities: string): readonly X509Certificate[] {
+  const [all, trusted] = [new Set(chain), parseCertificates(authorities)];
+  // Iterating over a set also visits what is added meanwhile.
+  for (const certificate of all) for (const each of trusted) if (isIssuedBy(certificate, each)) all.add(each);
+  return [...all];
 }
 
 /** Comparing names is not enough: a new CA often has the name of the old one. */

@@ -2,9 +2,10 @@ import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import { type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
 import { trustIntermediates } from "@quorate/client/tls";
+import { messageOf } from "@quorate/primitives";
 import { isolateErrors } from "../isolate.ts";
 import type { Logger } from "../../base/log.ts";
-import { type Rejection, verifyClient, verifyPeer, presentedCertificateOf } from "./verify-caller.ts";
+import { type Rejection, verifyClient, verifyPeer, presentedCertificateOf, presentedChainOf } from "./verify-caller.ts";
 import type { Certificates } from "./certificates.ts";
 import { explainHandshakeFailure } from "./handshake-failures.ts";
 import { dispatchByFirstByte, rejectWithHttp400 } from "./first-byte.ts";
@@ -37,6 +38,27 @@ function verifyCaller(socket: TLSSocket, { now, settings }: Certificates): Rejec
     : verifyClient(presented, now.clients, settings.clients.certAuth);
 }
 
+/** Calls `proceed` if the caller passes all checks, and closes its connection otherwise. */
+function admitCaller(
+  socket: TLSSocket,
+  { certificates, log }: ClientVerifierOptions,
+  rejections: RejectionLog,
+  proceed: (socket: TLSSocket) => void,
+): void {
+  const from = socket.remoteAddress;
+  const conclude = (rejection: Rejection): void => {
+    if (rejection !== undefined) {
+      rejections.report(from, rejection);
+      socket.destroy();
+    } else if (!socket.destroyed) isolateErrors(log, proceed)(socket);
+  };
+  const rejection = verifyCaller(socket, certificates);
+  if (rejection !== undefined || certificates.admission === undefined) return conclude(rejection);
+  // The caller may reset the connection before a server listens for its errors.
+  socket.on("error", () => undefined);
+  void certificates.admission.checkCaller(socket).catch(messageOf).then(conclude);
+}
+
 /** Verifies the certificates of callers, and logs why a connection was rejected. */
 export function createClientVerifier(given: ClientVerifierOptions): ClientVerifier {
   const { certificates, log, protocols, takesPeers } = given;
@@ -66,7 +88,7 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
       const from = `${this.remoteAddress}:${this.remotePort}`;
       const recordCertificate = isolateErrors(
         log,
-        () => void presentedBySocket.set(this, { certificate: this.getPeerX509Certificate(), from }),
+        () => void presentedBySocket.set(this, { certificate: presentedChainOf(this)[0], from }),
       );
       this.prependOnceListener("secure", () => recordCertificate(this));
       return protocols.find((protocol) => offered.includes(protocol));
@@ -87,12 +109,9 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
       interceptEvent<Socket>(server, "connection", log, (socket, proceed) =>
         dispatchByFirstByte(socket, log, { secure: proceed, plain: rejectPlaintext }),
       );
-      interceptEvent<TLSSocket>(server, "secureConnection", log, (socket, proceed) => {
-        const rejection = verifyCaller(socket, certificates);
-        if (rejection === undefined) return proceed(socket);
-        rejections.report(socket.remoteAddress, rejection);
-        socket.destroy();
-      });
+      interceptEvent<TLSSocket>(server, "secureConnection", log, (socket, proceed) =>
+        admitCaller(socket, given, rejections, proceed),
+      );
       // The HTTP server's own listener would send a response before the handshake has finished.
       server.removeAllListeners("tlsClientError");
       const logHandshakeError = (error: NodeJS.ErrnoException, socket: TLSSocket): void => {

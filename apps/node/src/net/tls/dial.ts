@@ -1,3 +1,4 @@
+import type { TLSSocket } from "node:tls";
 import { type Encryption, secure } from "@quorate/client/tls";
 import type { Encrypt } from "@quorate/transport-grpc";
 import type { Certificates } from "./certificates.ts";
@@ -7,8 +8,10 @@ import type { RequestContext } from "@quorate/services/internal";
 
 /** Encrypts outgoing peer connections with the current certificate. */
 export function createPeerEncrypter(certificates: Certificates): Encrypt {
-  return (socket, { host, port }) =>
-    secure({ host, port, socket, serverName: peerServerName }, certificates.now.peers.credentials).ready;
+  return (socket, { host, port }) => {
+    const check = (secured: TLSSocket) => certificates.admission?.checkDialed(secured, `${host}:${port}`);
+    return secure({ host, port, socket, serverName: peerServerName, check }, certificates.now.peers.credentials).ready;
+  };
 }
 
 /** The TLS settings and token of a client that runs in the node's own process and connects as a peer. */

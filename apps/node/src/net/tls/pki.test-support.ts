@@ -2,6 +2,7 @@
 import "reflect-metadata";
 import { KeyObject } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { isIP } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -35,6 +36,10 @@ export interface CertificateRequest {
   readonly usages?: readonly ("serverAuth" | "clientAuth")[];
   /** The CA certificates to append to the certificate file. */
   readonly chain?: readonly TestCertificate[];
+  /** The subject alternative names; a leaf has 127.0.0.1 by default. */
+  readonly hosts?: readonly string[];
+  /** In hexadecimal; random by default. */
+  readonly serialNumber?: string;
   readonly lifetimeMs?: number;
   /** The size of the RSA key to generate. A certificate with an RSA key needs an issuer. */
   readonly rsaBits?: number;
@@ -55,9 +60,12 @@ export function createTestPki(): TestPki {
   const issue: TestPki["issue"] = async (name, request) => {
     const { subject, issuer, isCa = false, chain = [], lifetimeMs = 90 * 86_400_000, rsaBits } = request;
     const { usages = isCa ? [] : (["serverAuth", "clientAuth"] as const) } = request;
+    const { hosts = isCa ? [] : ["127.0.0.1"], serialNumber } = request;
+    const names = hosts.map((value) => ({ type: isIP(value) === 0 ? "dns" : "ip", value }) as const);
     const algorithm = rsaBits === undefined ? ecdsa : { ...rsa, modulusLength: rsaBits };
     const { publicKey, privateKey } = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
     const certificate = await X509CertificateGenerator.create({
+      ...(serialNumber !== undefined && { serialNumber }),
       notBefore: new Date(Date.now() - 60_000),
       notAfter: new Date(Date.now() + lifetimeMs),
       subject,
@@ -68,7 +76,7 @@ export function createTestPki(): TestPki {
       extensions: [
         new BasicConstraintsExtension(isCa, undefined, true),
         ...(usages.length === 0 ? [] : [new ExtendedKeyUsageExtension(usages.map((usage) => ExtendedKeyUsage[usage]))]),
-        ...(isCa ? [] : [new SubjectAlternativeNameExtension([{ type: "ip", value: "127.0.0.1" }], subject === "")]),
+        ...(names.length === 0 ? [] : [new SubjectAlternativeNameExtension(names, subject === "")]),
       ],
     });
     const pem = `${certificate.toString("pem")}\n`;

@@ -21,6 +21,22 @@ export interface TlsSettings {
   readonly minVersion: "TLSv1.2" | "TLSv1.3";
   /** Whether clients, too, must present a certificate that would be accepted from a peer. */
   readonly peersOnly?: boolean | undefined;
+  readonly peerAdmission?: PeerAdmissionSettings | undefined;
+}
+
+/** Further checks on a port that admits only peers, for a program that serves its clients on another port. */
+export interface PeerAdmissionSettings {
+  /** The path of a certificate revocation list, in PEM or DER. */
+  readonly crlFile?: string | undefined;
+  /** The path of the client port's revocation list, which applies too. */
+  readonly clientCrlFile?: string | undefined;
+  /** The path of the client port's CA. The node warns if that CA's certificates can act as peers. */
+  readonly clientCaFile?: string | undefined;
+  /**
+   * Which callers must connect from a host that their certificate names. The default, `except-members`, only warns
+   * about a node that presents the certificate that this node has verified at a peer's URL.
+   */
+  readonly addressCheck?: "all" | "except-members" | "off" | undefined;
 }
 
 /** Whether there is a certificate to listen with. */

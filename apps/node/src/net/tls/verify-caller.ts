@@ -61,8 +61,21 @@ function verifyChain({ certificate, isAuthorized, problem }: PresentedCertificat
 /** The certificate of the remote end of a connection. */
 export function presentedCertificateOf(socket: TLSSocket): PresentedCertificate {
   return {
-    certificate: socket.getPeerX509Certificate(),
+    certificate: presentedChainOf(socket)[0],
     isAuthorized: socket.authorized,
     problem: String(socket.authorizationError),
   };
+}
+
+/** Node.js returns the chain of a connection only once. */
+const chains = new WeakMap<TLSSocket, readonly X509Certificate[]>();
+
+/** All certificates that the remote end sent, starting with its own. */
+export function presentedChainOf(socket: TLSSocket): readonly X509Certificate[] {
+  const cached = chains.get(socket);
+  if (cached !== undefined) return cached;
+  const chain: X509Certificate[] = [];
+  for (let next = socket.getPeerX509Certificate(); next !== undefined; next = next.issuerCertificate) chain.push(next);
+  chains.set(socket, chain);
+  return chain;
 }
