@@ -8,8 +8,8 @@ import { type Finding, Findings } from "./finding.ts";
 /** What a node reports about its TLS setup, apart from its own certificates. */
 export type TrustFacts = Required<Pick<Examined, "security" | "peerChain" | "peerAuthorities">>;
 
-export function describeTrust({ now, settings }: Pick<Certificates, "now" | "settings">, nowMs: number): TrustFacts {
-  const security: SecurityFinding[] = [];
+export function describeTrust({ now, settings, admission }: Certificates, nowMs: number): TrustFacts {
+  const security: SecurityFinding[] = [...(admission?.findings() ?? [])];
   for (const { certificate, origin } of authoritiesInUse(now)) {
     const [fromMs, untilMs] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
     const isSoon = authorityExpiresSoon(fromMs, untilMs, nowMs);
@@ -31,7 +31,8 @@ export function describeTrust({ now, settings }: Pick<Certificates, "now" | "set
     const found = `${named(own.certificate, own.origin)} was not issued by a CA in ${authorities.origin}`;
     security.push({ urgent: true, check: "certificate", found, todo: untrustedCaAdvice });
   }
-  if (settings.peers.allowedNames === undefined && sharesAuthority(now)) {
+  const sharesCa = admission === undefined ? sharesAuthority(now) : admission.clientCaRelation === "shared";
+  if (settings.peers.allowedNames === undefined && sharesCa) {
     security.push({
       urgent: false,
       check: "peer access",
