@@ -124,6 +124,9 @@ export interface WatchStream {
 }
 
 export interface GatewayMetrics extends LogStatus {
+  /** Whether its status names this gateway as the leader. */
+  readonly isLeader?: boolean;
+  readonly isLearner?: boolean;
   readonly revision: number;
   readonly compactRevision: number;
   readonly sizeBytes: number;

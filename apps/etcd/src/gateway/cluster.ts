@@ -1,4 +1,5 @@
 import { EtcdError } from "../wire/errors.ts";
+import type { Member, MemberListRequest } from "../wire/messages.ts";
 import type { CallContext, Calls, Membership } from "./api.ts";
 import type { Access } from "./auth/access.ts";
 import type { Members } from "./members.ts";
@@ -12,9 +13,9 @@ export function clusterCalls(
   access: Access,
   members: Members,
 ): Pick<Calls, keyof Calls & `member${string}`> {
-  const list = async () => ({ header: replica.header(0), members: await members.list() });
-  // The list may be an earlier one, as when this member has removed itself.
-  const listExcept = async (id: bigint) => (await members.list()).filter((member) => member.id !== id);
+  const respond = (list: readonly Member[]) => ({ header: replica.header(0), members: list });
+  // A change that has succeeded must not fail for lack of a list.
+  const listChanged = () => members.listLatest().catch(() => members.known);
   const change = async <Result>(context: CallContext | undefined, run: (membership: Membership) => Promise<Result>) => {
     if (members.membership === undefined)
       throw new EtcdError(unimplemented, "a gateway becomes a member when it starts");
@@ -23,19 +24,30 @@ export function clusterCalls(
   };
   return {
     // Patroni reads the list before it authenticates.
-    memberList: list,
+    async memberList(request) {
+      const isLinearizable = (request as MemberListRequest | undefined)?.linearizable === true;
+      return respond(await (isLinearizable ? members.listLatest() : members.list()));
+    },
     async memberRemove({ id }, context) {
       await access.requireRoot(context);
       if (id === replica.memberId && members.membership === undefined)
         throw new EtcdError(failedPrecondition, "stop this gateway, and remove it through another");
       await members.remove(id).catch(throwUnavailable);
-      return { header: replica.header(0), members: await listExcept(id) };
+      // The list may be an earlier one, as when this member has removed itself.
+      return respond((await members.list()).filter((member) => member.id !== id));
     },
     async memberAdd(request, context) {
       const member = await change(context, (membership) => membership.addMember(request));
-      return { header: replica.header(0), member, members: [...(await listExcept(member.id)), member] };
+      const others = (await listChanged()).filter(({ id }) => id !== member.id);
+      return { ...respond([...others, member]), member };
     },
-    memberUpdate: (request, context) => change(context, (membership) => membership.updateMember(request)).then(list),
-    memberPromote: ({ id }, context) => change(context, (membership) => membership.promoteMember(id)).then(list),
+    memberUpdate: (request, context) =>
+      change(context, (membership) => membership.updateMember(request))
+        .then(listChanged)
+        .then(respond),
+    memberPromote: ({ id }, context) =>
+      change(context, (membership) => membership.promoteMember(id))
+        .then(listChanged)
+        .then(respond),
   };
 }

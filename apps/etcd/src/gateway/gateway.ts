@@ -1,7 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { QuorateError } from "@quorate/client";
 import { LogError } from "../log/api.ts";
-import { encodeSnapshot } from "../snapshot/encode.ts";
 import { etcdError } from "../wire/errors.ts";
 import type {
   CallContext,
@@ -22,12 +21,13 @@ import { Compactor } from "./compactor.ts";
 import { countdownsRequest, encodeCountdowns, fetchCountdowns, isCountdownsRequest } from "./countdown-exchange.ts";
 import { electionCalls } from "./election/calls.ts";
 import { observeLeader } from "./election/observe.ts";
-import { Health } from "./health.ts";
+import { Health, checkIntervalMs } from "./health.ts";
 import { kvCalls } from "./kv.ts";
 import { LeaderTransfer } from "./leader-transfer.ts";
+import { Leadership } from "./leadership.ts";
 import { LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
 import { leaseCalls } from "./leases.ts";
-import { maintenanceCalls } from "./maintenance.ts";
+import { maintenanceCalls, snapshotCall } from "./maintenance.ts";
 import { Members, registrationIntervalMs } from "./members.ts";
 import { openLog, servePeer } from "./open-log.ts";
 import { Pacer } from "./pacer.ts";
@@ -35,7 +35,6 @@ import { Replica, type StoreLog } from "./replica.ts";
 import { WatchHub } from "./watch-hub.ts";
 import { Stream } from "./watch-stream.ts";
 
-const checkIntervalMs = 500;
 const alarmIntervalMs = 5_000;
 
 /** Loads a namespace and starts its services. Waits for an unavailable cluster, and rejects on any other error. */
@@ -46,7 +45,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     hasWatchers: () => gateway?.hasWatchers ?? false,
     onError: (task, error) => gateway?.handleError(task, error),
   });
-  const members = new Members(options, log.machine.clusterId);
+  const members = new Members(options, log.machine.clusterId, log.processId);
   await members.register(options.signal).catch((error: unknown) => options.onError("register", error));
   return (gateway = new Services(log, members, options));
 }
@@ -61,6 +60,7 @@ class Services implements Gateway {
   readonly #expiry: LeaseExpiry;
   readonly #access: Access;
   readonly #transfer: LeaderTransfer;
+  readonly #leadership: Leadership;
   readonly #hub: WatchHub;
   readonly #compactor: Compactor;
   readonly #compactNow: () => void;
@@ -89,9 +89,11 @@ class Services implements Gateway {
     this.#hub = new WatchHub(replica, new Pacer(options.isCongested), () => log.wake());
     this.#compactor = new Compactor(replica, options.compaction);
     const parts = { replica, access, hub: this.#hub, closing: this.#closing.signal, onError: options.onError };
-    const leases = leaseCalls(replica, access, expiry);
+    const leases = leaseCalls(replica, access, expiry, health);
     const kv = kvCalls(replica, access, new Pacer(delaysReads), options.maxTxnOps);
     this.#transfer = new LeaderTransfer({ log, replica, access, members, options });
+    const leadership = (this.#leadership = new Leadership({ log, replica, members, health }));
+    const maintenance = { ...parts, members, health, leadership };
     this.calls = {
       moveLeader: this.#transfer.moveLeader,
       ...kv,
@@ -99,15 +101,11 @@ class Services implements Gateway {
       ...authCalls(replica, access),
       ...electionCalls(parts, { ...kv, ...leases }),
       ...clusterCalls(replica, access, members),
-      ...maintenanceCalls(replica, access, members, health),
+      ...maintenanceCalls(maintenance),
     };
     this.streamingCalls = {
       observe: ({ name }, context) => observeLeader(parts, name, context),
-      async *snapshot(_, context) {
-        await access.requireRoot(context);
-        const header = replica.header();
-        for (const part of replica.scans.run(encodeSnapshot(replica.store))) yield { header, ...part };
-      },
+      snapshot: snapshotCall(maintenance),
     };
     // Every waiting lock listens.
     setMaxListeners(0, this.#closing.signal);
@@ -119,6 +117,7 @@ class Services implements Gateway {
       for (const stream of this.#streams) stream.failIfCompacted();
     });
     this.#repeat("monitor", checkIntervalMs, () => health.monitor());
+    this.#repeat("takeover", checkIntervalMs, () => leadership.monitor());
     this.#refreshAlarm = this.#repeat("alarm", alarmIntervalMs, () => health.quota.refresh());
     this.#refreshAlarm();
   }
@@ -132,10 +131,12 @@ class Services implements Gateway {
   }
 
   get metrics(): GatewayMetrics {
-    const { status, store, quotaBytes } = this.#replica;
+    const { status, store, quotaBytes, memberId } = this.#replica;
     const { revision, compactRevision, sizeBytes, leases } = store;
     return {
       ...status,
+      isLeader: this.#leadership.leaderId === memberId,
+      isLearner: this.#members.isLearner(memberId),
       revision,
       compactRevision,
       sizeBytes,
@@ -164,6 +165,8 @@ class Services implements Gateway {
     if (isCountdownsRequest(request, this.#replica.store, this.#options.namespace))
       return Promise.resolve(encodeCountdowns(this.#expiry.countdowns));
     if (this.#transfer.isRequest(request)) return this.#transfer.takeOver();
+    // The others would keep a leader that answers them, although it cannot write (E12).
+    if (!this.hasLeader) return Promise.reject(new Error("it does not reach a quorum"));
     return servePeer(this.#log, request);
   }
 

@@ -1,14 +1,19 @@
 import { messageOf, withTimeout } from "@quorate/primitives";
 import { timers } from "../log/timing.ts";
-import { etcdError } from "../wire/errors.ts";
+import { etcdError, isEtcdError } from "../wire/errors.ts";
 import { type AlarmMember, AlarmType } from "../wire/messages.ts";
 import type { GatewayOptions, HealthCheck } from "./api.ts";
 import { QuotaAlarm } from "./quota-alarm.ts";
 import type { Replica } from "./replica.ts";
 
+/** The interval of {@link Health.monitor}. */
+export const checkIntervalMs = 500;
 /** The cluster is unreachable after this many checks without contact. A pause of this process counts as only one. */
 const missedChecksMax = 10;
-const statusTimeoutMs = 500;
+/** Calls that need no quorum stop waiting for one after this many, well within etcdctl's default timeout of 5 s. */
+const stalledChecksMin = 3;
+/** How long a status waits for the cluster. */
+export const statusTimeoutMs = 500;
 
 /** A gateway's health. The probes, the alarm list, the status and the log all report this state. */
 export class Health {
@@ -16,6 +21,7 @@ export class Health {
   readonly #replica: Replica;
   readonly #onAlarm: GatewayOptions["onAlarm"];
   readonly #leaderListeners = new Set<() => void>();
+  readonly #stallListeners = new Set<() => void>();
   #contactAt = 0;
   #missedChecks = 0;
   /** The cause of an alarm that was seen since the last `monitor`. */
@@ -30,6 +36,11 @@ export class Health {
 
   get hasLeader(): boolean {
     return this.#missedChecks < missedChecksMax || this.#replica.status.contactAt > this.#contactAt;
+  }
+
+  /** Whether reads have stopped completing. Unlike the loss of the leader, this can also be a failover. */
+  get isStalled(): boolean {
+    return this.#missedChecks >= stalledChecksMin && this.#replica.status.contactAt <= this.#contactAt;
   }
 
   /** The last known alarms. */
@@ -60,10 +71,26 @@ export class Health {
     this.#missedChecks = contactAt > this.#contactAt ? 0 : this.#missedChecks + 1;
     this.#contactAt = contactAt;
     if (this.#missedChecks === missedChecksMax) for (const listener of this.#leaderListeners) listener();
+    if (this.isStalled) for (const listener of this.#stallListeners) listener();
     const cause = this.#findAlarmCause() ?? this.#recentCause;
     this.#recentCause = undefined;
     if (cause !== this.#reportedCause) this.#onAlarm?.(cause);
     this.#reportedCause = cause;
+  }
+
+  /** Catches up with the log, for a call that etcd also answers without a quorum (E12). Resolves with whether it has. */
+  async syncIfAvailable(): Promise<boolean> {
+    const { promise, resolve, reject } = Promise.withResolvers<boolean>();
+    const giveUp = (): void => resolve(false);
+    this.#stallListeners.add(giveUp);
+    // The read starts even during a stall, because the quorum may just have returned.
+    this.#replica.sync().then(
+      () => resolve(true),
+      (error: unknown) => (isEtcdError(error, "timeout") ? giveUp() : reject(error)),
+    );
+    const isCurrent = await promise.finally(() => this.#stallListeners.delete(giveUp));
+    this.#replica.requireComplete();
+    return isCurrent;
   }
 
   /** Brings the alarms up to date. Rejects if the gateway cannot serve a linearizable read. */

@@ -9,6 +9,9 @@ import { sign } from "./auth/tokens.ts";
 import type { Members } from "./members.ts";
 import type { Replica, StoreLog } from "./replica.ts";
 
+/** No lease has this ID, so the command changes nothing. */
+export const emptyCommand = { leaseRenew: { id: 0n } } as const;
+
 const verb = "take over";
 const unavailable = 14;
 
@@ -31,8 +34,9 @@ export class LeaderTransfer {
   readonly moveLeader: Calls["moveLeader"] = async ({ targetId }, context) => {
     const { replica, access, members } = this.#parts;
     await access.requireRoot(context);
-    await members.list();
-    const url = members.peerUrls.find((each) => members.idAt(each) === targetId);
+    await members.listLatest();
+    if (members.isLearner(targetId)) throw etcdError("badTransferee");
+    const url = members.urlOf(targetId);
     if (targetId === replica.memberId) await this.takeOver();
     else if (url === undefined) throw etcdError("badTransferee");
     else await this.#ask(url);
@@ -50,8 +54,7 @@ export class LeaderTransfer {
   /** Makes this gateway the writer, and resolves with the response for the peer. */
   async takeOver(): Promise<Uint8Array> {
     const { log, replica } = this.#parts;
-    // No lease has this ID, so the command changes nothing.
-    await log.withoutForwarding(() => replica.write({ leaseRenew: { id: 0n } }));
+    await log.withoutForwarding(() => replica.write(emptyCommand));
     return noBytes;
   }
 

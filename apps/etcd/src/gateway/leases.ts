@@ -1,6 +1,7 @@
 import type { LeaseKeepAliveResponse } from "../wire/messages.ts";
 import type { Calls } from "./api.ts";
 import type { Access } from "./auth/access.ts";
+import type { Health } from "./health.ts";
 import { type LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
 import type { Replica } from "./replica.ts";
 
@@ -12,6 +13,7 @@ export function leaseCalls(
   replica: Replica,
   access: Access,
   expiry: LeaseExpiry,
+  health: Health,
 ): Pick<Calls, keyof Calls & `lease${string}`> {
   return {
     leaseGrant: ({ id, ttl }, context) =>
@@ -33,7 +35,7 @@ export function leaseCalls(
       return { header, id, ttl, grantedTtl: lease.ttl, keys: keys ? replica.store.leaseKeys(id) : [] };
     },
     async leaseLeases(_, context) {
-      await replica.sync();
+      await health.syncIfAvailable();
       access.permissions(context).requireLeases("read", replica.store.leases.keys());
       const leases = [...replica.store.leases.values()].map((lease) => [lease.id, expiry.remainingMs(lease)] as const);
       return { header: replica.header(), leases: leases.toSorted((a, b) => a[1] - b[1]).map(([id]) => ({ id })) };

@@ -1,26 +1,37 @@
+import { withTimeout } from "@quorate/primitives";
+import { timers } from "../log/timing.ts";
+import { encodeSnapshot } from "../snapshot/encode.ts";
 import { AlarmAction, type AlarmResponse, AlarmType } from "../wire/messages.ts";
-import { type Calls, etcdVersion } from "./api.ts";
+import { type CallContext, type Calls, type GatewayOptions, type StreamingCalls, etcdVersion } from "./api.ts";
 import type { Access } from "./auth/access.ts";
 import { hashKeys, hashStore } from "./hash.ts";
-import type { Health } from "./health.ts";
+import { type Health, statusTimeoutMs } from "./health.ts";
+import type { Leadership } from "./leadership.ts";
 import type { Members } from "./members.ts";
 import { type Replica, raftTerm, throwUnavailable } from "./replica.ts";
 
+interface MaintenanceParts extends Pick<GatewayOptions, "onError"> {
+  readonly replica: Replica;
+  readonly access: Access;
+  readonly members: Members;
+  readonly health: Health;
+  readonly leadership: Leadership;
+}
+
 /** The unary calls of etcd's Maintenance service. */
 export function maintenanceCalls(
-  replica: Replica,
-  access: Access,
-  members: Members,
-  health: Health,
+  parts: MaintenanceParts,
 ): Pick<Calls, "status" | "alarm" | "defragment" | "hash" | "hashKv"> {
+  const { replica, access, members, health, leadership } = parts;
   return {
     async status() {
-      const [errors] = await Promise.all([health.listErrors(), members.list()]);
-      const { position, writerUrl } = replica.status;
+      const [errors] = await Promise.all([health.listErrors(), health.hasLeader ? members.list() : undefined]);
+      // A gateway that has just started may not have a leader yet. The periodic check reports failures.
+      if (!health.isStalled)
+        await withTimeout(timers, statusTimeoutMs, leadership.ensureLeader()).catch(() => undefined);
+      const { position } = replica.status;
       // Tools for defragmentation divide by the size, which is never 0 in etcd.
       const sizeBytes = Math.max(1, replica.store.sizeBytes);
-      // If the last writer is gone, this gateway would take over at its next write.
-      const leader = members.idAt(writerUrl) ?? replica.memberId;
       return {
         header: replica.header(),
         version: etcdVersion,
@@ -29,7 +40,8 @@ export function maintenanceCalls(
         raftIndex: position,
         raftAppliedIndex: position,
         raftTerm,
-        leader: health.hasLeader ? leader : 0n,
+        leader: leadership.leaderId ?? 0n,
+        isLearner: members.isLearner(replica.memberId),
         errors,
       };
     },
@@ -51,18 +63,43 @@ export function maintenanceCalls(
     },
     // A compaction frees memory at once, and sweeps free the disks, so nothing is left to do.
     async defragment(_, context) {
-      await access.requireRoot(context);
+      await authorize(parts, context);
       return {};
     },
     async hash(_, context) {
-      await access.requireRoot(context);
+      await authorize(parts, context);
       return { header: replica.header(), hash: await hashStore(replica, context?.signal) };
     },
     async hashKv({ revision }, context) {
-      await access.requireRoot(context);
+      await authorize(parts, context);
       const { store } = replica;
       const response = { header: replica.header(), compactRevision: store.compactRevision };
       return { ...response, hash: await hashKeys(replica, revision > 0 ? revision : store.revision, context?.signal) };
     },
   };
+}
+
+/** etcd's Snapshot call. */
+export function snapshotCall(parts: MaintenanceParts): StreamingCalls["snapshot"] {
+  const { replica, onError } = parts;
+  return async function* (_, context) {
+    const { isCurrent } = await authorize(parts, context);
+    const header = replica.header();
+    if (!isCurrent)
+      onError(
+        "snapshot",
+        new Error(`no quorum responds, so the snapshot omits any write after revision ${header.revision}`),
+      );
+    for (const part of replica.scans.run(encodeSnapshot(replica.store))) yield { header, ...part };
+  };
+}
+
+/** Requires the root role in the state that the call reads, which is the local one if there is no quorum (E12). */
+async function authorize(
+  { health, access }: MaintenanceParts,
+  context: CallContext | undefined,
+): Promise<{ readonly isCurrent: boolean }> {
+  const isCurrent = await health.syncIfAvailable();
+  access.permissions(context).requireRoot();
+  return { isCurrent };
 }

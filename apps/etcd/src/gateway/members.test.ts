@@ -32,6 +32,6 @@ it("a shutdown cancels a registration that is reading the list", async () => {
       yield* [];
     },
   };
-  const members = new Members({ client, peerUrl: "a" } as unknown as GatewayOptions, "cluster");
+  const members = new Members({ client, peerUrl: "a" } as unknown as GatewayOptions, "cluster", "process");
   await expect(members.register(shutdown.signal)).rejects.toThrow("shutting down");
 });

@@ -1,23 +1,34 @@
 import { withTimeout } from "@quorate/primitives";
-import { formatMax } from "../log/format.ts";
+import { type Peer, formatMax } from "../log/format.ts";
 import { timers } from "../log/timing.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { Member } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
 import type { GatewayOptions, Membership } from "./api.ts";
 import { idOf, membersPrefix } from "./namespace.ts";
+import { throwUnavailable } from "./replica.ts";
 
 /** The interval of {@link Members.register}. */
 export const registrationIntervalMs = 5_000;
-const ttlMs = 3 * registrationIntervalMs;
+/** A gateway that has not registered for this long is taken to have stopped. */
+export const registrationTtlMs: number = 3 * registrationIntervalMs;
 const listTimeoutMs = 500;
 const leaveTimeoutMs = 1_000;
 const codec = methods.memberList.response;
 
+interface Registration {
+  readonly id: bigint;
+  readonly url: string | undefined;
+  /** Absent or 0 before release 0.6.0. */
+  readonly processHash: bigint | undefined;
+  /** Changes each time that another gateway registers. */
+  readonly revision?: string;
+}
+
 /**
  * The gateways of a namespace. Each keeps a native key whose value is a member list with only itself. The key outlasts
  * the process, because some clients read the list only once. The revision in its header is the newest log format
- * that the gateway reads.
+ * that the gateway reads, and the member ID there is a hash of its process ID.
  */
 export class Members {
   readonly membership: Membership | undefined;
@@ -26,19 +37,22 @@ export class Members {
   readonly #key: string;
   readonly #self: Member;
   readonly #leavesOnStop: boolean;
+  readonly #timeoutMs: number;
+  readonly #own: Registration & { readonly processHash: bigint };
+  #registrations: readonly Registration[] = [];
   #others: readonly Member[] = [];
   #nodes: readonly Member[] = [];
   #outdated: readonly Member[] = [];
   #refreshing: Promise<void> | undefined;
 
-  constructor(
-    { client, namespace, name, peerUrl, clientUrls, memberId, membership, leavesOnStop = false }: GatewayOptions,
-    clusterId: string,
-  ) {
+  constructor(options: GatewayOptions, clusterId: string, processId: string) {
+    const { client, namespace, name, peerUrl, clientUrls, memberId, membership, leavesOnStop = false } = options;
+    this.#timeoutMs = options.timeoutMs ?? 7_000;
     this.membership = membership;
     this.#client = client;
     this.#leavesOnStop = leavesOnStop;
     this.#self = { id: memberId ?? idOf(peerUrl), name, peerUrls: [peerUrl], clientUrls, isLearner: false };
+    this.#own = { id: this.#self.id, url: peerUrl, processHash: idOf(processId) };
     this.#prefix = membersPrefix(namespace, clusterId);
     this.#key = this.#prefix + this.#self.id.toString(16);
   }
@@ -48,37 +62,56 @@ export class Members {
     return this.#others.flatMap(({ peerUrls }) => peerUrls);
   }
 
-  /** The ID of the gateway that others reach at this URL, as last read. */
-  idAt(url: string | undefined): bigint | undefined {
-    return [this.#self, ...this.#others].find(({ peerUrls }) => peerUrls[0] === url)?.id;
+  /** The URL of another gateway, as last read. */
+  urlOf(id: bigint): string | undefined {
+    return this.#registrations.find((each) => each.id === id)?.url;
+  }
+
+  /** The gateway of a process, as last read. A URL alone can be ambiguous, because every host has the same default. */
+  findProcess({ id, url }: Peer): Pick<Registration, "id" | "revision"> | undefined {
+    const [all, hash] = [[...this.#registrations, this.#own], idOf(id)];
+    return all.find(({ processHash }) => processHash === hash) ?? all.find((each) => each.url === url);
+  }
+
+  /** As last read. */
+  isLearner(id: bigint): boolean {
+    return this.#nodes.some((node) => node.id === id && node.isLearner === true);
+  }
+
+  /** The members, as last read. */
+  get known(): readonly Member[] {
+    const listed = new Map([this.#self, ...this.#others].map((gateway) => [gateway.id, gateway]));
+    for (const node of this.#nodes) listed.set(node.id, { ...node, clientUrls: listed.get(node.id)?.clientUrls ?? [] });
+    return [...listed.values()].toSorted((a, b) => Number(a.id - b.id));
   }
 
   /** Writes even if the key exists, so that an idle gateway notices full disks. */
   async register(signal: AbortSignal | undefined): Promise<void> {
-    const options = { signal, ...(this.#leavesOnStop && { ttlMs }) };
+    const options = { signal, ...(this.#leavesOnStop && { ttlMs: registrationTtlMs }) };
     await this.#client.put(
       this.#key,
-      codec.encode({ header: { revision: formatMax }, members: [this.#self] }),
+      codec.encode({ header: { revision: formatMax, memberId: this.#own.processHash }, members: [this.#self] }),
       options,
     );
     await this.#refresh(signal);
   }
 
   /** Falls back to the last known list, because clients ask for it to find another gateway when this one fails. */
-  async list(): Promise<readonly Member[]> {
-    // A read that began earlier may miss a change that has completed.
-    const refresh = (): Promise<void> => this.#refresh();
-    await withTimeout(timers, listTimeoutMs, Promise.resolve(this.#refreshing).then(refresh, refresh)).catch(
-      () => undefined,
-    );
-    const listed = new Map([this.#self, ...this.#others].map((gateway) => [gateway.id, gateway]));
-    for (const node of this.#nodes) listed.set(node.id, { ...node, clientUrls: listed.get(node.id)?.clientUrls ?? [] });
-    return [...listed.values()].toSorted((a, b) => Number(a.id - b.id));
+  list(): Promise<readonly Member[]> {
+    return this.listLatest(listTimeoutMs).catch(() => this.known);
+  }
+
+  /** Reflects every change that completed before the call (E12), and rejects without a quorum. */
+  async listLatest(timeoutMs: number = this.#timeoutMs): Promise<readonly Member[]> {
+    await withTimeout(timers, timeoutMs, this.#refreshAgain().catch(throwUnavailable), () => {
+      throw etcdError("timeout");
+    });
+    return this.known;
   }
 
   /** Rejects if a command of the newest format would stop a gateway (E7). */
   async requireUpgraded(): Promise<void> {
-    await this.#read(undefined);
+    await this.#refreshAgain();
     const names = this.#outdated.map(({ name, id }) => `${name} (${id.toString(16)})`).join(", ");
     if (names !== "")
       throw new EtcdError(9, `users, roles and alarms need release 0.5.0 on every member; upgrade or remove ${names}`);
@@ -92,6 +125,7 @@ export class Members {
     // A read that began earlier may still find the key.
     await this.#refreshing?.catch(() => undefined);
     this.#others = this.#others.filter((member) => member.id !== id);
+    this.#registrations = this.#registrations.filter((each) => each.id !== id);
     if (deleted === 0) throw etcdError("memberNotFound");
   }
 
@@ -101,17 +135,26 @@ export class Members {
     await this.#client.delete(this.#key, { timeoutMs: leaveTimeoutMs }).catch(() => undefined);
   }
 
+  /** A read that began earlier may miss a change that has completed. */
+  #refreshAgain(): Promise<void> {
+    const refresh = (): Promise<void> => this.#refresh();
+    return Promise.resolve(this.#refreshing).then(refresh, refresh);
+  }
+
   #refresh(signal?: AbortSignal): Promise<void> {
     return (this.#refreshing ??= this.#read(signal).finally(() => (this.#refreshing = undefined)));
   }
 
   async #read(signal: AbortSignal | undefined): Promise<void> {
     const [others, outdated]: [Member[], Member[]] = [[], []];
-    for await (const { key, value } of this.#client.list({ prefix: this.#prefix, signal })) {
+    const registrations: Registration[] = [];
+    for await (const { key, value, revision } of this.#client.list({ prefix: this.#prefix, signal })) {
       try {
         if (key === this.#key) continue;
         const { header, members } = codec.decode(value);
         others.push(...members);
+        for (const { id, peerUrls } of members)
+          registrations.push({ id, url: peerUrls[0], processHash: header?.memberId, revision });
         if ((header?.revision ?? 1) < formatMax) outdated.push(...members);
       } catch {
         // A stray key never expires, so failing on it would freeze the list.
@@ -121,6 +164,7 @@ export class Members {
     const obsolete = nodes === undefined ? [] : others.filter((gateway) => this.#isObsolete(gateway, nodes));
     this.#nodes = nodes ?? [];
     this.#others = others.filter((gateway) => !obsolete.includes(gateway));
+    this.#registrations = registrations.filter(({ id }) => !obsolete.some((gateway) => gateway.id === id));
     this.#outdated = outdated.filter((gateway) => !obsolete.includes(gateway));
     for (const { id } of obsolete) await this.#client.delete(this.#prefix + id.toString(16), { signal });
   }

@@ -54,6 +54,11 @@ export class Replica {
   /** Waits until the store has every committed write (E3). */
   async sync(): Promise<void> {
     await this.#log.sync().catch(throwEtcdError);
+    this.requireComplete();
+  }
+
+  /** Throws if the store has only a part of a migration. */
+  requireComplete(): void {
     const { migration } = this.store;
     if (migration !== undefined) throw new EtcdError(unavailable, `the migration from ${migration} has not finished`);
   }

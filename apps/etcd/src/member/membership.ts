@@ -4,14 +4,16 @@ import type { OpenNode } from "@quorate/node";
 import type { Membership } from "../gateway/api.ts";
 import { idOf } from "../gateway/namespace.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
+import type { NodeLog } from "./open-node.ts";
 import { type Roster, type RosterView, type Seat, hasRoomForVoter } from "./roster.ts";
 import { normalizePeerUrl } from "./settings.ts";
 
 const [invalidArgument, failedPrecondition] = [3, 9];
 const seatsMax = 64;
+const unhealthyReasons = new Set(["UNSAFE_RECONFIG", "MEMBER_UNREACHABLE", "NO_QUORUM"]);
 
 /** Performs etcd's member changes on the node's cluster. A learner is a standby. */
-export function createMembership(node: OpenNode, roster: Roster): Membership {
+export function createMembership(node: OpenNode, roster: Roster, log: NodeLog): Membership {
   return {
     async listMembers() {
       return (await roster.read()).seats.map((seat) => ({
@@ -31,7 +33,7 @@ export function createMembership(node: OpenNode, roster: Roster): Membership {
       });
       return { id, name: "", peerUrls: [peerUrl], clientUrls: [], isLearner };
     },
-    removeMember: (id) => removeMember(node, roster, id),
+    removeMember: (id) => removeMember(node, roster, id, log),
     async promoteMember(id) {
       const view = await roster.read();
       const seat = findSeat(view, id);
@@ -40,7 +42,7 @@ export function createMembership(node: OpenNode, roster: Roster): Membership {
         throw refusal("etcdserver: can only promote a learner member which is in sync with leader");
       if (!hasRoomForVoter(view.cluster))
         throw refusal("a cluster with a witness has at most two other members; remove a member first");
-      await node.addMember(seat.node.name, seat.peerUrl).catch(throwRefusal);
+      await node.addMember(seat.node.name, seat.peerUrl).catch(throwRefusal(`promote ${seat.node.name}`, log));
     },
     async updateMember({ id, peerUrls }) {
       const peerUrl = parsePeerUrls(peerUrls);
@@ -60,7 +62,7 @@ export function createMembership(node: OpenNode, roster: Roster): Membership {
   };
 }
 
-async function removeMember(node: OpenNode, roster: Roster, id: bigint): Promise<void> {
+async function removeMember(node: OpenNode, roster: Roster, id: bigint, log: NodeLog): Promise<void> {
   // If the member has just joined, this records its name, so that its admission ends with it.
   if (isUnsettled(findSeat(await roster.read(), id))) {
     await roster.update((admissions, view) => {
@@ -79,7 +81,7 @@ async function removeMember(node: OpenNode, roster: Roster, id: bigint): Promise
   await (successor === undefined || hasRoomForVoter(cluster)
     ? node.removeMember(leaving.name)
     : node.replaceMember(leaving.name, successor.name, successor.peerUrl, { role: "voter" })
-  ).catch(throwRefusal);
+  ).catch(throwRefusal(`remove ${leaving.name}`, log));
 }
 
 /** Whether the admission of a member does not have its name yet. */
@@ -108,6 +110,12 @@ function refusal(message: string): EtcdError {
   return new EtcdError(failedPrecondition, message);
 }
 
-function throwRefusal(error: unknown): never {
-  throw error instanceof QuorateError && error.outcome === "not-applied" ? refusal(error.message) : error;
+/** Clients retry when they see the exact text of etcd's error, so its cause can only go to the log. */
+function throwRefusal(action: string, log: NodeLog): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof QuorateError && error.outcome === "not-applied")) throw error;
+    if (!unhealthyReasons.has(error.reason)) throw refusal(error.message);
+    log({ level: "warn", message: `refusing to ${action}: ${error.message}` });
+    throw etcdError("unhealthy");
+  };
 }

@@ -1,6 +1,7 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { Entry } from "@quorate/client";
 import { createMembership } from "./membership.ts";
+import type { NodeLog } from "./open-node.ts";
 import { runNode } from "./run-node.ts";
 import type { NodeSettings } from "./settings.ts";
 import { type FromNode, type NodeCalls, type ToNode, cloneError } from "./thread-protocol.ts";
@@ -14,6 +15,8 @@ let calls: NodeCalls;
 function send(message: FromNode): void {
   port.postMessage(message, []);
 }
+
+const log: NodeLog = (entry) => send({ kind: "log", entry });
 
 /** Cloning would copy the whole buffer of which the value is a view, once in each thread. */
 function sendEntry(id: number, entry: Entry): void {
@@ -37,12 +40,12 @@ port.on("message", (message: ToNode) => {
 });
 
 await runNode(
-  { settings: workerData as NodeSettings, log: (entry) => send({ kind: "log", entry }), signal: stopping.signal },
+  { settings: workerData as NodeSettings, log, signal: stopping.signal },
   {
     onReady(node, roster, memberId) {
       calls = {
         ...node,
-        ...createMembership(node, roster),
+        ...createMembership(node, roster, log),
         list: (options) => collect(node.list(options)),
         listKeys: (options) => collect(node.listKeys(options)),
       };

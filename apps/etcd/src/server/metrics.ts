@@ -5,7 +5,8 @@ import { timers } from "../log/timing.ts";
 
 const gauges: readonly (readonly [name: string, field: keyof GatewayMetrics | "hasLeader", help: string])[] = [
   ["etcd_server_has_leader", "hasLeader", "Whether the gateway reaches a quorum of the cluster."],
-  ["etcd_server_is_leader", "isWriter", "Whether this gateway wrote the last log entry."],
+  ["etcd_server_is_leader", "isLeader", "Whether this gateway wrote the last log entry and reaches a quorum."],
+  ["etcd_server_is_learner", "isLearner", "Whether this member is a learner."],
   ["etcd_server_proposals_pending", "queuedCommands", "Writes that wait for the log."],
   ["etcd_server_proposals_committed_total", "position", "The last log entry that is known to be committed."],
   ["etcd_server_proposals_applied_total", "position", "The last applied log entry."],

@@ -44,6 +44,7 @@ const statuses = {
   noLeader: [14, "no leader"],
   stopped: [14, "server stopped"],
   timeout: [14, "request timed out"],
+  unhealthy: [14, "unhealthy cluster"],
   corrupt: [15, "corrupt cluster"],
   invalidToken: [16, "invalid auth token"],
 } as const;

@@ -212,6 +212,10 @@ export interface Member {
   readonly isLearner?: boolean;
 }
 
+export interface MemberListRequest {
+  readonly linearizable?: boolean;
+}
+
 export interface MemberListResponse extends Response {
   readonly members: readonly Member[];
 }
@@ -240,6 +244,7 @@ export interface StatusResponse extends Response {
   readonly raftAppliedIndex: number;
   readonly errors: readonly string[];
   readonly dbSizeInUse: number;
+  readonly isLearner?: boolean;
 }
 
 export interface MemberAddRequest {

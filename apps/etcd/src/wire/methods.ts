@@ -23,6 +23,7 @@ export interface Methods {
   readonly leaseKeepAlive: Method<wire.LeaseKeepAliveRequest, wire.LeaseKeepAliveResponse>;
   readonly leaseTimeToLive: Method<wire.LeaseTimeToLiveRequest, wire.LeaseTimeToLiveResponse>;
   readonly leaseLeases: Method<object, wire.LeaseLeasesResponse>;
+  /** The request is a {@link wire.MemberListRequest}, but released programs may pass anything to `Calls`. */
   readonly memberList: Method<object, wire.MemberListResponse>;
   readonly memberAdd: Method<wire.MemberAddRequest, wire.MemberAddResponse>;
   readonly memberRemove: Method<Pick<wire.Member, "id">, wire.MemberListResponse>;
@@ -91,7 +92,7 @@ export const methods: Methods = {
     "LeaseTimeToLiveResponse",
   ),
   leaseLeases: method("Lease/LeaseLeases", "lease/leases", "Empty", "LeaseLeasesResponse"),
-  memberList: method("Cluster/MemberList", "cluster/member/list", "Empty", "MemberListResponse"),
+  memberList: method("Cluster/MemberList", "cluster/member/list", "MemberListRequest", "MemberListResponse"),
   memberAdd: method("Cluster/MemberAdd", "cluster/member/add", "MemberAddRequest", "MemberAddResponse"),
   memberRemove: method("Cluster/MemberRemove", "cluster/member/remove", "MemberRemoveRequest", "MemberListResponse"),
   memberUpdate: method("Cluster/MemberUpdate", "cluster/member/update", "MemberUpdateRequest", "MemberListResponse"),

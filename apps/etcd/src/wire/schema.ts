@@ -87,6 +87,7 @@ message Member {
 message MemberAddRequest { repeated string peerURLs = 1; bool isLearner = 2; }
 message MemberAddResponse { ResponseHeader header = 1; Member member = 2; repeated Member members = 3; }
 message MemberUpdateRequest { uint64 ID = 1; repeated string peerURLs = 2; }
+message MemberListRequest { bool linearizable = 1; }
 message MemberListResponse { ResponseHeader header = 1; repeated Member members = 2; }
 message MemberRemoveRequest { uint64 ID = 1; }
 message EmptyResponse { ResponseHeader header = 1; }
@@ -96,6 +97,7 @@ message AlarmResponse { ResponseHeader header = 1; repeated AlarmMember alarms =
 message StatusResponse {
   ResponseHeader header = 1; string version = 2; int64 dbSize = 3; uint64 leader = 4; uint64 raftIndex = 5;
   uint64 raftTerm = 6; uint64 raftAppliedIndex = 7; repeated string errors = 8; int64 dbSizeInUse = 9;
+  bool isLearner = 10;
 }
 message MoveLeaderRequest { uint64 targetID = 1; }
 message HashKVRequest { int64 revision = 1; }
