@@ -36,7 +36,7 @@ export async function post({ url }: MemberPlan, route: string, request: object =
     headers,
     signal,
   });
-  const reply = JSON.parse((await response.text()).split("\n")[0]!);
+  const reply = JSON.parse((await response.text()).split("\n").at(0)!);
   return typeof reply.error === "object" ? reply.error : reply;
 }
 
@@ -50,7 +50,7 @@ async function describeStatus(members: readonly MemberPlan[], token?: string): P
   const claims = replies.filter(({ header, leader }) => leader === header?.member_id).map(({ leader }) => leader);
   return await Promise.all(
     replies.map(async ({ header, leader, isLearner = false, errors = [] }, index) => {
-      const metrics = await (await fetch(`${members[index]!.url}/metrics`)).text();
+      const metrics = await (await fetch(`${members.at(index)!.url}/metrics`)).text();
       const gauges = metrics.match(/(?<=^etcd_server_)(has_leader|is_leader|is_learner) \d/gm)!.toSorted();
       const other = claims.includes(leader) ? "other" : "gone";
       const named = leader === undefined ? "none" : leader === header?.member_id ? "self" : other;

@@ -19,9 +19,9 @@ async function openThree(options: Partial<GatewayOptions> = {}) {
 async function agreedLeader(...gateways: readonly Gateway[]): Promise<Gateway> {
   const leaders = gateways.filter(({ metrics }) => metrics.isLeader);
   expect(leaders.length).toBe(1);
-  const { header } = await call(leaders[0]!, "status", {});
+  const { header } = await call(leaders.at(0)!, "status", {});
   for (const gateway of gateways) expect((await call(gateway, "status", {})).leader).toBe(header.memberId);
-  return leaders[0]!;
+  return leaders.at(0)!;
 }
 
 it("replaces the dead leader of an idle namespace once, without a new revision", async () => {
@@ -88,9 +88,11 @@ it("agrees on a leader wherever a checkpoint ends the log", async () => {
   for (let count = 0; count < 8; count++) {
     await put(a, "k", 2_000);
     const started = await open("c", 3n);
-    const { leader } = await call(started, "status", {});
-    for (const gateway of [a, b]) expect(await call(gateway, "status", {})).toMatchObject({ leader });
-    expect(leader).not.toBe(0n);
+    expect((await call(started, "status", {})).leader).not.toBe(0n);
+    await advance(2_500);
+    const { position } = (await agreedLeader(a, b, started)).metrics;
+    await advance(2_500);
+    expect(a.metrics.position).toBe(position);
     await settle(started.close());
   }
 });
