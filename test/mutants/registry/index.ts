@@ -17,6 +17,7 @@ import { durability } from "./durability.ts";
 import { effectLimits } from "./effect-limits.ts";
 import { effects } from "./effects.ts";
 import { etcd } from "./etcd.ts";
+import { etcdStatus } from "./etcd-status.ts";
 import { failover } from "./failover.ts";
 import { failures } from "./failures.ts";
 import { forwarding } from "./forwarding.ts";
@@ -119,6 +120,7 @@ export const mutants: readonly Mutant[] = [
   ...limits,
   ...recovery,
   ...clientFaults,
+  ...etcdStatus,
   ...etcd,
 ];
 

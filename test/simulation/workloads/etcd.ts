@@ -62,7 +62,7 @@ export class EtcdWorkload implements Workload {
         this.#fleet.start(3);
       }
       await this.#load.read(this.#fleet.gateways.at(3)!);
-      return (await this.#load.findUnfinishedWork()) ?? this.#findDifference();
+      return (await this.#load.findUnfinishedWork()) ?? this.#findDifference() ?? (await this.#findLeaderConflict());
     } catch (error) {
       this.#fleet.classify(error);
       return String(error);
@@ -95,6 +95,17 @@ export class EtcdWorkload implements Workload {
       return `revisions ${compactRevision} to ${revision} in ${sizeBytes} bytes`;
     });
     return new Set(states).size === 1 ? undefined : `the gateways differ: ${states.join(", ")}`;
+  }
+
+  /** After the faults, every status names the one gateway whose metric says that it leads (E12). */
+  async #findLeaderConflict(): Promise<string | undefined> {
+    const { gateways } = this.#fleet;
+    const statuses = await Promise.all(gateways.map((gateway) => gateway.call("status", {})));
+    const claims = statuses.filter((_, index) => gateways[index]?.gateway?.metrics.isLeader);
+    const isAgreed = claims.length === 1 && statuses.every(({ leader }) => leader === claims[0]?.header.memberId);
+    return isAgreed
+      ? undefined
+      : `${claims.length} gateways lead, and they name ${statuses.map(({ leader }) => leader).join(", ")}`;
   }
 
   /** The limit depends on the data, and not on the number of writes or faults. A sweep collects what faults left. */
