@@ -44,7 +44,7 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   RECONFIG_IN_PROGRESS: "Another membership change is running. Check `reconfig status`",
   RECONFIG_ABORTED: "The change was rolled back. Check `reconfig status`, then retry",
   EPOCH_MISMATCH: "Another change or a backup came first. Check `member list`",
-  UNSAFE_RECONFIG: "Restore the missing member, or pass `--allow-degraded`",
+  UNSAFE_RECONFIG: "Repair the named member, link or disk, or pass `--allow-degraded`",
   CORRUPT: "The node's [store is damaged](../operations/troubleshooting.md#damaged-store)",
   INTERNAL: "A bug, with the outcome `unknown`. Search the log for the id in the message",
 };

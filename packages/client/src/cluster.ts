@@ -89,17 +89,33 @@ export interface Progress {
   readonly silent?: readonly string[];
   /** In phase `DONE`: the cluster's storage format level. Nodes of release 0.1.0 do not report it. */
   readonly level?: number;
+  /** In phase `DONE` of a dry run: what the change would do. Nodes up to release 0.5.0 do not report it. */
+  readonly preview?: ChangePreview;
+}
+
+/** What a membership change would do. */
+export interface ChangePreview {
+  /** How many more members can fail before the cluster stops serving, given the current links and disks. */
+  readonly failuresToleratedBefore: number;
+  /** The same for the new members. */
+  readonly failuresToleratedAfter: number;
+  /** The names of the voters that would receive a copy of the data. */
+  readonly copyTo: readonly string[];
+  /** The estimated number of keys that each of them would receive, including internal and recently deleted keys. */
+  readonly keysToCopy: number;
+  /** The size of that data on the coordinator's disk. Absent if it is unknown. */
+  readonly bytesToCopy?: number;
 }
 
 /** Options for a membership change. `timeoutMs` defaults to ten minutes. */
 export interface ChangeOptions extends CallOptions {
   /** Rejects with `EPOCH_MISMATCH` unless the current configuration has this epoch. */
   readonly expectedEpoch?: number | undefined;
-  /** Probes the nodes and validates the change without applying it. */
+  /** Probes the nodes and validates the change without applying it. The result has a `preview`. */
   readonly dryRun?: boolean | undefined;
   /**
-   * Applies the change even if a new member would be missing data, or if one more failure would then cost the cluster
-   * its quorum. By default such a change is rejected or aborted, and the old member set stays in effect.
+   * Applies the change even if a new member would be missing data, or if failed members, links or disks make it
+   * unsafe. By default such a change is rejected or aborted, and the old member set stays in effect.
    */
   readonly allowDegraded?: boolean | undefined;
   /**
@@ -319,8 +335,19 @@ export function roleAndZoneOf({ role, zone }: Pick<MemberReceived, "role" | "zon
   return { ...(role === "" ? {} : { role: role as MemberRole }), ...(zone === "" ? {} : { zone }) };
 }
 
+function previewOf(received: NonNullable<ChangeProgressReceived["preview"]>): ChangePreview {
+  const { failuresToleratedBefore = 0, failuresToleratedAfter = 0, copyTo, keysToCopy, bytesToCopy } = received;
+  return {
+    failuresToleratedBefore,
+    failuresToleratedAfter,
+    copyTo,
+    keysToCopy: parseUint64(keysToCopy),
+    ...(bytesToCopy !== undefined && { bytesToCopy: parseUint64(bytesToCopy) }),
+  };
+}
+
 function progressOf(received: ChangeProgressReceived): Progress {
-  const { phase, keysDone, keysTotal, bytesDone, epoch, silent, level } = received;
+  const { phase, keysDone, keysTotal, bytesDone, epoch, silent, level, preview } = received;
   return {
     phase,
     keysDone: parseUint64(keysDone),
@@ -328,6 +355,7 @@ function progressOf(received: ChangeProgressReceived): Progress {
     bytesDone: parseUint64(bytesDone),
     epoch: parseUint64(epoch),
     ...(silent.length === 0 ? {} : { silent }),
+    ...(preview && { preview: previewOf(preview) }),
     ...(level === "0" ? {} : { level: parseUint64(level) }),
   };
 }

@@ -11,6 +11,7 @@ export type { Auth, AuthChange, Identity, Permission, Role, User } from "./users
 export { type Client, connect, type ConnectedClient, type ConnectOptions } from "./client.ts";
 export type {
   ChangeOptions,
+  ChangePreview,
   Member,
   MemberRole,
   Members,

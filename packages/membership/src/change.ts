@@ -1,4 +1,5 @@
 import type { Ballot, StoreId } from "@quorate/synod";
+import type { ChangeAssessment } from "./assessment.ts";
 import type { Configuration, ConfigurationId, ConfigurationEntry, Member, NodeId } from "./configuration.ts";
 import type { Role } from "./roles.ts";
 
@@ -74,6 +75,11 @@ export interface Progress {
   readonly target: readonly NodeId[];
   /** In the phase DONE, the new members that have not adopted the configuration yet, if any. */
   readonly silent?: readonly NodeId[];
+  /** In the phase DONE of a dry run that the host has assessed, what the change would do. */
+  readonly preview?: Pick<ChangeAssessment, "failuresTolerated"> & {
+    /** The voters that would receive a copy of the data. */
+    readonly copyTo: readonly NodeId[];
+  };
 }
 
 /** Timeouts, in milliseconds, and rate limits of a membership change. Safety does not depend on them. */

@@ -12,6 +12,8 @@ export {
   truncateHistory,
 } from "./history.ts";
 export { copyKeysMax } from "./coordinator/catch-up.ts";
+export type { AssessedEvent, ChangeAssessment, ProposedChange } from "./assessment.ts";
+export { pendingAssessment } from "./coordinator/assessing.ts";
 export { joiningMembersOf } from "./commit-rule.ts";
 export type {
   ChangeEvent,

@@ -222,12 +222,12 @@ function createVotingParts(
   onFatal: Dependencies["onFatal"],
   core: () => Core,
 ): VotingParts {
-  const { node, transport, clock, random, limits, observe, failpoint, delays } = options;
+  const { node, transport, clock, random, limits, observe, failpoint, delays, changeAssessor } = options;
   const acceptor = createAcceptor(options, opened, onFatal, core);
   const { self, process, host } = acceptor;
   const { roundMs, frameBytesMax, pageBytesMax } = limits;
   // Only declared options are passed on, so that an unknown one cannot override a limit of the same name.
-  const injected = { store: options.store, clock, random, limits, observe, failpoint, delays };
+  const injected = { store: options.store, clock, random, limits, observe, failpoint, delays, changeAssessor };
   const base = { ...injected, ...acceptor, roundMs, frameBytesMax, pageBytesMax, isNew: opened.isNew, onFatal };
   const from = { node, store: self, process };
   const completeHeader = (header: FrameHeader): Omit<Frame, "messages"> => {

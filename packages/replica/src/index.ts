@@ -1,4 +1,5 @@
 export type { Applied, Change, Current, Decision } from "./api/change.ts";
+export type { ChangeAssessor } from "./api/change-assessor.ts";
 export type { Command, Commands } from "./api/command.ts";
 export type { BackupSnapshot, BackupSnapshotEntry } from "./api/backup-snapshot.ts";
 export type { Delays, SlowOperation, SlowStep } from "./api/delays.ts";

@@ -12,6 +12,7 @@ import type { BackupPart as _quorate_v1_BackupPart, BackupPart__Output as _quora
 import type { BackupRequest as _quorate_v1_BackupRequest, BackupRequest__Output as _quorate_v1_BackupRequest__Output } from './quorate/v1/BackupRequest.ts';
 import type { CertificateFacts as _quorate_v1_CertificateFacts, CertificateFacts__Output as _quorate_v1_CertificateFacts__Output } from './quorate/v1/CertificateFacts.ts';
 import type { ChangeOptions as _quorate_v1_ChangeOptions, ChangeOptions__Output as _quorate_v1_ChangeOptions__Output } from './quorate/v1/ChangeOptions.ts';
+import type { ChangePreview as _quorate_v1_ChangePreview, ChangePreview__Output as _quorate_v1_ChangePreview__Output } from './quorate/v1/ChangePreview.ts';
 import type { ChangeProgress as _quorate_v1_ChangeProgress, ChangeProgress__Output as _quorate_v1_ChangeProgress__Output } from './quorate/v1/ChangeProgress.ts';
 import type { ClusterClient as _quorate_v1_ClusterClient, ClusterDefinition as _quorate_v1_ClusterDefinition } from './quorate/v1/Cluster.ts';
 import type { Collection as _quorate_v1_Collection, Collection__Output as _quorate_v1_Collection__Output } from './quorate/v1/Collection.ts';
@@ -99,6 +100,7 @@ export interface ProtoGrpcType {
       BackupRequest: MessageTypeDefinition<_quorate_v1_BackupRequest, _quorate_v1_BackupRequest__Output>
       CertificateFacts: MessageTypeDefinition<_quorate_v1_CertificateFacts, _quorate_v1_CertificateFacts__Output>
       ChangeOptions: MessageTypeDefinition<_quorate_v1_ChangeOptions, _quorate_v1_ChangeOptions__Output>
+      ChangePreview: MessageTypeDefinition<_quorate_v1_ChangePreview, _quorate_v1_ChangePreview__Output>
       ChangeProgress: MessageTypeDefinition<_quorate_v1_ChangeProgress, _quorate_v1_ChangeProgress__Output>
       Cluster: SubtypeConstructor<typeof grpc.Client, _quorate_v1_ClusterClient> & { service: _quorate_v1_ClusterDefinition }
       Collection: MessageTypeDefinition<_quorate_v1_Collection, _quorate_v1_Collection__Output>

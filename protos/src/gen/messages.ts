@@ -34,6 +34,7 @@ export type { BackupRequest, BackupRequest__Output as BackupRequestReceived } fr
 export type { Ballot, Ballot__Output as BallotReceived } from "./quorate/v1/Ballot.ts";
 export type { CertificateFacts, CertificateFacts__Output as CertificateFactsReceived } from "./quorate/v1/CertificateFacts.ts";
 export type { ChangeOptions, ChangeOptions__Output as ChangeOptionsReceived } from "./quorate/v1/ChangeOptions.ts";
+export type { ChangePreview, ChangePreview__Output as ChangePreviewReceived } from "./quorate/v1/ChangePreview.ts";
 export type { ChangeProgress, ChangeProgress__Output as ChangeProgressReceived } from "./quorate/v1/ChangeProgress.ts";
 export type { Chosen, Chosen__Output as ChosenReceived } from "./quorate/v1/Chosen.ts";
 export type { ClaimedEffect, ClaimedEffect__Output as ClaimedEffectReceived } from "./quorate/v1/ClaimedEffect.ts";

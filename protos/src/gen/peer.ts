@@ -9,6 +9,7 @@ import type { Announcement as _quorate_v1_Announcement, Announcement__Output as 
 import type { Attempted as _quorate_v1_Attempted, Attempted__Output as _quorate_v1_Attempted__Output } from './quorate/v1/Attempted.ts';
 import type { Ballot as _quorate_v1_Ballot, Ballot__Output as _quorate_v1_Ballot__Output } from './quorate/v1/Ballot.ts';
 import type { ChangeOptions as _quorate_v1_ChangeOptions, ChangeOptions__Output as _quorate_v1_ChangeOptions__Output } from './quorate/v1/ChangeOptions.ts';
+import type { ChangePreview as _quorate_v1_ChangePreview, ChangePreview__Output as _quorate_v1_ChangePreview__Output } from './quorate/v1/ChangePreview.ts';
 import type { ChangeProgress as _quorate_v1_ChangeProgress, ChangeProgress__Output as _quorate_v1_ChangeProgress__Output } from './quorate/v1/ChangeProgress.ts';
 import type { Chosen as _quorate_v1_Chosen, Chosen__Output as _quorate_v1_Chosen__Output } from './quorate/v1/Chosen.ts';
 import type { ClusterClient as _quorate_v1_ClusterClient, ClusterDefinition as _quorate_v1_ClusterDefinition } from './quorate/v1/Cluster.ts';
@@ -92,6 +93,7 @@ export interface ProtoGrpcType {
       Attempted: MessageTypeDefinition<_quorate_v1_Attempted, _quorate_v1_Attempted__Output>
       Ballot: MessageTypeDefinition<_quorate_v1_Ballot, _quorate_v1_Ballot__Output>
       ChangeOptions: MessageTypeDefinition<_quorate_v1_ChangeOptions, _quorate_v1_ChangeOptions__Output>
+      ChangePreview: MessageTypeDefinition<_quorate_v1_ChangePreview, _quorate_v1_ChangePreview__Output>
       ChangeProgress: MessageTypeDefinition<_quorate_v1_ChangeProgress, _quorate_v1_ChangeProgress__Output>
       Chosen: MessageTypeDefinition<_quorate_v1_Chosen, _quorate_v1_Chosen__Output>
       Cluster: SubtypeConstructor<typeof grpc.Client, _quorate_v1_ClusterClient> & { service: _quorate_v1_ClusterDefinition }

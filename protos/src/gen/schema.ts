@@ -327,6 +327,9 @@ export const schema: Namespace = {
               }
             },
             "ChangeProgress": {
+              "oneofs": {
+                "_preview": { "oneof": [ "preview" ] }
+              },
               "fields": {
                 "phase": { "type": "Phase", "id": 1 },
                 "keysDone": { "type": "uint64", "id": 2 },
@@ -334,11 +337,42 @@ export const schema: Namespace = {
                 "epoch": { "type": "uint64", "id": 4 },
                 "bytesDone": { "type": "uint64", "id": 5 },
                 "silent": { "rule": "repeated", "type": "string", "id": 6 },
-                "level": { "type": "uint64", "id": 7 }
+                "level": { "type": "uint64", "id": 7 },
+                "preview": {
+                  "type": "ChangePreview",
+                  "id": 8,
+                  "options": { "proto3_optional": true }
+                }
               },
               "nested": {
                 "Phase": {
                   "values": { "PHASE_UNSPECIFIED": 0, "PROBING": 1, "JOINT": 2, "CATCH_UP": 3, "COMMITTING": 4, "ADOPTING": 5, "DONE": 6, "ABORTED": 7 }
+                }
+              }
+            },
+            "ChangePreview": {
+              "oneofs": {
+                "_failuresToleratedBefore": { "oneof": [ "failuresToleratedBefore" ] },
+                "_failuresToleratedAfter": { "oneof": [ "failuresToleratedAfter" ] },
+                "_bytesToCopy": { "oneof": [ "bytesToCopy" ] }
+              },
+              "fields": {
+                "failuresToleratedBefore": {
+                  "type": "uint32",
+                  "id": 1,
+                  "options": { "proto3_optional": true }
+                },
+                "failuresToleratedAfter": {
+                  "type": "uint32",
+                  "id": 2,
+                  "options": { "proto3_optional": true }
+                },
+                "copyTo": { "rule": "repeated", "type": "string", "id": 3 },
+                "keysToCopy": { "type": "uint64", "id": 4 },
+                "bytesToCopy": {
+                  "type": "uint64",
+                  "id": 5,
+                  "options": { "proto3_optional": true }
                 }
               }
             },

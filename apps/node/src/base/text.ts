@@ -14,3 +14,10 @@ export function describeType(value: unknown): string {
 export function firstLineOf(error: unknown): string {
   return messageOf(error).split("\n", 1)[0] ?? "";
 }
+
+/** Formats a size with a binary unit. */
+export function formatSize(bytes: number): string {
+  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power]}`;
+}

@@ -90,11 +90,12 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   UNIMPLEMENTED: "this node runs an older release; upgrade it, or use another endpoint",
   MEMBER_OUTDATED: "upgrade the named nodes to the release that the others run, then retry",
   LAST_MEMBER: "a cluster must have at least one member; add another one first",
-  UNSAFE_RECONFIG: "first restart, remove or replace the members that are down; `quorate doctor` lists them",
+  UNSAFE_RECONFIG:
+    "first repair the named links or disks, or restart, remove or replace those members; `quorate doctor` lists the problems",
   RANGE_CHANGED: "retry when the keys change less often, or omit --snapshot",
   RECONFIG_IN_PROGRESS:
     "wait for the current membership change (`quorate reconfig status`) or abort it (`quorate reconfig abort`)",
-  RECONFIG_ABORTED: "find out why the named member did not respond, then retry",
+  RECONFIG_ABORTED: "check the named member, link or disk, then retry",
   NO_QUORUM: "restore a majority of the members; `quorate doctor` shows which are down, and how to recover",
   NOT_READY: "wait until the node is ready, or use another endpoint",
   DRAINING: "the node is shutting down; use another endpoint",

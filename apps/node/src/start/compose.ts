@@ -20,6 +20,7 @@ import {
   monitorHealth,
 } from "@quorate/services/internal";
 import { parseListenUrl } from "@quorate/services/values";
+import { measureStore } from "../base/store-size.ts";
 import { createHostExaminer } from "../diagnostics/host.ts";
 import { describeTrust } from "../diagnostics/security.ts";
 import { createRotatingLookup } from "../net/addresses.ts";
@@ -201,6 +202,7 @@ function createHostDiagnostics(
     host: createHostExaminer({ directory, valueBytesMax, hasMachines: needsSandbox(code) }),
     certificates: () => describeCertificates(certificates, ownAddress()),
     trust: () => describeTrust(certificates, Date.now()),
+    storeBytes: () => measureStore(directory),
     unreached: () => peers.peerStates(status()).flatMap(([address, up]) => (up ? [] : [address])),
   };
 }

@@ -9,7 +9,11 @@ export type Obstacle =
   | { readonly kind: "missing-machines"; readonly machines: readonly string[] }
   /** A member has the standby's name or address. The standby can only replace that member. */
   | { readonly kind: "conflict"; readonly member: Member }
-  | { readonly kind: "unreachable" | "unobserved" | "never-promote" | "disk-full" }
+  | {
+      readonly kind: "unreachable" | "unobserved" | "never-promote" | "disk-full";
+      /** Set if the standby counts as unreachable because it cannot complete a write in time. */
+      readonly isDiskSlow?: true;
+    }
   | { readonly kind: "backoff"; readonly waitMs: number };
 
 /** Returns why a standby cannot join the members that remain; undefined if it can. */
@@ -25,6 +29,7 @@ export function findPromotionObstacle(
     membersOf(view.configuration).find(({ store }) => store === candidate.store) ??
     remaining.find(({ node, address }) => node === candidate.node || address === candidate.address);
   if (member !== undefined) return { kind: "conflict", member };
+  if (view.slow?.includes(candidate.store)) return { kind: "unreachable", isDiskSlow: true };
   const { state } = nodeHealthOf(view, candidate.store);
   if (state !== "reachable") return { kind: state === "unknown" ? "unobserved" : state };
   if (view.full?.includes(candidate.store)) return { kind: "disk-full" };
@@ -40,15 +45,17 @@ export function findPromotionObstacle(
 /**
  * Returns the standbys that can join the remaining members, sorted so that those in the zone with the fewest members
  * come first (G7). A witness counts as a member of its zone, because the cluster must not lose it together with a
- * voter.
+ * voter. Standbys with a broken link to a member come last, because they would add no fault tolerance (R31).
  */
 export function rankCandidates(view: AutopilotView, remaining: readonly Member[]): readonly Candidate[] {
   // A standby without a zone could be in any zone, so it ranks behind a standby in a zone that has no members.
   const zoneSizeOf = ({ zone }: Candidate): number =>
     countMembersInZone(view, remaining, zone) + (zone === undefined ? 0.5 : 0);
+  const linksOf = ({ store }: Candidate): number =>
+    remaining.filter((member) => hasReached(view.observations, member.store, store)).length;
   return view.candidates
     .filter((candidate) => findPromotionObstacle(view, candidate, remaining) === undefined)
-    .toSorted((a, b) => zoneSizeOf(a) - zoneSizeOf(b) || compareByCodePoint(a.node, b.node));
+    .toSorted((a, b) => linksOf(b) - linksOf(a) || zoneSizeOf(a) - zoneSizeOf(b) || compareByCodePoint(a.node, b.node));
 }
 
 /** Returns the voters, sorted so that those in the zone with the most members come first. */

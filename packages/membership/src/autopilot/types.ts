@@ -53,6 +53,8 @@ export interface AutopilotView {
   readonly leaving: readonly StoreId[];
   /** The members and standbys whose disks were full in the latest round of health probes. */
   readonly full?: readonly StoreId[];
+  /** The standbys whose disks are slow or hung. */
+  readonly slow?: readonly StoreId[];
   /** The observations of the members that reported in the latest round of health probes. */
   readonly observations: readonly Observation[];
   /**

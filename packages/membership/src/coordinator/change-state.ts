@@ -1,4 +1,5 @@
 import type { StoreId } from "@quorate/synod";
+import type { ChangeAssessment } from "../assessment.ts";
 import type {
   ChangeLimits,
   ChangeResult,
@@ -52,6 +53,8 @@ export interface Probing {
   readonly reached: ReadonlySet<StoreId>;
   /** The nodes that have answered, but whose disks are full. */
   readonly full?: ReadonlySet<StoreId>;
+  /** The host's latest assessment of the new members. */
+  readonly assessment?: ChangeAssessment;
   /** The last error for each address that has not answered. */
   readonly silences: ReadonlyMap<string, string>;
 }
@@ -117,6 +120,8 @@ export interface Committing {
   readonly kind: "commit";
   /** The stores that have answered since the catch-up completed. */
   readonly answered: ReadonlySet<StoreId>;
+  /** The host's latest assessment of the new members since then. */
+  readonly assessment?: ChangeAssessment;
   /** When the catch-up completed. */
   readonly sinceMs: number;
 }
@@ -272,6 +277,8 @@ export interface ChangeState {
    * (R31).
    */
   readonly allowDegraded: boolean;
+  /** Whether the host assesses the health of the new members (R31). */
+  readonly isAssessed?: boolean | undefined;
   /** The latest time that the host passed in. */
   readonly nowMs: number;
   /** The retry state of each outstanding effect. */

@@ -1,5 +1,7 @@
 import { backoffMs } from "@quorate/primitives";
 import { type StoreId, assert } from "@quorate/synod";
+import type { AssessedEvent } from "../assessment.ts";
+import { recordAssessment } from "./assessing.ts";
 import { copyKeysMax } from "./catch-up.ts";
 import type { ChangeEvent, ChangeLimits, ChangeRequest, ConfigurationIds, Effect, Progress } from "../change.ts";
 import { assertInvariants } from "./change-check.ts";
@@ -48,6 +50,11 @@ interface CoordinatorOptions {
   readonly limits: ChangeLimits;
   /** The current time in milliseconds, from the same clock as in all later steps. */
   readonly now: number;
+  /**
+   * Whether the host serves `pendingAssessment` after each step. Otherwise the coordinator judges fault tolerance by the
+   * responses that it receives itself (R31).
+   */
+  readonly isAssessed?: boolean | undefined;
 }
 
 /** Options for {@link beginChange}. */
@@ -134,7 +141,7 @@ export function resumeChange(options: ResumeChange): ChangeStep {
  * Advances a change by one event. Events that do not apply to the current step are ignored, as are all events after
  * `finish`.
  */
-export function stepChange(state: ChangeState, event: ChangeEvent, now: number): ChangeStep {
+export function stepChange(state: ChangeState, event: ChangeEvent | AssessedEvent, now: number): ChangeStep {
   if (state.stage.kind === "finished") return { state, effects: [] };
   assertInvariants(state, state);
   const nowMs = Math.max(state.nowMs, now);
@@ -149,15 +156,26 @@ export function stepChange(state: ChangeState, event: ChangeEvent, now: number):
 }
 
 function startCoordinator(options: BeginChange | ResumeChange, stage: ChangeStage): ChangeStep {
-  const { self, ids, limits, now } = options;
+  const { self, ids, limits, now, isAssessed } = options;
   const { allowDegraded = false } = "request" in options ? options.request : options;
   const asked = new Map<string, RetryState>();
-  const state: ChangeState = { stage, self, ids, limits, allowDegraded, nowMs: now, asked, reported: undefined };
+  const state: ChangeState = {
+    stage,
+    self,
+    ids,
+    limits,
+    allowDegraded,
+    isAssessed,
+    nowMs: now,
+    asked,
+    reported: undefined,
+  };
   assertInvariants(state, state);
   return emitEffects(advance(state));
 }
 
-function applyEvent(state: ChangeState, event: ChangeEvent): ChangeStage {
+function applyEvent(state: ChangeState, event: ChangeEvent | AssessedEvent): ChangeStage {
+  if (event.kind === "assessed") return recordAssessment(state, event);
   const { stage } = state;
   switch (stage.kind) {
     case "probing":

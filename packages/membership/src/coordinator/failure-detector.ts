@@ -1,4 +1,5 @@
 import { type StoreId, majority } from "@quorate/synod";
+import { isApproval } from "../assessment.ts";
 import { type ChangeStage, type ChangeState, type InJoint, requiredCopyTargets } from "./change-state.ts";
 import { membersBlockingCommit, joiningMembersOf } from "../commit-rule.ts";
 import { type Member, findMember, storesIn } from "../configuration.ts";
@@ -38,6 +39,11 @@ export function awaitedMembers(state: ChangeState, { link, task }: InJoint): rea
   return membersBlockingCommit(link.configuration, { responded: task.answered, hasTimedOut });
 }
 
+/** Whether the commit must wait for the host to approve the new members (R31). */
+export function awaitsApproval({ isAssessed, allowDegraded }: ChangeState, { task }: InJoint): boolean {
+  return isAssessed === true && !allowDegraded && task.kind === "commit" && !isApproval(task.assessment);
+}
+
 /** Returns the reason to abort the change (R10, R31), or undefined if it can continue. */
 export function findAbortReason(state: ChangeState, stage: InJoint): string | undefined {
   const { reachMs } = state.limits;
@@ -69,10 +75,11 @@ function detectStalledCopy(
     : `because ${formatNodes(stalled)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
 }
 
-/** Returns the reason to abort if members that the commit needs have not responded for `reachMs`. */
+/** Returns the reason to abort if an objection or unresponsive members have blocked the commit for `reachMs`. */
 function detectLostFaultTolerance(state: ChangeState, stage: InJoint): string | undefined {
   const { task } = stage;
   if (task.kind !== "commit" || state.nowMs - task.sinceMs < state.limits.reachMs) return undefined;
+  if (task.assessment?.objection !== undefined) return `because ${task.assessment.objection}`;
   const missing = awaitedMembers(state, stage);
   return missing.length === 0
     ? undefined

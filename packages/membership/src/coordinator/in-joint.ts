@@ -22,7 +22,7 @@ import {
   membersOf,
 } from "../configuration.ts";
 import { beginLeaving, asJointSuccessor } from "./leave-joint.ts";
-import { awaitedMembers, recordResponse, findAbortReason } from "./failure-detector.ts";
+import { awaitedMembers, awaitsApproval, recordResponse, findAbortReason } from "./failure-detector.ts";
 import { finishAsUnknown } from "./outcome.ts";
 
 /** Enters the joint stage. Once the joint configuration is chosen, only a successor can end the change. */
@@ -105,7 +105,7 @@ function taskEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
     case "fill":
       return bulkCopyEffects(state, stage, task);
     case "commit":
-      if (awaitedMembers(state, stage).length > 0) return [];
+      if (awaitedMembers(state, stage).length > 0 || awaitsApproval(state, stage)) return [];
       return [{ kind: "decide", from: configuration.id, to: leaveJoint(configuration, ids.stable) }];
     case "abort":
       return [{ kind: "decide", from: configuration.id, to: abortJoint(configuration, ids.aborted) }];

@@ -7,7 +7,13 @@ import { noFaultToleranceMessage } from "./failure-detector.ts";
 import { acceptDisplacedMembers } from "./displaced.ts";
 import { validateProbeResponse, listsSameMembers } from "../plan.ts";
 import { majorityOfVoters, suspendedIn, votersIn } from "../roles.ts";
-import { concurrentChangeRejection, finishChange, formatNodes, rejectChange, finishUnchanged } from "./outcome.ts";
+import { concurrentChangeRejection, createFinalStage, formatNodes, rejectChange, finishUnchanged } from "./outcome.ts";
+
+/**
+ * An objection is final after this fraction of `probeMs`. By default that is long enough for a peer to reconnect, and the
+ * reason still reaches a client whose timeout is 5 s, such as etcdctl.
+ */
+const objectionFraction = 0.8;
 
 /** Handles one event in the probing stage. */
 export function handleProbingEvent(state: ChangeState, stage: Probing, event: ChangeEvent): ChangeStage {
@@ -41,9 +47,18 @@ export function handleProbingEvent(state: ChangeState, stage: Probing, event: Ch
 /** Advances once all required nodes have responded, and fails on timeout. */
 export function advanceProbing(state: ChangeState, probing: Probing): ChangeStage {
   const hasTimedOut = state.nowMs - probing.sinceMs >= state.limits.probeMs;
-  const stage = hasTimedOut ? acceptDisplacedMembers(probing) : probing;
+  // A stage that keeps waiting must be returned as the same object.
+  const stage = hasTimedOut && unansweredTargets(probing).length > 0 ? acceptDisplacedMembers(probing) : probing;
+  const isAssessed = membersToAssess(state, stage) !== undefined;
   const missing =
-    checkRequiredResponses(stage) ?? (state.allowDegraded ? undefined : checkFaultTolerance(stage, hasTimedOut));
+    checkRequiredResponses(stage) ??
+    (state.allowDegraded || isAssessed ? undefined : checkFaultTolerance(stage, hasTimedOut));
+  const objection = stage.assessment?.objection;
+  // The objection names the link or the disk because of which a member does not answer.
+  if (objection !== undefined && (missing === undefined || missing.reason === "UNSAFE_RECONFIG"))
+    return state.nowMs - stage.sinceMs >= objectionFraction * state.limits.probeMs
+      ? rejectChange(state, { reason: "UNSAFE_RECONFIG", detail: objection })
+      : stage;
   if (missing !== undefined) return hasTimedOut ? rejectChange(state, missing) : stage;
   const members = targetMembers(stage);
   const diskRejection = checkJoiningDiskSpace(stage, members);
@@ -51,9 +66,27 @@ export function advanceProbing(state: ChangeState, probing: Probing): ChangeStag
   const problem = validateMembers(members);
   if (problem !== undefined)
     return rejectChange(state, { reason: "STORE_MISMATCH", detail: `invalid member list: ${problem}` });
-  if (stage.probesOnly) return finishChange(state, { kind: "done", link: stage.current });
+  if (isAssessed && stage.assessment === undefined) return stage;
+  if (stage.probesOnly) return finishProbe(state, stage);
   const joint = enterJoint(stage.current.configuration, members, state.ids.joint);
   return { kind: "entering", current: stage.current, joint, aborting: false, sinceMs: state.nowMs };
+}
+
+/** Returns the new members once all are identified, if the host must assess them before the change starts. */
+export function membersToAssess(state: ChangeState, stage: Probing): readonly Member[] | undefined {
+  // The dry run of a forced change still reports the tolerated failures.
+  if (state.isAssessed !== true || (state.allowDegraded && !stage.probesOnly)) return undefined;
+  return unansweredTargets(stage).length > 0 || isUnchanged(stage) ? undefined : targetMembers(stage);
+}
+
+function finishProbe(state: ChangeState, stage: Probing): ChangeStage {
+  const { current, assessment } = stage;
+  const joining = joiningMembersOf({ old: current.configuration.members, new: targetMembers(stage) });
+  const preview = {
+    failuresTolerated: assessment?.failuresTolerated,
+    copyTo: votersIn(joining).map(({ node }) => node),
+  };
+  return createFinalStage({ kind: "done", link: current }, { ...progressOf(state), ...(assessment && { preview }) });
 }
 
 /** Returns the probes for targets that have not responded, and the heartbeats for current members. */
@@ -124,7 +157,7 @@ function checkRequiredResponses(stage: Probing): ChangeRejection | undefined {
 
 /**
  * Returns a rejection if the change removes a healthy member, keeps an unresponsive one, and could tolerate no further
- * failure (R31).
+ * failure (R31). It applies only if the host does not assess the change.
  */
 function checkFaultTolerance(stage: Probing, hasTimedOut: boolean): ChangeRejection | undefined {
   const sets = { old: stage.current.configuration.members, new: targetMembers(stage) };

@@ -1,3 +1,4 @@
+import type { Member } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Placement } from "./placement.ts";
 
@@ -31,6 +32,11 @@ export interface PeerChannel {
    * member.
    */
   ask?(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined>;
+  /**
+   * Like {@link PeerChannel.ask}, but also for a probed node with a blank store, whose `ChangeAssessor` serves the request.
+   * Resolves with "declined" if the node does not serve it, for example because it runs an older release.
+   */
+  askNode?(node: Member, request: Uint8Array, deadline: number): Promise<Uint8Array | "declined" | undefined>;
   /** Excludes a member from being the coordinator for a short time, for example because it is shutting down. */
   avoid(store: StoreId): void;
 }

@@ -13,6 +13,7 @@ import type {
 } from "@quorate/membership";
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import type { Applied, Change, Current } from "./change.ts";
+import type { ChangeAssessor } from "./change-assessor.ts";
 import type { Command, Commands } from "./command.ts";
 import type { BackupSnapshot } from "./backup-snapshot.ts";
 import type { Delays } from "./delays.ts";
@@ -119,6 +120,8 @@ export interface ReplicaOptions {
   readonly commands?: Commands;
   /** Serves the requests that other nodes send with {@link Replica.relay}. */
   readonly onRelay?: PeerChannelHandler;
+  /** Judges the membership changes that this node coordinates. Without it, only the responses to this node count. */
+  readonly changeAssessor?: ChangeAssessor;
   /** The initial format level of a cluster that this node forms (R26). Default: the newest level. */
   readonly firstLevel?: number;
   /** Declares that this node must not hold data: a membership change that adds it as a voter is rejected. */

@@ -1,4 +1,5 @@
 import type { ProposerId } from "@quorate/synod";
+import type { ChangeAssessor } from "../api/change-assessor.ts";
 import type { Frame, RelayBody, RelayReply } from "../api/frame.ts";
 import type { PeerChannelHandler } from "../api/peer-channel.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
@@ -6,6 +7,7 @@ import type { Distances } from "../placement/distances.ts";
 
 export interface PeerChannelReceiverOptions extends Pick<Dependencies, "process" | "currentConfiguration" | "clock"> {
   readonly handler: PeerChannelHandler | undefined;
+  readonly changeAssessor?: ChangeAssessor | undefined;
   readonly distances: Pick<Distances, "serve">;
 }
 
@@ -27,8 +29,10 @@ export class PeerChannelReceiver {
     body: RelayBody,
     reply: (body: RelayReply) => void,
   ): void {
-    const { process, currentConfiguration, clock, handler, distances } = this.#options;
+    const { process, currentConfiguration, clock, handler, distances, changeAssessor } = this.#options;
     const respond = (response: Uint8Array | undefined): void => reply({ kind: "relayed", response });
+    if (changeAssessor !== undefined && currentConfiguration.configuration === undefined)
+      return void changeAssessor.serveAsCandidate(body.request).then(respond, () => respond(undefined));
     const isFromMember =
       cluster === currentConfiguration.context().cluster && currentConfiguration.memberOf(from.store) !== undefined;
     const distance = isFromMember ? distances.serve(body.request) : undefined;

@@ -121,6 +121,16 @@ export class PeerChannelSender implements PeerChannel {
     );
   }
 
+  async askNode(member: Member, request: Uint8Array, deadline: number): Promise<Uint8Array | "declined" | undefined> {
+    const { clock, peers } = this.#options;
+    const process = peers.processOf(member.store);
+    if (process === undefined || !peers.supports(member.store, "relay")) return "declined";
+    const timeoutMs = Math.max(0, deadline - clock.now());
+    return await waitForCallback<Uint8Array | "declined">(clock, timeoutMs, (end) =>
+      this.#sendRequest({ member, process }, request, timeoutMs, (response) => end(response ?? "declined")),
+    );
+  }
+
   avoid(store: StoreId): void {
     this.#options.placement.avoid(store, "unavailable");
   }

@@ -26,6 +26,7 @@ export interface Dependencies
   readonly rounds: Rounds;
   readonly tickets: Tickets;
   readonly currentConfiguration: CurrentConfiguration;
+  readonly changeAssessor?: ReplicaOptions["changeAssessor"];
   readonly delays?: Delays | undefined;
   /** Returns the typical latency of a Paxos phase. */
   readonly phaseMs: () => number;

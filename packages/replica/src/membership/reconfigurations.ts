@@ -9,10 +9,12 @@ import {
 import { describeChangeResult } from "./reconfiguration-failures.ts";
 import { formatVersion } from "../acceptor/fence.ts";
 import type { ReconfigureRequest } from "../api/replica.ts";
+import { stageOf } from "../encoding/durable-state.ts";
+import type { Dependencies } from "./dependencies.ts";
 import type { CurrentConfiguration } from "./current-configuration.ts";
 import { type ReconfigurationsOptions, RunningReconfiguration } from "./running-reconfiguration.ts";
 
-interface Options extends ReconfigurationsOptions {
+interface Options extends ReconfigurationsOptions, Pick<Dependencies, "host"> {
   readonly currentConfiguration: CurrentConfiguration;
   /** Adopts a configuration that was chosen without this node's knowledge. */
   readonly refreshConfiguration: () => Promise<unknown>;
@@ -105,9 +107,11 @@ export class Reconfigurations {
     this.#running?.stop();
   }
 
-  #createChangeOptions(): Pick<Parameters<typeof beginChange>[0], "self" | "limits" | "ids" | "now"> {
-    const { self, limits, clock, newId } = this.#options;
-    return { self, limits, ids: { joint: newId(), stable: newId(), aborted: newId() }, now: clock.now() };
+  #createChangeOptions(): Pick<Parameters<typeof beginChange>[0], "self" | "limits" | "ids" | "now" | "isAssessed"> {
+    const { self, limits, clock, newId, changeAssessor, host } = this.#options;
+    // A cluster that is being formed serves nothing yet, so no change can make it worse.
+    const isAssessed = changeAssessor !== undefined && stageOf(host.state).kind !== "forming";
+    return { self, limits, isAssessed, ids: { joint: newId(), stable: newId(), aborted: newId() }, now: clock.now() };
   }
 
   async #runChange(step: ChangeStep, onProgress: (progress: Progress) => void): Promise<ChangeResult> {

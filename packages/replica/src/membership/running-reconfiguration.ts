@@ -1,4 +1,5 @@
 import {
+  type AssessedEvent,
   type ChangeEvent,
   type ChangeLimits,
   type ChangeResult,
@@ -10,11 +11,12 @@ import {
   type Progress,
   inFlightBatchNumbers,
   hasWitness,
+  pendingAssessment,
   progressOf,
   stepChange,
   stepName,
 } from "@quorate/membership";
-import { createDeferred } from "@quorate/primitives";
+import { createDeferred, messageOf } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import { PendingRequests } from "./pending-requests.ts";
 import { BatchSizer } from "./batch-sizer.ts";
@@ -29,7 +31,7 @@ import { isCommitted } from "../encoding/durable-state.ts";
 import type { Dependencies } from "./dependencies.ts";
 
 export interface ReconfigurationsOptions
-  extends Pick<Dependencies, "self" | "clock" | "newId" | "failpoint" | "narrate" | "onFatal"> {
+  extends Pick<Dependencies, "self" | "clock" | "newId" | "failpoint" | "narrate" | "onFatal" | "changeAssessor"> {
   readonly currentConfiguration: Pick<
     CurrentConfiguration,
     "configuration" | "context" | "entryAt" | "historyUpTo" | "onAdopted"
@@ -51,13 +53,15 @@ export class RunningReconfiguration {
   readonly result: Promise<ChangeResult> = this.#outcome.promise;
   readonly #options: ReconfigurationsOptions;
   readonly #onProgress: (progress: Progress) => void;
-  readonly #events: ChangeEvent[] = [];
+  readonly #events: (ChangeEvent | AssessedEvent)[] = [];
   readonly #requests = new PendingRequests();
   readonly #copies: CopyRounds;
   readonly #unsubscribe: () => void;
   #state: ChangeState;
   #step: string | undefined;
   readonly #rounds = new Set<string>();
+  /** The earliest time for the next assessment of each step. It is infinite during one. */
+  readonly #assessAtMs = { start: Number.NEGATIVE_INFINITY, commit: Number.NEGATIVE_INFINITY };
   #stepping = false;
   #finished = false;
   readonly #throttle: CopyThrottle;
@@ -82,7 +86,7 @@ export class RunningReconfiguration {
   }
 
   /** Queues an event for the coordinator. */
-  enqueueEvent(event: ChangeEvent): void {
+  enqueueEvent(event: ChangeEvent | AssessedEvent): void {
     if (this.#finished) return;
     this.#events.push(event);
     if (!this.#stepping) this.start(undefined);
@@ -130,6 +134,23 @@ export class RunningReconfiguration {
       await this.#options.failpoint(name);
     }
     for (const effect of effects) if (!this.#finished) this.#performEffect(effect);
+    if (!this.#finished) void this.#assessIfDue();
+  }
+
+  async #assessIfDue(): Promise<void> {
+    const { changeAssessor, clock, limits } = this.#options;
+    const change = pendingAssessment(this.#state);
+    if (changeAssessor === undefined || change === undefined || clock.now() < this.#assessAtMs[change.step]) return;
+    const { step } = change;
+    this.#assessAtMs[step] = Number.POSITIVE_INFINITY;
+    let assessment: AssessedEvent["assessment"];
+    try {
+      assessment = await changeAssessor.assess(change);
+    } catch (error) {
+      assessment = { objection: `the health of the new members is unknown: ${messageOf(error)}` };
+    }
+    this.#assessAtMs[step] = clock.now() + limits.retryMs;
+    this.enqueueEvent({ kind: "assessed", step, assessment });
   }
 
   #performEffect(effect: Effect): void {

@@ -1,5 +1,13 @@
 import { findMember, supports } from "@quorate/membership";
-import type { WriteSubscription, Clock, Commands, Random, PeerChannelHandler, Replica } from "@quorate/replica";
+import type {
+  WriteSubscription,
+  Clock,
+  ChangeAssessor,
+  Commands,
+  Random,
+  PeerChannelHandler,
+  Replica,
+} from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { AlarmScheduler } from "../actors/alarms/alarm-scheduler.ts";
 import { fireAlarm } from "../actors/alarms/fire.ts";
@@ -22,6 +30,7 @@ import { InFlight } from "../base/in-flight.ts";
 import { machinePrefix } from "../base/instance-register.ts";
 import type { Tracing } from "../base/tracing.ts";
 import { WorkCounters } from "../base/work-counters.ts";
+import { createChangeAssessor } from "../cluster/health/change-assessor.ts";
 import { DiskCheck } from "../cluster/health/disk-check.ts";
 import { ReadinessMonitor } from "../cluster/health/readiness.ts";
 import { Surveyor } from "../cluster/health/surveyor.ts";
@@ -145,6 +154,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
     readonly commands: Commands;
     readonly attention: WriteSubscription;
     readonly onRelay: PeerChannelHandler;
+    readonly changeAssessor?: ChangeAssessor;
   };
   /** Attaches the replica and starts lease expiry, alarms and the health check, which refreshes the user index. */
   readonly start: (replica: Replica) => void;
@@ -211,11 +221,10 @@ export function createServices(options: ServicesOptions): Services {
     answering: new ByteBudget(clock, budgets?.answering ?? defaultBudget),
     tracing: options.tracing,
     replicaOptions: {
+      changeAssessor: createChangeAssessor(local),
       attention: createWriteSubscription({ ...followers, access, autopilot, directory, deployment }, locks, log),
       commands: createCommandHandler(machines, { ...base, machines, recordsHistory, ...limits }),
-      // A request with an unknown protocol byte goes to the transaction handler, which rejects it as an unknown format.
-      onRelay: (request, origin, deadline) =>
-        (peerHandlers[request[0] ?? 0] ?? runForwardedTxn)(services, request, origin, deadline),
+      onRelay: (request, origin, deadline) => peerHandlerOf(request)(services, request, origin, deadline),
     },
     start(opened) {
       attached = opened;
@@ -340,6 +349,11 @@ const peerHandlers: Readonly<Record<number, PeerHandler>> = {
   [peerProtocol.inquiry]: ({ messages }, request) => messages.serve(request),
   [peerProtocol.usersChanged]: (services, _request, _origin, deadline) => serveUsersChange(services, deadline),
 } satisfies Record<PeerProtocol, PeerHandler>;
+
+/** A request with an unknown protocol byte goes to the transaction handler, which rejects it as an unknown format. */
+function peerHandlerOf(request: Uint8Array): PeerHandler {
+  return peerHandlers[request[0] ?? 0] ?? runForwardedTxn;
+}
 
 type Followers = Pick<
   Services,

@@ -17,6 +17,8 @@ export interface HostDiagnostics {
   readonly host: () => Promise<HostReport>;
   /** The addresses of the members that this node cannot reach. */
   readonly unreached: () => readonly string[];
+  /** Measures the size of the store on disk. */
+  readonly storeBytes?: () => Promise<number>;
   readonly certificates: () => Readonly<Reported<"certificates">>;
   readonly trust?: () => {
     readonly [Field in "security" | "peerChain" | "peerAuthorities"]: Readonly<Reported<Field>>;

@@ -1,6 +1,7 @@
-import type { ChangeOptions, Progress } from "@quorate/client";
+import type { ChangeOptions, ChangePreview, Progress } from "@quorate/client";
 import type { Command } from "commander";
 import type { ExitCode } from "../../base/exit-code.ts";
+import { formatSize, pluralize } from "../../base/text.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { parseEpochArgument } from "../arguments.ts";
 import { exitCodeOfSignal } from "../execute.ts";
@@ -22,7 +23,7 @@ export function addChangeFlags(command: Command): Command {
   return addCommonChangeFlags(
     command.option(
       "--allow-degraded",
-      "proceed even if a new member fails before it has all data, or if the resulting cluster could not tolerate another failure",
+      "proceed even if a new member fails before it has all data, or if failed members, links or disks make the change unsafe",
     ),
   );
 }
@@ -97,16 +98,31 @@ function interruptedError(signal: AbortSignal, outcome: string): CommandError {
 }
 
 function writeResult({ shell, writeOut }: Session, dryRun: boolean, done: string, last: Progress): void {
-  const { phase, epoch, keysDone, keysTotal, bytesDone, silent = [], level } = last;
+  const { phase, epoch, keysDone, keysTotal, bytesDone, silent = [], level, preview } = last;
   if (writeOut === undefined || writeOut === "simple") {
     const sentence = dryRun
-      ? `dry run: nothing changed, the change is possible from epoch ${epoch}`
+      ? `dry run: nothing changed, the change is possible from epoch ${epoch}${preview === undefined ? "" : formatPreview(preview)}`
       : `${done}, epoch ${epoch}${silent.length === 0 ? "" : `; no answer yet from ${silent.join(", ")}`}`;
     shell.stdout.write(`${sentence}\n`);
     return;
   }
   const columns = ["PHASE", "EPOCH", "KEYS DONE", "KEYS TOTAL", "DRY RUN"];
   const row = [phase, String(epoch), String(keysDone), String(keysTotal), String(dryRun)];
-  const document = { phase, epoch, keysDone, keysTotal, bytesDone, silent, dryRun, level };
+  const document = { phase, epoch, keysDone, keysTotal, bytesDone, silent, dryRun, level, preview };
+  if (preview !== undefined) {
+    columns.push("TOLERATED BEFORE", "TOLERATED AFTER", "DATA TO COPY");
+    row.push(String(preview.failuresToleratedBefore), String(preview.failuresToleratedAfter), formatCopy(preview));
+  }
   writeRows(shell.stdout, writeOut, { columns, rows: [row] }, document);
+}
+
+function formatPreview(preview: ChangePreview): string {
+  const { failuresToleratedBefore: before, failuresToleratedAfter: after } = preview;
+  return `\nfailures tolerated: ${before} before, ${after} after\ndata to copy: ${formatCopy(preview)}`;
+}
+
+function formatCopy({ copyTo, keysToCopy, bytesToCopy }: ChangePreview): string {
+  if (copyTo.length === 0) return "none";
+  const size = bytesToCopy === undefined ? "" : ` (${formatSize(bytesToCopy)} on disk)`;
+  return `about ${pluralize(keysToCopy, "key")}${size} to ${copyTo.join(", ")}`;
 }

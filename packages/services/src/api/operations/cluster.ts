@@ -12,6 +12,7 @@ import { invalidArgument } from "../../base/error.ts";
 import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
 import { type WireMember, headerOf, toWireMembers, describeMembers, membershipOf } from "../../cluster/header.ts";
 import { rejectForbiddenPromotion, unregisterStandby, listWireStandbys } from "../../cluster/standbys.ts";
+import { previewChange } from "../../cluster/change-preview.ts";
 import { currentHealth } from "../../cluster/health/checks.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";
 import { parseUint64 } from "./fields.ts";
@@ -138,7 +139,8 @@ function membershipOperation<Request extends { readonly options: ChangeOptionsRe
           : undefined) ?? (await changeMembers(context, change, options, onProgress, deadline)).configuration;
       const { keysDone = 0, keysTotal = 0, bytesDone = 0, silent = [] } = lastProgress ?? {};
       const reached = { epoch: configuration.epoch, level: levelOf(configuration), silent: [...silent] };
-      stream.write({ phase: "DONE", keysDone, keysTotal, bytesDone, ...reached });
+      const preview = dryRun && change.kind !== "upgrade" && (await previewChange(context, lastProgress?.preview));
+      stream.write({ phase: "DONE", keysDone, keysTotal, bytesDone, ...reached, ...(preview && { preview }) });
     },
   };
 }

@@ -26,7 +26,7 @@ import { randomUuid } from "../../base/random.ts";
 import type { Directory } from "../directory/directory.ts";
 import type { LocalRole } from "../directory/local-role.ts";
 import type { ConditionContext } from "../health/condition.ts";
-import { runSurvey } from "../health/survey.ts";
+import { findSlowStandbys, runSurvey } from "../health/survey.ts";
 import type { Machines } from "../../actors/transitions/hosted-machine.ts";
 import {
   type AutopilotState,
@@ -80,6 +80,7 @@ export class Autopilot {
   #surveyedAtMs = Number.NaN;
   /** The stores whose disks were full in the latest round of health probes. */
   #fullDiskStores: readonly StoreId[] = [];
+  #slowStandbys: readonly StoreId[] = [];
   #rejectedAtMs = new Map<StoreId, number>();
   /** When this process first saw each attempt with its current outcome. The register holds far fewer than the limit. */
   readonly #seenAtMs = new BoundedMap<string, number>(64);
@@ -231,7 +232,9 @@ export class Autopilot {
   async #probeCluster({ settings }: AutopilotState): Promise<void> {
     const timeoutMs = surveyIntervalMs(settings.replaceAfterMs);
     const standbys = selectStandbysToProbe(this.#listCandidates(), this.#rejectedAtMs);
-    const reports = await runSurvey(this.#node, { timeoutMs, standbys });
+    const options = { timeoutMs, standbys };
+    const [reports, slow] = await Promise.all([runSurvey(this.#node, options), findSlowStandbys(this.#node, options)]);
+    this.#slowStandbys = slow;
     this.#surveyedAtMs = this.#node.clock.now();
     this.#fullDiskStores = reports.flatMap(({ full: fullDiskStores = [] }) => fullDiskStores);
     this.#observations = recordSurvey(this.#observations, reports, { nowMs: this.#surveyedAtMs, timeoutMs });
@@ -269,6 +272,7 @@ export class Autopilot {
       configuration,
       leaving: confirmedLeavingStores(state, { configuration, observations }),
       full: this.#fullDiskStores,
+      slow: this.#slowStandbys,
       zones: new Map(zones),
       candidates: this.#listCandidates(),
       machines: [...machines.keys()],

@@ -6,7 +6,8 @@ import type { NodeCondition } from "./condition.ts";
 import type { DiskFault } from "./disk-check.ts";
 import type { MemberReport } from "./survey.ts";
 
-// The one definition of health (R38). The probes, `endpoint health`, `doctor`, the log and the metrics report its result.
+// The one definition of health (R38). The probes, `endpoint health`, `doctor`, the log and the metrics report its result,
+// and membership changes are judged by it.
 
 /** The kinds of problem, as the API and the metrics name them. */
 export const problemKinds = [
@@ -55,7 +56,14 @@ export interface HealthFacts {
 
 type Cause = Omit<HealthProblem, "unhealthy">;
 
-interface MemberState extends Member {
+/** The facts about the members. Without `store`, they are those of an observer that is not one of them. */
+type MemberFacts = Pick<HealthFacts, "reports" | "disconnected"> & {
+  readonly status: Partial<Pick<ReplicaStatus, "store" | "unreachable" | "full">>;
+  readonly condition?: NodeCondition;
+};
+
+/** What is known of one member. */
+export interface MemberState extends Member {
   readonly isSelf: boolean;
   readonly condition: NodeCondition | undefined;
   /** Why the member cannot complete a durable write. */
@@ -63,6 +71,21 @@ interface MemberState extends Member {
   /** The other members from which it gets no response. */
   readonly misses: readonly StoreId[];
   readonly isRunning: boolean;
+}
+
+/** The disks and links of a set of members, and the failures that it tolerates. */
+export interface MembersHealth {
+  readonly members: readonly MemberState[];
+  readonly tolerated: number;
+  readonly networkProblems: readonly HealthProblem[];
+}
+
+/** Derives the health of the members of a configuration, which may be a proposed one. */
+export function assessMembers(configuration: Configuration, facts: MemberFacts): MembersHealth {
+  const members = membersOf(configuration).map((member, _, all) => stateOf(member, all, facts));
+  const tolerated = countTolerated(configuration, members);
+  const networkProblems = members.flatMap((member) => findNetworkProblems(member, members, tolerated));
+  return { members, tolerated, networkProblems };
 }
 
 /** Derives the health of a node and of its cluster. */
@@ -76,18 +99,17 @@ export function assessHealth(facts: HealthFacts): Health {
     const problems = [...copies, ...causes.flatMap((cause) => (cause ? [{ ...cause, unhealthy: false }] : []))];
     return { problems, failuresTolerated: undefined, unreachable: [] };
   }
-  const members = membersOf(configuration).map((member, _, all) => stateOf(member, all, facts));
-  const tolerated = countTolerated(configuration, members);
+  const { members, tolerated, networkProblems } = assessMembers(configuration, facts);
   const problems = [
     ...members.flatMap((member) => findLocalProblems(member, tolerated)),
     ...copies,
-    ...members.flatMap((member) => findNetworkProblems(member, members, tolerated)),
+    ...networkProblems,
     ...findCodeDifferences(members),
   ];
   return { problems, failuresTolerated: tolerated, unreachable: members.find(({ isSelf }) => isSelf)?.misses ?? [] };
 }
 
-function stateOf(member: Member, members: readonly Member[], facts: HealthFacts): MemberState {
+function stateOf(member: Member, members: readonly Member[], facts: MemberFacts): MemberState {
   const { status, reports, disconnected } = facts;
   const isSelf = member.store === status.store;
   const report = reports.find(({ observer }) => observer === member.store);
@@ -117,6 +139,7 @@ function countTolerated(configuration: Configuration, members: readonly MemberSt
   );
   const toleratedBy = ({ misses }: MemberState): number =>
     failuresTolerated(configuration, ({ store }) => !misses.includes(store) && working.some((m) => m.store === store));
+  if (!members.some((member) => member.isSelf || (member.isRunning && working.includes(member)))) return 0;
   return Math.min(...members.filter((member) => member.isSelf || working.includes(member)).map(toleratedBy));
 }
 

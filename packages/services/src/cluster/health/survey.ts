@@ -1,5 +1,6 @@
 import { type Candidate, type Member, type SurveyReport, membersOf } from "@quorate/membership";
 import { withTimeout } from "@quorate/primitives";
+import { defaultReplicaLimits } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
@@ -21,8 +22,15 @@ export interface SurveyOptions {
   readonly condition?: "latest" | "fresh";
 }
 
-interface SurveyRequest extends Omit<SurveyOptions, "standbys"> {
-  readonly targets: readonly { readonly store: StoreId; readonly address: string; readonly isStandby: boolean }[];
+/** What an observer is asked to check. */
+export interface SurveyRequest extends Omit<SurveyOptions, "standbys"> {
+  readonly targets: readonly {
+    readonly store: StoreId;
+    readonly address: string;
+    readonly isStandby: boolean;
+    /** Wait for the target even without a connection to it, because the observer may never have needed one. */
+    readonly isAwaited?: boolean;
+  }[];
 }
 
 /** Null if the observer stalled, because its probes may then have timed out through no fault of the targets. */
@@ -36,6 +44,58 @@ export function isSurvey(request: Uint8Array): boolean {
 /** Serves a survey request from a member. */
 export async function serveSurvey(node: ConditionContext, request: Uint8Array): Promise<Uint8Array> {
   return encodeJson(await probeAll(node, decodeJson<SurveyRequest>(request.subarray(1))));
+}
+
+/** The largest member list that a request may name. */
+const candidateTargetsMax = 64;
+
+/** Serves a survey on a node with a blank store. The sender may be anyone, so it learns only of the links and the disk. */
+export async function serveCandidateSurvey(node: ConditionContext, encoded: Uint8Array): Promise<Uint8Array> {
+  if (!isSurvey(encoded)) throw new Error("a node that is not a member serves only surveys");
+  const request = decodeJson<SurveyRequest>(encoded.subarray(1));
+  const [targets, timeoutMs] = [
+    request.targets.slice(0, candidateTargetsMax),
+    Math.min(request.timeoutMs, defaultReplicaLimits.roundMs),
+  ];
+  // Nothing else writes to a blank store.
+  if (request.condition !== "fresh") void node.diskCheck.update(node.replica());
+  const response = await probeAll(node, { ...request, targets, timeoutMs });
+  const condition: NodeCondition = { disk: node.diskCheck.fault, machines: [], fingerprintMethod: "" };
+  return encodeJson(response && { ...response, condition });
+}
+
+/** Runs this node's part of a survey. Resolves with undefined if the process stalled meanwhile. */
+export async function makeOwnReport(node: ConditionContext, request: SurveyRequest): Promise<MemberReport | undefined> {
+  return toReport(node.replica().status().store, request, await probeAll(node, request));
+}
+
+/** Asks a node, which need not be a member, for its part of a survey. Resolves with undefined after `waitMs`. */
+export async function askForReport(
+  node: ConditionContext,
+  observer: Member,
+  request: SurveyRequest,
+  waitMs: number,
+): Promise<MemberReport | "declined" | undefined> {
+  const { relay } = node.replica();
+  if (relay?.askNode === undefined) return "declined";
+  const response = await relay.askNode(observer, encodeTagged(peerProtocol.survey, request), node.clock.now() + waitMs);
+  if (typeof response !== "object") return response;
+  try {
+    return toReport(observer.store, request, decodeJson<SurveyResponse>(response));
+  } catch {
+    // A program that uses the replica directly may have a protocol of its own on the peer channel.
+    return "declined";
+  }
+}
+
+/** Resolves with the standbys that report a slow or hung disk. */
+export async function findSlowStandbys(
+  node: ConditionContext,
+  { standbys = [], timeoutMs }: SurveyOptions,
+): Promise<readonly StoreId[]> {
+  const request: SurveyRequest = { timeoutMs, targets: [], condition: "latest" };
+  const reports = await Promise.all(standbys.map((standby) => askForReport(node, standby, request, timeoutMs)));
+  return reports.flatMap((report) => (typeof report === "object" && report.condition?.disk ? [report.observer] : []));
 }
 
 /** Runs one survey, and resolves with the reports of the members that responded, including this one. */
@@ -69,12 +129,13 @@ export async function runSurvey(
     return response === undefined ? null : decodeJson<SurveyResponse>(response);
   };
   const responses = await Promise.all(members.map(requestReport));
-  return members.flatMap(({ store: observer }, index) => {
-    const response = responses[index];
-    if (!response) return [];
-    const reached = new Map(targets.map(({ store }, target) => [store, response.reached[target] === true]));
-    return [{ ...response, observer, reached, full: response.full ?? [] }];
-  });
+  return members.flatMap(({ store }, index) => toReport(store, request, responses[index] ?? null) ?? []);
+}
+
+function toReport(observer: StoreId, { targets }: SurveyRequest, response: SurveyResponse): MemberReport | undefined {
+  if (response === null) return undefined;
+  const reached = new Map(targets.map(({ store }, target) => [store, response.reached[target] === true]));
+  return { ...response, observer, reached, full: response.full ?? [] };
 }
 
 async function probeAll(node: ConditionContext, request: SurveyRequest): Promise<SurveyResponse> {
@@ -86,13 +147,18 @@ async function probeAll(node: ConditionContext, request: SurveyRequest): Promise
   // The caller of a health check should not wait for a member that is known to be down.
   const disconnected = condition === undefined ? [] : node.host.unreached();
   const reached = await Promise.all(
-    targets.map(async ({ store, address, isStandby }) => {
+    targets.map(async ({ store, address, isStandby, isAwaited }) => {
       if (store === self) {
         if (condition === "fresh") await node.diskCheck.verify(replica);
+        // Without a health monitor, nothing else would notice that the disk has recovered.
+        else if (condition === undefined && node.diskCheck.fault !== undefined) void node.diskCheck.update(replica);
         return node.diskCheck.fault === undefined;
       }
       // The probe is sent in any case, because it opens the connection.
-      const response = await replica.probe?.(address, disconnected.includes(address) ? node.clock.now() : deadline);
+      const response = await replica.probe?.(
+        address,
+        !isAwaited && disconnected.includes(address) ? node.clock.now() : deadline,
+      );
       if (response?.store === store && response.isFull) full.push(store);
       // Only a node whose store is empty can be promoted (G4).
       return response?.store === store && (!isStandby || response.stage === "blank");

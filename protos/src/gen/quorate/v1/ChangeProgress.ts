@@ -1,5 +1,6 @@
 // Original file: quorate/v1/cluster.proto
 
+import type { ChangePreview as _quorate_v1_ChangePreview, ChangePreview__Output as _quorate_v1_ChangePreview__Output } from '../../quorate/v1/ChangePreview.ts';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: quorate/v1/cluster.proto
@@ -43,6 +44,8 @@ export interface ChangeProgress {
   'bytesDone'?: (number | string | Long);
   'silent'?: (string)[];
   'level'?: (number | string | Long);
+  'preview'?: (_quorate_v1_ChangePreview | null);
+  '_preview'?: "preview";
 }
 
 export interface ChangeProgress__Output {
@@ -53,4 +56,6 @@ export interface ChangeProgress__Output {
   'bytesDone': (string);
   'silent': (string)[];
   'level': (string);
+  'preview'?: (_quorate_v1_ChangePreview__Output | null);
+  '_preview'?: "preview";
 }

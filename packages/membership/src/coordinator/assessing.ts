@@ -1,0 +1,33 @@
+import { type AssessedEvent, type ProposedChange, isApproval } from "../assessment.ts";
+import type { ChangeStage, ChangeState } from "./change-state.ts";
+import { awaitedMembers, awaitsApproval } from "./failure-detector.ts";
+import { membersToAssess } from "./probing.ts";
+
+/**
+ * Returns the change that the host must assess now, if any. The host responds with an `assessed` event. After an
+ * objection the change is returned again until the step times out, because a fault may be brief.
+ */
+export function pendingAssessment(state: ChangeState): ProposedChange | undefined {
+  const { stage } = state;
+  if (stage.kind === "probing" && !isApproval(stage.assessment)) {
+    const members = membersToAssess(state, stage);
+    const old = stage.current.configuration.members;
+    return members && { step: "start", old, new: members, isDryRun: stage.probesOnly };
+  }
+  // The heartbeats come first, so that the commit follows the approval at once.
+  if (stage.kind !== "joint" || !awaitsApproval(state, stage) || awaitedMembers(state, stage).length > 0)
+    return undefined;
+  const { old, new: members } = stage.link.configuration;
+  return { step: "commit", old, new: members, isDryRun: false };
+}
+
+/** Records an assessment, unless the change has left the step for which it was made. */
+export function recordAssessment(
+  { stage, allowDegraded }: ChangeState,
+  { step, assessment }: AssessedEvent,
+): ChangeStage {
+  if (step === "start" && stage.kind === "probing")
+    return { ...stage, assessment: allowDegraded ? { ...assessment, objection: undefined } : assessment };
+  if (step !== "commit" || stage.kind !== "joint" || stage.task.kind !== "commit") return stage;
+  return { ...stage, task: { ...stage.task, assessment } };
+}

@@ -1,0 +1,93 @@
+import type { ChangeAssessment, Member, ProposedChange } from "@quorate/membership";
+import { withTimeout } from "@quorate/primitives";
+import type { ChangeAssessor } from "@quorate/replica";
+import type { StoreId } from "@quorate/synod";
+import { type ChangeSurvey, areFaultless, judgeChange, keepsAllStores } from "./change-rule.ts";
+import type { ConditionContext } from "./condition.ts";
+import { readyMsMax } from "./readiness.ts";
+import { type MemberReport, type SurveyRequest, askForReport, makeOwnReport, serveCandidateSurvey } from "./survey.ts";
+
+/** Creates the assessor that surveys the nodes of every membership change that this node coordinates (R31). */
+export function createChangeAssessor(node: ConditionContext): ChangeAssessor {
+  return {
+    assess: (change) => assessChange(node, change),
+    serveAsCandidate: (request) => serveCandidateSurvey(node, request),
+  };
+}
+
+async function assessChange(node: ConditionContext, change: ProposedChange): Promise<ChangeAssessment> {
+  if (keepsAllStores(change) && !change.isDryRun) return {};
+  if (change.step === "commit") return await assessNewMembers(node, change);
+  // A coordinator must store the joint configuration, even if it is leaving. Until it has, it serves no request.
+  const [assessment] = await Promise.all([assessNewMembers(node, change), node.diskCheck.waitForWrite(node.replica())]);
+  if (node.diskCheck.fault?.kind !== "stalled") return assessment;
+  const objection = `${node.name} cannot coordinate the change, because its disk is hung; send the request to another member`;
+  return { ...assessment, objection: assessment.objection ?? objection };
+}
+
+async function assessNewMembers(node: ConditionContext, change: ProposedChange): Promise<ChangeAssessment> {
+  const leaving = without(change.old, change.new);
+  const blank = change.step === "start" ? without(change.new, change.old) : [];
+  // A member often leaves because it is down. If the new members have no fault, there is no need to wait for it.
+  const mayIgnoreLeaving = leaving.length > 0 && !change.isDryRun;
+  if (mayIgnoreLeaving && areFaultless(change.new, await surveyNodes(node, change.new, blank))) return {};
+  return judgeChange(change, await surveyNodes(node, [...change.new, ...leaving], blank));
+}
+
+/** Has every node sync its disk and probe the others. Nodes with blank stores probe only each other. */
+async function surveyNodes(
+  node: ConditionContext,
+  nodes: readonly Member[],
+  blank: readonly Member[],
+): Promise<ChangeSurvey> {
+  const disconnected = node.host.unreached();
+  const requestFor = (targets: readonly Member[]): SurveyRequest => ({
+    timeoutMs: readyMsMax,
+    condition: "fresh",
+    targets: targets.map(({ store, address }) => ({
+      store,
+      address,
+      isStandby: false,
+      isAwaited: !disconnected.includes(address),
+    })),
+  });
+  const pendingOwn = makeOwnReport(node, requestFor(nodes));
+  const collect = async (member: Member): Promise<MemberReport | "declined" | undefined> => {
+    if (member.store === node.replica().status().store) return await pendingOwn;
+    const ask = () => askForReport(node, member, requestFor(blank.includes(member) ? blank : nodes), 2 * readyMsMax);
+    const pending = ask();
+    if ((await pendingOwn)?.reached.get(member.store) === true) {
+      // A current release declines too, if it has just restarted or the network has reordered the request.
+      return (await pending) === "declined" ? await ask() : await pending;
+    }
+    // If the disk or an outdated address is why the probe failed, the report arrives at about the same time.
+    const late = await withTimeout(node.clock, readyMsMax / 4, pending);
+    return late === "declined" ? undefined : late;
+  };
+  const [own, results] = await Promise.all([pendingOwn, Promise.all(nodes.map(collect))]);
+  if (own === undefined) throw new Error(`${node.name} stalled during the health check`);
+  const reports = [...new Set([own, ...results.filter((result) => typeof result === "object")])];
+  return {
+    reports: reports.map((report) =>
+      blank.some(({ store }) => store === report.observer) ? withMutualMisses(report, reports) : report,
+    ),
+    responded: nodes.filter((_, index) => results[index] !== undefined).map(({ store }) => store),
+  };
+}
+
+/**
+ * A blank node has no peer key yet, so members and standbys may reject its probes (R27). Its failure to reach a node
+ * therefore counts only if that node confirms it.
+ */
+function withMutualMisses(report: MemberReport, reports: readonly MemberReport[]): MemberReport {
+  const isMissedBy = (store: StoreId): boolean =>
+    reports.some(({ observer, reached }) => observer === store && reached.get(report.observer) === false);
+  return {
+    ...report,
+    reached: new Map([...report.reached].filter(([store, isReached]) => isReached || isMissedBy(store))),
+  };
+}
+
+function without(members: readonly Member[], others: readonly Member[]): readonly Member[] {
+  return members.filter(({ store }) => !others.some((other) => other.store === store));
+}

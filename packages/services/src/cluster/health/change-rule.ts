@@ -1,0 +1,128 @@
+import {
+  type ChangeAssessment,
+  type Member,
+  type ProposedChange,
+  type Stable,
+  joiningMembersOf,
+} from "@quorate/membership";
+import { type StoreId, majority } from "@quorate/synod";
+import { type MemberState, type MembersHealth, assessMembers } from "./model.ts";
+import type { MemberReport } from "./survey.ts";
+
+// Decides from the health model whether a membership change would make the cluster worse (R31).
+
+/** The result of surveying the nodes of a change. */
+export interface ChangeSurvey {
+  readonly reports: readonly MemberReport[];
+  /** The nodes that responded to the coordinator. Those of an older release may have no report. */
+  readonly responded: readonly StoreId[];
+}
+
+/** Whether every one of these members can write and reaches all others. A change to such members is always safe. */
+export function areFaultless(members: readonly Member[], survey: ChangeSurvey): boolean {
+  return describeFaults(healthOf(members, survey)).length === 0;
+}
+
+/** Whether a change only updates addresses. That repairs links, so it must be possible however many are broken. */
+export function keepsAllStores(change: ProposedChange): boolean {
+  return change.old.length === change.new.length && joiningMembersOf(change).length === 0;
+}
+
+/** Compares the health of the old members with that of the new ones. */
+export function judgeChange(change: ProposedChange, survey: ChangeSurvey): ChangeAssessment {
+  // A member that only others reach may be part of today's quorum, but the new quorum must not depend on it.
+  const running = change.old.filter(({ store }) => survey.reports.some(({ reached }) => reached.get(store)));
+  const before = healthOf(change.old, {
+    ...survey,
+    responded: [...survey.responded, ...running.map(({ store }) => store)],
+  });
+  const after = healthOf(change.new, survey);
+  const failuresTolerated = { before: before.tolerated, after: after.tolerated };
+  const faults = describeFaults(after);
+  const harm = faults.length === 0 || keepsAllStores(change) ? undefined : findHarm(change, before, after);
+  const counts = `failures tolerated: ${before.tolerated} before, ${after.tolerated} after`;
+  return { failuresTolerated, objection: harm && `${harm}: ${faults.slice(0, faultsMax).join("; ")} (${counts})` };
+}
+
+/** Keeps the message within the size of a gRPC status. */
+const faultsMax = 3;
+const noQuorum = "the new member list would have no quorum";
+
+function findHarm(change: ProposedChange, before: MembersHealth, after: MembersHealth): string | undefined {
+  const served = votersWithQuorum(before, canWrite);
+  const serving = votersWithQuorum(after, canWrite).filter(canWrite);
+  if (serving.length === 0) {
+    // A cluster whose disks are all full or slow still serves in part, and must be able to replace them one at a time.
+    const isConnected = votersWithQuorum(after, ({ isRunning }) => isRunning).length > 0;
+    const losesWriter = after.members.filter(canWrite).length < before.members.filter(canWrite).length;
+    return served.length > 0 || !isConnected || losesWriter ? noQuorum : undefined;
+  }
+  const joining = joiningMembersOf(change);
+  const unfit = after.members.filter((member) => includes(joining, member) && !canWrite(member));
+  if (unfit.length > 0) return `${namesOf(unfit)} cannot join`;
+  const cutOff = after.members.filter(
+    (member) =>
+      member.role === undefined &&
+      canWrite(member) &&
+      includes([...served, ...joining], member) &&
+      !includes(serving, member),
+  );
+  if (cutOff.length > 0) return `after the change, ${namesOf(cutOff)} would reach no quorum`;
+  const writers = before.members.filter(canWrite);
+  const healthyLeaving = writers.filter(
+    (member) => !includes(change.new, member) && writers.every((other) => areLinked(member, other)),
+  );
+  const losesLastSpare = after.tolerated === 0 && (before.tolerated > 0 || healthyLeaving.length > joining.length);
+  return losesLastSpare ? "after the change, one more failure would cost the cluster its quorum" : undefined;
+}
+
+/** Runs the health model on a member list. A link that one end did not probe is as the other end found it. */
+function healthOf(members: readonly Member[], { reports, responded }: ChangeSurvey): MembersHealth {
+  const reportOf = (store: StoreId) => reports.find(({ observer }) => observer === store);
+  const reaches = (from: StoreId, to: StoreId): boolean =>
+    responded.includes(to) && (reportOf(from)?.reached.get(to) ?? reportOf(to)?.reached.get(from) ?? true);
+  const completed = responded.map((observer) => ({
+    process: "",
+    ...reportOf(observer),
+    observer,
+    reached: new Map(members.map(({ store }) => [store, reaches(observer, store)])),
+  }));
+  const configuration: Stable = { kind: "stable", epoch: 0, id: "" as Stable["id"], parent: undefined, members };
+  const status = { full: reports.flatMap(({ full = [] }) => full) };
+  return assessMembers(configuration, { reports: completed, status, disconnected: [] });
+}
+
+/** The running voters that reach a majority of the voters, counting only the usable ones. */
+function votersWithQuorum({ members }: MembersHealth, isUsable: (member: MemberState) => boolean): MemberState[] {
+  const voters = members.filter(({ role }) => role === undefined);
+  const usable = voters.filter(isUsable);
+  return voters.filter(
+    ({ isRunning, misses }) =>
+      isRunning && usable.filter(({ store }) => !misses.includes(store)).length >= majority(voters.length),
+  );
+}
+
+function describeFaults({ members, networkProblems }: MembersHealth): readonly string[] {
+  const local = members.flatMap(({ node, address, isRunning, diskProblem }) => {
+    if (!isRunning) return [`no answer from ${node} at ${address}; restart, remove or replace it first`];
+    if (diskProblem?.kind === "disk-full") return [`the disk of ${node} at ${address} is full; ${diskProblem.advice}`];
+    return diskProblem === undefined ? [] : [diskProblem.message];
+  });
+  return [...local, ...networkProblems.filter(({ kind }) => kind === "partitioned").map(({ message }) => message)];
+}
+
+function canWrite({ isRunning, diskProblem }: MemberState): boolean {
+  return isRunning && diskProblem === undefined;
+}
+
+function areLinked(a: MemberState, b: MemberState): boolean {
+  return !a.misses.includes(b.store) && !b.misses.includes(a.store);
+}
+
+function includes(members: readonly Member[], { store }: Member): boolean {
+  return members.some((member) => member.store === store);
+}
+
+function namesOf(members: readonly Member[]): string {
+  return members.map(({ node }) => node).join(", ");
+}
