@@ -5,6 +5,7 @@ import { autopilot } from "./autopilot.ts";
 import { ballots } from "./ballots.ts";
 import { batchedExpiry } from "./batched-expiry.ts";
 import { busyReads } from "./busy-reads.ts";
+import { changeHealth } from "./change-health.ts";
 import { chosenValues } from "./chosen-values.ts";
 import { clientFaults } from "./client-faults.ts";
 import { clients } from "./clients.ts";
@@ -71,6 +72,7 @@ export const mutants: readonly Mutant[] = [
   ...configurations,
   ...copies,
   ...newcomers,
+  ...changeHealth,
   ...levels,
   ...trustedBallots,
   ...truncation,

@@ -45,6 +45,8 @@ export class Disk {
   readonly pending: (StoreBatch | "erase")[] = [];
   /** When the last pending write becomes durable. Writes complete in order. */
   busyUntilMs = 0;
+  /** While set, every sync takes this long. */
+  slowSyncMs?: number;
   readonly #onDurable: (disk: Disk, batch: DurableBatch) => void;
 
   constructor(node: string, onDurable: (disk: Disk, batch: DurableBatch) => void) {
@@ -184,6 +186,12 @@ export class DiskStore implements AcceptorStore {
     return this.#syncAfter(batch, isSlow ? stream.between(20, 400) : stream.between(Math.min(1, syncMs), syncMs));
   }
 
+  async probe(): Promise<void> {
+    const { disk, time, owner } = this.#options;
+    if (disk.slowSyncMs !== undefined)
+      await new Promise<void>((resolve) => time.after(this.#scheduleSync(0), resolve, owner));
+  }
+
   async erase(): Promise<void> {
     const { owner, stream, syncMs } = this.#options;
     if (this.#error !== undefined) throw this.#error;
@@ -214,7 +222,7 @@ export class DiskStore implements AcceptorStore {
   /** Returns the delay until a write that takes `delayMs` is durable, after all earlier writes. */
   #scheduleSync(delayMs: number): number {
     const { disk, time } = this.#options;
-    disk.busyUntilMs = Math.max(disk.busyUntilMs, time.nowMs + delayMs);
+    disk.busyUntilMs = Math.max(disk.busyUntilMs, time.nowMs + (disk.slowSyncMs ?? delayMs));
     return disk.busyUntilMs - time.nowMs;
   }
 

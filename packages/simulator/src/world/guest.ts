@@ -2,7 +2,7 @@ import type { Clock, Replica, ReplicaOptions } from "@quorate/replica";
 
 /** A service that runs in a process on top of its replica. */
 export interface Guest
-  extends Partial<Pick<ReplicaOptions, "clock" | "attention" | "commands" | "onRelay" | "limits">> {
+  extends Partial<Pick<ReplicaOptions, "clock" | "attention" | "commands" | "onRelay" | "changeAssessor" | "limits">> {
   readonly opened: (replica: Replica) => void;
 }
 

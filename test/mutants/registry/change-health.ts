@@ -1,0 +1,57 @@
+import { type Mutant, byTest } from "../mutant.ts";
+
+const health = "packages/services/src/cluster/health";
+const tests = `${health}/change-assessor.test.ts`;
+const byOperator = byTest("test/simulation/operator.test.ts", "leave a serving cluster serving");
+
+/** Mutants of the assessment of membership changes. */
+export const changeHealth: readonly Mutant[] = [
+  {
+    name: "change-not-assessed",
+    rule: "R31",
+    breaks: "a change is judged only by the responses that its coordinator receives",
+    rewrites: [
+      {
+        file: "packages/replica/src/membership/reconfigurations.ts",
+        from: "changeAssessor !== undefined &&",
+        to: "false &&",
+      },
+    ],
+    killer: byOperator,
+  },
+  {
+    name: "change-ignores-links",
+    rule: "R31",
+    breaks: "members that respond to the coordinator are assumed to reach each other",
+    rewrites: [
+      {
+        file: `${health}/change-rule.ts`,
+        from: "[store, reaches(observer, store)]",
+        to: "[store, responded.includes(store)]",
+      },
+    ],
+    killer: byOperator,
+  },
+  {
+    name: "commit-not-assessed",
+    rule: "R31",
+    breaks: "a change commits although a link has failed since it started",
+    rewrites: [
+      { file: "packages/membership/src/coordinator/in-joint.ts", from: " || awaitsApproval(state, stage)", to: "" },
+    ],
+    killer: byTest(tests, "is aborted if a link fails before the commit"),
+  },
+  {
+    name: "slow-standby-selected",
+    rule: "R38",
+    breaks: "autopilot selects a standby with a slow disk although a healthy one exists",
+    rewrites: [
+      {
+        file: "packages/membership/src/autopilot/placement.ts",
+        from: "view.slow?.includes(candidate.store)",
+        to: "false",
+      },
+    ],
+    killer: byTest(tests, "promotes the healthy standby"),
+  },
+];
