@@ -8,6 +8,7 @@ import { VirtualGlobals, runInProcess } from "./globals.ts";
 import { History } from "./history.ts";
 import { absent } from "./model.ts";
 import { Nodes, urlOf } from "./nodes.ts";
+import { hasOnlyOperator, runOperatorSeed } from "./operator.ts";
 import { type Plan, generatePlan } from "./plan.ts";
 import { rescueScenarioOf } from "./rescue-scenarios.ts";
 import {
@@ -80,6 +81,7 @@ const nodesMax = 11;
 export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult> {
   const scenario = rescueScenarioOf(seed);
   if (scenario !== undefined) return await runAndRescue(seed, traceEvents, scenario);
+  if (hasOnlyOperator(seed)) return { seed, ...(await runOperatorSeed(seed, traceEvents)) };
   if (hasOnlyEtcdWorkload(seed)) return await runGateways(seed, traceEvents);
   const result = await runAndRestore(seed, traceEvents, "native");
   if (result.violation !== undefined || !hasEtcdWorkload(seed)) return result;
