@@ -3,7 +3,7 @@ import { formatDurationMs } from "@quorate/services/values";
 import type { WriteOut } from "../../arguments.ts";
 import { escapeControls, writeJson, writeRows } from "../../output.ts";
 import type { Sink } from "../../shell.ts";
-import { pluralize } from "../../../base/text.ts";
+import { formatSize, pluralize } from "../../../base/text.ts";
 
 /** A backup that was written or read completely. */
 export interface BackupSummary {
@@ -111,13 +111,6 @@ function formatGroupLines(what: string, groups: readonly GroupTotals[]): readonl
     ({ name, count, bytes }) =>
       `  ${what}${name === "" ? "others" : escapeControls(name)}: ${count}, ${formatSize(bytes)}`,
   );
-}
-
-/** Formats a size with a binary unit. */
-function formatSize(bytes: number): string {
-  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
-  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power]}`;
 }
 
 function formatAge(ms: number): string {
