@@ -46,6 +46,12 @@ it("the client simulation finds no violation in etcd gateways, whose logs are ch
   expect(output).toMatch(/^etcd: lag behind a checkpoint .* large entry read .* lease renewed .*, sweep /m);
 });
 
+it("the client simulation finds no violation after rescues that need repairs", async () => {
+  const output = await simulate("--from", "5000000", "--seeds", "100", "--jobs", jobs);
+  expect(output).toMatch(/^100 of 100 seeds in .*, 0 violations$/m);
+  expect(output).toMatch(/^repair: .*drop keys .*truncate logs .*truncate rings /m);
+});
+
 it("the client simulation replays a single seed", async () => {
   expect(await simulate("--seed", "1")).toMatch(/^trace [0-9a-f]{16}, \d+ ms of virtual time$/m);
 });

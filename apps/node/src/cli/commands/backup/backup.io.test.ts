@@ -208,3 +208,16 @@ it.each([
   const result = await runCli(["backup", "get", join(folder, "monday"), "x", "--machine", "bell"]);
   expect(result).toMatchObject({ code: 4, stdout: "", stderr: expect.stringContaining(remains) });
 });
+
+it("the summary names the deployed code of a full and of a differential backup", async () => {
+  const deployments = ["b", "a"].map((digit) => ({ hash: digit.repeat(64), machines: [{ name: "bell", version: 2 }] }));
+  const entries = [createEntry("code/deployments", JSON.stringify(deployments)), ...monday];
+  const since = ["--since", join(folder, "full")];
+  expect((await save("full", entries)).stdout).toContain(
+    "deployed code: bbbbbbbbbbbb (bell version 2) and 1 earlier deployment; restore with --allow-deploy",
+  );
+  expect(JSON.parse((await inspect("full")).stdout)).toMatchObject({ deployments });
+  expect((await save("same", entries, ...since)).stdout).toContain("deployed code: as in the full backup");
+  expect((await save("removed", monday, ...since)).stdout).toContain("deployed code: none");
+  expect((await save("plain", monday)).stdout).toContain("deployed code: none");
+});
