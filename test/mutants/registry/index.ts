@@ -44,6 +44,7 @@ import { recurringAlarms } from "./recurring-alarms.ts";
 import { relay } from "./relay.ts";
 import { reloads } from "./reloads.ts";
 import { repairs } from "./repairs.ts";
+import { rescue } from "./rescue.ts";
 import { results } from "./results.ts";
 import { repair } from "./repair.ts";
 import { roleServices } from "./role-services.ts";
@@ -112,6 +113,7 @@ export const mutants: readonly Mutant[] = [
   ...ttl,
   ...batchedExpiry,
   ...archive,
+  ...rescue,
   ...snapshots,
   ...access,
   ...tls,
