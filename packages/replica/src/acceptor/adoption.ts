@@ -86,13 +86,8 @@ export function adopt(
   const retired = computeRetirement(state, history);
   // The bootstrap ends in this batch, because the next configuration may leave the founder alone again (R44).
   const forming = identity.forming && hasCommittedOthers({ identity, history }) ? undefined : identity.forming;
-  const newIdentity = {
-    ...identity,
-    forming,
-    cluster: request.cluster,
-    reservation: undefined,
-    ...(retired && { retired }),
-  };
+  const { cluster } = request;
+  const newIdentity = { ...identity, cluster, forming, reservation: undefined, ...(retired && { retired }) };
   pending.putMeta(encodeIdentityMeta(newIdentity));
   const after = raiseFormatLevel(pending, { ...state, identity: newIdentity, history: retained }, level);
   return { state: after, answer: buildAdoptionResponse(after), link: entry };
