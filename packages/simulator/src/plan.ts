@@ -159,6 +159,8 @@ export interface Plan {
   readonly messageFaults?: boolean;
   /** Whether the run ends with a phase without faults, in which contending operations must finish in time (R39). */
   readonly contention?: boolean;
+  /** Whether the operator mistypes the initial member list, if there is one, and finally swaps addresses (R44). */
+  readonly addressMistakes?: boolean;
   readonly pageEntries: number;
   readonly cachedRegisters: number;
   readonly cachedPromises: number;
@@ -234,6 +236,7 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     powerCuts: 0,
     messageFaults: false,
     contention: false,
+    addressMistakes: false,
     pageEntries: shape.pick([1, 2, 3, 100]),
     cachedRegisters: shape.pick([1, 2, 1000]),
     cachedPromises: shape.pick([0, 1, 1000]),

@@ -5,6 +5,7 @@ const firstSeed = Number(process.env["SEED"] ?? 1);
 const seeds = Array.from({ length: 12 }, (_, index) => firstSeed + index);
 
 const calm = {
+  addressMistakes: false,
   drills: 0,
   isolation: false,
   powerCuts: 0,

@@ -1,5 +1,6 @@
 import { isAbort } from "@quorate/membership";
 import type { Outcome } from "@quorate/replica";
+import { swapAddresses } from "./address-swaps.ts";
 import { Administrator } from "./administrator.ts";
 import { BackupChecker } from "./backup-checker.ts";
 import { Bank } from "./bank.ts";
@@ -11,6 +12,7 @@ import { Isolation } from "./isolation.ts";
 import { LargeTransactions } from "./large-transactions.ts";
 import { checkKeyHistory, checkAgainstModel } from "./watching/history-check.ts";
 import { checkLiveness } from "./liveness.ts";
+import { bootstrapWithMistakes } from "./mistyped-bootstrap.ts";
 import { runPhase } from "./phase.ts";
 import { validatePlan } from "./plan-with.ts";
 import {
@@ -69,8 +71,8 @@ const recoveryMsMax = 30_000;
  * in [0, 2^53).
  */
 export function planOfSeed(seed: number): CompletePlan {
-  const plan = votersOnlyPlanOf(seed);
   const stream = streamOf(seed);
+  const plan = { ...votersOnlyPlanOf(seed), addressMistakes: stream.fork("addresses").chance(0.2) };
   const layout = seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan;
   const extreme = addExtremeConditions(layout, stream.fork("extremes"));
   return addContentionConditions(
@@ -144,13 +146,16 @@ class SeedRun {
     const options = this.#options;
     const { calmAtMs, drills, contention, timeScale } = options.plan;
     const limitMs = recoveryMsMax * timeScale;
+    const { addressMistakes, birth } = options.plan;
+    const bootstrap = addressMistakes && birth === "form-with" ? bootstrapWithMistakes : bootstrapCluster;
     const isDone =
       (await runPhase(options, "birth", bootstrapMsMax * timeScale, () =>
-        bootstrapCluster(actorOptionsFor(options, "birth")),
+        bootstrap(actorOptionsFor(options, "birth")),
       )) &&
       (await runPhase(options, "safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
       (drills === 0 || (await runPhase(options, "drill", (drills + 2) * limitMs, () => this.#runDrills()))) &&
-      (!contention || (await runPhase(options, "contention", 2 * limitMs, () => this.#runContention())));
+      (!contention || (await runPhase(options, "contention", 2 * limitMs, () => this.#runContention()))) &&
+      (!addressMistakes || (await runPhase(options, "addresses", 3 * limitMs, () => this.#runAddressSwaps())));
     if (isDone) this.#checkHistories();
     return this.#buildResult();
   }
@@ -194,6 +199,11 @@ class SeedRun {
   async #runContention(): Promise<void> {
     const contention = new Contention({ ...actorOptionsFor(this.#options, "contention"), bank: this.#bank });
     if (await contention.run()) await this.#checkLiveness();
+  }
+
+  async #runAddressSwaps(): Promise<void> {
+    await swapAddresses(actorOptionsFor(this.#options, "addresses"));
+    await this.#checkLiveness();
   }
 
   #checkLiveness(): Promise<void> {

@@ -85,6 +85,7 @@ const reductions: readonly Reduction[] = [
   (plan) => ({ ...plan, largeKeys: 0 }),
   (plan) => ({ ...plan, powerCuts: 0 }),
   (plan) => ({ ...plan, messageFaults: false }),
+  (plan) => ({ ...plan, addressMistakes: false }),
   (plan) => ({ ...plan, contention: false }),
   (plan) => ({ ...plan, witnessChanges: 0 }),
   (plan) => ({ ...plan, administrators: 1 }),

@@ -1,5 +1,6 @@
 import type { Mutant } from "../mutant.ts";
 import { access } from "./access.ts";
+import { addresses } from "./addresses.ts";
 import { archive } from "./archive.ts";
 import { autopilot } from "./autopilot.ts";
 import { ballots } from "./ballots.ts";
@@ -70,6 +71,7 @@ export const mutants: readonly Mutant[] = [
   ...idempotency,
   ...forwarding,
   ...hints,
+  ...addresses,
   ...configurations,
   ...copies,
   ...newcomers,
