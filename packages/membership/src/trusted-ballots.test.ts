@@ -34,7 +34,7 @@ describe("trusted ballots (R43)", () => {
     ]);
   });
 
-  it("are repaired only if they are newer than the last change", () => {
+  it("are repaired without proof only if they are newer than the last change", () => {
     expect([4, 5, 9, 10].map((epoch) => mayCopy(committed, ballotOf(epoch)))).toEqual([true, false, false, true]);
   });
 

@@ -3,7 +3,7 @@ import { membersUnchangedSince } from "./backup-snapshot.ts";
 import { type Configuration, type Joint, membersNotIn, storesIn } from "./configuration.ts";
 import type { ConfigurationHistory } from "./history.ts";
 import { supports } from "./level.ts";
-import { majorityOfVoters, votersIn } from "./roles.ts";
+import { decidersOf, majorityOfVoters, votersIn } from "./roles.ts";
 
 // A ballot is trusted if a quorum can hold it only when its value is chosen. These rules keep it so when the members
 // change (R43).
@@ -16,14 +16,14 @@ export function firstTrustedEpoch(history: ConfigurationHistory): number {
 
 /**
  * Returns whether a value may be copied to another store under its original ballot. Otherwise the copy could give an
- * unchosen value a quorum, and the key needs a round. `holders` are the stores in which a catch-up found the ballot.
+ * unchosen value a quorum, and the key needs a round. `holders` are the stores that reported the ballot in this epoch.
  */
 export function mayCopy(configuration: Configuration, { epoch }: Ballot, holders: readonly StoreId[] = []): boolean {
   const { since = 0, trustedSince = 1 } = configuration;
   if (!supports(configuration, "trustedBallots") || epoch < trustedSince) return true;
   // The current members have seen the promises of this epoch, so the copy is a delayed accept.
   if (epoch >= since) return true;
-  return configuration.kind === "joint" && isQuorum(majorityOfVoters(votersIn(configuration.old)), holders);
+  return isQuorum(majorityOfVoters(votersIn(decidersOf(configuration))), holders);
 }
 
 /**

@@ -10,15 +10,15 @@ export const trustedBallots: readonly Mutant[] = [
     rule: "R43",
     breaks: "a membership change copies a value that only a minority of the old voters holds",
     rewrites: [
-      { file: "packages/membership/src/coordinator/merge.ts", from: "!mayCopy(joint, ballot, holders)", to: "false" },
+      { file: "packages/membership/src/coordinator/merge.ts", from: "isProven ? found : undefined", to: "found" },
     ],
     killer: byTest(readsTest, "too few scanned stores hold"),
   },
   {
     name: "repairs-older-ballot",
     rule: "R43",
-    breaks: "repair copies a value from before the last membership change",
-    rewrites: [{ file: "packages/replica/src/acceptor/copies.ts", from: " || !mayCopy(adopted, ballot)", to: "" }],
+    breaks: "repair copies an unconfirmed value from before the last membership change",
+    rewrites: [{ file: "packages/replica/src/repair/proof.ts", from: "verdict === true", to: "true" }],
     killer: byTest(readsTest, "missed before the change"),
   },
   {

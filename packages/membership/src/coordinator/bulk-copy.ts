@@ -13,7 +13,7 @@ import {
 import { type Joint, type Member, findMember, storesIn } from "../configuration.ts";
 import { majorityOfVoters, votersIn } from "../roles.ts";
 import { isScanComplete, scanSources } from "../trusted-ballots.ts";
-import { isValidScanPage, mergeScanPages } from "./merge.ts";
+import { isValidScanPage, mergeScanPages, remaindersOf } from "./merge.ts";
 import { lastResponseTimeMs } from "./failure-detector.ts";
 
 /**
@@ -46,7 +46,11 @@ export function beginBulkCopy({ nowMs }: ChangeState, stage: InJoint): InJoint {
 }
 
 /** Handles a page, an acknowledgement or a finished round. Events for other ranges and batches are ignored (R5). */
-export function stepBulkCopy(stage: InJoint, event: EventOf<"scanned" | "filled" | "copied">): InJoint {
+export function stepBulkCopy(
+  { nowMs }: ChangeState,
+  stage: InJoint,
+  event: EventOf<"scanned" | "filled" | "copied">,
+): InJoint {
   const { task } = stage;
   if (task.kind !== "fill") return stage;
   switch (event.kind) {
@@ -55,7 +59,9 @@ export function stepBulkCopy(stage: InJoint, event: EventOf<"scanned" | "filled"
     case "filled":
       return { ...stage, task: handleCopyAck(task, event.store, event.batch, event.refused) };
     case "copied":
-      return task.rounds.has(event.key) ? { ...addProgress(stage, 1, 0), task: completeRound(task, event.key) } : stage;
+      return task.rounds.has(event.key)
+        ? { ...addProgress(stage, 1, 0), task: completeRound(task, event.key, nowMs) }
+        : stage;
   }
 }
 
@@ -66,12 +72,13 @@ export function advanceBulkCopy(state: ChangeState, stage: InJoint, task: BulkCo
     const batches = task.batches.filter((batch) => batch !== done);
     return { ...addProgress(stage, done.copies.keys.length - done.refused, done.bytes), task: { ...task, batches } };
   }
+  if (awaitedSources(state, stage, task).length > 0) return stage;
   if (task.pages !== undefined) return isRangeScanned(stage, task) ? mergeScannedRange(state, stage, task) : stage;
   if (task.isScanned) {
     return task.batches.length === 0 && task.rounds.size === 0 ? { ...stage, task: beginCommitting(state) } : stage;
   }
   if (!canScanMore(task) || state.nowMs < task.notBeforeMs) return stage;
-  return { ...stage, task: { ...task, pages: new Map(), pagesSinceMs: state.nowMs } };
+  return { ...stage, task: { ...task, pages: task.remainders ?? new Map(), pagesSinceMs: state.nowMs } };
 }
 
 /**
@@ -119,10 +126,10 @@ function handleCopyAck(task: BulkCopy, store: StoreId, number: number, refused: 
   return withRounds({ ...task, batches }, newKeys);
 }
 
-function completeRound(task: BulkCopy, key: string): BulkCopy {
+function completeRound(task: BulkCopy, key: string, nowMs: number): BulkCopy {
   const rounds = new Set(task.rounds);
   rounds.delete(key);
-  return { ...task, rounds };
+  return { ...task, rounds, roundsSinceMs: nowMs };
 }
 
 function withRounds(task: BulkCopy, keys: readonly string[]): BulkCopy {
@@ -137,16 +144,29 @@ function isRangeScanned({ link }: InJoint, task: BulkCopy): boolean {
   return hasValues && isScanComplete(link.configuration, [...pages.keys()]);
 }
 
+/** Returns the responsive stores that may still prove a value of the current range chosen (R43). */
+function awaitedSources({ nowMs, limits }: ChangeState, stage: InJoint, task: BulkCopy): readonly StoreId[] {
+  if (task.asksAll !== true || nowMs - task.pagesSinceMs >= limits.reachMs) return [];
+  return scanSources(stage.link.configuration).filter(
+    (store) => task.pages?.has(store) === false && nowMs - lastResponseTimeMs(stage, store) < limits.graceMs,
+  );
+}
+
 function mergeScannedRange(state: ChangeState, stage: InJoint, task: BulkCopy): InJoint {
   const { nowMs, limits } = state;
   const pages = task.pages ?? new Map();
-  const { bound, copies, lacking, rounds, bytes } = mergeScanPages(pages, stage.link.configuration);
+  const { bound, copies, lacking, rounds, lacksProof, bytes } = mergeScanPages(pages, stage.link.configuration);
+  // A lagging voter would otherwise cause a round for each write that it missed.
+  if (lacksProof && task.asksAll !== true) return { ...stage, task: { ...task, asksAll: true } };
   const { copyKeysPerSecond, copyBytesPerSecond } = limits;
   const paceMs = 1_000 * Math.max((copies.keys.length + rounds.length) / copyKeysPerSecond, bytes / copyBytesPerSecond);
   const after: BulkCopy = {
     ...task,
     cursor: bound ?? task.cursor,
     pages: undefined,
+    remainders: bound === undefined ? undefined : remaindersOf(pages, bound),
+    asksAll: false,
+    ...(task.rounds.size === 0 && { roundsSinceMs: nowMs }),
     isScanned: bound === undefined,
     slow: new Set([...task.slow, ...selectStoresToScan(state, stage, task).filter((store) => !pages.has(store))]),
     notBeforeMs: Math.max(task.notBeforeMs, task.pagesSinceMs) + paceMs,
@@ -229,7 +249,7 @@ function scanEffects(state: ChangeState, stage: InJoint, task: BulkCopy): readon
   const selected = selectStoresToScan(state, stage, task);
   const hasValues = [...pages.values()].some(({ values }) => values !== undefined);
   const isLate = state.nowMs - task.pagesSinceMs >= state.limits.retryMs;
-  const targets = isLate ? scanSources(configuration) : selected;
+  const targets = isLate || task.asksAll === true ? scanSources(configuration) : selected;
   const voters = storesIn(votersIn(configuration.old));
   return targets.flatMap((store): Effect[] => {
     // Only one store needs to return values. If it does not respond in time, request values from the other stores too.

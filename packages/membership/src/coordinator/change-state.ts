@@ -99,6 +99,10 @@ export interface BulkCopy {
    * Each store's page for the key range after `cursor`, or undefined if the range has not been requested yet.
    */
   readonly pages: ReadonlyMap<StoreId, ScanPage> | undefined;
+  /** The parts of earlier pages that lie after `cursor`. */
+  readonly remainders?: ReadonlyMap<StoreId, ScanPage> | undefined;
+  /** Whether the current range is read from all responsive old voters, because the first ones disagreed (R43). */
+  readonly asksAll?: boolean;
   /** When the current range was requested. */
   readonly pagesSinceMs: number;
   /** Whether all ranges have been scanned. */
@@ -111,6 +115,8 @@ export interface BulkCopy {
   readonly rounds: ReadonlySet<string>;
   /** The number of Paxos rounds for keys that could not be copied, both pending and finished. */
   readonly roundsTotal: number;
+  /** When one of `rounds` last finished, or a range was last merged while there were none. */
+  readonly roundsSinceMs?: number;
   /** The earliest time at which the rate limits allow the next range to be scanned. */
   readonly notBeforeMs: number;
 }

@@ -68,6 +68,9 @@ function detectStalledCopy(
 ): string | undefined {
   if (task.kind !== "fill") return undefined;
   const waitMs = stalledPeriods * limits.reachMs;
+  if (required.length > 0 && task.rounds.size > 0 && nowMs - (task.roundsSinceMs ?? nowMs) >= waitMs) {
+    return `because no key on which the voters disagree could be written to ${formatNodes(required)} for ${waitMs} ms (check the log there)`;
+  }
   const overdueBatch = task.batches.find(({ sinceMs }) => nowMs - sinceMs >= waitMs);
   const stalled = required.filter(({ store }) => overdueBatch?.holders.has(store) === false);
   return stalled.length === 0

@@ -53,10 +53,10 @@ export function handleJointEvent(state: ChangeState, stage: InJoint, event: Chan
     case "paged":
       return stepCatchUp(recordResponse(state, stage, event.store), event);
     case "copied":
-      return stage.task.kind === "fill" ? stepBulkCopy(stage, event) : stepCatchUp(stage, event);
+      return stage.task.kind === "fill" ? stepBulkCopy(state, stage, event) : stepCatchUp(stage, event);
     case "scanned":
     case "filled":
-      return stepBulkCopy(recordResponse(state, stage, event.store), event);
+      return stepBulkCopy(state, recordResponse(state, stage, event.store), event);
     default:
       return stage;
   }

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { ScanPage } from "../change.ts";
 import { enterJoint } from "../configuration.ts";
 import { createStableConfig, parseMembers, toConfigurationId } from "../roles.test-support.ts";
-import { isValidScanPage, mergeScanPages } from "./merge.ts";
+import { isValidScanPage, mergeScanPages, remaindersOf } from "./merge.ts";
 
 /**
  * Builds a scan page. `a1 b2` means keys a and b, accepted at ballot counters 1 and 2 in epoch 6; `a1@7` is in epoch 7.
@@ -21,11 +21,16 @@ function parsePage(text: string, end?: string, { digest = false }: { digest?: bo
 const joint = enterJoint(createStableConfig("s1 s2 s3"), parseMembers("s2 s3 s4"), toConfigurationId("c8"));
 
 function mergeAndDescribe(pages: Readonly<Record<string, ScanPage>>) {
-  const { copies, lacking, ...rest } = mergeScanPages(new Map(Object.entries(pages) as [StoreId, ScanPage][]), joint);
+  const { copies, lacking, bound, rounds, bytes } = mergeScanPages(
+    new Map(Object.entries(pages) as [StoreId, ScanPage][]),
+    joint,
+  );
   const formatCopies = ({ keys, ballots }: typeof copies) =>
     keys.map((key, index) => `${key}${ballots[index]?.counter}`).join(" ");
   return {
-    ...rest,
+    bound,
+    rounds,
+    bytes,
     copies: formatCopies(copies),
     lacking: [...lacking].map(([store, lacks]) => `${store}: ${formatCopies(lacks)}`),
   };
@@ -106,4 +111,14 @@ describe("scan page validation", () => {
       expect(isValidScanPage(sound, "a", 7)).toBe(true);
     }
   });
+});
+
+it("keeps the rest of a page without values for the next range, unless it would shorten that range", () => {
+  const pages = {
+    s1: parsePage("a1 b2 c3", "c"),
+    s2: parsePage("a1 b2 c3", "c", digest),
+    s3: parsePage("a1 b2", "b", digest),
+  };
+  const remainders = remaindersOf(new Map(Object.entries(pages) as [StoreId, ScanPage][]), "a");
+  expect([...remainders]).toEqual([["s2", parsePage("b2 c3", "c", digest)]]);
 });

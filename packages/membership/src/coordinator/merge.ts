@@ -17,6 +17,8 @@ export interface MergedRange {
    * few stores (R43). They must be rewritten by a Paxos round.
    */
   readonly rounds: readonly string[];
+  /** Whether the pages of more stores could prove one of those values chosen (R43). */
+  readonly lacksProof: boolean;
   /** The approximate size of the keys and values in `copies`. */
   readonly bytes: number;
 }
@@ -52,8 +54,12 @@ export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>, joint: Joi
   const copies = emptyColumns();
   const rounds: string[] = [];
   let bytes = 0;
+  let lacksProof = false;
   for (let key = lowestKey(cursors); key !== undefined && isAtOrBelowBound(key, bound); key = lowestKey(cursors)) {
-    const { ballot, value } = findHighestAccepted(cursors, key, joint);
+    const { ballot, value: found } = findHighestAccepted(cursors, key);
+    const isProven = mayCopy(joint, ballot, holdersOf(cursors, key, ballot));
+    const value = isProven ? found : undefined;
+    lacksProof ||= !isProven && found !== undefined;
     if (value === undefined) rounds.push(key);
     else {
       append(copies, key, ballot, value);
@@ -73,8 +79,25 @@ export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>, joint: Joi
     copies,
     lacking: new Map([...byStore].map(([store, { missing }]) => [store, missing])),
     rounds,
+    lacksProof,
     bytes,
   };
+}
+
+/**
+ * Returns what the pages without values show beyond a merged range, so that short ranges do not cost a round trip each.
+ * A remainder that would make the next range shorter is dropped.
+ */
+export function remaindersOf(pages: ReadonlyMap<StoreId, ScanPage>, bound: string): ReadonlyMap<StoreId, ScanPage> {
+  const remainders = new Map<StoreId, ScanPage>();
+  for (const [store, page] of pages) {
+    if (page.values !== undefined) continue;
+    const keys = page.keys.filter((key) => isAboveBound(key, bound));
+    const merged = page.keys.length - keys.length;
+    if (page.end === undefined || keys.length > merged)
+      remainders.set(store, { ...page, keys, ballots: page.ballots.slice(merged) });
+  }
+  return remainders;
 }
 
 /** Validates a page: its keys must be sorted and within its range, and no ballot may be from a later epoch. */
@@ -108,11 +131,9 @@ function lowestKey(cursors: readonly Cursor[]): string | undefined {
   return lowest;
 }
 
-/** Returns the highest ballot of a key, and its value if that can be copied. */
 function findHighestAccepted(
   cursors: readonly Cursor[],
   key: string,
-  joint: Joint,
 ): { readonly ballot: Ballot; readonly value: Uint8Array | undefined } {
   let ballot = zeroBallot;
   let value: Uint8Array | undefined;
@@ -127,11 +148,13 @@ function findHighestAccepted(
     // One store without a record proves that the value's transaction, if any, is finished (M5).
     if (order >= 0) isFinished = !recorded.has(key) || (order === 0 && isFinished);
   }
-  const holders = cursors
+  return { ballot, value: isFinished ? value : undefined };
+}
+
+function holdersOf(cursors: readonly Cursor[], key: string, ballot: Ballot): readonly StoreId[] {
+  return cursors
     .filter(({ page, at }) => page.keys[at] === key && sameBallot(page.ballots[at] as Ballot, ballot))
     .map(({ store }) => store);
-  if (!mayCopy(joint, ballot, holders)) return { ballot, value: undefined };
-  return { ballot, value: isFinished ? value : undefined };
 }
 
 function emptyColumns(): Columns {

@@ -1,4 +1,4 @@
-import { type Configuration, type Copies, mayCopy } from "@quorate/membership";
+import type { Configuration, Copies } from "@quorate/membership";
 import { type Ballot, accept, compareBallots, fill, isAbsent, zeroBallot } from "@quorate/synod";
 import { isTombstone } from "../encoding/envelope.ts";
 import type { ResponseBody } from "../api/frame.ts";
@@ -53,8 +53,8 @@ export interface RepairResult {
   /** The number of copies that were newer than the stored value, and were written. */
   readonly taken: number;
   /**
-   * The keys whose copy was rejected by the key's promise, by the store-wide minimum promise, or under R43. Each must
-   * be rewritten by a Paxos round.
+   * The keys whose copy was rejected by the key's promise or the store-wide minimum promise. Each must be rewritten by
+   * a Paxos round.
    */
   readonly refused: readonly string[];
 }
@@ -63,7 +63,7 @@ export interface RepairResult {
  * Stores values that another member accepted and this one missed, each as an accept at its original ballot (R29).
  *
  * A copy from after the last membership change acts as a delayed accept, and may complete its round's majority (R8). An
- * older one is stored only if reads do not trust its ballot (R43).
+ * older one must be chosen, or have a ballot that reads do not trust; the caller checks that (R43).
  *
  * Unlike the catch-up of a new member (R7), repair never bypasses a key's promise or the store-wide minimum promise. A
  * majority with higher promises may have chosen a value without seeing the copy, and keys may be deleted and
@@ -72,10 +72,9 @@ export interface RepairResult {
 export function applyRepairCopies(
   pending: PendingBatch,
   reporters: Reporters,
-  adopted: Configuration,
+  { epoch }: Configuration,
   { keys, ballots, values }: Copies,
 ): RepairResult {
-  const { epoch } = adopted;
   const refused: string[] = [];
   let taken = 0;
   for (const [index, key] of keys.entries()) {
@@ -87,7 +86,7 @@ export function applyRepairCopies(
     // A tombstone without a value to delete would only have to be collected again (R14).
     if (isTombstone(value) && isAbsent(slot.register)) continue;
     const { register, reply } = accept(slot, { ballot, value, next: undefined });
-    if (reply.kind !== "accepted" || !mayCopy(adopted, ballot)) {
+    if (reply.kind !== "accepted") {
       refused.push(key);
       continue;
     }

@@ -1,4 +1,4 @@
-import type { ScanPage } from "@quorate/membership";
+import type { Copies, ScanPage } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 
 /**
@@ -38,14 +38,21 @@ export class BatchSizer {
   /** Estimates the size of the next registers from those of a page. */
   recordPage({ keys, values }: ScanPage): void {
     if (values === undefined || keys.length === 0) return;
-    this.#bytesPerEntry = [...keys, ...values].reduce((sum, { length }) => sum + length, 0) / keys.length;
+    this.#bytesPerEntry = sizeOf({ keys, values }) / keys.length;
   }
 
   /** Records the time from sending a batch to its acknowledgement. */
-  recordAcknowledgement(store: StoreId, tookMs: number): void {
+  recordAcknowledgement(store: StoreId, tookMs: number, copies: Copies): void {
     const fastestMs = Math.min(tookMs, this.#fastestMs.get(store) ?? tookMs);
     this.#fastestMs.set(store, fastestMs);
-    const bytes = this.#bytes * (tookMs > fastestMs + this.#delayMaxMs ? shrinkage : growth);
+    const isLate = tookMs > fastestMs + this.#delayMaxMs;
+    // A returning voter receives only what it lacks, and a small batch says nothing about a larger one.
+    if (!isLate && sizeOf(copies) < this.#bytes * shrinkage) return;
+    const bytes = this.#bytes * (isLate ? shrinkage : growth);
     this.#bytes = Math.min(bytesMax, Math.max(bytesMin, bytes));
   }
+}
+
+function sizeOf({ keys, values }: Pick<Copies, "keys" | "values">): number {
+  return [...keys, ...values].reduce((sum, { length }) => sum + length, 0);
 }

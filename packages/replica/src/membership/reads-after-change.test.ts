@@ -1,4 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
+import { decodeEnvelope } from "../encoding/envelope.ts";
+import { createMemoryStore } from "../memory/index.ts";
 import {
   type TestClusterOptions,
   type TestNode,
@@ -10,6 +12,7 @@ import { type VirtualCluster, startVirtualCluster } from "../test-support/virtua
 import { startWitnessCluster } from "../test-support/witness.test-support.ts";
 
 const keys = Array.from({ length: 20 }, (_, index) => `k${index + 10}`);
+const withoutRepair = { limits: { repair: { everyMs: 1e9, hurryMs: 1e9, entriesMax: 1 } } };
 
 /** Writes the keys, and returns the set of those that are proposed or copied afterwards. */
 async function writeKeys(cluster: VirtualCluster) {
@@ -77,7 +80,7 @@ describe("reads and lists after a membership change (R43)", () => {
   });
 
   it("rely on a round, not a copy, for a value that too few scanned stores hold", async () => {
-    const { cluster, a, b, c, d, e, rewritten, copied } = await start();
+    const { cluster, a, b, c, d, e, rewritten, copied } = await start(withoutRepair);
     b.crash();
     await cluster.put(a, "k10", "new");
     c.crash();
@@ -87,13 +90,47 @@ describe("reads and lists after a membership change (R43)", () => {
     expect(await cluster.get(d, "k10")).toBe("new");
   });
 
-  it("rely on a round, not a copy, to repair a write that a voter missed before the change", async () => {
+  it("rely on a copy if the other voters prove a value that a scanned one missed", async () => {
+    const { cluster, a, b, c, d, rewritten } = await start(withoutRepair);
+    b.crash();
+    await cluster.put(a, "k10", "new");
+    await b.restart();
+    await reconfigure(a, [a, b, c, d]);
+    expect([await cluster.get(d, "k10"), [...rewritten]]).toEqual(["new", []]);
+  });
+
+  it.for([
+    ["a copy if a majority confirms it", [], []],
+    ["a round otherwise", ["d", "e"], ["k10"]],
+  ] as const)("repair a write that a voter missed before the change with %s", async ([, down, expected]) => {
     const { cluster, a, b, c, d, e, rewritten } = await start();
     c.crash();
     await cluster.put(a, "k10", "new");
     await reconfigure(a, [a, b, c, d, e]);
+    for (const name of down) cluster.node(name).crash();
     await c.restart();
-    await cluster.until("repair runs a round", () => rewritten.size > 0);
-    expect([...rewritten]).toEqual(["k10"]);
+    await cluster.until("c is repaired", async () => {
+      const store = createMemoryStore(c.disk.clone());
+      await store.open();
+      const [register] = await store.get(["k10"]);
+      return register?.value !== undefined && decodeEnvelope(register.value).version === 2;
+    });
+    expect([...rewritten]).toEqual(expected);
   });
+});
+
+it("a change aborts if its rounds never reach the added member", async () => {
+  const { cluster, a, b, c, d } = await start(withoutRepair);
+  b.crash();
+  await cluster.put(a, "k10", "new");
+  c.crash();
+  await b.restart();
+  cluster.network.filter((frame, _, to) => {
+    // The heartbeats in the same frames must arrive, or d would take over the change.
+    const messages = frame.messages.filter(({ body }) => to !== d.address || body.kind !== "accept");
+    Object.assign(frame, { messages });
+    return "deliver";
+  });
+  const change = changeMembersTo(a, toTargets([a, b, d]), {}, cluster.now() + 30_000);
+  await expect(change).rejects.toThrow("no key on which the voters disagree could be written to d");
 });

@@ -258,7 +258,9 @@ export class RunningReconfiguration {
     const { clock, currentConfiguration } = this.#options;
     const sentAtMs = clock.now();
     const sizer =
-      currentConfiguration.configuration && hasWitness(currentConfiguration.configuration) ? this.#sizer : undefined;
+      values && currentConfiguration.configuration && hasWitness(currentConfiguration.configuration)
+        ? this.#sizer
+        : undefined;
     const entriesMax = Math.min(this.#throttle.entriesMax, sizer?.entriesMax ?? Number.POSITIVE_INFINITY);
     this.#sendRequest(member, { kind: "scan", after, values, entriesMax, isPassing: true }, (body) => {
       if (body.kind !== "scanned") return undefined;
@@ -274,7 +276,7 @@ export class RunningReconfiguration {
     const sentAtMs = clock.now();
     const toEvent = (body: ResponseBody): ChangeEvent | undefined => {
       if (body.kind !== "filled") return undefined;
-      this.#sizer.recordAcknowledgement(store, clock.now() - sentAtMs);
+      this.#sizer.recordAcknowledgement(store, clock.now() - sentAtMs, copies);
       return { kind: "filled", store, batch, refused: body.refused };
     };
     this.#sendRequest(member, { kind: "fill", copies }, toEvent, batch);

@@ -2,11 +2,13 @@ import type { Member } from "@quorate/membership";
 import { compareBallots } from "@quorate/synod";
 import type { Context } from "../peers/exchange.ts";
 import type { Proposer } from "../proposer/proposer.ts";
+import { selectProvenCopies } from "./proof.ts";
 import type { RepairRequests } from "./requests.ts";
 import type { MissingRegister } from "./difference.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
-export interface RepairJobsOptions extends Pick<Dependencies, "self" | "host" | "clock"> {
+export interface RepairJobsOptions
+  extends Pick<Dependencies, "self" | "host" | "clock" | "exchange" | "currentConfiguration" | "roundMs"> {
   readonly proposer: Pick<Proposer, "runIdentityRound">;
   readonly requests: Pick<RepairRequests, "fetch">;
 }
@@ -105,19 +107,22 @@ export class RepairJobs {
     wanted: readonly MissingRegister[],
     done: (count: number) => void,
   ): Promise<void> {
-    const { requests, host, self } = this.#options;
+    const { requests, host, self, currentConfiguration } = this.#options;
     // A full disk accepts no copies. The remaining keys count as missing until there is space.
     for (let rest: readonly string[] = wanted.map(({ key }) => key); rest.length > 0 && !host.isFull; ) {
       const fetched = await requests.fetch(member, context, rest);
       // The member is not responding. Identity rounds need only a quorum.
       if (fetched === undefined) return this.#runIdentityRounds(rest, done);
-      const mended = await host.storeRepairCopies({ ...context, to: self }, fetched.copies);
+      const { configuration } = currentConfiguration;
+      if (configuration?.epoch !== context.epoch) return;
+      const { proven, unproven } = await selectProvenCopies(this.#options, configuration, fetched.copies);
+      const mended = await host.storeRepairCopies({ ...context, to: self }, proven);
       if (mended === undefined) return;
       this.#copied += mended.taken;
       // A value with a transaction record is usually in flight, and has arrived by now. Otherwise it needs a round (M9).
       const recorded = new Set(fetched.recorded);
       const uncopied = wanted.filter((missing) => recorded.has(missing.key) && !this.#isUpToDate(missing));
-      const needRounds = [...mended.refused, ...uncopied.map(({ key }) => key)];
+      const needRounds = [...mended.refused, ...uncopied.map(({ key }) => key), ...unproven];
       done(rest.length - fetched.rest.length - needRounds.length);
       await this.#runIdentityRounds(needRounds, done);
       rest = fetched.rest;

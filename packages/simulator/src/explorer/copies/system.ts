@@ -159,7 +159,11 @@ function emitAccepts(state: CopyState, emit: Emit<CopyState>): void {
 function emitRepairs(state: CopyState, rules: CopyRules, emit: Emit<CopyState>): void {
   const voters = votingStores(state);
   for (const [key, ballot] of voters.flatMap(({ accepted }) => [...accepted.entries()])) {
-    if (proposalAt(state, ballot).hasRecord || !rules.mayCopy(state.configuration, toBallot(state, ballot))) continue;
+    if (
+      proposalAt(state, ballot).hasRecord ||
+      !rules.mayCopy(state.configuration, toBallot(state, ballot), holdersOf(voters, key, ballot))
+    )
+      continue;
     for (const store of voters.filter((each) => canAccept(each, key, ballot)))
       emit(withAccepted(state, store, [key], ballot), `repair copies ${ballot} of key ${key} to ${store.id}`);
   }
