@@ -18,7 +18,7 @@ const first = ["n1", "n2", "n3"];
 
 it("a cluster with 200,000 keys grows and shrinks through grpcurl, and lists stay cheap", async (context) => {
   const grpcurl = requireProgram(context, "grpcurl");
-  await withCluster({ names: first }, async (cluster) => {
+  await withCluster({ names: first, flags: [] }, async (cluster) => {
     const url = cluster.node("n3").info.grpcUrl;
     const client = connect({ endpoints: [url], discovery: false, timeoutMs: hangMs });
     onTestFinished(() => client.close());
@@ -66,7 +66,9 @@ async function measureList(cluster: Cluster, names: readonly string[], client: C
     return gauges.flat().reduce((sum, seconds) => sum + seconds);
   };
   const start = await readCpuSeconds();
-  expect(await Array.fromAsync(client.listKeys({ prefix: "key/" }))).toHaveLength(keys.length);
+  let count = 0;
+  for await (const _ of client.listKeys({ prefix: "key/" })) count++;
+  expect(count).toBe(keys.length);
   return (await readCpuSeconds()) - start;
 }
 
