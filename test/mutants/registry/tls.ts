@@ -118,8 +118,8 @@ export const tls: readonly Mutant[] = [
     rewrites: [
       {
         file: "apps/node/src/net/tls/peer-admission.ts",
-        from: "return this.#track(socket);",
-        to: "return void this.#track(socket);",
+        from: "return this.track(socket);",
+        to: "return void this.track(socket);",
       },
     ],
     killer: byTest(admission, "closes and refuses the connections of a revoked peer"),

@@ -51,7 +51,8 @@ export class Http2Connection implements Connection {
   }
 
   private static openSecurely(url: string, encryption: Encryption, lookup?: LookupFunction): Http2Attempt {
-    const securing = secure({ ...hostAndPortOf(url), serverName: encryption.serverName, lookup }, encryption.current());
+    const { serverName, check } = encryption;
+    const securing = secure({ ...hostAndPortOf(url), serverName, lookup, check }, encryption.current());
     let attempt: Http2Attempt | undefined;
     let isCancelled = false;
     const ready = securing.ready.then(

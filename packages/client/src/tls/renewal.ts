@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import { TlsError } from "./pem.ts";
 import { type Credentials, type TlsOptions, readCredentials } from "./credentials.ts";
+import type { Destination } from "./secure.ts";
 
 /** How long loaded credentials are cached, in milliseconds. */
 const cacheMs = 1_000;
@@ -15,6 +16,8 @@ export interface Encryption {
   readonly serverName?: string | undefined;
   /** The bearer token to send with each call, with or without TLS. */
   readonly token?: string | undefined;
+  /** Can reject a server whose certificate is valid, for example because it is revoked. */
+  readonly check?: Destination["check"];
   /** Returns the current credentials. */
   current(): Credentials;
 }

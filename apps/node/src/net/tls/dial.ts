@@ -37,6 +37,7 @@ export function proxyEncryption(certificates: Certificates): Encryption {
     token: undefined,
     isGiven: hasCertificate(certificates.settings),
     serverName: peerServerName,
+    check: (socket) => certificates.admission?.track(socket),
     current: () => certificates.now.peers.credentials,
   };
 }

@@ -4,10 +4,11 @@ import { writeFileSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { type AddressInfo, type Socket, connect, createServer } from "node:net";
 import { join } from "node:path";
+import { http2Transport } from "@quorate/client/local";
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Certificates } from "./certificates.ts";
-import { createPeerEncrypter } from "./dial.ts";
+import { createPeerEncrypter, proxyEncryption } from "./dial.ts";
 import { terminateTls } from "./http2-listener.ts";
 import { type CertificateRequest, createTestPki, revoke } from "./pki.test-support.ts";
 import type { PeerAdmissionSettings } from "./settings.ts";
@@ -46,7 +47,14 @@ async function createPeers() {
         () => undefined,
       );
     };
-    return { own, admission: certificates.admission!, port: (server.address() as AddressInfo).port, accepted, dial };
+    return {
+      own,
+      certificates,
+      admission: certificates.admission!,
+      port: (server.address() as AddressInfo).port,
+      accepted,
+      dial,
+    };
   };
   return { ca, crlFile, issue, start };
 }
@@ -65,6 +73,17 @@ it("closes and refuses the connections of a revoked peer in both directions", as
   writeFileSync(crlFile, await revoke(ca, a.own));
   expect(await b.dial(a)).toBeDefined();
   expect(a.admission.findings()).toMatchObject([{ found: expect.stringContaining("CN=a is revoked") }]);
+});
+
+it("relays no call to a revoked peer", async () => {
+  const { ca, crlFile, start } = await createPeers();
+  const b = await start("b");
+  writeFileSync(crlFile, await revoke(ca, b.own));
+  const a = await start("a", { crlFile });
+  const check = vi.spyOn(a.admission, "track");
+  const attempt = http2Transport(proxyEncryption(a.certificates)).connect(`https://127.0.0.1:${b.port}`);
+  expect(await attempt.ready).toBeUndefined();
+  expect(check).toHaveReturnedWith(expect.stringContaining("CN=b is revoked"));
 });
 
 it("refuses a peer whose revoked intermediate CA is only in the CA file", async () => {

@@ -65,7 +65,7 @@ export class PeerAdmission {
     if (certificate === undefined || address === undefined) return "the caller has disconnected";
     await this.refresh();
     const { addressCheck = "except-members" } = this.#settings;
-    const revocation = this.#track(socket);
+    const revocation = this.track(socket);
     if (revocation !== undefined || addressCheck === "off") return revocation;
     const checking = this.#addresses.findMismatch(certificate, address);
     const member = [...this.#dialed.values()].find(({ fingerprint }) => fingerprint === certificate.fingerprint256);
@@ -86,7 +86,7 @@ export class PeerAdmission {
   checkDialed(socket: TLSSocket, address: string): Rejection {
     const fingerprint = presentedChainOf(socket)[0]?.fingerprint256 ?? "";
     if (this.#dialed.get(address)?.fingerprint !== fingerprint) this.#dialed.set(address, { fingerprint });
-    return this.#track(socket);
+    return this.track(socket);
   }
 
   /** The problems that `doctor` reports. */
@@ -110,7 +110,7 @@ export class PeerAdmission {
   }
 
   /** Checks a connection against the lists, now and after each reload. */
-  #track(socket: TLSSocket): Rejection {
+  track(socket: TLSSocket): Rejection {
     if (this.#files.length === 0) return undefined;
     const chain = this.#withIssuers(presentedChainOf(socket));
     const revocation = this.#findRevocation(chain);
