@@ -58,7 +58,6 @@ const groups: readonly (readonly [ForeignFlag["treatment"], reason: string, flag
   ],
   ["refuse", "list the members in --initial-cluster", "discovery discovery-srv discovery-srv-name"],
   ["refuse", "connect the clients to the members", "proxy=off"],
-  ["refuse", "use `quorate-etcd snapshot restore`, or `quorate rescue`", "force-new-cluster?=false"],
   ["refuse", "create a certificate with `quorate cert`, and pass --cert-file and --key-file", "auto-tls?=false"],
   ["refuse", "--peer-auto-tls creates a new certificate at every start", "self-signed-cert-validity=1"],
   [

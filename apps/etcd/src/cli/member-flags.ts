@@ -11,6 +11,7 @@ export interface MemberFlags extends ServeFlags {
   readonly initialAdvertisePeerUrls?: string | undefined;
   readonly initialCluster?: string | undefined;
   readonly initialClusterState?: "new" | "existing";
+  readonly forceNewCluster?: boolean;
   readonly witness?: boolean;
   readonly zone?: string;
   readonly failoverTimeout?: number;
@@ -37,6 +38,9 @@ export function memberOptions(): readonly Option[] {
       "new",
       "existing",
     ]),
+    new Option("--force-new-cluster [bool]", "after the loss of a quorum, continue as the only member").argParser(
+      parseBoolean,
+    ),
     new Option("--witness [bool]", "break ties between two members; store no data, serve no clients").argParser(
       parseBoolean,
     ),

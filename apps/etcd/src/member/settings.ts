@@ -12,6 +12,11 @@ export interface Peer {
 export interface NodeSettings extends Peer {
   /** The directory of the node's store. */
   readonly directory: string;
+  /** The parent of `directory`, or the same. */
+  readonly dataDir: string;
+  readonly forcesNewCluster: boolean;
+  /** The other URLs in `--initial-cluster`, through which a member finds its cluster if all members have moved. */
+  readonly seeds: readonly string[];
   readonly namespace: string;
   readonly listenUrl: string;
   /** Undefined if the directory already belongs to a cluster. */
