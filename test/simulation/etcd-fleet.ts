@@ -1,35 +1,52 @@
 import type { Stream } from "@quorate/simulator/services";
+import type { openGateway } from "../../apps/etcd/src/gateway/gateway.ts";
 import { logPrefix } from "../../apps/etcd/src/gateway/namespace.ts";
 import { LogError, type LogSizes } from "../../apps/etcd/src/log/api.ts";
 import { manifestCodec } from "../../apps/etcd/src/log/format.ts";
 import { EtcdError } from "../../apps/etcd/src/wire/errors.ts";
-import { type ClientProcess, type Context, classifyFailure } from "./context.ts";
+import { type Context, classifyFailure } from "./context.ts";
 import { slowdownFactor } from "./dimensions.ts";
-import { SimulatedGateway } from "./etcd-gateway.ts";
+import { type GatewayProcess, SimulatedGateway } from "./etcd-gateway.ts";
 
 export const namespace = "test";
 export const prefix: string = logPrefix(namespace);
 
+interface FleetOptions {
+  readonly sizes?: LogSizes | undefined;
+  readonly open?: typeof openGateway;
+}
+
 /** Three etcd gateways with a tiny log, which are killed, frozen and cut off from each other. */
-export class EtcdFleet {
+export class EtcdFleet<Process extends GatewayProcess> {
   /** The current process of each gateway. */
-  readonly processes: ClientProcess[] = [];
+  readonly processes: Process[] = [];
   readonly gateways: SimulatedGateway[] = [];
   readonly sizes: LogSizes;
   readonly #context: Context;
   readonly #stream: Stream;
-  readonly #createProcess: (name: string) => ClientProcess;
+  readonly #createProcess: (name: string) => Process;
+  readonly #open: typeof openGateway | undefined;
   /** The probability that a message between gateways is lost, and that it is late. */
   readonly #unreliability: number;
   readonly #isolatedUntilMs = [0, 0, 0];
   #started = 0;
   #sweptThrough = 0;
 
-  constructor(context: Context, stream: Stream, createProcess: (name: string) => ClientProcess) {
+  constructor(
+    context: Context,
+    stream: Stream,
+    createProcess: (name: string) => Process,
+    { sizes, open }: FleetOptions = {},
+  ) {
+    this.#open = open;
     this.#context = context;
     this.#stream = stream;
     this.#createProcess = createProcess;
-    this.sizes = { ringSize: stream.pick([4, 8, 16]), chunkBytes: 700, segmentBytes: stream.pick([500, 2_000]) };
+    this.sizes = sizes ?? {
+      ringSize: stream.pick([4, 8, 16]),
+      chunkBytes: 700,
+      segmentBytes: stream.pick([500, 2_000]),
+    };
     this.#unreliability = stream.pick([0, 0.02, 0.1]);
   }
 
@@ -40,23 +57,28 @@ export class EtcdFleet {
   start(index: number): void {
     const { plan, report } = this.#context;
     const process = (this.processes[index] = this.#createProcess(`gateway${++this.#started}`));
-    this.gateways[index] = new SimulatedGateway(this.#context, process, {
-      client: this.#countCalls(process.client, index),
-      namespace,
-      name: process.name,
-      clientUrls: [],
-      peerUrl: String(index),
-      transport: (url, request) => this.#exchange(index, Number(url), request),
-      onError: (task, error) => void (task === "forward" || this.classify(error)),
-      onFatal: ({ message }) => report("the log stays readable", "E4", message),
-      progressIntervalMs: 700,
-      timeoutMs: this.#stream.pick([1_000, 3_000]) * slowdownFactor(plan),
-      sizes: this.sizes,
-    });
+    this.gateways[index] = new SimulatedGateway(
+      this.#context,
+      process,
+      {
+        client: this.#countCalls(process.client, index),
+        namespace,
+        name: process.name,
+        clientUrls: [],
+        peerUrl: String(index),
+        transport: (url, request) => this.#exchange(index, Number(url), request),
+        onError: (task, error) => void (task === "forward" || this.classify(error)),
+        onFatal: ({ message }) => report("the log stays readable", "E4", message),
+        progressIntervalMs: 700,
+        timeoutMs: this.#stream.pick([1_000, 3_000]) * slowdownFactor(plan),
+        sizes: this.sizes,
+      },
+      this.#open,
+    );
   }
 
   /** Counts the log's mechanisms, so that the summary shows whether the seeds reach them. */
-  #countCalls(client: ClientProcess["client"], index: number): ClientProcess["client"] {
+  #countCalls(client: GatewayProcess["client"], index: number): GatewayProcess["client"] {
     const { count } = this.#context;
     const get: typeof client.get = async (key, options) => {
       const entry = await client.get(key, options);
@@ -83,7 +105,7 @@ export class EtcdFleet {
   }
 
   /** Resolves when a message arrives, which may be never. */
-  #travel(from: number, to: number, receiver: ClientProcess | undefined): Promise<void> {
+  #travel(from: number, to: number, receiver: GatewayProcess | undefined): Promise<void> {
     const [stream, { time }] = [this.#stream, this.#context.simulation];
     const isFaulty = (): boolean => !this.#context.isOver() && stream.chance(this.#unreliability);
     return new Promise((resolve) => {

@@ -1,4 +1,4 @@
-import type { Stream } from "@quorate/simulator/services";
+import type { Owner, Stream } from "@quorate/simulator/services";
 import type { CallContext, Calls, Gateway, GatewayOptions, WatchStream } from "../../apps/etcd/src/gateway/api.ts";
 import { openGateway } from "../../apps/etcd/src/gateway/gateway.ts";
 import { EtcdError } from "../../apps/etcd/src/wire/errors.ts";
@@ -7,20 +7,27 @@ import { type Method, methods } from "../../apps/etcd/src/wire/methods.ts";
 import type { Connection } from "../etcd/support/checked-load.ts";
 import type { ClientProcess, Context } from "./context.ts";
 
+export type GatewayProcess = Owner & Pick<ClientProcess, "spawn"> & Pick<GatewayOptions, "client">;
+
 /** The real etcd gateway in a simulated process, and the connection to it. */
 export class SimulatedGateway implements Connection {
-  readonly process: ClientProcess;
+  readonly process: GatewayProcess;
   /** Undefined until it has loaded the log. */
   gateway: Gateway | undefined;
   readonly #context: Context;
   readonly #stream: Stream;
   readonly #killed = Promise.withResolvers<void>();
 
-  constructor(context: Context, process: ClientProcess, options: GatewayOptions) {
+  constructor(
+    context: Context,
+    process: GatewayProcess,
+    options: GatewayOptions,
+    open: typeof openGateway = openGateway,
+  ) {
     this.#context = context;
     this.#stream = context.simulation.stream.fork(process.name);
     this.process = process;
-    void process.spawn(async () => (this.gateway = await openGateway(options)));
+    void process.spawn(async () => (this.gateway = await open(options)));
   }
 
   kill(): void {

@@ -13,6 +13,7 @@ import {
   type Change,
   type Report,
   RevisionHistory,
+  type Start,
   type Write,
   markerKey,
   textOf,
@@ -40,6 +41,8 @@ export interface LoadOptions {
   readonly isOver: () => boolean;
   readonly count: (event: string) => void;
   readonly report: Report;
+  /** By default, the namespace is empty. */
+  readonly start?: Start | undefined;
 }
 
 export const allKeys = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };
@@ -47,21 +50,23 @@ const gateways = [0, 1, 2];
 const ttl = 2;
 const sleep = (delayMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delayMs));
 
-/** Writes, reads, watches, leases and compactions on three gateways of an empty namespace, and their invariants. */
+/** Writes, reads, watches, leases and compactions on three gateways of a namespace, and their invariants. */
 export class CheckedLoad {
   readonly history: RevisionHistory;
   readonly #options: LoadOptions;
   /** The last revision that the watcher of each gateway has seen. */
-  readonly #cursors = gateways.map(() => 1);
+  readonly #cursors: number[];
   /** For each leased key: until when its holder may rely on it, and when a watcher first saw it deleted. */
   readonly #leased = new Map<string, { validUntil: number; deletedAt?: number }>();
-  #compacted = 1;
+  #compacted: number;
   #watching: Promise<unknown> | undefined;
   #isStopped = false;
 
   constructor(options: LoadOptions) {
     this.#options = options;
-    this.history = new RevisionHistory(options.report);
+    this.history = new RevisionHistory(options.report, options.start);
+    this.#compacted = this.history.start.revision;
+    this.#cursors = gateways.map(() => this.#compacted);
   }
 
   /** Makes calls until the load is over. The watchers continue until `stop`. */
@@ -173,7 +178,8 @@ export class CheckedLoad {
   /** Renews a lease, often just as it expires. */
   async #holdLease(): Promise<void> {
     const { stream, isOver, count } = this.#options;
-    const [key, held] = [`leased${this.#leased.size}`, { validUntil: performance.now() + ttl * 1_000 }];
+    const key = `leased${this.history.start.revision - 1 + this.#leased.size}`;
+    const held = { validUntil: performance.now() + ttl * 1_000 };
     this.#leased.set(key, held);
     const { id } = await this.#anyConnection().call("leaseGrant", { ttl });
     await this.#anyConnection().call("put", { key: Buffer.from(key), lease: id });

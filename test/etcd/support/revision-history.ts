@@ -30,6 +30,9 @@ export interface Read {
   readonly entries: readonly (readonly [key: string, value: string, modRevision: number])[];
 }
 
+/** The state in which a history begins. */
+export type Start = Pick<Read, "revision" | "entries">;
+
 type State = Map<string, Read["entries"][number]>;
 
 /**
@@ -40,13 +43,16 @@ export class RevisionHistory {
   readonly writes = new Map<string, Write>();
   readonly reads: Read[] = [];
   /** The highest revision in any response or event. */
-  highest = 1;
+  highest: number;
   /** Some watcher has seen each revision up to this one. */
-  watchedThrough = 1;
+  watchedThrough: number;
+  readonly start: Start;
   readonly #changes = new Map<number, readonly Change[]>();
   readonly #report: Report;
 
-  constructor(report: Report) {
+  constructor(report: Report, start: Start = { revision: 1, entries: [] }) {
+    this.start = start;
+    this.highest = this.watchedThrough = start.revision;
     this.#report = report;
   }
 
@@ -63,10 +69,10 @@ export class RevisionHistory {
 
   /** Checks everything up to `watchedThrough`. */
   check(): void {
-    const state: State = new Map();
+    const state = this.#startState();
     const applied = new Map<string, number>();
     const reads = Map.groupBy(this.reads, ({ revision }) => revision);
-    for (let revision = 1; revision <= this.watchedThrough; revision++) {
+    for (let revision = this.start.revision; revision <= this.watchedThrough; revision++) {
       const changes = this.#changes.get(revision) ?? [];
       const write = this.writes.get(changes.find(([key]) => key === markerKey)?.[1] ?? "");
       if (write !== undefined) {
@@ -88,13 +94,39 @@ export class RevisionHistory {
 
   /** Returns the last revision that had exactly these keys, or 0. */
   findRevisionWith(kvs: readonly KeyValue[]): number {
-    const state: State = new Map();
+    const state = this.#startState();
     let found = 0;
-    for (let revision = 1; revision <= this.watchedThrough; revision++) {
+    for (let revision = this.start.revision; revision <= this.watchedThrough; revision++) {
       this.#apply(state, revision);
       if (isDeepStrictEqual(sorted(state), toEntries(kvs))) found = revision;
     }
     return found;
+  }
+
+  /**
+   * Returns a key that is inconsistent with the last write in a rescued state. The writes that were concurrent with that
+   * one may or may not be included, because the last rescued entry need not have been chosen.
+   */
+  findInconsistentKey(kvs: readonly KeyValue[]): string | undefined {
+    const rescued: State = new Map(toEntries(kvs).map((entry) => [entry[0], entry]));
+    const [, lastId = "", end = 0] = rescued.get(markerKey) ?? [];
+    const settled = Math.min(this.writes.get(lastId)?.floor ?? 0, this.watchedThrough);
+    const state = this.#startState();
+    for (let revision = this.start.revision; revision <= settled; revision++) this.#apply(state, revision);
+    const writes = [...this.writes.values()];
+    const concurrent = writes.filter(
+      ({ floor, outcome }) => floor < end && (typeof outcome !== "number" || outcome > settled),
+    );
+    const isExplained = (key: string): boolean =>
+      isDeepStrictEqual(rescued.get(key), state.get(key)) ||
+      concurrent.some((write) =>
+        rescued.has(key) ? write.id === rescued.get(key)?.[1] : write.kind === "deleteBefore" && key < write.key,
+      );
+    return writes.find(({ key }) => !isExplained(key))?.key;
+  }
+
+  #startState(): State {
+    return new Map(this.start.entries.map((entry) => [entry[0], entry]));
   }
 
   #apply(state: State, revision: number): void {

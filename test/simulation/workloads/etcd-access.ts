@@ -16,7 +16,7 @@ export class EtcdAccessWorkload implements Workload {
   readonly processes: readonly ClientProcess[];
   readonly #context: Context;
   readonly #stream: Stream;
-  readonly #fleet: EtcdFleet;
+  readonly #fleet: EtcdFleet<ClientProcess>;
   #leases = 0n;
   #holder: bigint | undefined;
 

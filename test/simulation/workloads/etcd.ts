@@ -26,7 +26,7 @@ export class EtcdWorkload implements Workload {
   readonly #context: Context;
   readonly #stream: Stream;
   readonly #createProcess: (name: string) => ClientProcess;
-  readonly #fleet: EtcdFleet;
+  readonly #fleet: EtcdFleet<ClientProcess>;
   readonly #load: CheckedLoad;
   #hasRecovered = false;
 

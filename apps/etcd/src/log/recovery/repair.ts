@@ -14,7 +14,6 @@ type Salvage = (survey: Survey, position: number) => Promise<CheckpointParts>;
 export async function repairLog(storage: Storage, wasUsed: boolean, salvage: Salvage): Promise<void> {
   const survey = await surveyLog(storage);
   const isDamaged = !isIntact(survey) || (wasUsed && survey.end === 0);
-  if (!isDamaged && !hasHoleInCheckpoint(survey)) return;
   // Another manifest means that the log is in use, or that another gateway has repaired it.
   const isCurrent = async () => (await storage.readManifest()).expected.revision === survey.expected.revision;
   if (isDamaged && (await isCurrent())) {
@@ -22,7 +21,9 @@ export async function repairLog(storage: Storage, wasUsed: boolean, salvage: Sal
       if (await isCurrent()) throw error;
     });
   }
-  const { manifest } = await storage.readManifest();
+  const repaired = isDamaged ? await surveyLog(storage) : survey;
+  if (!hasHoleInCheckpoint(repaired)) return;
+  const { manifest } = repaired;
   await storage.discardEntries(manifest);
   await storage.copyManifest(manifest);
   await storage.collectGarbage(manifest, manifest.position);

@@ -23,7 +23,9 @@ export interface Survey {
   readonly storedSegments: ReadonlySet<string>;
   /** The registers of the positions after that of `manifest`, in order. */
   readonly slots: readonly Slot[];
-  /** The positions of the readable entries, except those that are known to have lost to another. */
+  /** The positions whose entry is known to have lost to another. */
+  readonly losers: ReadonlySet<number>;
+  /** The positions of the other readable entries. */
   readonly entries: ReadonlySet<number>;
   /** The last position that is known to have been in a checkpoint. */
   readonly checkpointEnd: number;
@@ -52,8 +54,9 @@ export async function surveyLog(storage: Storage): Promise<Survey> {
     ...slots.map(({ position }) => position - slots.length),
     ...summaries.map(({ checkpointPosition }) => checkpointPosition),
   );
-  const [entries, end] = [withoutLosers(summaries, manifests), Math.max(checkpointEnd, lastWritten)];
-  return { manifest, expected, manifests, storedSegments, slots, entries, checkpointEnd, end };
+  const [losers, end] = [findLosers(summaries, manifests), Math.max(checkpointEnd, lastWritten)];
+  const entries = new Set(summaries.map(({ position }) => position).filter((position) => !losers.has(position)));
+  return { manifest, expected, manifests, storedSegments, slots, losers, entries, checkpointEnd, end };
 }
 
 /** Whether the checkpoint and the entries after it are complete. */
@@ -63,11 +66,11 @@ export function isIntact({ manifest, storedSegments, entries, checkpointEnd, end
   return manifest.segments.every(({ key }) => storedSegments.has(key));
 }
 
-/** Whether a position that the checkpoint covers is neither readable nor discarded. A reader would stop there. */
-export function hasHoleInCheckpoint({ manifest, slots, entries }: Survey): boolean {
-  return slots.some(({ position }, index) => {
+/** Whether a position that the checkpoint covers appears empty or has the wrong entry. Only a rescue causes this. */
+export function hasHoleInCheckpoint({ manifest, slots, losers }: Survey): boolean {
+  return slots.some(({ position, isWritten }, index) => {
     const covered = manifest.position + 1 + index - slots.length;
-    return covered > 0 && position <= covered && !entries.has(covered);
+    return covered > 0 && (position < covered || (position === covered && (!isWritten || losers.has(covered))));
   });
 }
 
@@ -82,7 +85,7 @@ async function readSummaries(storage: Storage, positions: readonly number[]): Pr
 }
 
 /** A minority can hold an entry that was never chosen. Later values reveal it by their digests, or by repeating a batch. */
-function withoutLosers(summaries: readonly EntrySummary[], manifests: readonly Manifest[]): ReadonlySet<number> {
+function findLosers(summaries: readonly EntrySummary[], manifests: readonly Manifest[]): ReadonlySet<number> {
   const chosen = new Map<number, number>();
   for (const { position, digest } of manifests) if (digest) chosen.set(position, digest);
   for (const { position, previousDigest } of summaries) if (previousDigest) chosen.set(position - 1, previousDigest);
@@ -90,5 +93,5 @@ function withoutLosers(summaries: readonly EntrySummary[], manifests: readonly M
   const hasLost = ({ position, batchIds }: EntrySummary): boolean =>
     (chosen.has(position) && chosen.get(position) !== digestOf(batchIds)) ||
     batchIds.some((id) => lastUse.get(id) !== position);
-  return new Set(summaries.filter((entry) => !hasLost(entry)).map(({ position }) => position));
+  return new Set(summaries.filter(hasLost).map(({ position }) => position));
 }
