@@ -1,10 +1,10 @@
 import { mkdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { planMember, quorate, resolveCliScript, spawnMember, startMembers } from "@quorate/harness";
+import { dirname, join } from "node:path";
+import { type MemberPlan, planMember, quorate, resolveCliScript, spawnMember, startMembers } from "@quorate/harness";
 import { expect, it } from "vitest";
 import { enableAuth, expectProtected, runQuorateEtcd } from "./support/copies.ts";
 import { etcdctl } from "./support/etcd.ts";
-import { addMember, removeMember, startThreeMembers } from "./support/member-cluster.ts";
+import { addMember, listMembers, removeMember, startThreeMembers } from "./support/member-cluster.ts";
 import { endWithTest, startProcess, temporaryDirectory } from "./support/server-process.ts";
 
 const doctor = async (url: string): Promise<string> => (await quorate(["doctor", `--endpoints=${url}`])).stdout;
@@ -57,3 +57,57 @@ it("leads to a lost member's replacement from doctor's advice, and from a restor
   await start().ready();
   expect(await etcdctl(context, [m3.url]).run("get", "a")).toBe("a\nafter the snapshot");
 });
+
+it("survives two losses of its quorum with --force-new-cluster, which does not split it in between", async (context) => {
+  const [m1, m2, m3] = await startThreeMembers();
+  const root = etcdctl(context, [m1.url], "--user=root:secret");
+  const revision = async () => Number(/"Revision" : (\d+)/.exec(await root.run("get", "a", "-w=fields"))?.[1]);
+  const flags = ["--force-new-cluster", initialCluster([m1, m2, m3])];
+  await root.run("put", "a", "1");
+  await enableAuth(etcdctl(context, [m1.url]));
+  const before = await revision();
+  await Promise.all([m1, m2, m3].map((member) => member.kill()));
+  let survivor = await endWithTest(spawnMember(m1, flags)).ready();
+  expect(await revision()).toBeGreaterThan(before);
+  expect(await root.run("get", "a")).toBe("a\n1");
+  await expectProtected(etcdctl(context, [m1.url]));
+
+  await endWithTest(spawnMember(m2, flags)).waitFor(/error: .*would split the cluster.*empty --data-dir/);
+  rmSync(m2.dataDir, { recursive: true });
+  let added = await (await addMember(root, m2))("--force-new-cluster").ready();
+  await Promise.all([survivor.kill(), added.kill()]);
+  [survivor, added] = [endWithTest(await survivor.respawn()), endWithTest(await added.respawn())];
+  await Promise.all([survivor.ready(), added.ready()]);
+  await etcdctl(context, [m2.url], "--user=root:secret").run("put", "b", "2");
+  expect(await root.run("get", "b")).toBe("b\n2");
+
+  await Promise.all([survivor.kill(), added.kill()]);
+  const marker = join(m1.dataDir, "force-new-cluster.done");
+  expect(String(survivor.logs())).toContain(`delete ${marker}`);
+  rmSync(marker);
+  await endWithTest(await survivor.respawn()).ready();
+  expect(await root.run("get", "b")).toBe("b\n2");
+  expect([...(await listMembers(root)).keys()]).toEqual([m1.peerUrl]);
+});
+
+it.for(["none", "m3"])(
+  "finds all members at new addresses through --initial-cluster (witness: %s)",
+  async (witness, context) => {
+    const members = await startThreeMembers({ witness });
+    await etcdctl(context, [members[0].url]).run("put", "a", "1");
+    const plans = await Promise.all(members.map(({ dataDir, name }) => planMember(dirname(dataDir), name)));
+    await Promise.all(members.map((member) => member.kill()));
+    const moved = plans.map((plan) =>
+      endWithTest(spawnMember(plan, [initialCluster(plans), `--witness=${plan.name === witness}`])),
+    );
+    await Promise.all(moved.map((member) => member.ready()));
+    await Promise.all(moved.map((member) => member.waitFor(/updated the peer URL/)));
+    const client = etcdctl(context, [moved.at(1)!.url]);
+    expect(await client.run("get", "a")).toBe("a\n1");
+    expect(new Set((await listMembers(client)).keys())).toEqual(new Set(plans.map(({ peerUrl }) => peerUrl)));
+  },
+);
+
+function initialCluster(plans: readonly MemberPlan[]): string {
+  return `--initial-cluster=${plans.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join()}`;
+}

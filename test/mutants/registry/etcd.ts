@@ -3,6 +3,8 @@ import { type Mutant, byClientSimulation, byTest } from "../mutant.ts";
 const source = "apps/etcd/src";
 const logTests = `${source}/log/replicated-log.test.ts`;
 const authTests = `${source}/gateway/auth.test.ts`;
+const recoveryTests = `${source}/gateway/recovery.test.ts`;
+const forceTests = `${source}/member/force-new-cluster.io.test.ts`;
 const gatewayTests = `${source}/gateway/gateway.test.ts`;
 
 /** Mutants of the etcd gateway. */
@@ -220,5 +222,115 @@ export const etcd: readonly Mutant[] = [
       { file: `${source}/gateway/election/acquire.ts`, from: "await reclaim(parts, place, claim, context);", to: ";" },
     ],
     killer: byTest(`${source}/gateway/locks.test.ts`, "an attempt that was written later"),
+  },
+  {
+    name: "etcd-rescue-takes-hole-for-end",
+    rule: "E10",
+    breaks: "the entries after a hole stay in the ring, and replace later writes",
+    rewrites: [
+      { file: `${source}/log/recovery/survey.ts`, from: "if (!entries.has(position)) return false;", to: ";" },
+    ],
+    killer: byTest(recoveryTests, "after a hole"),
+  },
+  {
+    name: "etcd-rescue-not-repaired",
+    rule: "E10",
+    breaks: "a rescued log is opened as it is",
+    rewrites: [{ file: `${source}/gateway/recovery.ts`, from: "marker?.clusterId === clusterId", to: "true" }],
+    killer: byClientSimulation(7_000_001),
+  },
+  {
+    name: "etcd-rescue-keeps-stale-registers",
+    rule: "E10",
+    breaks: "registers that missed a lap of the ring block writes and checkpoints",
+    rewrites: [
+      {
+        file: `${source}/log/recovery/repair.ts`,
+        from: "!hasHoleInCheckpoint(repaired)",
+        to: "!isDamaged",
+      },
+    ],
+    killer: byTest(recoveryTests, "a hole within the checkpoint"),
+  },
+  {
+    name: "etcd-rescue-trusts-stale-manifest",
+    rule: "E10",
+    breaks: "a manifest is kept although the entries name a later checkpoint",
+    rewrites: [{ file: `${source}/log/recovery/survey.ts`, from: "checkpointEnd > manifest.position", to: "false" }],
+    killer: byTest(recoveryTests, "a missing manifest"),
+  },
+  {
+    name: "etcd-rescue-uses-swept-prefix",
+    rule: "E10",
+    breaks: "the first segments of a swept checkpoint count as an earlier state",
+    rewrites: [{ file: `${source}/log/recovery/plan.ts`, from: "start.position >= sweptAtOf(manifest)", to: "true" }],
+    killer: byTest(recoveryTests, "a part of a swept checkpoint"),
+  },
+  {
+    name: "etcd-rescue-skips-missing-segment",
+    rule: "E10",
+    breaks: "the segments after a missing one are loaded",
+    rewrites: [
+      {
+        file: `${source}/log/recovery/plan.ts`,
+        from: "if (missing === -1) return { steps: later,",
+        to: "return { steps: later.filter(({ key }) => storedSegments.has(key)),",
+      },
+    ],
+    killer: byClientSimulation(7_000_003),
+  },
+  {
+    name: "etcd-rescue-keeps-orphaned-keys",
+    rule: "E10",
+    breaks: "a key whose lease was lost never expires",
+    rewrites: [{ file: `${source}/store/repair-partial.ts`, from: "!state.leases.has(id)", to: "false" }],
+    killer: byClientSimulation(7_000_059),
+  },
+  {
+    name: "etcd-rescue-applies-lost-entry",
+    rule: "E10",
+    breaks: "an entry that was not chosen is applied",
+    rewrites: [{ file: `${source}/log/recovery/survey.ts`, from: "filter(hasLost)", to: "slice(0, 0)" }],
+    killer: byTest(recoveryTests, "was not chosen"),
+  },
+  {
+    name: "etcd-rescue-repaired-twice",
+    rule: "E10",
+    breaks: "a slow repair replaces the checkpoint of a log that is in use again",
+    rewrites: [
+      {
+        file: `${source}/log/recovery/repair.ts`,
+        from: "writeManifest(manifest, survey.expected)",
+        to: "writeManifest(manifest, (await storage.readManifest()).expected)",
+      },
+    ],
+    killer: byTest(recoveryTests, "is stalled"),
+  },
+  {
+    name: "etcd-rescue-drops-authentication",
+    rule: "E10",
+    breaks: "a rescue returns to a state without authentication, without consent",
+    rewrites: [
+      {
+        file: `${source}/gateway/recovery.ts`,
+        from: "await showsAuthentication(storage, survey, exact.position)",
+        to: "false",
+      },
+    ],
+    killer: byTest(recoveryTests, "refuses to lose the authentication"),
+  },
+  {
+    name: "etcd-forced-at-every-start",
+    rule: "E11",
+    breaks: "--force-new-cluster leaves its cluster again at a restart",
+    rewrites: [{ file: `${source}/member/force-new-cluster.ts`, from: "if (existsSync(marker))", to: "if (false)" }],
+    killer: byTest(forceTests, "exactly once"),
+  },
+  {
+    name: "etcd-forced-beside-quorum",
+    rule: "E11",
+    breaks: "--force-new-cluster splits a cluster that has a quorum",
+    rewrites: [{ file: `${source}/member/force-new-cluster.ts`, from: "serving !== undefined", to: "false" }],
+    killer: byTest(forceTests, "another member has a quorum"),
   },
 ];

@@ -8,7 +8,7 @@ type Options = ReadonlyMap<string, Option>;
 type Warn = (message: string) => void;
 
 /** etcd has no such flags, so a configuration file does not disable them. */
-const ownFlags = ["witness", "zone", "namespace", "failover-timeout", "token-file"];
+const ownFlags = ["witness", "zone", "namespace", "failover-timeout", "token-file", "unsafe-accept-loss"];
 
 /** Kubernetes sets these for every service whose name starts with "etcd". ETCD_SOCKET_REUSE_PORT is a setting. */
 const serviceLink = /_(SERVICE_(HOST|PORT(_\w+)?)|(?<!SOCKET_REUSE_)PORT(_\d+_\w+)?)$/;
@@ -16,10 +16,10 @@ const serviceLink = /_(SERVICE_(HOST|PORT(_\w+)?)|(?<!SOCKET_REUSE_)PORT(_\d+_\w
 const joinAdvice =
   "run `etcdctl member remove` for a lost member and `etcdctl member add` for the new one, and start with the variables that it prints";
 const restoreAdvice =
-  "restore a backup with `quorate start --form --restore FILE`, stop that node, and start the member with its --name and --data-dir";
+  "after the loss of a quorum, use --force-new-cluster; or restore a backup with `quorate start --form --restore FILE`, stop that node, and start the member with its --name and --data-dir";
 /** The equivalents of the flags of `quorate start` that `quorate doctor` and `quorate rescue` recommend. */
 const nodeFlagAdvice = new Map([
-  ["join", joinAdvice],
+  ["join", `${joinAdvice}; if all members have moved, list their new URLs in --initial-cluster`],
   ["wait-to-join", joinAdvice],
   ["form", restoreAdvice],
   ["restore", restoreAdvice],
@@ -31,7 +31,10 @@ const nodeFlagAdvice = new Map([
 export function selectsMember(args: readonly string[], environment: NodeJS.ProcessEnv): boolean {
   const has = (names: string): boolean => args.some((arg) => new RegExp(`^--?(${names})(=|$)`).test(arg));
   if (args[0]?.startsWith("-") === false || has("h|help|V|version")) return false;
-  if (has("data-dir|config-file|initial-cluster|initial-advertise-peer-urls|listen-peer-urls|witness")) return true;
+  if (
+    has("data-dir|config-file|initial-cluster|initial-advertise-peer-urls|listen-peer-urls|witness|force-new-cluster")
+  )
+    return true;
   if (has("endpoints") || environment["QUORATE_ENDPOINTS"]) return false;
   if (environment["ETCD_CONFIG_FILE"]) return true;
   // Release 0.4.0 ignored these variables, so they must not change the meaning of a gateway's flags.

@@ -105,7 +105,7 @@ it.each([
   ["--client-cert-auth false", 'got "false"'],
   ["--wal-dir --client-cert-auth", "--wal-dir requires a value"],
   ["--auth-token=jwt,priv-key=a", "--auth-token is not supported"],
-  ["--force-new-cluster", "snapshot restore"],
+  ["--form", "--force-new-cluster"],
   ["--peer-trusted-ca-file=a", "requires an https:// URL"],
   ["--listen-peer-urls=https://localhost:1 --peer-auto-tls --peer-client-cert-auth", "require --peer-trusted-ca-file"],
   ["--listen-peer-urls=http://0.0.0.0:1", "other members can reach"],

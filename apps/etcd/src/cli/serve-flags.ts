@@ -95,7 +95,12 @@ export function addServeFlags(command: Command): Command {
     )
     .option("--peer-cert-file <file>", "certificate for other members, or other standalone gateways")
     .option("--peer-key-file <file>", "private key of --peer-cert-file")
-    .option("--peer-trusted-ca-file <file>", "CA for verifying other members, or other standalone gateways")
+    .option("--peer-trusted-ca-file <file>", "CA for verifying other members, or other standalone gateways");
+  return addClusterFlags(addTuningFlags(command));
+}
+
+function addTuningFlags(command: Command): Command {
+  return command
     .option(
       "--quota-backend-bytes <bytes>",
       "quota, up to 4 GiB (default, or if 0: 2 GiB)",
@@ -127,7 +132,6 @@ export function addServeFlags(command: Command): Command {
         .choices(["debug", "info", "warn", "error", "panic", "fatal"])
         .default("info"),
     );
-  return addClusterFlags(command);
 }
 
 export function logLevelOf({ logLevel }: ServeFlags): LogLevel {

@@ -3,6 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, type Members, QuorateError, connect } from "@quorate/client";
 import { type EmbeddedNode, type OpenOptions, open } from "@quorate/node";
 import { messageOf } from "@quorate/primitives";
+import { inspectDataDirectory, isLearnerDirectory, readPeerUrls } from "./data-directory.ts";
+import { forceNewCluster } from "./force-new-cluster.ts";
 import { Roster, type RosterView, hasRoomForVoter } from "./roster.ts";
 import { type NodeSettings, type Peer, StartRefusal, witnessZone } from "./settings.ts";
 
@@ -28,7 +30,15 @@ export async function openMemberNode(context: NodeContext): Promise<EmbeddedNode
   const { settings } = context;
   const { initial, isWitness } = settings;
   try {
-    if (initial === undefined) return await openWith(context, { standby: true, role: isWitness ? "witness" : "voter" });
+    const isReplaced = await forceNewCluster({
+      ...settings,
+      isRequested: settings.forcesNewCluster,
+      hasQuorum: (url) => hasQuorum(settings, url),
+      warn: (message) => context.log({ level: "warn", message }),
+    });
+    if (isReplaced)
+      return await openWith(context, { standby: true, dir: inspectDataDirectory(settings.dataDir).directory });
+    if (initial === undefined) return await restart(context);
     if (initial.state === "new" && !isWitness) return await formCluster(context, initial.others);
     return await joinCluster(
       context,
@@ -45,6 +55,17 @@ async function openWith({ settings, log, signal }: NodeContext, options: OpenOpt
   const network = { listen, advertise, tls, token, insecure: true, peersOnly: tls?.clientCertAuth };
   await mkdir(dir, { recursive: true, mode: 0o700 });
   return await open({ name, dir, failoverTimeoutMs, log, logLevel, signal, ...network, ...role, ...options });
+}
+
+function restart(context: NodeContext): Promise<EmbeddedNode> {
+  const { directory, url, seeds, isWitness } = context.settings;
+  const hasMoved = (readPeerUrls(directory)?.address ?? url) !== url;
+  // With `join`, any other node whose store is not a member's would add itself without an admission.
+  const usesSeeds = seeds.length > 0 && (hasMoved || isLearnerDirectory(directory));
+  return openWith(context, {
+    ...(usesSeeds ? { join: seeds } : { standby: true }),
+    role: isWitness ? "witness" : "voter",
+  });
 }
 
 /** Only the voters form a cluster. To find them, the node first listens without a cluster, and asks the others. */
@@ -164,11 +185,9 @@ async function askUntilAnswered<Answer>(
   activity: string,
   ask: (client: Client) => Promise<Answer>,
 ): Promise<Answer> {
-  const { peerCertFile: cert, peerKeyFile: key, peerTrustedCaFile: ca, peerAutoTls } = settings.tls ?? {};
-  const tls = settings.tls && { cert, key, ca, insecureSkipVerify: peerAutoTls };
   for (let remindAt = performance.now() + retryMs; ; await sleep(retryMs, undefined, { signal })) {
     // A new client has no reconnection backoff.
-    const client = connect({ endpoints, tls, token: settings.token, timeoutMs: requestTimeoutMs, discovery: false });
+    const client = connectToPeers(settings, endpoints);
     try {
       return await ask(client);
     } catch (error) {
@@ -182,6 +201,19 @@ async function askUntilAnswered<Answer>(
       client.close();
     }
   }
+}
+
+function connectToPeers(settings: NodeSettings, endpoints: readonly string[]): Client {
+  const { peerCertFile: cert, peerKeyFile: key, peerTrustedCaFile: ca, peerAutoTls } = settings.tls ?? {};
+  const tls = settings.tls && { cert, key, ca, insecureSkipVerify: peerAutoTls };
+  return connect({ endpoints, tls, token: settings.token, timeoutMs: requestTimeoutMs, discovery: false });
+}
+
+async function hasQuorum(settings: NodeSettings, url: string): Promise<boolean> {
+  const client = connectToPeers(settings, [url]);
+  const health = await client.health(url).catch(() => undefined);
+  client.close();
+  return health === "serving";
 }
 
 /** Replaces the advice of `open`, which names its options, with advice for this command. */

@@ -53,7 +53,7 @@ export async function discardStaged(dataDir: string): Promise<void> {
   await rm(join(dataDir, discarded), { recursive: true, force: true });
 }
 
-async function syncDirectory(path: string): Promise<void> {
+export async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path);
   try {
     await directory.sync();
