@@ -3,6 +3,7 @@ import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
 import { AutopilotScenario } from "./autopilot.ts";
 import { ClientProcess, type Context } from "./context.ts";
 import { latencyOf, randomReplicaConditions, slowdownFactor } from "./dimensions.ts";
+import { isModelRescueSeed, runModelRescue } from "./etcd-rescue.ts";
 import { ClientFaults } from "./faults.ts";
 import { VirtualGlobals, runInProcess } from "./globals.ts";
 import { History } from "./history.ts";
@@ -54,7 +55,7 @@ export interface RunResult {
 }
 
 /** The API that the workloads of a run use. */
-type Api = "native" | "etcd" | "etcd-access";
+type Api = "native" | "etcd" | "etcd-access" | "etcd-model";
 
 /** The first half of a rescue scenario or, with `rescued`, the second. */
 interface RescueRun {
@@ -82,6 +83,7 @@ export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult>
   const scenario = rescueScenarioOf(seed);
   if (scenario !== undefined) return await runAndRescue(seed, traceEvents, scenario);
   if (hasOnlyOperator(seed)) return { seed, ...(await runOperatorSeed(seed, traceEvents)) };
+  if (isModelRescueSeed(seed)) return await executeRun(new SeedRun(seed, traceEvents), "etcd-model");
   if (hasOnlyEtcdWorkload(seed)) return await runGateways(seed, traceEvents);
   const result = await runAndRestore(seed, traceEvents, "native");
   if (result.violation !== undefined || !hasEtcdWorkload(seed)) return result;
@@ -207,6 +209,7 @@ class SeedRun {
     const globals = new VirtualGlobals(simulation.time, simulation.stream.fork("globals"));
     try {
       if (typeof api === "object") return await this.#runRescue(api, globals);
+      if (api === "etcd-model") return await this.#runModelRescue();
       const isFormed = await simulation.bootstrap();
       const limitMs = 10 * recoveryMsMax * slowdownFactor(this.#plan);
       const scenario = () => (api === "native" ? this.#runScenario(globals) : this.#runEtcdScenario(globals, api));
@@ -302,6 +305,14 @@ class SeedRun {
     bank.stop();
     await Promise.all(watching);
     await this.#checkResources([...processes, auditor, ...(await this.#checkContention())], globals);
+  }
+
+  async #runModelRescue(): Promise<void> {
+    await this.#simulation.run("workload", 10 * recoveryMsMax, async () => {
+      const workload = await runModelRescue(this.#context);
+      await this.#eventually(workload.invariant, () => workload.findUnfinishedWork());
+      await workload.stop();
+    });
   }
 
   #restore({ entries }: Backup): Promise<void> {
