@@ -74,7 +74,6 @@ export async function rescueMinority(
   for (const node of cluster.nodes) cluster.crash(node, "in a disaster");
   // If a membership change has removed the chosen voters, another node survives.
   const survey = [survivors, ...cluster.nodes.map((node) => [node])]
-    .values()
     .map((nodes) => surveyStores(nodes.map(copyStore)))
     .find((each) => typeof each !== "string");
   if (survey === undefined) throw new Error("no store can be rescued");
