@@ -1,7 +1,9 @@
 import { expect, it, vi } from "vitest";
 import { clientError, settle } from "../log/logs.test-support.ts";
+import { Storage, defaultSizes } from "../log/storage.ts";
 import type { Gateway, GatewayOptions, Membership } from "./api.ts";
 import { TestCluster, call, put, unreachable } from "./gateways.test-support.ts";
+import { logPrefix } from "./namespace.ts";
 
 const advance = (durationMs: number) => vi.advanceTimersByTimeAsync(durationMs);
 
@@ -112,4 +114,37 @@ it("reports a learner, which leads only after its promotion", async () => {
   await call(c, "moveLeader", { targetId: 3n });
   await advance(1_500);
   expect(await agreedLeader(b, c)).toBe(c);
+});
+
+it.each(["voter", "learner"])("a %s that starts from a checkpoint names the leader without a write", async (role) => {
+  const { learners, a, b, c, open } = await openThree();
+  if (role === "learner") learners.add(3n);
+  await settle(c.close());
+  // A new writer takes a checkpoint at once, and discards the earlier entries.
+  await call(b, "moveLeader", { targetId: 2n });
+  await advance(1_000);
+  const { position } = b.metrics;
+  const started = await open("c", 3n);
+  expect(await agreedLeader(a, b, started)).toBe(b);
+  expect(started.metrics).toMatchObject({ position, checkpointPosition: position });
+});
+
+it("a learner finds a leader even if the last entry was discarded", async () => {
+  const { cluster, learners, a, b, c, open } = await openThree();
+  learners.add(3n);
+  await settle(c.close());
+  await advance(1_000);
+  const storage = new Storage(cluster.createClient("sweep"), logPrefix("test"), defaultSizes, undefined);
+  await settle(storage.trim(a.metrics.position, a.metrics.position));
+  const started = await open("c", 3n);
+  await advance(2_500);
+  expect(await agreedLeader(a, b, started)).not.toBe(started);
+});
+
+it("a learner names a live leader that it cannot reach", async () => {
+  const { cluster, learners, a, b, c } = await openThree();
+  learners.add(3n);
+  cluster.failure = (name) => (name === "c peer" ? unreachable : undefined);
+  await advance(3_000);
+  expect(await agreedLeader(a, b, c)).toBe(a);
 });

@@ -58,9 +58,11 @@ export class Leadership {
     const { log, replica, members } = this.#parts;
     if (!this.#needsLeader()) return;
     // The writer may have joined or been promoted since the last read.
-    await members.listLatest();
-    if (!this.#needsLeader() || members.isLearner(replica.memberId)) return;
+    await Promise.all([members.listLatest(), log.loadLastWriter()]);
+    if (!this.#needsLeader()) return;
     const { lastWriter, status } = log;
+    // The voters replace a dead leader, but cannot know that a learner needs a new entry to find a live one.
+    if (members.isLearner(replica.memberId) && lastWriter !== undefined) return;
     const write = () => replica.write(emptyCommand);
     // A learner or a removed gateway would write a forwarded command itself.
     if (lastWriter !== undefined && status.writerUrl !== undefined) return await log.withoutForwarding(write);
@@ -85,8 +87,9 @@ export class Leadership {
   }
 
   get #isWriterGone(): boolean {
-    // Gateways that cannot reach each other would otherwise take turns forever.
-    const isOutOfReach = this.#replaced.get(this.#parts.log.lastWriter?.id ?? "") === true;
+    const { log, members, replica } = this.#parts;
+    // Gateways that cannot reach each other would otherwise take turns forever, and a learner would name no leader.
+    const isOutOfReach = this.#replaced.get(log.lastWriter?.id ?? "") === true || members.isLearner(replica.memberId);
     const checksMax = isOutOfReach ? unregisteredChecksMax : silentChecksMax;
     return this.#silentChecks >= checksMax && this.#activity === this.#lastActivity;
   }

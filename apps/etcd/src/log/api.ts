@@ -92,6 +92,8 @@ export interface ReplicatedLog<Machine, Result> {
   readonly processId: string;
   /** The process that wrote the entry at `status.position`. Undefined if that entry came from a checkpoint. */
   readonly lastWriter: { readonly id: string; readonly url: string } | undefined;
+  /** Reads the last entry if `lastWriter` is undefined. That stays so if the entry has been discarded. */
+  loadLastWriter(): Promise<void>;
   /** Commits a command at most once, and resolves with its result once `machine` has applied it. */
   submit(command: Uint8Array): Promise<Result>;
   /** While the task runs, this gateway writes its commands itself, which makes it the writer. */

@@ -1,5 +1,5 @@
 import { LogError, type StateMachine } from "./api.ts";
-import { type Changes, type Manifest, type Segment, segmentCodec } from "./format.ts";
+import { type Changes, type Manifest, type Segment, entryCodec, segmentCodec } from "./format.ts";
 import type { AnyState } from "./local-state.ts";
 import type { Storage } from "./storage.ts";
 import { timers } from "./timing.ts";
@@ -47,6 +47,17 @@ export class Reader {
       await reading;
     });
     return this.#next;
+  }
+
+  /** A checkpoint names no writer, but its last entry usually stays in the ring. */
+  async loadLastWriter(): Promise<void> {
+    const state = this.#state;
+    const { position } = state;
+    if (state.writerPosition === position) return;
+    const entry = await this.#storage.readEntry(position);
+    if (!(entry instanceof Uint8Array) || state.position !== position) return;
+    state.writer = entryCodec.decode(entry).writer;
+    state.writerPosition = position;
   }
 
   async #readToEnd(): Promise<void> {

@@ -116,6 +116,10 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     this.#background = Promise.all([this.#follow(), this.#maintain()]);
   }
 
+  loadLastWriter(): Promise<void> {
+    return this.#reader.loadLastWriter().catch(this.#failRead);
+  }
+
   submit(command: Uint8Array): Promise<Result> {
     return this.#isOpen ? this.#sequencer.submit(command) : Promise.reject(closedError());
   }
