@@ -90,7 +90,7 @@ function initialClusterOf(flags: MemberFlags, url: string, peers: readonly Peer[
     state === "new" && witness && others.length !== 2,
     `--witness requires two other members in --initial-cluster, got ${others.length}`,
   );
-  return { state, others };
+  return { state, others, hasList: peers.length > 0 };
 }
 
 function peerTlsOf(flags: MemberFlags, listenUrl: string): NodeSettings["tls"] {

@@ -72,6 +72,8 @@ function restart(context: NodeContext): Promise<EmbeddedNode> {
 async function formCluster(context: NodeContext, others: readonly Peer[]): Promise<EmbeddedNode> {
   const form = (voters: readonly Peer[]): Promise<EmbeddedNode> =>
     openWith(context, { peers: Object.fromEntries([context.settings, ...voters].map(({ name, url }) => [name, url])) });
+  // An omitted list is no correction, so a founder that was interrupted keeps the one that it has stored.
+  if (context.settings.initial?.hasList !== true) return await openWith(context, {});
   if (others.length === 0) return await form([]);
   return await openWhile(context, { standby: true }, (inner) => findVoters(inner, others), form);
 }

@@ -20,7 +20,9 @@ export interface NodeSettings extends Peer {
   readonly namespace: string;
   readonly listenUrl: string;
   /** Undefined if the directory already belongs to a cluster. */
-  readonly initial: { readonly state: "new" | "existing"; readonly others: readonly Peer[] } | undefined;
+  readonly initial:
+    | { readonly state: "new" | "existing"; readonly others: readonly Peer[]; readonly hasList: boolean }
+    | undefined;
   readonly isWitness: boolean;
   readonly zone: string | undefined;
   readonly tls: OpenOptions["tls"];
