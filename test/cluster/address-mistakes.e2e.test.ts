@@ -114,7 +114,9 @@ describe.each(["quorate", "quorate-etcd"])("%s", (program) => {
       const move = (layout: Layout) => start(layout).then(() => expectRecorded(layout));
       await start(urls, urls);
       await expectRecorded(urls);
-      await move({ n1: b, n2: a });
+      // The first swap keeps the original list in the flags.
+      await start({ n1: b, n2: a }, urls);
+      await expectRecorded({ n1: b, n2: a });
       await move({ n1: c, n2: b, n3: a });
       await node("n3").kill();
       await move({ n2: a });

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Stable, findMember, membersOf } from "@quorate/membership";
+import { type Member, type Stable, findMember, membersOf } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
 import { type Occupants, locateMembers, planAddressUpdate } from "@quorate/replica/steps";
+import { formatUrl } from "@quorate/services/values";
 import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf } from "./identity.ts";
 import { PeerRequestError, type PeerClient, fetchMembers, connectToPeer } from "./peer-client.ts";
@@ -24,25 +25,37 @@ const pollMs = 1_000;
 export async function maintainPeerUrl(given: Bootstrap): Promise<never> {
   const { replica, options, signal } = given;
   const bootstrap = { ...given, address: await chooseAddress(given) };
+  let replaced: string | undefined;
   for (let checked: string | undefined; ; await sleep(pollMs, undefined, { signal })) {
     const known = configuredAddress(replica);
     if (known === undefined || known === checked) continue;
-    // At the start, --advertise-url also replaces an address that works. Later, such an address is the operator's choice.
+    // At the start, --advertise-url also replaces an address that works.
     const isOverridden = checked === undefined && options.advertiseUrl !== undefined;
+    // The peers may reach such an address although this node does not, as behind NAT.
+    const isOperatorsChoice = checked !== undefined && known !== replaced && findConflict(bootstrap) === undefined;
     checked = known;
+    if (isOperatorsChoice) continue;
     if (known === bootstrap.address || (!isOverridden && (await reachesThisNode(known, bootstrap)))) continue;
     await updatePeerUrl(bootstrap, known);
     // The change may yet be aborted, which restores the previous address.
-    checked = bootstrap.address;
+    [checked, replaced] = [bootstrap.address, known];
   }
 }
 
-/** A URL in `--initial-cluster` that differs from the recorded one is a correction if it works, and outdated if not. */
+/** Returns the address to record. Without `--advertise-url`, the flags may name one that is outdated. */
 async function chooseAddress(bootstrap: Bootstrap): Promise<string> {
-  const { options, address } = bootstrap;
+  const { replica, options, address } = bootstrap;
+  if (options.advertiseUrl !== undefined) return address;
   const listed = initialClusterUrlOf(options.bootstrapMode, options.name);
-  if (listed === undefined || listed === address || options.advertiseUrl !== undefined) return address;
-  return (await reachesThisNode(listed, bootstrap)) ? listed : address;
+  if (listed !== undefined && listed !== address && (await reachesThisNode(listed, bootstrap))) return listed;
+  const { configuration } = replica.status();
+  if (configuration === undefined || address === formatUrl(options.listen)) return address;
+  if (await reachesThisNode(address, bootstrap)) return address;
+  // Behind a wildcard listener or an unchanged list, only a probe shows that this node has another member's address.
+  for (const member of membersOf(configuration)) {
+    if (await reachesThisNode(member.address, bootstrap)) return member.address;
+  }
+  return address;
 }
 
 /** Another member coordinates the change, which verifies that this store is reachable at the new address. */
@@ -76,13 +89,16 @@ async function reachesThisNode(known: string, { replica, options, signal, encryp
   return header?.member === options.name && header.clusterId === replica.status().cluster;
 }
 
-/** Returns the remedy if another member is recorded at this node's address. */
-function describeConflict({ replica, address }: Bootstrap): string {
+/** Returns the other member that is recorded at this node's address, if any. */
+function findConflict({ replica, address }: Bootstrap): Member | undefined {
   const { configuration, store } = replica.status();
-  const other =
-    configuration && membersOf(configuration).find((each) => each.address === address && each.store !== store);
+  return configuration && membersOf(configuration).find((each) => each.address === address && each.store !== store);
+}
+
+function describeConflict(bootstrap: Bootstrap): string {
+  const other = findConflict(bootstrap);
   if (other === undefined) return "";
-  return `. ${address} is recorded for ${other.node}; if this persists, give each of the two its own URL and start both, or remove ${other.node} if it is lost`;
+  return `. ${other.address} is recorded for ${other.node}; if this persists, give each of the two its own URL and start both, or remove ${other.node} if it is lost`;
 }
 
 function configuredAddress(replica: Replica): string | undefined {
