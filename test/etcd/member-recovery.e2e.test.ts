@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type MemberPlan, planMember, quorate, resolveCliScript, spawnMember, startMembers } from "@quorate/harness";
+import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { enableAuth, expectProtected, runQuorateEtcd } from "./support/copies.ts";
 import { etcdctl } from "./support/etcd.ts";
@@ -104,7 +105,8 @@ it.for(["none", "m3"])(
     await Promise.all(moved.map((member) => member.waitFor(/updated the peer URL/)));
     const client = etcdctl(context, [moved.at(1)!.url]);
     expect(await client.run("get", "a")).toBe("a\n1");
-    expect(new Set((await listMembers(client)).keys())).toEqual(new Set(plans.map(({ peerUrl }) => peerUrl)));
+    const urls = new Set(plans.map(({ peerUrl }) => peerUrl));
+    await eventually(async () => expect(new Set((await listMembers(client)).keys())).toEqual(urls));
   },
 );
 

@@ -6,6 +6,7 @@ import { encodeCommand } from "../store/commands.ts";
 import type { Gateway, GatewayOptions } from "./api.ts";
 import { TestCluster, bytes, call, put } from "./gateways.test-support.ts";
 import { logPrefix, shortRevisionsKey } from "./namespace.ts";
+import { openLog } from "./open-log.ts";
 
 const prefix = logPrefix("test");
 const asRoot = { signal: new AbortController().signal, credentials: { commonName: "root", receivedAt: 0 } };
@@ -134,6 +135,32 @@ it.each([
   await expect(open("a", { acceptedLosses: ["keys"] })).rejects.toThrow(/--unsafe-accept-loss=auth$/);
   await put(await open("a", { acceptedLosses: ["auth"] }), "b");
   expect(reports.join()).toContain("every client has full access");
+});
+
+it("does not return to the middle of a finished migration", async () => {
+  const original = new TestCluster();
+  const observer = { onChange: () => {}, hasWatchers: () => false, onError: () => {} };
+  const options = {
+    client: original.createClient("copy"),
+    namespace: "test",
+    name: "",
+    clientUrls: [],
+    peerUrl: "",
+    sizes,
+  };
+  const log = await settle(
+    openLog({ ...options, ...observer, transport: vi.fn<GatewayOptions["transport"]>(), onFatal: () => {} }, observer),
+  );
+  const mark = { source: "etcd", revision: 5 };
+  const loads = ["a", "b"].map((key) => ({
+    migrationLoad: { ...mark, kvs: [{ key: bytes(key), version: 1, modRevision: 2 }] },
+  }));
+  for (const command of [{ migrationBegin: mark }, ...loads, { migrationFinish: mark }])
+    await settle(log.submit(encodeCommand(command)));
+  const rescued = rescueWithout(original, /ring\/4$/);
+  await expect(rescued.open("a")).rejects.toThrow("--unsafe-accept-loss=keys,auth");
+  await rescued.open("a", { acceptedLosses: ["keys", "auth"] });
+  await expectStable(rescued, "a");
 });
 
 it("reuses no revision if the whole log is lost, even after a jump beyond the clock", async () => {

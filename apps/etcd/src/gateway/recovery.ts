@@ -50,8 +50,10 @@ async function salvageStore(
   { namespace, clusterId, acceptedLosses = [], onRecovery }: Options & { readonly clusterId: string },
 ): Promise<CheckpointParts> {
   const exact = planSalvage(survey);
-  const isPartial = exact.position === 0;
-  const { machine, parts } = await loadSalvage(storage, isPartial ? planPartialSalvage(survey) : exact, new Store());
+  let { machine, parts } = await loadSalvage(storage, exact, new Store());
+  // A migration that has lost its end would never finish.
+  const isPartial = exact.position === 0 || (machine.migration !== undefined && exact.position < survey.end);
+  if (isPartial) ({ machine, parts } = await loadSalvage(storage, planPartialSalvage(survey, exact), new Store()));
   // No rescue explains such damage, and running gateways may still have the whole state.
   if (machine.clusterId === clusterId) {
     const message = `the log is corrupt after entry ${exact.position}; save a snapshot from a running gateway, and restore it`;

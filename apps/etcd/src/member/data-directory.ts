@@ -30,7 +30,9 @@ export function inspectDataDirectory(dataDir: string): DataDirectory {
 /** Returns the ID of the cluster that an unfinished `--force-new-cluster` has created. */
 export function findNewCluster(dataDir: string): string | undefined {
   const names = existsSync(dataDir) ? readdirSync(dataDir) : [];
-  return names.find((name) => name.startsWith(newClusterPrefix))?.slice(newClusterPrefix.length);
+  const isStaged = (name: string): boolean =>
+    name.startsWith(newClusterPrefix) && existsSync(join(dataDir, name, "quorate-forced.json"));
+  return names.find(isStaged)?.slice(newClusterPrefix.length);
 }
 
 /** Returns the peer URLs that a member's node last recorded, if they are readable. */
@@ -53,5 +55,7 @@ function hasStore(directory: string): boolean {
 }
 
 function hasCluster(directory: string): boolean {
-  return ["member", "standby", "damage", "removed"].some((name) => existsSync(join(directory, `quorate-${name}.json`)));
+  return ["member", "standby", "damage", "removed", "forced"].some((name) =>
+    existsSync(join(directory, `quorate-${name}.json`)),
+  );
 }

@@ -50,16 +50,17 @@ it.each(["node", "."])("replaces the store in %s exactly once, wherever it crash
     for (const keepsFlag of [true, false]) {
       const { dataDir, fill, start, read } = createMember(folder);
       fill();
-      writeFileSync(join(dataDir, "peer.key"), "");
+      writeFileSync(join(dataDir, "new-cluster-peer.key"), "");
       disk.changesLeft = changes;
       await start(true).catch(() => undefined);
       hasCrashed = disk.changesLeft < 0;
       disk.changesLeft = Number.POSITIVE_INFINITY;
-      expect(inspectDataDirectory(dataDir).hasStore).toBe(true);
+      expect(inspectDataDirectory(dataDir).hasCluster).toBe(true);
       await start(keepsFlag);
       await start(keepsFlag);
+      expect(inspectDataDirectory(dataDir).hasCluster).toBe(true);
       expect(read()).toMatch(keepsFlag ? /^rescued data$/ : /^(rescued )?data$/);
-      expect(readdirSync(dataDir)).toContain("peer.key");
+      expect(readdirSync(dataDir)).toContain("new-cluster-peer.key");
     }
   }
 });
@@ -71,10 +72,12 @@ it("ignores the flag on a member that joined with it, until a start without it",
   expect([await start(true), await start(false), await start(true)]).toEqual([false, false, true]);
 });
 
-it("refuses while another member has a quorum", async () => {
+it("refuses if another member has a quorum, and until a start without the flag", async () => {
   const { fill, start, read } = createMember();
   fill();
-  await expect(start(true, true)).rejects.toThrow("the member at m2 has a quorum");
+  await expect(start(true, true)).rejects.toThrow("the member at m2 had a quorum");
+  await expect(start(true)).rejects.toThrow("the member at m2 had a quorum");
+  await start(false);
   expect(read()).toBe("data");
   expect(await start(true)).toBe(true);
 });

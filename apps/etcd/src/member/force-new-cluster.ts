@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, readFile, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { rescue } from "@quorate/node";
 import { messageOf } from "@quorate/primitives";
@@ -15,7 +15,7 @@ interface ForceOptions extends Peer {
   readonly warn: (message: string) => void;
 }
 
-/** Exists from a start with the flag until one without it. */
+/** Exists from a start with the flag until one without it. After a refusal, it holds the URL that had a quorum. */
 const markerName = "force-new-cluster.done";
 const partialName = "new-cluster.partial";
 /** The files of a node. If its store is at the top of the data directory, the operator's files can be there too. */
@@ -32,6 +32,9 @@ export async function forceNewCluster(options: ForceOptions): Promise<boolean> {
   if (isRequested && findNewCluster(dataDir) === undefined) {
     const { directory, hasStore } = inspectDataDirectory(dataDir);
     if (existsSync(marker)) {
+      const serving = await readFile(marker, "utf8");
+      if (serving !== "" && hasStore) throw splitRefusal(serving, dataDir);
+      if (serving !== "") await writeFile(marker, "", { flush: true });
       warn(
         `ignoring --force-new-cluster, which was also set at the last start; remove the flag. If the quorum is lost again, delete ${marker} and restart`,
       );
@@ -54,10 +57,10 @@ async function stage(directory: string, { dataDir, name, url, hasQuorum, warn }:
   const others = readPeerUrls(directory)?.others ?? [];
   const serving = others[(await Promise.all(others.map(hasQuorum))).indexOf(true)];
   if (serving !== undefined) {
-    throw new StartRefusal(
-      `--force-new-cluster would split the cluster, because the member at ${serving} has a quorum; remove the flag. ` +
-        `If that member has formed a new cluster, also empty --data-dir, and add ${name} with \`etcdctl member add\``,
-    );
+    // A supervisor would otherwise retry until that member misses a probe.
+    await writeFile(join(dataDir, markerName), serving, { flush: true });
+    await syncDirectory(dataDir);
+    throw splitRefusal(serving, dataDir);
   }
   const partial = join(dataDir, partialName);
   const discard = (): Promise<void> => rm(partial, { recursive: true, force: true });
@@ -66,8 +69,11 @@ async function stage(directory: string, { dataDir, name, url, hasQuorum, warn }:
   try {
     const dir = join(partial, "node");
     const { clusterId, mayMiss, repairs } = await rescue({ from: [directory], dir, name, advertise: url });
-    if (mayMiss.length > 0) warn("the new cluster lacks any writes that this member had not stored");
+    if (mayMiss.length > 0) warn(`the store, before the recovery of the etcd keys, may lack: ${mayMiss.join("; ")}`);
     for (const repair of repairs) warn(repair);
+    // The node records its membership only when it opens. Until then, this keeps it from forming or joining a cluster.
+    await writeFile(join(dir, "quorate-forced.json"), JSON.stringify({ clusterId }), { flush: true });
+    await syncDirectory(dir);
     await rename(dir, join(dataDir, newClusterPrefix + clusterId));
   } catch (cause) {
     throw new StartRefusal(`--force-new-cluster failed, and the data is unchanged: ${messageOf(cause)}`, { cause });
@@ -75,6 +81,14 @@ async function stage(directory: string, { dataDir, name, url, hasQuorum, warn }:
     await discard();
   }
   await syncDirectory(dataDir);
+}
+
+function splitRefusal(peerUrl: string, dataDir: string): StartRefusal {
+  return new StartRefusal(
+    `--force-new-cluster would split the cluster, because the member at ${peerUrl} had a quorum; remove the flag. ` +
+      "If that member has formed a new cluster, also empty --data-dir, and run `etcdctl member add`. " +
+      `If its quorum has since been lost, delete ${join(dataDir, markerName)} instead`,
+  );
 }
 
 async function install(clusterId: string, { dataDir, name, warn }: ForceOptions): Promise<void> {

@@ -19,10 +19,10 @@ export function planSalvage(survey: Survey): Plan {
     .reduce((best, plan) => (plan.position > best.position ? plan : best));
 }
 
-/** Uses every remaining segment. The resulting state may never have existed. */
-export function planPartialSalvage(survey: Survey): Plan {
-  const steps = remainingSegments(survey);
-  return { steps, position: steps.at(-1)?.last ?? 0 };
+/** Continues a plan with every remaining segment. The resulting state may never have existed. */
+export function planPartialSalvage(survey: Survey, { steps, position }: Plan): Plan {
+  const later = remainingSegments(survey).filter(({ last }) => last > position);
+  return { steps: [...steps, ...later], position: later.at(-1)?.last ?? position };
 }
 
 /** The stored segments of all manifests, by their last position. */
