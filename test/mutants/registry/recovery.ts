@@ -88,7 +88,7 @@ export const recovery: readonly Mutant[] = [
         to: "return undefined;",
       },
     ],
-    killer: byTest(fullDisks, "prevents the removal"),
+    killer: byTest("packages/membership/src/coordinator/coordinator.test.ts", "keeps one with a full disk"),
   },
   {
     name: "full-standby-promoted",

@@ -181,6 +181,15 @@ describe("a membership change that ends before its joint configuration is chosen
     expect(next.result?.kind).toBe("done");
   });
 
+  it("is rejected if it removes a healthy member and keeps one with a full disk", () => {
+    const script = new Scenario(createCluster("1 2 3", ""), "A full disk", "").begin("1 3");
+    script
+      .send({ kind: "reached", store: member("3").store, isFull: true })
+      .run()
+      .advanceTime(6_000);
+    expect(script.result).toMatchObject({ kind: "refused", refusal: { detail: expect.stringContaining("is full") } });
+  });
+
   it("is rejected with NO_QUORUM if a majority of the old members is down", async () => {
     const cluster = createCluster("1 2 3", "4");
     cluster.store("2").isUp = false;

@@ -18,8 +18,8 @@ async function setUp(members: string, spares = ""): Promise<VirtualCluster> {
 function inject(cluster: VirtualCluster, faults: string): void {
   const isCut = (from: string, to: string) => faults.includes(`${from}-${to}`) || faults.includes(`down:${to}`);
   cluster.network.filter((_, from, to) => (isCut(from, to) || isCut(to, from) ? "drop" : "deliver"));
-  for (const [, kind, name = ""] of faults.matchAll(/(slow|hung):(\w)/g))
-    cluster.host(name).syncMs = kind === "slow" ? 2_000 : Infinity;
+  for (const [, kind = "", name = ""] of faults.matchAll(/(slow|hung|\d+):(\w)/g))
+    cluster.host(name).syncMs = { slow: 2_000, hung: Infinity }[kind] ?? Number(kind);
 }
 
 function change(
@@ -167,6 +167,8 @@ describe("a dry run", () => {
 describe("autopilot", () => {
   it.each([
     ["abc", "slow:s"],
+    // Syncs of 600 ms are too slow for a round, but not for a probe.
+    ["abc", "600:s"],
     ["abc", "hung:s"],
     ["abcde", "b-s"],
   ])("of %s promotes the healthy standby, given %s", async (members, fault) => {
@@ -174,7 +176,7 @@ describe("autopilot", () => {
     const { directory, autopilot } = cluster.node("a");
     for (const name of "st")
       await directory.register({ name, url: name, store: cluster.node(name).replica().status().store }, Infinity);
-    await autopilot.configure({ kind: "set", replaceAfterMs: 4_000 }, Infinity);
+    await autopilot.configure({ kind: "set", replaceAfterMs: 8_000 }, Infinity);
     inject(cluster, `${fault} down:c`);
     await cluster.waitUntil(() => !/c|joint/.test(membersAt(cluster, "a")));
     expect((await autopilot.status(Infinity)).history.map(({ action }) => action.add)).toEqual(["t"]);
