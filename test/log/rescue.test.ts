@@ -49,7 +49,9 @@ async function* rescuesOf(program: (client: ReturnType<FakeCluster["client"]>) =
       const entry = (stream.chance(share) ? stream.pick(states) : base).get(key);
       if (entry !== undefined && !stream.chance(share / 4)) mixed.set(key, entry);
     }
-    const { client, entries } = await rescue(mixed);
+    const { client, entries, repairs } = await rescue(mixed);
+    const [, remainder] = /delete them\): "(.*)"/.exec(repairs.join()) ?? [];
+    if (remainder !== undefined) await client.delete(remainder);
     expect((await rescue(entries)).repairs).toEqual([]);
     yield client;
   }
@@ -138,9 +140,17 @@ it("drops a batch that lost the race for its number", async () => {
 it("leaves keys alone that only resemble a log or a ring, and the ring of the etcd gateway", async () => {
   const cluster = new FakeCluster();
   const client = cluster.client();
-  for (const prefix of ["etcd/default/log/ring/", "user/", "id-f"])
+  for (const prefix of ["etcd/default/log/ring/", "user/", "shards/"])
     await openRing(client, prefix, 8).write(3, Uint8Array.of(1));
   for (const key of ["user/900", batchKey("a", 5), "log/b/bounds", "log/c/snapshot"])
     await client.compareAndSet(key, { absent: true }, '{"next":5}');
-  expect((await rescue(cluster.entries)).repairs).toEqual([]);
+  const audit = openLog(client, "audit/orders");
+  for (const input of [1, 2]) await audit.trim((await audit.append([{ transition: "t", input }])).position);
+  const { entries, repairs } = await rescue(cluster.entries);
+  const contentOf = (all: Entries) => new Map([...all].map(([key, { value }]) => [key, [...value]]));
+  expect(contentOf(entries)).toEqual(contentOf(cluster.entries));
+  expect(repairs).toEqual([
+    expect.stringMatching(/^keep .*: "audit\/orders"$/),
+    expect.stringMatching(/^keep .*: "shards\/3"$/),
+  ]);
 });

@@ -11,9 +11,11 @@ import type { BackupEntry } from "./backup-entry.ts";
 export interface StagedRegisters {
   /** Reads a register. */
   get(key: string): Promise<BackupEntry | undefined>;
+  /** Reads several registers with one request to the store. */
+  getAll(keys: readonly string[]): Promise<readonly (BackupEntry | undefined)[]>;
   /** Yields pages of the registers with a prefix, in key order. A page reflects the changes made before it was read. */
   scan(prefix: string): AsyncIterable<readonly BackupEntry[]>;
-  /** Writes a register without a tag, and increments its version. */
+  /** Writes a register without a tag. Its version is incremented when the change reaches the store. */
   put(key: string, payload: Uint8Array): Promise<void>;
   /** Deletes a register if it exists. */
   delete(key: string): Promise<void>;
@@ -25,7 +27,7 @@ const bytesMax = 1024 * 1024;
 
 /** Keeps the registers of a restore in a store, which remains blank until a later batch writes its configuration. */
 export class Staging implements StagedRegisters {
-  /** The number of registers, including unwritten changes. */
+  /** The number of registers as of the last flush. */
   count = 0;
   readonly #store: AcceptorStore;
   readonly #meta: StoreBatch["meta"];
@@ -45,9 +47,14 @@ export class Staging implements StagedRegisters {
   }
 
   async get(key: string): Promise<BackupEntry | undefined> {
-    if (this.#changes.has(key)) return this.#changes.get(key);
-    const [register] = await this.#store.get([key]);
-    return register && decodeEntry(key, register);
+    return (await this.getAll([key]))[0];
+  }
+
+  async getAll(keys: readonly string[]): Promise<readonly (BackupEntry | undefined)[]> {
+    const stored = await this.#store.get(keys);
+    return keys.map((key, at) =>
+      this.#changes.has(key) ? this.#changes.get(key) : stored[at] && decodeEntry(key, stored[at]),
+    );
   }
 
   async *scan(prefix: string): AsyncGenerator<readonly BackupEntry[], void, void> {
@@ -61,21 +68,23 @@ export class Staging implements StagedRegisters {
   }
 
   async put(key: string, payload: Uint8Array): Promise<void> {
-    const before = await this.get(key);
-    if (before === undefined) this.count++;
-    await this.#change(key, { key, payload, version: (before?.version ?? 0) + 1 });
+    await this.#change(key, { key, payload, version: 1 });
   }
 
   async delete(key: string): Promise<void> {
-    if ((await this.get(key)) === undefined) return;
-    this.count--;
     await this.#change(key, undefined);
   }
 
   /** Writes the buffered changes. */
   async flush(): Promise<void> {
     if (this.#changes.size === 0) return;
-    await this.#write([...this.#changes]);
+    const stored = await this.#store.get([...this.#changes.keys()]);
+    const changes = [...this.#changes].map(([key, entry], at) => {
+      const before = stored[at] && decodeEntry(key, stored[at]);
+      return [key, entry && { ...entry, version: (before?.version ?? 0) + 1 }] as const;
+    });
+    this.count += changes.filter(([, entry]) => entry !== undefined).length - stored.filter(Boolean).length;
+    await this.#write(changes);
     this.#changes.clear();
     this.#changedBytes = 0;
   }

@@ -17,13 +17,22 @@ import { queueLength, withPagesLoaded } from "../locks/queue-pages.ts";
 import { keyPrefix } from "./key-prefix.ts";
 import type { RepairReport } from "./report.ts";
 
+/** A lease can list a megabyte of key names. */
+const leasesPerRead = 64;
+
 /** Drops the keys that no lease would ever delete. A lease may list keys that do not exist, so it needs no repair. */
 export async function repairLeasedKeys(registers: StagedRegisters, report: RepairReport): Promise<void> {
   for await (const page of registers.scan(keyPrefix)) {
-    for (const [id, entries] of Map.groupBy(page, ({ tag }) => tag)) {
-      if (id === undefined || parseTtlTag(id) !== undefined) continue;
-      const attached = new Set((await readLease(registers, id))?.registers);
-      for (const { key } of entries.filter((entry) => !attached.has(entry.key))) {
+    const leased = page.filter(({ tag }) => tag !== undefined && parseTtlTag(tag) === undefined);
+    const byLease = [...Map.groupBy(leased, ({ tag }) => leasePrefix + tag)];
+    while (byLease.length > 0) {
+      const groups = byLease.splice(0, leasesPerRead);
+      const leases = await registers.getAll(groups.map(([register]) => register));
+      const orphans = groups.flatMap(([, entries], at) => {
+        const attached = new Set(leases[at] && parseLease(leases[at]).registers);
+        return entries.filter(({ key }) => !attached.has(key));
+      });
+      for (const { key } of orphans) {
         await registers.delete(key);
         report.add("drop keys whose lease is missing or does not list them", key.slice(keyPrefix.length));
       }

@@ -24,6 +24,8 @@ interface SurveyedLog {
   /** The number after the last batch that is known to have existed. */
   readonly knownEnd: number;
   readonly batches: number;
+  /** Whether it may be the trimmed log of a machine of release 0.5.0 or earlier, whose snapshot is lost. */
+  readonly mayLackSnapshot: boolean;
 }
 
 /** Ends each log of @quorate/log before its first missing batch, so that readers and machines see a prefix of it. */
@@ -35,6 +37,11 @@ export async function repairLogs(registers: StagedRegisters, report: RepairRepor
       if (prefix === undefined || prefix === previous) continue;
       previous = prefix;
       const log = await surveyLog(registers, prefix);
+      if (log?.mayLackSnapshot === true)
+        report.add(
+          "keep trimmed logs of transitions, which no machine can replay without a snapshot",
+          nameOfLog(prefix),
+        );
       if (log === undefined || (log.kept.begin === log.bounds.begin && log.kept.end >= log.knownEnd)) continue;
       report.add("truncate logs that have gaps", nameOfLog(prefix), await truncateLog(registers, prefix, log));
     }
@@ -49,21 +56,26 @@ async function surveyLog(registers: StagedRegisters, prefix: string): Promise<Su
   if (bounds === undefined || replayFrom === undefined) return undefined;
   const [asPlain, asMachine] = [new LogExtent(bounds.begin, undefined), new LogExtent(bounds.begin, replayFrom)];
   let knownEnd = Math.max(bounds.begin, replayFrom, bounds.reached === 0 ? 0 : bounds.reached + 1);
-  let [batches, hasOnlyTransitions] = [0, nameOfLog(prefix).includes("/")];
+  let isMachine = snapshot !== undefined || bounds.isMachine === true;
+  let [batches, hasTransitions, hasOnlyTransitions] = [0, false, nameOfLog(prefix).includes("/")];
   for await (const page of registers.scan(`${prefix}events/`)) {
     for (const { key, payload } of page) {
       const batch = parseBatch(key, payload);
       if (batch === undefined) return undefined;
       for (const extent of [asPlain, asMachine]) extent.add(batch);
+      isMachine ||= batch.after !== undefined;
+      hasTransitions ||= batch.events.length > 0;
       hasOnlyTransitions &&= batch.events.every(isTransition);
       knownEnd = Math.max(knownEnd, batch.number + 1);
       batches++;
     }
   }
-  const isMachine = snapshot !== undefined || bounds.isMachine === true || (batches > 0 && hasOnlyTransitions);
+  const resemblesMachine = hasTransitions && hasOnlyTransitions;
+  // A wrong guess about a log that was never trimmed changes it only if it has a gap.
+  isMachine ||= resemblesMachine && bounds.begin === 0;
   const kept = isMachine ? asMachine : asPlain;
   kept.close();
-  return { bounds, kept, knownEnd, batches };
+  return { bounds, kept, knownEnd, batches, mayLackSnapshot: resemblesMachine && !isMachine };
 }
 
 function isTransition(event: unknown): boolean {

@@ -30,10 +30,15 @@ async function truncateRing(registers: StagedRegisters, ring: RingSlot, report: 
   let end = Number.POSITIVE_INFINITY;
   for (let index = 0; index < size; index++) end = Math.min(end, unwritten.get(index) ?? (index === 0 ? size : index));
   const ahead = [...unwritten.values()].filter((position) => position >= end + size);
+  if (ahead.length === 0) return;
+  if (unwritten.size === 1) {
+    // One value is too little evidence to overwrite it.
+    const key = `${prefix.slice(keyPrefix.length)}${ring.position % size}`;
+    return report.add("keep keys that may be the only remaining register of a ring (if so, delete them)", key);
+  }
   for (const position of ahead) {
     await registers.put(`${prefix}${position % size}`, encodeReservedSlot(end + ((position - end) % size), size));
   }
-  if (ahead.length === 0) return;
   report.add(
     "truncate rings that have gaps",
     prefix.slice(keyPrefix.length),
@@ -51,14 +56,13 @@ async function readUnwrittenPositions(
 ): Promise<ReadonlyMap<number, number> | undefined> {
   const unwritten = new Map<number, number>();
   for await (const page of registers.scan(prefix)) {
-    for (const { key, payload } of page) {
+    for (const { key, payload, tag } of page) {
       const index = key.slice(prefix.length);
       const slot = parseRingSlot(key, payload);
       if (!/^(0|[1-9]\d*)$/.test(index) || (slot !== undefined && Number(index) >= size)) continue;
-      if (slot?.prefix !== prefix || slot.size !== size) return undefined;
+      if (slot?.prefix !== prefix || slot.size !== size || tag !== undefined) return undefined;
       unwritten.set(Number(index), slot.isWritten ? slot.position + size : slot.position);
     }
   }
-  // A single key whose name merely ends with a digit is too little evidence.
-  return unwritten.size > 1 || prefix.endsWith("/") ? unwritten : undefined;
+  return unwritten;
 }

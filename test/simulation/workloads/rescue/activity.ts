@@ -8,6 +8,8 @@ export interface Turn {
   /** Unique, and increasing across both clusters. */
   readonly token: number;
   readonly isRescued: boolean;
+  /** The report of the restore. */
+  readonly repairs: readonly string[];
   /** Reports a violation. */
   readonly fail: (detail: string) => void;
 }

@@ -72,7 +72,8 @@ export function ringWriter(): Activity {
   const ends = new Map<boolean, number>();
   return {
     callers: 1,
-    async step({ client, isRescued, fail }) {
+    async step({ client, isRescued, repairs, fail }) {
+      if (!ends.has(isRescued)) await deleteRemainder(client, repairs);
       const ring = openRing(client, "ring/", 5);
       let end = ends.get(isRescued) ?? 1;
       if (!ends.has(isRescued)) while ((await ring.read(end).catch(allowTrimmed)) !== undefined) end++;
@@ -82,6 +83,18 @@ export function ringWriter(): Activity {
       ends.set(isRescued, end + 1);
     },
   };
+}
+
+/** Follows the report's advice for a ring of which only one register is left. */
+async function deleteRemainder(client: Client, repairs: readonly string[]): Promise<void> {
+  const [, key] = /delete them\): "(.*?)"/.exec(repairs.join()) ?? [];
+  if (key === undefined) return;
+  const entry = await client.get(key);
+  if (entry === undefined) return;
+  await client.delete(key, { ifRevision: entry.revision }).catch((error: unknown) => {
+    // An earlier attempt with an unknown outcome may have deleted it meanwhile.
+    if (!(error instanceof QuorateError && ["REVISION_MISMATCH", "KEY_NOT_FOUND"].includes(error.reason))) throw error;
+  });
 }
 
 function allowTrimmed(error: unknown): "trimmed" {

@@ -22,6 +22,7 @@ export class NativeRescue implements RescueScenario {
   readonly #activities: readonly Activity[];
   readonly #hasOrders: boolean;
   readonly #hasLimits: boolean;
+  #repairs: readonly string[] = [];
   /** Above the ids of the history's requests, because both are written as values. */
   #lastToken = 100_000;
 
@@ -41,7 +42,8 @@ export class NativeRescue implements RescueScenario {
     return this.#createPhase(context, createProcess, [...this.#activities, { callers: 1, step }], false);
   }
 
-  after(context: Context, createProcess: CreateProcess, { entries }: Restored): RescuePhase {
+  after(context: Context, createProcess: CreateProcess, { entries, repairs }: Restored): RescuePhase {
+    this.#repairs = repairs;
     const { plan, history, count } = context;
     for (const subject of plan.keys) {
       const entry = entries.find(({ key }) => key === registerOfKey(subject));
@@ -82,7 +84,14 @@ export class NativeRescue implements RescueScenario {
     // Both phases draw the same limits.
     const limits = this.#hasLimits ? new EffectLimitWorkload(context, createProcess, streamOf(this.#seed)) : undefined;
     const fail = (detail: string): void => context.report(invariant, "R45", detail);
-    const turnOf = ({ client }: ClientProcess): Turn => ({ client, stream, token: ++this.#lastToken, isRescued, fail });
+    const turnOf = ({ client }: ClientProcess): Turn => ({
+      client,
+      stream,
+      token: ++this.#lastToken,
+      isRescued,
+      repairs: this.#repairs,
+      fail,
+    });
     const onError = (error: unknown): string => {
       if (error instanceof QuorateError && ["CORRUPT", "TRANSITION_FAILED"].includes(error.reason)) fail(error.message);
       else classifyFailure(context, error);
