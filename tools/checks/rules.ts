@@ -4,7 +4,7 @@
 export const rulesFile = "docs/internals/rules.md";
 
 /** Rule numbers start at R1. R0 is excluded, because tests use it as a placeholder. A suffix makes a citation undefined. */
-const citation = /(?<!%)\b(?:R[1-9]\d?|[EGTW][1-9])[a-z]?\b/g;
+const citation = /(?<!%)\b(?:[ER][1-9]\d?|[GTW][1-9])[a-z]?\b/g;
 const heading = /^#+ ([EGRTW]\d+) /gm;
 
 /** Finds rules that are cited but not defined, or defined but never cited. `texts` are the sources by path. */
