@@ -356,7 +356,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     programs: ["grpcurl"],
     blocks: {
       "member replace": { prints: /^n1,.*\nn4,.*\ngreeting\nhello$/m },
-      MemberAdd: { prints: /DONE"[^]*"name": "n5"[^]*DONE"/ },
+      MemberRemove: { prints: /DONE"[^]*"name": "n5"[^]*DONE"/ },
       "node resize.mts": { prints: /^n1 n6$/m },
     },
   },

@@ -70,7 +70,7 @@ export function quorumLossAdvice({ members, alive }: Omit<ClusterCondition, "ful
     return `${restart}, and restore a backup with ${restore}, ${rejoin}`;
   const rescue = `run \`quorate rescue DIR... --unsafe --out FILE\` on the data directories of ${namesOf(running)}`;
   const stale = running.some(isVoter) ? "" : " (or use a backup that is newer than the failover)";
-  return `${restart}, ${rescue}${stale}, and restore it with ${restore}, ${rejoin} (quorate-etcd: restart one survivor with --force-new-cluster instead)`;
+  return `${restart}, ${rescue}${stale}, and restore it with ${restore}, ${rejoin} (quorate-etcd: instead, run \`etcdctl snapshot save\` before you stop a survivor, and restart one with --force-new-cluster)`;
 }
 
 export function namesOf(members: readonly Member[]): string {
