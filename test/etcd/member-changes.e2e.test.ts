@@ -86,7 +86,14 @@ it("grows from one member through a learner, which keeps its ID at a new URL", a
   await client.run("member", "promote", id);
   expect(await roles(m2)).toBe("m1 voter, m2 voter");
 
-  const m3 = await (await addMember(client, await plan("m3"), "--learner"))().ready();
+  const third = await plan("m3");
+  await (await (await addMember(client, third, "--learner"))().ready()).kill();
+  const learnerId = await memberId(client, third);
+  const { peerUrl } = await plan("m4");
+  const m3 = await endWithTest(
+    spawnMember({ ...third, peerUrl }, ["--initial-cluster", `m2=${m2.peerUrl},m3=${peerUrl}`]),
+  ).ready();
+  expect(await memberId(client, m3)).toBe(learnerId);
   await removeMember(client, m3);
   await expectExit(m3, 0);
 

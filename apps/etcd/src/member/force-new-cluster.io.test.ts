@@ -81,3 +81,16 @@ it("refuses if another member has a quorum, and until a start without the flag",
   expect(read()).toBe("data");
   expect(await start(true)).toBe(true);
 });
+
+it("refuses on a learner, which has no data", async () => {
+  const { dataDir, start } = createMember();
+  writeFileSync(join(dataDir, "quorate-standby.json"), "{}");
+  await expect(start(true)).rejects.toThrow("m1 is a learner and stores no data");
+});
+
+it("keeps the store while a restored snapshot is not loaded yet", async () => {
+  const { dataDir, fill, start } = createMember();
+  fill();
+  mkdirSync(join(dataDir, "restore"));
+  expect(await start(true)).toBe(false);
+});

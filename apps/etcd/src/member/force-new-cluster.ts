@@ -3,8 +3,14 @@ import { mkdir, readFile, readdir, rename, rm, writeFile } from "node:fs/promise
 import { join } from "node:path";
 import { rescue } from "@quorate/node";
 import { messageOf } from "@quorate/primitives";
-import { syncDirectory } from "../snapshot/staging.ts";
-import { findNewCluster, inspectDataDirectory, newClusterPrefix, readPeerUrls } from "./data-directory.ts";
+import { findStaged, syncDirectory } from "../snapshot/staging.ts";
+import {
+  findNewCluster,
+  inspectDataDirectory,
+  isLearnerDirectory,
+  newClusterPrefix,
+  readPeerUrls,
+} from "./data-directory.ts";
 import { type Peer, StartRefusal } from "./settings.ts";
 
 interface ForceOptions extends Peer {
@@ -38,6 +44,10 @@ export async function forceNewCluster(options: ForceOptions): Promise<boolean> {
       warn(
         `ignoring --force-new-cluster, which was also set at the last start; remove the flag. If the quorum is lost again, delete ${marker} and restart`,
       );
+    } else if (findStaged(dataDir) !== undefined) {
+      warn(
+        "ignoring --force-new-cluster, because the restored snapshot starts a new cluster; to start it alone, restore it again with only this member in --initial-cluster",
+      );
     } else if (hasStore) await stage(directory, options);
     else warn(`ignoring --force-new-cluster, because ${dataDir} has no data; remove the flag`);
   }
@@ -54,6 +64,10 @@ export async function forceNewCluster(options: ForceOptions): Promise<boolean> {
 
 /** Builds the new store. Its final rename commits the operation. */
 async function stage(directory: string, { dataDir, name, url, hasQuorum, warn }: ForceOptions): Promise<void> {
+  if (isLearnerDirectory(directory) && readPeerUrls(directory) === undefined)
+    throw new StartRefusal(
+      `${name} is a learner and stores no data; use --force-new-cluster on a voter, or restore a snapshot`,
+    );
   const others = readPeerUrls(directory)?.others ?? [];
   const serving = others[(await Promise.all(others.map(hasQuorum))).indexOf(true)];
   if (serving !== undefined) {

@@ -54,7 +54,26 @@ async function openWith({ settings, log, signal }: NodeContext, options: OpenOpt
   const role: OpenOptions = settings.isWitness ? { role: "witness", zone: witnessZone } : { zone: settings.zone };
   const network = { listen, advertise, tls, token, insecure: true, peersOnly: tls?.clientCertAuth };
   await mkdir(dir, { recursive: true, mode: 0o700 });
-  return await open({ name, dir, failoverTimeoutMs, log, logLevel, signal, ...network, ...role, ...options });
+  // The node's advice names a flag of `quorate start`.
+  const translate: NodeLog = (entry) =>
+    log({
+      ...entry,
+      message: entry.message.replace(
+        /restart it with an empty --data-dir and --join \S+/,
+        () => `empty --data-dir, ${rejoinAdvice(settings)}`,
+      ),
+    });
+  return await open({
+    name,
+    dir,
+    failoverTimeoutMs,
+    log: translate,
+    logLevel,
+    signal,
+    ...network,
+    ...role,
+    ...options,
+  });
 }
 
 function restart(context: NodeContext): Promise<EmbeddedNode> {

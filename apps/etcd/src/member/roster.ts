@@ -9,6 +9,8 @@ export interface Admission {
   readonly isLearner: boolean;
   /** Set once the node has joined. The admission then only keeps its ID, which survives a new URL or store. */
   readonly name?: string;
+  /** The name of the node that runs as this learner, by which it finds its admission from a new URL. */
+  readonly learnerName?: string;
 }
 
 /** A member as etcd's clients see it. */

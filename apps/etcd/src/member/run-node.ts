@@ -46,8 +46,11 @@ async function followSeat(node: EmbeddedNode, { settings, log, signal }: NodeCon
   const isListed = async (): Promise<boolean> => {
     if (known !== undefined && !isUnsettled(known)) return (await node.members()).members.some(isSelf);
     const { cluster, seats, revision } = await roster.read({ signal });
-    const seat = seats.find((each) => (each.hasJoined ? isSelf(each.node) : each.peerUrl === node.url));
+    const seat =
+      seats.find((each) => (each.hasJoined ? isSelf(each.node) : each.peerUrl === node.url)) ??
+      seats.find((each) => each.node === undefined && each.admission?.learnerName === node.name);
     if (seat === undefined) return false;
+    if (known === undefined && !seat.hasJoined) await recordLearner(roster, seat, node);
     if (settings.isWitness && revision === undefined) await roster.update((admissions) => admissions);
     if (known === undefined) observer.onReady(node, roster, seat.id);
     known = seat;
@@ -72,4 +75,12 @@ async function followSeat(node: EmbeddedNode, { settings, log, signal }: NodeCon
   if (known === undefined) throw removedRefusal(settings);
   log({ level: "info", message: `${node.name} is no longer a member; stopping` });
   observer.onRemoved();
+}
+
+/** Stores the name and the current URL of a node that has not joined yet in its admission. */
+async function recordLearner(roster: Roster, { admission }: Seat, { name, url }: EmbeddedNode): Promise<void> {
+  if (admission?.learnerName === name && admission.peerUrl === url) return;
+  await roster.update((admissions) =>
+    admissions.map((each) => (each.id === admission?.id ? { ...each, learnerName: name, peerUrl: url } : each)),
+  );
 }
