@@ -35,6 +35,11 @@ export function discountCoordinatorPause(
  */
 export function awaitedMembers(state: ChangeState, { link, task }: InJoint): readonly Member[] {
   if (task.kind !== "commit" || state.allowDegraded) return [];
+  if (state.isAssessed === true) {
+    // Whether a leaving member is healthy is for the assessment to say: one with a full disk answers heartbeats too.
+    const responded = new Set(storesIn(link.configuration.new).filter((store) => task.answered.has(store)));
+    return membersBlockingCommit(link.configuration, { responded, hasTimedOut: true });
+  }
   const hasTimedOut = state.nowMs - task.sinceMs >= state.limits.graceMs;
   return membersBlockingCommit(link.configuration, { responded: task.answered, hasTimedOut });
 }

@@ -5,7 +5,7 @@ import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
 import { previewChange } from "../change-preview.ts";
 import { currentMembership } from "../header.ts";
 
-// Each letter names a node, and `w` is a witness. A fault is a cut link such as "b-c", or "slow:c", "hung:c" or "down:c".
+// Each letter names a node, and `w` is a witness. A fault is a cut link such as "b-c", or "slow:c", "hung:c", "full:c" or "down:c".
 
 async function setUp(members: string, spares = ""): Promise<VirtualCluster> {
   const voters = members.replace("w", "");
@@ -18,6 +18,7 @@ async function setUp(members: string, spares = ""): Promise<VirtualCluster> {
 function inject(cluster: VirtualCluster, faults: string): void {
   const isCut = (from: string, to: string) => faults.includes(`${from}-${to}`) || faults.includes(`down:${to}`);
   cluster.network.filter((_, from, to) => (isCut(from, to) || isCut(to, from) ? "drop" : "deliver"));
+  for (const [, name = ""] of faults.matchAll(/full:(\w)/g)) cluster.host(name).room = "low";
   for (const [, kind = "", name = ""] of faults.matchAll(/(slow|hung|\d+):(\w)/g))
     cluster.host(name).syncMs = { slow: 2_000, hung: Infinity }[kind] ?? Number(kind);
 }
@@ -49,6 +50,8 @@ describe("a membership change", () => {
     ["abc", "ac", "down:c", /no quorum: no answer from c/],
     ["abc", "def", "d-e d-f e-f", /no quorum: e, f cannot reach d/],
     ["abc", "bc", "hung:a", /a cannot coordinate the change/],
+    ["abc", "ac", "550:b full:c", /no quorum: the disk of c at c is full/],
+    ["abc", "acd", "550:b full:c slow:d", /the disk of d is slow/],
     ["a", "ad", "slow:d", /no quorum: the disk of d is slow/],
     ["abc", "abcd", "slow:d", /d cannot join: the disk of d is slow/],
     ["abc", "abcd", "b-d c-d", /d would reach no quorum/],
@@ -77,6 +80,7 @@ describe("a membership change", () => {
     ["abc", "abcde", "b-c"],
     ["abcde", "abcd", "down:d down:e"],
     ["abcde", "abcdf", "slow:d slow:e"],
+    ["abcde", "abcd", "down:d full:e"],
     ["abw", "ab", "down:w"],
   ])("from %s to %s is applied despite %s", async (old, target, faults) => {
     const cluster = await setUp(old, target);

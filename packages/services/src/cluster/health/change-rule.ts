@@ -5,6 +5,7 @@ import {
   type Stable,
   joiningMembersOf,
 } from "@quorate/membership";
+import { defaultReplicaLimits } from "@quorate/replica";
 import { type StoreId, majority } from "@quorate/synod";
 import { type MemberState, type MembersHealth, assessMembers } from "./model.ts";
 import type { MemberReport } from "./survey.ts";
@@ -51,15 +52,13 @@ const noQuorum = "the new member list would have no quorum";
 function findHarm(change: ProposedChange, before: MembersHealth, after: MembersHealth): string | undefined {
   const served = votersWithQuorum(before, canWrite);
   const serving = votersWithQuorum(after, canWrite).filter(canWrite);
-  if (serving.length === 0) {
-    // A cluster whose disks are all full or slow still serves in part, and must be able to replace them one at a time.
-    const isConnected = votersWithQuorum(after, ({ isRunning }) => isRunning).length > 0;
-    const losesWriter = after.members.filter(canWrite).length < before.members.filter(canWrite).length;
-    return served.length > 0 || !isConnected || losesWriter ? noQuorum : undefined;
-  }
+  const isImpaired = serving.length === 0;
+  if (isImpaired && weakensQuorum(before, after)) return noQuorum;
   const joining = joiningMembersOf(change);
-  const unfit = after.members.filter((member) => includes(joining, member) && !canWrite(member));
+  const isFit = isImpaired ? syncsWithinRound : canWrite;
+  const unfit = after.members.filter((member) => includes(joining, member) && !isFit(member));
   if (unfit.length > 0) return `${namesOf(unfit)} cannot join`;
+  if (isImpaired) return undefined;
   const cutOff = after.members.filter(
     (member) =>
       member.role === undefined &&
@@ -74,6 +73,19 @@ function findHarm(change: ProposedChange, before: MembersHealth, after: MembersH
   );
   const losesLastSpare = after.tolerated === 0 && (before.tolerated > 0 || healthyLeaving.length > joining.length);
   return losesLastSpare ? "after the change, one more failure would cost the cluster its quorum" : undefined;
+}
+
+/**
+ * Judges new members that have no quorum of healthy disks. A cluster with slow or full disks still serves in part, and must
+ * be able to replace them one at a time, but its best quorum must not get worse.
+ */
+function weakensQuorum(before: MembersHealth, after: MembersHealth): boolean {
+  if (votersWithQuorum(before, canWrite).length > 0) return true;
+  if (votersWithQuorum(after, ({ isRunning }) => isRunning).length === 0) return true;
+  if (after.members.filter(canWrite).length < before.members.filter(canWrite).length) return true;
+  return [syncsWithinRound, syncsEventually].some(
+    (isUsable) => votersWithQuorum(before, isUsable).length > 0 && votersWithQuorum(after, isUsable).length === 0,
+  );
 }
 
 /** Runs the health model on a member list. A link that one end did not probe is as the other end found it. */
@@ -113,6 +125,14 @@ function describeFaults({ members, networkProblems }: MembersHealth): readonly s
 
 function canWrite({ isRunning, diskProblem }: MemberState): boolean {
   return isRunning && diskProblem === undefined;
+}
+
+function syncsEventually(member: MemberState): boolean {
+  return canWrite(member) || (member.isRunning && member.diskProblem?.kind === "disk-slow");
+}
+
+function syncsWithinRound(member: MemberState): boolean {
+  return syncsEventually(member) && (member.condition?.disk?.ms ?? 0) < defaultReplicaLimits.roundMs;
 }
 
 function areLinked(a: MemberState, b: MemberState): boolean {
