@@ -1,4 +1,11 @@
-import { dataQuorum, registerQuorum, stepChange } from "@quorate/membership";
+import {
+  type ChangeEvent,
+  type ChangeState,
+  type ChangeStep,
+  dataQuorum,
+  registerQuorum,
+  stepChange,
+} from "@quorate/membership";
 import { type OperationsInput, type QueuedOperation, applyOperations } from "@quorate/replica/steps";
 import { acceptVerdict, prepareVerdict, readVerdict, unanimityOf } from "@quorate/synod";
 import { stepStore } from "./store.ts";
@@ -23,7 +30,7 @@ export interface Core {
     operations: readonly Omit<QueuedOperation, "transactionStep">[],
     input: OperationsInput,
   ) => ReturnType<typeof applyOperations>;
-  readonly stepChange: typeof stepChange;
+  readonly stepChange: (state: ChangeState, event: ChangeEvent, now: number) => ChangeStep;
 }
 
 /** The production implementations of the protocol functions. */
