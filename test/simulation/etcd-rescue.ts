@@ -5,7 +5,7 @@ import type { RescueScenario } from "./rescue.ts";
 import { EtcdAfterRescue, EtcdBeforeRescue } from "./workloads/etcd-rescue.ts";
 
 /** The million seeds from this one each rescue the gateways once, on a model of the registers. */
-const firstSeed = 7_000_000;
+const firstSeed = 13_000_000;
 const loadMs = 1_500;
 
 /** The same workloads as {@link runModelRescue}, on real replicas. */

@@ -237,7 +237,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E10",
     breaks: "a rescued log is opened as it is",
     rewrites: [{ file: `${source}/gateway/recovery.ts`, from: "marker?.clusterId === clusterId", to: "true" }],
-    killer: byClientSimulation(7_000_001),
+    killer: byClientSimulation(13_000_001),
   },
   {
     name: "etcd-rescue-keeps-stale-registers",
@@ -277,14 +277,14 @@ export const etcd: readonly Mutant[] = [
         to: "return { steps: later.filter(({ key }) => storedSegments.has(key)),",
       },
     ],
-    killer: byClientSimulation(7_000_003),
+    killer: byClientSimulation(13_000_003),
   },
   {
     name: "etcd-rescue-keeps-orphaned-keys",
     rule: "E10",
     breaks: "a key whose lease was lost never expires",
     rewrites: [{ file: `${source}/store/repair-partial.ts`, from: "!state.leases.has(id)", to: "false" }],
-    killer: byClientSimulation(7_000_059),
+    killer: byClientSimulation(13_000_059),
   },
   {
     name: "etcd-rescue-applies-lost-entry",
