@@ -108,8 +108,7 @@ it.for([
     atSecondAddress: { ...forOtherAddress, localAddress: "127.0.0.2" },
     forOtherAddress,
     peerElsewhere: { ...(await leaf("moved", { subject: "CN=m1" })), localAddress: "127.0.0.2" },
-    // Without the flag, this is one of the differences below.
-    ...(flags.length > 0 && { memberElsewhere: { ...own, localAddress: "127.0.0.2" } }),
+    memberElsewhere: { ...own, localAddress: "127.0.0.2" },
     revoked: await leaf("revoked", { subject: "CN=m1" }),
     belowRevokedCa: await leaf("orphan", { issuer: revokedCa, chain: [revokedCa] }),
     expired: await leaf("expired", { lifetimeMs: -30_000 }),
@@ -126,14 +125,13 @@ it.for([
   expect(member.stderr().includes("can act as a peer")).toBe(warns);
 });
 
-it("differs from etcd for client certificates, members behind NAT, and an invalid revocation list", async (context) => {
+it("differs from etcd for client certificates and an invalid revocation list", async (context) => {
   const { ca, leaf, peerCrl, clientCrl, own, member, admits } = await startBoth(context);
   const [local, remote] = [await leaf("local"), await leaf("remote", { hosts: ["127.0.0.2"] })];
   writeFileSync(clientCrl, await revoke(ca, local, remote));
   expect(await admits(remote)).toEqual([false, false, false]);
   expect(await admits(local)).toEqual([true, false, false]);
   expect(await admits(await leaf("client", { usages: ["clientAuth"] }))).toEqual([true, false, false]);
-  expect(await admits({ ...own, localAddress: "127.0.0.2" })).toEqual([false, true, false]);
 
   writeFileSync(peerCrl, "");
   expect(await admits(own)).toEqual([false, true, true]);
@@ -142,6 +140,20 @@ it("differs from etcd for client certificates, members behind NAT, and an invali
   const restarted = endWithTest(await member.respawn());
   await restarted.waitFor(/--peer-crl-file \S+ cannot be read/);
   expect(await restarted.exited).toMatchObject({ code: 2 });
+});
+
+it("admits a member that it has dialed from another address, but only as a node", async () => {
+  const { ca, leaf, flagsOf } = await createPki();
+  const [, second] = [await leaf("m1"), await leaf("m2"), await leaf("m3")];
+  const [{ peerUrl }] = await startThreeMembers({
+    scheme: "https",
+    flags: ({ name }) => [...flagsOf(name), ...flagsOf("m1", "")],
+  });
+  const caller = { ...second, localAddress: "127.0.0.2" };
+  expect([await isAdmitted(peerUrl, ca, caller, "node"), await isAdmitted(peerUrl, ca, caller, "client")]).toEqual([
+    true,
+    false,
+  ]);
 });
 
 it("disconnects a running member whose certificate is revoked, until it has a new one", async (context) => {
