@@ -13,7 +13,7 @@ export const chosenValues: readonly Mutant[] = [
         to: '{ output: { kind: "decided", commitRecord, proposer, clock } };',
       },
     ],
-    killer: bySimulator(102),
+    killer: bySimulator(28),
   },
   {
     name: "commit-adopted-after-read",

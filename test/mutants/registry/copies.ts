@@ -117,7 +117,10 @@ export const copies: readonly Mutant[] = [
         to: "  return hasValues;",
       },
     ],
-    killer: bySimulator(31),
+    killer: byTest(
+      "packages/membership/src/coordinator/bulk-copy.test.ts",
+      "only to the joining member|no scanned page has its value",
+    ),
   },
   {
     name: "scan-bound-ignored",

@@ -123,7 +123,7 @@ export const etcd: readonly Mutant[] = [
         to: "this.#state.position === 0",
       },
     ],
-    killer: byClientSimulation(8_000_001),
+    killer: byClientSimulation(8_000_005),
   },
   {
     name: "etcd-expiry-ignores-renewal",
@@ -237,7 +237,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E10",
     breaks: "a rescued log is opened as it is",
     rewrites: [{ file: `${source}/gateway/recovery.ts`, from: "marker?.clusterId === clusterId", to: "true" }],
-    killer: byClientSimulation(13_000_001),
+    killer: byClientSimulation(13_000_002),
   },
   {
     name: "etcd-rescue-keeps-stale-registers",
@@ -284,7 +284,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E10",
     breaks: "a key whose lease was lost never expires",
     rewrites: [{ file: `${source}/store/repair-partial.ts`, from: "!state.leases.has(id)", to: "false" }],
-    killer: byClientSimulation(13_000_059),
+    killer: byClientSimulation(13_000_047),
   },
   {
     name: "etcd-rescue-applies-lost-entry",

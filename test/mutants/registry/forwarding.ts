@@ -13,7 +13,7 @@ export const forwarding: readonly Mutant[] = [
         to: "    if (doubt !== undefined && !doubt.wasForwarded) {\n",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(12),
   },
   {
     name: "takeover-leaves-no-trace",
@@ -79,7 +79,7 @@ export const forwarding: readonly Mutant[] = [
         to: "assert(each.number <= entry.number,",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(26),
   },
   {
     name: "batch-in-part",
@@ -153,7 +153,7 @@ export const forwarding: readonly Mutant[] = [
         to: '        this.#recordAttempt(forwarded, reply);\n        return forwarded.end({ kind: "chosen", results: resultsAt(forwarded, reply.ballot) ?? [] });\n',
       },
     ],
-    killer: bySimulator(13),
+    killer: bySimulator(26),
   },
   {
     name: "forwarded-called-not-applied",
@@ -166,7 +166,7 @@ export const forwarding: readonly Mutant[] = [
         to: 'export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {\n  return doubt === undefined || doubt.attempts.length === 0 ?',
       },
     ],
-    killer: bySimulator(47),
+    killer: bySimulator(9),
   },
   {
     name: "wrong-attempt-result-returned",

@@ -45,7 +45,7 @@ export const groups: readonly Mutant[] = [
     rule: "R16, R23",
     breaks: "a transaction times out as not applied after its group has sent the commit",
     rewrites: [{ file: `${folder}group.ts`, from: 'isWriting ? "committing" : "locking"', to: '"locking"' }],
-    killer: bySimulator(6),
+    killer: bySimulator(10),
   },
   {
     name: "group-read-before-commit",

@@ -124,7 +124,7 @@ export const repair: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(25),
+    killer: bySimulator(2),
   },
   {
     name: "whole-by-itself",
