@@ -42,19 +42,17 @@ export async function maintainPeerUrl(given: Bootstrap): Promise<never> {
   }
 }
 
-/** Returns the address to record. Without `--advertise-url`, the flags may name one that is outdated. */
+/** Returns the address to record. The flags may name one that is outdated. */
 async function chooseAddress(bootstrap: Bootstrap): Promise<string> {
   const { replica, options, address } = bootstrap;
-  if (options.advertiseUrl !== undefined) return address;
-  const listed = initialClusterUrlOf(options.bootstrapMode, options.name);
+  const listed = options.advertiseUrl ?? initialClusterUrlOf(options.bootstrapMode, options.name);
   if (listed !== undefined && listed !== address && (await reachesThisNode(listed, bootstrap))) return listed;
   const { configuration } = replica.status();
   if (configuration === undefined || address === formatUrl(options.listen)) return address;
-  if (await reachesThisNode(address, bootstrap)) return address;
+  const recorded = membersOf(configuration).map((member) => member.address);
+  if (!recorded.includes(address) || (await reachesThisNode(address, bootstrap))) return address;
   // Behind a wildcard listener or an unchanged list, only a probe shows that this node has another member's address.
-  for (const member of membersOf(configuration)) {
-    if (await reachesThisNode(member.address, bootstrap)) return member.address;
-  }
+  for (const url of recorded) if (await reachesThisNode(url, bootstrap)) return url;
   return address;
 }
 
