@@ -15,6 +15,6 @@ export const copyScopes: readonly (CopyScope & NamedScope)[] = [
   scopeOf("grow and shrink", "abc to abcde to cde", 1, 2),
   scopeOf("witness", "abc to abw to abw to abc", 1, 3),
   scopeOf("transactions", "abc to bcd", 2, 2),
-  scopeOf("transactions, shrink", "abc to ab to a", 2, 3),
+  scopeOf("transactions, shrink", "abc to ab to a", 2, 2),
   scopeOf("transactions, witness", "abw to abw to abw", 2, 3),
 ];
