@@ -36,7 +36,7 @@ function revokedIdsOf(der: Buffer): readonly string[] {
   return entries === undefined ? [] : childrenOf(entries).map((entry) => `${name} ${serialOf(childrenOf(entry)[0])}`);
 }
 
-/** Ignores the order and the string types of the attributes, because some tools encode the issuer anew for a list. */
+/** Ignores the order and the string types of the attributes, because some tools re-encode the issuer in a list. */
 function nameOf(name: DerElement | undefined): string {
   const attributes = childrenOf(name).flatMap(childrenOf);
   return attributes
