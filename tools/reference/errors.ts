@@ -51,7 +51,13 @@ export function renderErrorsPage(): string {
     "# Errors",
     "## Outcomes",
     `Every error has a stable \`reason\` and an \`outcome\`: \`not-applied\`, \`applied\` or \`unknown\`. After \`unknown\`, the write may have been applied, or may be applied later.
-A read cannot rule out the second case, so retry with compare-and-set or an [idempotency key](../guides/idempotency.md).`,
+A read cannot rule out the second case. A retry is safe only in these cases:
+
+- The first attempt carried an [idempotency key](../guides/idempotency.md), and the retry carries the same one within ten minutes.
+- Both attempts expect the same revision of a key that they write. If the retry reports a mismatch, the first attempt may have succeeded.
+- Applying the write twice is harmless, even after later writes.
+
+A transaction function takes no idempotency key, and reads new revisions each time. To make it safe to repeat, have it write a key named after the request, and do nothing if that key exists.`,
     "## Reasons",
     "The outcome is `not-applied` unless the error states otherwise.",
     renderTable(["Reason", "gRPC status", "HTTP", "Exit code", remedy], Object.entries(nodeReasons).map(nodeErrorRow)),

@@ -8,8 +8,9 @@ import type { ErrorReason } from "../../packages/services/src/base/error.ts";
 /** Reasons that a node returns on every interface. */
 export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   NO_QUORUM: "No majority responds. Retry, and check `endpoint status`",
-  OUTCOME_UNKNOWN: "The write may have been applied. Read before retrying",
-  NOT_READY: "The node is starting. The client tries another",
+  OUTCOME_UNKNOWN: "The write may have been applied, or may be applied later. See [when a retry is safe](#outcomes)",
+  NOT_READY:
+    "The node cannot serve the call: for example, it is starting, its disk hangs, or it has not loaded the deployed code. The client tries another",
   DRAINING: "The node is stopping. The client tries another",
   OVERLOADED: "Retry later, or with less concurrency",
   NOSPACE: "A majority of the disks is full. Delete keys or free space",
@@ -60,12 +61,12 @@ export const httpReasons: Readonly<Record<Exclude<HttpError["reason"], ErrorReas
 /** Reasons that the TypeScript client and the CLI produce without a response from a node. */
 export const clientReasons: Readonly<Record<string, string>> = {
   UNREACHABLE: "No endpoint accepted a connection. Check the URLs and the TLS settings",
-  DEADLINE: "The timeout expired. Check the outcome before retrying a write",
+  DEADLINE: "The timeout expired. For a write, see [when a retry is safe](#outcomes)",
 };
 
 /** Reasons that only the TypeScript libraries produce. */
 export const libraryReasons: Readonly<Record<string, string>> = {
-  CANCELLED: "The caller's `AbortSignal` was aborted. Check the outcome before retrying a write",
+  CANCELLED: "The caller's `AbortSignal` was aborted. For a write, see [when a retry is safe](#outcomes)",
   CLIENT_CLOSED: "The client or the embedded node was closed",
   UNIMPLEMENTED: "The node runs an older release that lacks this call. [Upgrade](../operations/upgrading.md) it",
   LEASE_LOST: "The lease could not be renewed in time. Stop the work that it protects",

@@ -14,7 +14,10 @@ export interface FailureClassification {
   readonly endpoint: "fine" | "failed" | "dropped";
   /** Whether to back off before retrying, even on another endpoint. */
   readonly pause: boolean;
-  /** Whether the error came from the node, as opposed to a broken connection. */
+  /** A read cannot make a retry safe, because the write can be applied after the read (R16). */
+export const unknownOutcomeAdvice = "the outcome is unknown: a retry can apply the write twice unless both attempts carry the same idempotency key or expected revision";
+
+/** Whether the error came from the node, as opposed to a broken connection. */
   readonly fromServer: boolean;
 }
 
@@ -116,6 +119,9 @@ function parseJsonOrText(text: string): Json {
   }
 }
 
+/** A read cannot make a retry safe, because the write can be applied after the read (R16). */
+export const unknownOutcomeAdvice = "the outcome is unknown: a retry can apply the write twice unless both attempts carry the same idempotency key or expected revision";
+
 /** Whether the error came from the node, as opposed to a broken connection. */
 export function isFromServer(error: SessionFailure): boolean {
   return error.reason !== "" || !transientCodes.has(error.code);
@@ -135,7 +141,7 @@ function classifyTransportFailure(error: SessionFailure, kind: OperationKind, ur
     ? error.code === status.UNIMPLEMENTED
       ? "; the node may run an older release that must be updated"
       : ""
-    : "; the request may have been sent, so the outcome is unknown: read the current state before retrying";
+    : `; the request may have been sent, so ${unknownOutcomeAdvice}`;
   return {
     error: new QuorateError(`${error.message} (${shown}from ${url}${advice})`, {
       reason,

@@ -86,7 +86,7 @@ const BY_STATUS: Readonly<Record<number, ExitCode>> = {
 
 /**
  * The exit code of a failed operation. A write with an unknown outcome exits with 6 regardless of the reason, so that a
- * script knows to check before retrying. The outcome of a read is irrelevant.
+ * script knows that a retry can apply it twice. The outcome of a read is irrelevant.
  */
 export function exitCodeOf(failure: FailureFacts, verb: "read" | "write"): ExitCode {
   if (verb === "write" && failure.outcome === "unknown") return ExitCode.outcomeUnknown;

@@ -202,7 +202,7 @@ function suggestNextStep(
   if (exitCode === ExitCode.outcomeUnknown) {
     return /^(member|reconfig)/.test(context.command)
       ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry"
-      : "the write may still be applied; read the current state before you retry";
+      : "the write may still be applied; a retry can apply it twice unless both attempts carry the same idempotency key or expected revision";
   }
   if (reason === "EPOCH_MISMATCH" && context.command === "reconfig abort") {
     return "there is no membership change to abort; `quorate member list` shows the current members";

@@ -241,7 +241,7 @@ export const labels = {
   causedBy: (cause: string): string => `Caused by: ${cause}`,
   busy: "The request is in progress",
   unknownOutcome: (request: string): string =>
-    `The request to ${request} may have been applied. Check the result before you repeat it.`,
+    `The request to ${request} may have been applied, or may be applied later. Repeat it only if applying it twice is harmless.`,
 
   failures: {
     title: "Failures",

@@ -310,8 +310,7 @@ export async function sleepWithBackoff(
 }
 
 function writeTimeoutError(timeoutMs: number, endpoint: Endpoint): QuorateError {
-  const advice = "the outcome is unknown: read the current state before retrying";
-  const message = `${endpoint.url} did not respond within ${timeoutMs} ms; ${advice}`;
+  const message = `${endpoint.url} did not respond within ${timeoutMs} ms; ${unknownOutcomeAdvice}`;
   return createError("DEADLINE", message, {
     outcome: "unknown",
     retryable: false,

@@ -141,7 +141,11 @@ export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {
 /** Returns the error for an abandoned operation. It states the outcome, and whether a retry is safe. */
 export function abandonedError(operation: Operation, why: string): OperationError {
   return outcomeOf(operation) === "unknown"
-    ? new OperationError("OUTCOME_UNKNOWN", "unknown", `${why}; read the key to see whether it was applied`)
+    ? new OperationError(
+        "OUTCOME_UNKNOWN",
+        "unknown",
+        `${why}; a retry can apply the write twice unless both attempts carry the same idempotency key or expected revision`,
+      )
     : notAppliedError("NO_QUORUM", `${why}; it is safe to try again`);
 }
 

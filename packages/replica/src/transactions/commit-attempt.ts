@@ -62,6 +62,6 @@ export function noQuorumError(): OperationError {
 }
 
 export function outcomeUnknownError(why: string): OperationError {
-  const detail = `${why}; the transaction may have been applied or may be applied later, so retry it only with a comparison or an idempotency key`;
+  const detail = `${why}; the transaction may have been applied or may be applied later, so a retry can apply it twice unless both attempts carry the same idempotency key or expect the same revision of a key that they write`;
   return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
 }

@@ -258,6 +258,6 @@ function noQuorumError(): ServiceError {
 
 function outcomeUnknownError(): ServiceError {
   const detail =
-    "the node that coordinates this transaction did not respond; read its keys to learn whether it committed";
+    "the node that coordinates this transaction did not respond; a retry can apply it twice unless both attempts carry the same idempotency key or expect the same revision of a key that they write";
   return new ServiceError("OUTCOME_UNKNOWN", detail, {}, "unknown");
 }
