@@ -14,10 +14,7 @@ export interface FailureClassification {
   readonly endpoint: "fine" | "failed" | "dropped";
   /** Whether to back off before retrying, even on another endpoint. */
   readonly pause: boolean;
-  /** A read cannot make a retry safe, because the write can be applied after the read (R16). */
-export const unknownOutcomeAdvice = "the outcome is unknown: a retry can apply the write twice unless both attempts carry the same idempotency key or expected revision";
-
-/** Whether the error came from the node, as opposed to a broken connection. */
+  /** Whether the error came from the node, as opposed to a broken connection. */
   readonly fromServer: boolean;
 }
 
@@ -120,7 +117,8 @@ function parseJsonOrText(text: string): Json {
 }
 
 /** A read cannot make a retry safe, because the write can be applied after the read (R16). */
-export const unknownOutcomeAdvice = "the outcome is unknown: a retry can apply the write twice unless both attempts carry the same idempotency key or expected revision";
+export const unknownOutcomeAdvice =
+  "the outcome is unknown: a retry can apply the write twice unless both attempts carry the same idempotency key or expected revision";
 
 /** Whether the error came from the node, as opposed to a broken connection. */
 export function isFromServer(error: SessionFailure): boolean {

@@ -8,6 +8,7 @@ import {
   type OperationKind,
   classifyFailure,
   isMachineMissing,
+  unknownOutcomeAdvice,
 } from "../classify-failure.ts";
 import { parseMembers } from "../input/url.ts";
 import { connectMs, backoffMsMax, backoffMsMin, readAttemptMs, silenceMs, writeReserveMs } from "../limits.ts";
