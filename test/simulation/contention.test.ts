@@ -1,5 +1,4 @@
 // @isolated: replaces globals
-import { isDeepStrictEqual } from "node:util";
 import type { Client } from "@quorate/client";
 import { Simulation, type Stream } from "@quorate/simulator/services";
 import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
@@ -186,24 +185,17 @@ const put: Work = (client, stream) => client.put(stream.pick(keysOf(10)), "v", o
 const snapshot: Work = (client) => client.snapshot(keysOf(10), options);
 const repeat = (count: number, work: Work) => Array<Work>(count).fill(work);
 
-/**
- * A known violation of the bound, which takes 43 round trips. A first attempt carries no age, so after a slow start at
- * its own node it waits at the coordinator for retries that began later. The test fails once this run meets the bound.
- */
-const knownViolation = { name: "transfers and snapshots", roundTripMs: 80, seed: 8 };
-
 describe.each([80, 300])("12 callers on 10 keys with round trips of %i ms", (roundTripMs) => {
   it.each([
     ["transfers", repeat(12, transfer)],
     ["transfers, gets and puts", [...repeat(6, transfer), ...repeat(3, get), ...repeat(3, put)]],
     ["transfers and snapshots", [...repeat(9, transfer), ...repeat(3, snapshot)]],
-  ])("%s end within 40 round trips", async (name, callers) => {
+  ])("%s end within 40 round trips", async (_, callers) => {
     for (let seed = 1; seed <= 10; seed++) {
       const latencies = await measureLatencies(callers, 40 * roundTripMs, { seed, roundTripMs, isSlowFromStart: true });
       expect(latencies.every((each) => each.length > 0)).toBe(true);
       const roundTrips = Math.max(...latencies.flat()) / roundTripMs;
-      if (isDeepStrictEqual({ name, roundTripMs, seed }, knownViolation)) expect(Math.round(roundTrips)).toBe(43);
-      else expect(roundTrips, `seed ${seed}`).toBeLessThan(40);
+      expect(roundTrips, `seed ${seed}`).toBeLessThan(40);
     }
   });
 });

@@ -179,12 +179,11 @@ export class Router {
     const sentAtMs = node.clock.now();
     const response = await relay.send(coordinator, request, deadline);
     const status = response?.[0];
-    if (
-      status === forwardingStatus.unavailable &&
-      (node.clock.now() < deadline || this.#recordTimeout(node, coordinator, sentAtMs))
-    )
+    const hasExpired = node.clock.now() >= deadline;
+    if (status === forwardingStatus.unavailable && (!hasExpired || this.#recordTimeout(node, coordinator, sentAtMs)))
       relay.avoid(coordinator);
-    if (status === forwardingStatus.declined) this.#declinedAtMs = node.clock.now();
+    // A request that expired in the coordinator's queue indicates contention, which local transactions would increase.
+    if (status === forwardingStatus.declined && !hasExpired) this.#declinedAtMs = node.clock.now();
     if (status === forwardingStatus.unavailable || status === forwardingStatus.declined) return undefined;
     const sharing = sharingOf(status);
     if (response === undefined || sharing === undefined) return slot && (await this.#takeOver(node, slot, deadline));

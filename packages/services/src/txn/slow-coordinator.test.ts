@@ -4,6 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { type RoutedCluster, startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { put, runTxn } from "../writes/write.ts";
+import { forwardingStatus } from "./forwarding-messages.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -96,6 +97,24 @@ describe("transactions that do not conflict", () => {
     const before = sender.router.forwarded;
     await measureLatency(300);
     expect(sender.router.forwarded).toBeGreaterThan(before);
+  });
+
+  it.each([
+    { what: "stay local after the coordinator has declined one", waitMs: 0, isForwarded: false },
+    { what: "keep being forwarded after one has expired in the coordinator's queue", waitMs: 600, isForwarded: true },
+  ])("$what", async ({ waitMs, isForwarded }) => {
+    const { cluster, sender, load: measureLatency } = await startBusyCluster();
+    const { clock, nodes } = cluster;
+    vi.spyOn(sender.replica().relay!, "send").mockImplementationOnce(async () => {
+      await clock.sleep(waitMs);
+      return Uint8Array.of(forwardingStatus.declined);
+    });
+    const txn = { kind: "txn", compare: [], success: [], failure: [], preview: false } as const;
+    const read = { txn, header: { machines: [] }, registers: [], mayWrite: false };
+    await clock.run(sender.router.send(sender, storeOf(nodes[0]), read, clock.now() + 600));
+    const before = sender.router.forwarded;
+    await measureLatency(100);
+    expect(sender.router.forwarded > before).toBe(isForwarded);
   });
 
   it("meet a short deadline when the coordinator dies", async () => {
