@@ -24,21 +24,23 @@ const pollMs = 1_000;
  */
 export async function maintainPeerUrl(given: Bootstrap): Promise<never> {
   const { replica, options, signal } = given;
+  // An aborted update restores one of these, and a member that was displaced while it was down is given one.
+  const formerAddresses = new Set(recordedAddresses(replica));
   const bootstrap = { ...given, address: await chooseAddress(given) };
-  let replaced: string | undefined;
   for (let checked: string | undefined; ; await sleep(pollMs, undefined, { signal })) {
     const known = configuredAddress(replica);
     if (known === undefined || known === checked) continue;
     // At the start, --advertise-url also replaces an address that works.
     const isOverridden = checked === undefined && options.advertiseUrl !== undefined;
-    // The peers may reach such an address although this node does not, as behind NAT.
-    const isOperatorsChoice = checked !== undefined && known !== replaced && findConflict(bootstrap) === undefined;
+    // The peers may reach an address that an operator has set although this node does not, as behind NAT.
+    const isOperatorsChoice =
+      checked !== undefined && !formerAddresses.has(known) && findConflict(bootstrap) === undefined;
     checked = known;
     if (isOperatorsChoice) continue;
     if (known === bootstrap.address || (!isOverridden && (await reachesThisNode(known, bootstrap)))) continue;
     await updatePeerUrl(bootstrap, known);
-    // The change may yet be aborted, which restores the previous address.
-    [checked, replaced] = [bootstrap.address, known];
+    formerAddresses.add(known);
+    checked = bootstrap.address;
   }
 }
 
@@ -47,9 +49,8 @@ async function chooseAddress(bootstrap: Bootstrap): Promise<string> {
   const { replica, options, address } = bootstrap;
   const listed = options.advertiseUrl ?? initialClusterUrlOf(options.bootstrapMode, options.name);
   if (listed !== undefined && listed !== address && (await reachesThisNode(listed, bootstrap))) return listed;
-  const { configuration } = replica.status();
-  if (configuration === undefined || address === formatUrl(options.listen)) return address;
-  const recorded = membersOf(configuration).map((member) => member.address);
+  if (address === formatUrl(options.listen)) return address;
+  const recorded = recordedAddresses(replica);
   if (!recorded.includes(address) || (await reachesThisNode(address, bootstrap))) return address;
   // Behind a wildcard listener or an unchanged list, only a probe shows that this node has another member's address.
   for (const url of recorded) if (await reachesThisNode(url, bootstrap)) return url;
@@ -79,9 +80,7 @@ async function updatePeerUrl(bootstrap: Bootstrap, known: string): Promise<void>
   }
 }
 
-/**
- * Whether an address reaches this node, for example through a proxy that the flags do not mention.
- */
+/** Whether an address reaches this node, for example through a proxy that the flags do not mention. */
 async function reachesThisNode(known: string, { replica, options, signal, encrypt }: Bootstrap): Promise<boolean> {
   const { header } = (await fetchMembers(known, signal, encrypt, await readMemberToken(options.dataDirectory))) ?? {};
   return header?.member === options.name && header.clusterId === replica.status().cluster;
@@ -97,6 +96,11 @@ function describeConflict(bootstrap: Bootstrap): string {
   const other = findConflict(bootstrap);
   if (other === undefined) return "";
   return `. ${other.address} is recorded for ${other.node}; if this persists, give each of the two its own URL and start both, or remove ${other.node} if it is lost`;
+}
+
+function recordedAddresses(replica: Replica): readonly string[] {
+  const { configuration } = replica.status();
+  return configuration === undefined ? [] : membersOf(configuration).map(({ address }) => address);
 }
 
 function configuredAddress(replica: Replica): string | undefined {
