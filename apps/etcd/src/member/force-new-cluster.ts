@@ -84,7 +84,7 @@ async function stage(directory: string, { dataDir, name, url, hasQuorum, warn }:
     const dir = join(partial, "node");
     const { clusterId, mayMiss, repairs } = await rescue({ from: [directory], dir, name, advertise: url });
     if (mayMiss.length > 0) warn(`the store, before the recovery of the etcd keys, may lack: ${mayMiss.join("; ")}`);
-    for (const repair of repairs) warn(repair);
+    for (const repair of repairs) warn(`repair of the rescued data: ${repair}`);
     // The node records its membership only when it opens. Until then, this keeps it from forming or joining a cluster.
     await writeFile(join(dir, "quorate-forced.json"), JSON.stringify({ clusterId }), { flush: true });
     await syncDirectory(dir);

@@ -49,31 +49,13 @@ export async function openMemberNode(context: NodeContext): Promise<EmbeddedNode
   }
 }
 
-async function openWith({ settings, log, signal }: NodeContext, options: OpenOptions): Promise<EmbeddedNode> {
+async function openWith({ settings, log: write, signal }: NodeContext, options: OpenOptions): Promise<EmbeddedNode> {
   const { name, directory: dir, listenUrl: listen, url: advertise, tls, token, failoverTimeoutMs, logLevel } = settings;
   const role: OpenOptions = settings.isWitness ? { role: "witness", zone: witnessZone } : { zone: settings.zone };
   const network = { listen, advertise, tls, token, insecure: true, peersOnly: tls?.clientCertAuth };
   await mkdir(dir, { recursive: true, mode: 0o700 });
-  // The node's advice names a flag of `quorate start`.
-  const translate: NodeLog = (entry) =>
-    log({
-      ...entry,
-      message: entry.message.replace(
-        /restart it with an empty --data-dir and --join \S+/,
-        () => `empty --data-dir, ${rejoinAdvice(settings)}`,
-      ),
-    });
-  return await open({
-    name,
-    dir,
-    failoverTimeoutMs,
-    log: translate,
-    logLevel,
-    signal,
-    ...network,
-    ...role,
-    ...options,
-  });
+  const log: NodeLog = (entry) => write({ ...entry, message: translateFlags(entry.message, settings) });
+  return await open({ name, dir, failoverTimeoutMs, log, logLevel, signal, ...network, ...role, ...options });
 }
 
 function restart(context: NodeContext): Promise<EmbeddedNode> {
@@ -91,7 +73,7 @@ function restart(context: NodeContext): Promise<EmbeddedNode> {
 async function formCluster(context: NodeContext, others: readonly Peer[]): Promise<EmbeddedNode> {
   const form = (voters: readonly Peer[]): Promise<EmbeddedNode> =>
     openWith(context, { peers: Object.fromEntries([context.settings, ...voters].map(({ name, url }) => [name, url])) });
-  // An omitted list is no correction, so a founder that was interrupted keeps the one that it has stored.
+  // Passing `peers` would replace the member list that an interrupted founder has stored.
   if (context.settings.initial?.hasList !== true) return await openWith(context, {});
   if (others.length === 0) return await form([]);
   return await openWhile(context, { standby: true }, (inner) => findVoters(inner, others), form);
@@ -247,10 +229,17 @@ function explain(error: unknown, settings: NodeSettings): unknown {
     const advice = settings.isWitness ? "is not the witness; remove" : "is the witness; add";
     return new StartRefusal(`${settings.name} ${advice} --witness, or replace the member to change its role`);
   }
-  const message = messageOf(error.cause ?? error)
+  const message = translateFlags(messageOf(error.cause ?? error), settings);
+  return ["INVALID_ARGUMENT", "STORE_MISMATCH"].includes(reason) ? new StartRefusal(message) : new Error(message);
+}
+
+/** Replaces the flags of `quorate start` in a message of the node with those of this command. */
+function translateFlags(message: string, settings: NodeSettings): string {
+  return message
+    .replace(/restart it with an empty --data-dir and --join \S+/, () => `empty --data-dir, ${rejoinAdvice(settings)}`)
+    .replaceAll("--role witness", "--witness")
     .replaceAll("--listen-url", "--listen-peer-urls")
     .replaceAll("--advertise-url", "--initial-advertise-peer-urls");
-  return ["INVALID_ARGUMENT", "STORE_MISMATCH"].includes(reason) ? new StartRefusal(message) : new Error(message);
 }
 
 export function removedRefusal(settings: NodeSettings): StartRefusal {
