@@ -54,18 +54,21 @@ function saveMachine(name: string, initial: object, transition: string): string 
 /** The contexts of all pages, by path. */
 export const contexts: Readonly<Record<string, PageContext>> = {
   "README.md": {
+    programs: ["grpcurl"],
     blocks: {
       "npm start": { notRun: "runs the demo and `npm test`, for minutes" },
-      "quorate put greeting": { prints: /^hello$[^]*^holding the lock$[^]*hello/m },
-      "--join": {
-        before: `stop_all
-          peers=n1=http://10.0.0.1:4270,n2=http://10.0.0.2:4270,n3=http://10.0.0.3:4270
-          printf 'QUORATE_%s\\n' NAME=n1 INSECURE=true LISTEN_URL=http://10.0.0.1:4270 INITIAL_CLUSTER=$peers >env
-          start_machines env
-          export QUORATE_ENDPOINTS=http://10.0.0.1:4270`,
-        after: "quorate member list | cut -d, -f1 | xargs",
-        prints: /^n1 n2 n4$/m,
+      "--initial-cluster": {
+        replace: [" &", " >n$n.json &"],
+        after: "for n in 0 1 2; do await_output ready n$n.json %$((n + 1)); done",
       },
+      "--wait-to-join": { replace: [" &", " >n3.json &"], after: "await_output ready n3.json $!" },
+      "Machine/Execute": { prints: /"output_?[jJ]son": "3"/ },
+    },
+  },
+  "docs/getting-started/quick-start.md": {
+    blocks: {
+      "quorate put greeting": { prints: /^hello$[^]*^holding the lock$[^]*hello/m },
+      compareAndSet: { after: "quorate get greeting", prints: /^bye$/m },
     },
   },
   "docs/getting-started/installation.md": {
