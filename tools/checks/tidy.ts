@@ -4,7 +4,7 @@ import { folders } from "../layout.ts";
 import { findFolderCycles } from "./folder-cycles.ts";
 import { findBrokenLinks } from "./links.ts";
 import { checkRepositoryLinks, findRemoteInstalls } from "./publication.ts";
-import { findRuleProblems, rulesFile } from "./rules.ts";
+import { findRuleProblems } from "./rules.ts";
 import { readManifest, root, type WorkspacePackage, workspacePackages } from "../workspace.ts";
 
 // Checks that no other tool covers: the workspace structure, the READMEs, and forbidden patterns in files.
@@ -113,7 +113,7 @@ function findProblems(): readonly string[] {
     ...pages.flatMap((file) => findBrokenLinks(file, { exists: isPresent, read: readText })),
     ...pages.flatMap((file) => findRemoteInstalls(file, readText(file) ?? "", repositoryUrl)),
     ...all.flatMap((found) => checkRepositoryLinks(found, repositoryUrl)),
-    ...findRuleProblems(sources, readText(rulesFile) ?? ""),
+    ...findRuleProblems(sources),
     ...findFolderCycles(sources),
     ...[".", ...all.map(({ path }) => path).filter((path) => path !== "test")].flatMap((path) =>
       existsSync(join(root, path, "README.md")) ? [] : [`${path}: README.md is missing`],
