@@ -19,7 +19,7 @@ export type PhaseDescriptions = Readonly<Record<string, string>>;
 const DESCRIPTIONS: PhaseDescriptions = {
   PROBING: "checking that every member of the resulting cluster is reachable",
   JOINT: "writes need a majority of both the old and the new members",
-  CATCH_UP: "copying data to the new members",
+  CATCH_UP: "bringing the members of the resulting cluster up to date",
   COMMITTING: "committing the new membership",
   ADOPTING: "notifying all members",
   DONE: "done",

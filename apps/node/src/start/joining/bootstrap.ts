@@ -174,12 +174,14 @@ async function warnIfListedUrlIsWrong(
   own: PeerClient,
   { replica, options, address, log, signal }: Bootstrap,
 ): Promise<void> {
+  const listens = formatUrl(options.listen);
+  // The request could then fail only because the node is busy.
+  if (address === listens) return;
   const found = await own.identify().catch((error: unknown) => error as Error);
   // The cluster formed first, which cancelled the request.
   if (signal.aborted) return;
   if (!(found instanceof Error) && found.storeId === replica.status().store) return;
   const who = found instanceof Error ? found.message : `${address} is node ${found.member}`;
-  const listens = formatUrl(options.listen);
   const url = isWildcard(options.listen) ? "URL" : listens;
   log.warn(
     `--initial-cluster lists ${options.name} at ${address}, but this node is not reachable there: ${who}. It listens on ` +

@@ -171,7 +171,8 @@ export function describeDisk(member: string, fault: DiskFault | undefined, isFul
 function describeSandbox(member: string, { sandbox, deployment }: NodeCondition): Cause | undefined {
   if (deployment?.problem !== undefined) {
     const message = `${member} serves no state machines, because ${deployment.problem}`;
-    const advice = "the node keeps trying; if this persists, fix the cause or run `quorate machines rollback`";
+    const advice =
+      "the node keeps trying, which requires a quorum; if the code itself fails to load, fix it or run `quorate machines rollback`";
     return { kind: "code-not-loaded", member, message, advice };
   }
   if (sandbox === undefined) return undefined;

@@ -74,6 +74,8 @@ function formatSummaryLines({ metadata, totals, isEncrypted, fileBytes }: Backup
   const { keys, machines, leases, locks, failures, deleted, bytes } = totals;
   const agoMs = Date.now() - Date.parse(takenAt);
   const ago = agoMs > 0 ? ` (${formatAge(agoMs)} ago)` : "";
+  // A store also writes while it is cut off, so its last write only bounds the age of its data.
+  const bound = (rescued ?? []).length > 0 ? " at best; the data can be much older" : "";
   const what = [
     pluralize(keys, "key"),
     pluralize(machines, "machine"),
@@ -83,7 +85,7 @@ function formatSummaryLines({ metadata, totals, isEncrypted, fileBytes }: Backup
     ...(since === undefined ? [] : [`${deleted} deleted since`]),
   ];
   return [
-    `cluster ${cluster} as of ${takenAt}${ago}`,
+    `cluster ${cluster} as of ${takenAt}${ago}${bound}`,
     `epoch ${epoch}, from ${members.join(", ")}, by quorate ${writtenBy}${isEncrypted ? ", encrypted" : ""}`,
     ...(since === undefined ? [] : [`differential backup, based on backup ${since.id} of ${since.takenAt}`]),
     `${what.join(", ")}: ${formatSize(bytes)} in a file of ${formatSize(fileBytes)}`,
