@@ -21,8 +21,15 @@ it("starts revisions above those of the original cluster, and of an earlier rest
   const wallMs = Date.UTC(2026, 0);
   const { epoch = 0 } = await restoreInMemory([], { epoch: 7, wallMs });
   expect(epoch).toBeGreaterThan(1e8);
-  expect((await restoreInMemory([], { epoch: 7, wallMs: wallMs + 60_000 })).epoch).toBe(epoch + 60);
+  expect((await restoreInMemory([], { epoch: 7, wallMs: wallMs + 60_000 })).epoch).toBe(epoch + 60_000);
   expect((await restoreInMemory([], { epoch, wallMs: 0 })).epoch).toBe(epoch + 1_000);
+});
+
+it("starts above two chained restores when an older backup is restored soon afterwards", async () => {
+  const wallMs = Date.UTC(2026, 0);
+  const { epoch: first = 0 } = await restoreInMemory([], { epoch: 7, wallMs });
+  const { epoch: second = 0 } = await restoreInMemory([], { epoch: first + 4, wallMs: wallMs + 2_000 });
+  expect((await restoreInMemory([], { epoch: 7, wallMs: wallMs + 4_000 })).epoch).toBeGreaterThan(second + 4);
 });
 
 it("drops the keys that no lease would delete", async () => {

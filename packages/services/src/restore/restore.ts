@@ -50,7 +50,8 @@ const repairs = [
 
 /**
  * A revision starts with its epoch, and the original cluster may have reached epochs that the source does not know. A
- * restored cluster therefore starts at the number of seconds since 2020, or this far above the source if that is higher.
+ * restored cluster therefore starts at the number of milliseconds since 2020, or this far above the source if that is
+ * higher. The clock passes this gap within a second, so a later restore of an older backup still starts above it.
  */
 const epochGap = 1_000;
 const epochOriginMs = 1_577_836_800_000;
@@ -68,7 +69,7 @@ export async function restoreFrom(
   let opened: Promise<RestoreSource> | undefined;
   const source = (): Promise<RestoreSource> => (opened ??= open());
   const firstEpoch = async (): Promise<number> =>
-    Math.max((await source()).epoch + epochGap, Math.floor((wallMs - epochOriginMs) / 1_000));
+    Math.max((await source()).epoch + epochGap, Math.floor(wallMs - epochOriginMs));
   async function* pages(): AsyncGenerator<readonly BackupEntry[], void, void> {
     for await (const page of (await source()).pages) yield page.map((entry) => fences.restoreRegister(entry));
     yield fences.additionalRegisters();
