@@ -36,6 +36,8 @@ export class Engine {
   readonly monitor: DirectoryMonitor;
   readonly head: StoreHead;
   readonly codec: RecordCodec;
+  /** The open snapshots. A compaction cannot discard the values that they hold. */
+  readonly snapshots: Set<object> = new Set();
   readonly #path: string;
   /** On macOS, LevelDB's sync only reaches the drive's cache. A Node.js sync of any file flushes the whole cache. */
   readonly #drive: FileHandle | undefined;

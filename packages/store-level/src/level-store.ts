@@ -23,6 +23,7 @@ import { type PageLimits, type PageRange, rangeAbove, readLastKeys, readPage } f
 import { checkIntervalMs } from "./directory-monitor.ts";
 import { kinds, RecordCodec, encodeTextKey } from "./records/record.ts";
 import { SpaceReclaimer, belowAllKeys, aboveAllKeys, compactRecentWrites } from "./disk-space/reclaim.ts";
+import { Compactor } from "./disk-space/compactor.ts";
 import { DiskReserve, spacePollMs } from "./disk-space/reserve.ts";
 import { type Read, createSnapshot } from "./snapshot.ts";
 
@@ -75,7 +76,9 @@ const failuresMax = 4;
 class LevelStore implements AcceptorStore {
   readonly #directory: string;
   readonly #options: Omit<LevelStoreOptions, "directory">;
+  readonly #compactor = new Compactor();
   #reportedSpace: FreeSpace = "ample";
+  #isFailureReported = false;
   #reopen: Promise<StoreHead> | undefined;
   #opened: OpenState | undefined;
   #closing: Promise<void> | undefined;
@@ -102,6 +105,7 @@ class LevelStore implements AcceptorStore {
     const encoded = keys.map((key) => encodeTextKey(kinds.register, key));
     return await this.#read(async ({ engine, codec }) => {
       const records = await engine.database.getMany(encoded);
+      this.#compactor.onRead(encoded, records);
       return keys.map((key, index) => {
         const record = records[index];
         return record === undefined ? undefined : decodeRegisterOrThrow(this.#directory, codec, key, record);
@@ -153,6 +157,7 @@ class LevelStore implements AcceptorStore {
       if (isCompactionDue) await this.#forceCompaction(opened);
       await this.#writeWithRecovery(opened, changes);
       opened.written = sequence;
+      this.#compactor.onWritten(changes);
       // While space is low, only the reserve decides when LevelDB writes tables.
       if (opened.reserve.spaceState === "ample")
         opened.engine.flushIfOverwritten(changes.length, bytes, registersTotal);
@@ -284,6 +289,7 @@ class LevelStore implements AcceptorStore {
         if (reserve.spaceState === "none" && reserve.isReady) await this.#probeWrite(opened);
         this.#reportSpace(reserve.spaceState);
         this.#reclaimInBackground(opened);
+        this.#compactInBackground(opened);
         reserve.growBallast();
         await scrubber.checkIfDue().catch((error: unknown) => {
           throw error instanceof FileDamage
@@ -297,7 +303,7 @@ class LevelStore implements AcceptorStore {
           await this.#readable;
           if (!this.#isRunning) return;
           // Running out of file descriptors does not indicate damage. Errors from a replaced engine are ignored too.
-          if (error instanceof StoreError && engine === opened.engine) this.#options.onFailure?.(this.#fail(error));
+          if (error instanceof StoreError && engine === opened.engine) this.#reportFailure(this.#fail(error));
           else this.#scheduleCheck(opened);
         },
       );
@@ -311,12 +317,21 @@ class LevelStore implements AcceptorStore {
    * acceptor would serve no requests meanwhile, not even reads.
    */
   async #probeWrite(opened: OpenState): Promise<void> {
-    await this.#enqueueChange(() => this.#writeWithRecovery(opened, [[aboveAllKeys, undefined]])).catch(
-      (error: unknown) => {
-        if (error instanceof StoreError) this.#options.onFailure?.(error);
-        throw error;
-      },
-    );
+    await this.#writeInBackground(opened, [[aboveAllKeys, undefined]]);
+  }
+
+  /** Makes a write that no caller waits for, and therefore reports its failure. */
+  async #writeInBackground(opened: OpenState, changes: readonly Change[]): Promise<void> {
+    await this.#enqueueChange(() => this.#writeWithRecovery(opened, changes)).catch((error: unknown) => {
+      if (error instanceof StoreError) this.#reportFailure(error);
+      throw error;
+    });
+  }
+
+  #reportFailure(error: StoreError): void {
+    if (this.#isFailureReported) return;
+    this.#isFailureReported = true;
+    this.#options.onFailure?.(error);
   }
 
   #reportSpace(room: FreeSpace): void {
@@ -333,6 +348,15 @@ class LevelStore implements AcceptorStore {
       .run(engine.database, shouldCompact)
       .then(() => reclaimer.deleteObsoleteTables(engine.database, lock.path))
       .catch(() => undefined);
+  }
+
+  #compactInBackground(opened: OpenState): void {
+    const { lock, engine, reserve } = opened;
+    const isAllowed = (): boolean =>
+      this.#isRunning && engine === opened.engine && reserve.spaceState === "ample" && engine.snapshots.size === 0;
+    const write = (changes: readonly Change[]): Promise<void> => this.#writeInBackground(opened, changes);
+    // Errors are ignored here, because the next write batch reports them.
+    this.#compactor.run({ database: engine.database, path: lock.path, isAllowed, write }).catch(() => undefined);
   }
 
   async #closeOnce(): Promise<void> {

@@ -1,11 +1,7 @@
+import { FlushLimiter } from "./flush-limiter.ts";
+
 /** A flush costs several syncs, so it must discard at least about a megabyte. */
 const recordsMin = 8192;
-/**
- * Each flush adds about 600 bytes to LevelDB's manifest and info log, which only a restart truncates. After a burst of
- * flushes, this rate limits them to less than a megabyte per day.
- */
-const burstMax = 256;
-const intervalMs = 60_000;
 
 /**
  * Tells when most of LevelDB's memtable consists of overwritten records. The memtable keeps every version until it is
@@ -16,8 +12,7 @@ export class OverwriteCounter {
   readonly #writeBufferBytes: number;
   #records = 0;
   #bytes = 0;
-  /** When a whole burst of flushes is allowed again. */
-  #refilledAtMs = 0;
+  readonly #limiter = new FlushLimiter();
 
   constructor(writeBufferBytes: number) {
     this.#writeBufferBytes = writeBufferBytes;
@@ -32,9 +27,8 @@ export class OverwriteCounter {
     if (!fillsBuffer && this.#records < Math.max(recordsMin, 2 * liveRecords)) return false;
     this.#records = 0;
     this.#bytes = 0;
-    const refilledAtMs = Math.max(nowMs, this.#refilledAtMs) + intervalMs;
-    if (fillsBuffer || refilledAtMs > nowMs + burstMax * intervalMs) return false;
-    this.#refilledAtMs = refilledAtMs;
+    if (fillsBuffer || !this.#limiter.allows(nowMs)) return false;
+    this.#limiter.count(nowMs);
     return true;
   }
 }

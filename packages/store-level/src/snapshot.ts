@@ -15,6 +15,7 @@ export function createSnapshot(
   page: (range: PageRange, limits: PageLimits) => Promise<StorePage>,
 ): StoreSnapshot {
   const snapshot = engine.database.snapshot();
+  engine.snapshots.add(snapshot);
   const reading = new Set<Promise<StorePage>>();
   let isOpen = true;
   return {
@@ -30,7 +31,7 @@ export function createSnapshot(
       isOpen = false;
       // A page takes several calls to LevelDB. One that finds the snapshot closed would fail the whole store.
       await Promise.allSettled(reading);
-      await snapshot.close();
+      await snapshot.close().finally(() => engine.snapshots.delete(snapshot));
     },
   };
 }

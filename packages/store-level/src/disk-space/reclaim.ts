@@ -3,7 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Database } from "../records/head.ts";
 
 /** LevelDB methods that the portable `Level` type omits. */
-interface Compactable {
+export interface Compactable {
+  approximateSize(start: Buffer, end: Buffer): Promise<number>;
   compactRange(start: Buffer, end: Buffer): Promise<void>;
   getProperty(name: string): string;
 }
@@ -41,7 +42,8 @@ export async function compactRecentWrites(database: Database & Partial<Compactab
   }
 }
 
-async function countTables(path: string): Promise<number> {
+/** Returns the number of table files, including obsolete ones. */
+export async function countTables(path: string): Promise<number> {
   return (await readdir(path)).filter((name) => /^\d+\.(ldb|sst)$/.test(name)).length;
 }
 
@@ -53,8 +55,8 @@ const waitMsMax = 5_000;
 const keysPerCompaction = 4096;
 
 /**
- * Reclaims the disk space of deleted and overwritten values. LevelDB compacts by itself only under write load, and a
- * full disk accepts no writes.
+ * Reclaims the disk space of deleted and overwritten values while space is low, whatever the cost. LevelDB compacts by
+ * itself only under write load, and a full disk accepts no writes.
  */
 export class SpaceReclaimer {
   /** The range of keys written since the last compaction. */
