@@ -7,12 +7,9 @@ import { type Database, readHead } from "./records/head.ts";
 import { DirectoryMonitor } from "./directory-monitor.ts";
 import { flushMemtable } from "./disk-space/reclaim.ts";
 import { OverwriteCounter } from "./overwrite-counter.ts";
-import type { RecordCodec } from "./records/record.ts";
+import type { Change, RecordCodec } from "./records/record.ts";
 import type { DiskPlan } from "./disk-space/reserve.ts";
 import { removeFailedBatchMarkers, writeFailedBatchMarker } from "./disk-space/failed-write-marker.ts";
-
-/** A key and its new record, or undefined to delete the key. */
-export type Change = readonly [key: Buffer, record: Buffer | undefined];
 
 export interface EngineOptions {
   /** The directory as configured. */

@@ -1,8 +1,15 @@
 import type { StoreBatch } from "@quorate/replica";
-import type { Change } from "./engine.ts";
 import type { SpaceReclaimer } from "./disk-space/reclaim.ts";
 import { assertCount } from "./records/assert-count.ts";
-import { type RecordCodec, encodeFormat, formatKey, kinds, batchRecordKey, encodeTextKey } from "./records/record.ts";
+import {
+  type Change,
+  type RecordCodec,
+  encodeFormat,
+  formatKey,
+  kinds,
+  batchRecordKey,
+  encodeTextKey,
+} from "./records/record.ts";
 import type { DiskReserve } from "./disk-space/reserve.ts";
 
 export interface EncodedBatch {

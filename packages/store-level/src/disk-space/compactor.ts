@@ -1,6 +1,6 @@
-import type { Change } from "../engine.ts";
 import { FlushLimiter } from "../flush-limiter.ts";
 import type { Database } from "../records/head.ts";
+import type { Change } from "../records/record.ts";
 import { type FreedRange, FreedRanges } from "./freed-ranges.ts";
 import { type Compactable, aboveAllKeys, belowAllKeys, countTables, flushMemtable, tablesInUse } from "./reclaim.ts";
 import { RecordSizes } from "./record-sizes.ts";

@@ -36,6 +36,9 @@ export class UnknownVersion extends Error {
   override readonly name = "UnknownVersion";
 }
 
+/** A key and its new record, or undefined to delete the key. */
+export type Change = readonly [key: Buffer, record: Buffer | undefined];
+
 /** The record of one write batch. The most recent ones are kept in a ring of fixed size. */
 export interface RingRecord {
   readonly sequence: number;
