@@ -92,7 +92,9 @@ it("the console shows members, registers and operation rates, and a change from 
 it("the console shows when the node stopped responding, and keeps its last data on screen", async () => {
   const page = await browserFixture.open(`${cluster.node("n3").info.httpUrl}/ui/#live`);
   await expectText(page, "This node", "Node n3");
-  browserFixture.ignoreErrors(/ERR_CONNECTION_REFUSED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET/);
+  browserFixture.ignoreErrors(
+    /ERR_CONNECTION_REFUSED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET|ERR_SOCKET_NOT_CONNECTED/,
+  );
   await cluster.node("n3").kill();
   await eventually(async () =>
     expect(await page.getByRole("status").allInnerTexts()).toContainEqual(
