@@ -41,7 +41,8 @@ export async function swapAddresses(options: ActorOptions): Promise<void> {
 
 async function converge(options: ActorOptions, running: readonly SimNode[]): Promise<void> {
   const { plan, stream, time, trace, watch } = options;
-  const findMisplaced = () => running.filter((node) => !isRecorded(node, watch.witness.latest));
+  const findMisplaced = () =>
+    running.filter((node) => !isRemoved(node, watch.witness.latest) && !isRecorded(node, watch.witness.latest));
   const cancelTimeout = time.after(convergenceMsMax * plan.timeScale, () => {
     const names = findMisplaced().map(({ name }) => name);
     watch.reportViolation("addresses converge", "R44, liveness", `the address of ${names.join(", ")} is not recorded`);
@@ -70,6 +71,11 @@ async function updateAddress({ cluster, plan }: ActorOptions, node: SimNode, coo
   if (store === undefined || configuration?.kind !== "stable") return;
   const target = planAddressUpdate(configuration.members, store, address, occupants);
   await reconfigure(cluster, coordinator, { target, expectedEpoch: configuration.epoch });
+}
+
+/** An address update can complete an earlier removal whose coordinator crashed before any store adopted it. */
+function isRemoved({ name }: SimNode, configuration: Configuration | undefined): boolean {
+  return configuration?.kind === "stable" && configuration.members.every(({ node }) => node !== name);
 }
 
 function isRecorded({ replica, address }: SimNode, configuration: Configuration | undefined): boolean {
