@@ -67,7 +67,7 @@ const rules: readonly Rule[] = [
   { name: "scenarios", suite: "gate", workers: "100%", matches: anyOf(slowScenarioFiles) },
   { name: "memory", suite: "gate", workers: "100%", matches: inTier("memory") },
   { name: "io", suite: "gate", workers: "100%", matches: inTier("io") },
-  { name: "smoke", suite: "gate", workers: 1, matches: anyOf(smokeFiles) },
+  { name: "smoke", suite: "gate", workers: 2, matches: anyOf(smokeFiles) },
   shard("node", ["apps/node/**"]),
   shard("cluster-recovery", ["test/cluster/{advice,witness}/**"]),
   shard("cluster-operations", ["test/cluster/{autopilot,standby,pod}*"]),
