@@ -1,4 +1,5 @@
 import { roleIn } from "@quorate/membership";
+import { Timer } from "@quorate/primitives";
 import { type Ballot, type StoreId, assert, ballotBefore, compareBallots, maxBallot, sameBallot } from "@quorate/synod";
 import { batchMax } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
@@ -8,7 +9,6 @@ import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/
 import { withAttempt } from "../operations/operation.ts";
 import type { NodePlacement, WriteOwner } from "../placement/placement.ts";
 import { type ForwardTimeouts, forwardTimeoutsFor } from "./timeouts.ts";
-import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 /** The node that should apply a key's operations, and the highest known promise for the key. */

@@ -1,12 +1,11 @@
 import { findMember, type Member, roleIn } from "@quorate/membership";
-import { BoundedMap, waitForCallback } from "@quorate/primitives";
+import { Timer, BoundedMap, waitForCallback } from "@quorate/primitives";
 import type { StoreId, ProposerId } from "@quorate/synod";
 import type { PeerChannel } from "../api/peer-channel.ts";
 import type { Placement } from "../api/placement.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
 import { peersMax } from "../peers/peers.ts";
 import type { NodePlacement } from "../placement/placement.ts";
-import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface PeerChannelSenderOptions extends Dependencies {

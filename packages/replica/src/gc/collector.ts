@@ -1,9 +1,9 @@
 import type { Member } from "@quorate/membership";
+import { Timer } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import { type AcceptedTombstone, type TombstoneOutcome, acceptTombstoneOnAll } from "./tombstone-round.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { Tombstone, Tombstones } from "./tombstones.ts";
-import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface TombstoneCollectorOptions

@@ -1,3 +1,4 @@
+import { Timer } from "@quorate/primitives";
 import {
   type AcceptVerdict,
   type Accepted,
@@ -43,7 +44,6 @@ import {
 } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Tickets } from "./tickets.ts";
-import { Timer } from "./timer.ts";
 
 /** Whether every store has responded to a request to remove a tombstone. */
 export interface CollectVerdict {

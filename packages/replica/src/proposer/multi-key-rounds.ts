@@ -1,4 +1,5 @@
 import { type ConfigurationId, supports, storesIn } from "@quorate/membership";
+import { Timer } from "@quorate/primitives";
 import {
   type Ballot,
   type MultiProposal,
@@ -12,7 +13,6 @@ import { absentEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 import { type FailedVerdict, type QuorumContext, competitorOf } from "../peers/phase.ts";
 import type { Ticket } from "../operations/ticket.ts";
-import { Timer } from "../peers/timer.ts";
 import { type RoundEnd, countersToSkip } from "./backoff.ts";
 import type { Claim } from "./claims.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";

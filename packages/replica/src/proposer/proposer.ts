@@ -1,5 +1,5 @@
 import type { Member } from "@quorate/membership";
-import { sleep, messageOf } from "@quorate/primitives";
+import { Timer, sleep, messageOf } from "@quorate/primitives";
 import type { RecordSummary } from "@quorate/synod";
 import { type RoundEnd, backoffDelayMs } from "./backoff.ts";
 import type { ReceivedBatch } from "../operations/received-batch.ts";
@@ -34,7 +34,6 @@ import type { PromiseCache } from "./promise-cache.ts";
 import type { LockedBy, TransactionStep } from "../operations/operation.ts";
 import { Settlement } from "./settlement.ts";
 import type { Ticket } from "../operations/ticket.ts";
-import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface ProposerOptions extends Dependencies {

@@ -1,9 +1,8 @@
-import { mapConcurrently, sleep } from "@quorate/primitives";
+import { Timer, mapConcurrently, sleep } from "@quorate/primitives";
 import type { TransactionRecord } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 import type { TransactionStep } from "../operations/operation.ts";
-import { Timer } from "../peers/timer.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { cleanupTimeoutMs } from "./lock-resolver.ts";
 import { type TransactionRecoveryOptions, abandonedDelayMs, checkIntervalMs, concurrencyMax } from "./recovery.ts";

@@ -1,3 +1,4 @@
+import { Timer } from "@quorate/primitives";
 import { type Ballot, type StoreId, compareBallots, isQuorum, sameBallot, zeroBallot } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
@@ -8,7 +9,6 @@ import type { ReadOptions, Rounds } from "../peers/rounds.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { tryDecodeContent, lockOwnerOf, isLocked, undefinedIfBlank } from "./contents.ts";
 import type { Chosen } from "./view.ts";
-import { Timer } from "../peers/timer.ts";
 
 export interface CommitDetectorOptions {
   readonly host: Pick<AcceptorHost, "cachedRegisterOf">;

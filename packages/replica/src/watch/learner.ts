@@ -1,4 +1,4 @@
-import { Semaphore } from "@quorate/primitives";
+import { Timer, Semaphore } from "@quorate/primitives";
 import { type Ballot, compareBallots } from "@quorate/synod";
 import { OperationError, notAppliedError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
@@ -13,7 +13,6 @@ import { CommitDetector, type CommitDetectorOptions } from "./commit-detector.ts
 import { Streams, type StreamsOptions } from "./streams.ts";
 import { type Chosen, type KeyState, isSameContent } from "./view.ts";
 import { Watcher } from "./watcher.ts";
-import { Timer } from "../peers/timer.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface LearnerOptions

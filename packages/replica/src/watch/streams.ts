@@ -1,4 +1,5 @@
 import { type Member, storesIn } from "@quorate/membership";
+import { Timer } from "@quorate/primitives";
 import { type Ballot, type StoreId, isQuorum } from "@quorate/synod";
 import type { ResponseBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
@@ -7,7 +8,6 @@ import type { CurrentConfiguration } from "../membership/current-configuration.t
 import type { Exchange, OpenAttempt } from "../peers/exchange.ts";
 import type { Peers } from "../peers/peers.ts";
 import { GapDetector } from "./gap-detector.ts";
-import { Timer } from "../peers/timer.ts";
 
 export interface StreamsOptions {
   readonly exchange: Pick<Exchange, "openAttempt">;

@@ -1,9 +1,17 @@
-import { describe, expect, it } from "vitest";
-import { createManualClock } from "../test-support/manual-clock.test-support.ts";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Timer } from "./timer.ts";
 
 function createTimer() {
-  const clock = createManualClock();
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const clock = {
+    now: () => Date.now(),
+    after(ms: number, task: () => void) {
+      const timeout = setTimeout(task, ms);
+      return () => clearTimeout(timeout);
+    },
+    advance: (ms: number) => vi.advanceTimersByTimeAsync(ms),
+  };
   const startMs = clock.now();
   const fired: number[] = [];
   return { clock, startMs, fired, timer: new Timer(clock, (dueMs) => fired.push(dueMs - startMs)) };

@@ -1,4 +1,4 @@
-import type { Timers } from "@quorate/primitives";
+import type { Timers } from "./deadline.ts";
 
 /**
  * A reusable one-shot timer. Many waits can share one, so that a wait that ends long before its timeout costs no timer
