@@ -24,3 +24,7 @@ export function brandError(errorClass: abstract new (...args: never[]) => Error,
     },
   });
 }
+
+/** The end of every error about a write with an unknown outcome. A read cannot make a retry safe (R16). */
+export const unknownOutcomeAdvice =
+  "the write may have been applied or may be applied later, so a retry can apply it twice unless both attempts carry the same idempotency key or expect the same revision of a key that they write";
