@@ -47,6 +47,7 @@ interface PageContext {
    */
   readonly partialResultAtMs: number;
   readonly onKey: ((keyState: ListedKey) => void) | undefined;
+  readonly shouldRead: ((key: string) => boolean) | undefined;
 }
 
 /**
@@ -63,30 +64,31 @@ export class Lister {
 
   /**
    * Lists one page of a key range (see `Replica.list`). `onKey` is called for every key that the result covers,
-   * including deleted ones.
+   * including deleted ones. A key that needs an individual read appears as absent if `shouldRead` rejects it.
    */
   async list(
     { entriesMax, bytesMax, keysOnly = false, reverse = false, ...range }: ListQuery,
     deadline: number,
     onKey?: (keyState: ListedKey) => void,
+    shouldRead?: (key: string) => boolean,
   ): Promise<Listing> {
     const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
     const page = new PageBuilder({ entriesMax, bytesMax, keysOnly });
-    const pageContext = { page, bytesMax, deadline, partialResultAtMs, onKey };
+    const pageContext = { page, bytesMax, deadline, partialResultAtMs, onKey, shouldRead };
     const next = await (reverse ? this.#fillPageInReverse(range, pageContext) : this.#fillPage(range, pageContext));
     return { entries: page.entries, next };
   }
 
   async #fillPage(
     range: KeyRange,
-    { page, deadline, partialResultAtMs, onKey }: PageContext,
+    { page, deadline, partialResultAtMs, onKey, shouldRead }: PageContext,
   ): Promise<string | undefined> {
     let entriesMin = scanEntriesMin;
     for (let after = cursorBefore(range.from); ; entriesMin = Math.min(2 * entriesMin, scanEntriesMax)) {
       const entriesMax = Math.max(entriesMin, page.remaining);
       const { found, upTo } = await this.scanQuorum(range, { after, entriesMax }, deadline);
       for (let index = 0; index < found.length; index += readsMax) {
-        for (const keyState of await this.#resolveKeys(found.slice(index, index + readsMax), deadline)) {
+        for (const keyState of await this.#resolveKeys(found.slice(index, index + readsMax), deadline, shouldRead)) {
           if (!page.add(keyState)) return page.lastKey;
           onKey?.(keyState);
         }
@@ -122,13 +124,13 @@ export class Lister {
   /** Returns as many of a range's last keys as fit in the page, and the key from which no entry is omitted. */
   async #readTail(
     range: KeyRange,
-    { page, bytesMax, deadline }: PageContext,
+    { page, bytesMax, deadline, shouldRead }: PageContext,
   ): Promise<{ readonly reached: string; readonly last: readonly ListedKey[] }> {
     let [reached, last] = [range.from, [] as ListedKey[]];
     for (let after = cursorBefore(range.from); ; ) {
       const { found, upTo } = await this.scanQuorum(range, { after, entriesMax: scanEntriesMax }, deadline);
       for (let index = 0; index < found.length; index += readsMax) {
-        last.push(...(await this.#resolveKeys(found.slice(index, index + readsMax), deadline)));
+        last.push(...(await this.#resolveKeys(found.slice(index, index + readsMax), deadline, shouldRead)));
       }
       // Other stores may hold far more keys than the local one, so keep only the last ones.
       const first = firstIndexThatFits(last, Math.max(scanEntriesMin, page.remaining), bytesMax);
@@ -145,14 +147,18 @@ export class Lister {
    * Returns the state of each key. Values known to be chosen are decoded directly; the other keys are read
    * individually.
    */
-  async #resolveKeys(found: readonly ScannedKey[], deadline: number): Promise<readonly ListedKey[]> {
+  async #resolveKeys(
+    found: readonly ScannedKey[],
+    deadline: number,
+    shouldRead: PageContext["shouldRead"],
+  ): Promise<readonly ListedKey[]> {
     const { reader } = this.#options;
     // Decode before starting any read, because decoding may throw and leave that read's promise unhandled.
     const states = found.map(({ key, value }) => value && this.#decodeUnlocked(key, value));
     const reads: Promise<void>[] = [];
     for (const [index, { key }] of found.entries()) {
       if (states[index] !== undefined) continue;
-      const read = reader.read(key, deadline);
+      const read = shouldRead?.(key) === false ? Promise.resolve(undefined) : reader.read(key, deadline);
       reads.push(read.then((current) => void (states[index] = { key, current, tombstone: undefined })));
     }
     if (reads.length > 0) await Promise.all(reads);
