@@ -47,6 +47,7 @@ export class Nodes {
   readonly #simulation: Simulation;
   readonly #plan: Plan;
   readonly #count: (event: string) => void;
+  readonly #extraMachines: readonly AnyMachine[];
   readonly #servedSlots = new Set<string>();
   /** The latest process of each node, by URL. */
   readonly #processes = new Map<string, Server & { readonly services: Services }>();
@@ -56,7 +57,8 @@ export class Nodes {
   readonly #versions = new Map<string, Version>();
   #newNodeVersion: Version = 1;
 
-  constructor(simulation: Simulation, plan: Plan, count: (event: string) => void) {
+  constructor(simulation: Simulation, plan: Plan, count: (event: string) => void, machines: readonly AnyMachine[] = []) {
+    this.#extraMachines = machines;
     this.#count = count;
     this.#simulation = simulation;
     this.#plan = plan;
@@ -79,6 +81,7 @@ export class Nodes {
         order,
         throttled,
         workflow,
+        ...this.#extraMachines,
         ...this.#paymentMachinesOf(name),
       ];
       return sandboxMs === 0
