@@ -62,7 +62,7 @@ export class LocalSource implements Source {
       if (failure === undefined) return;
       const { error, shouldRetry } = classifyFailure(failure, "read", this.node.url);
       if (!shouldRetry) return listener.end(error);
-      listener.lastError = error;
+      listener.recordRejection(error);
       await sleepWithBackoff(nodePlatform, round, Number.POSITIVE_INFINITY, stop);
     }
   }

@@ -75,7 +75,7 @@ export class NetworkSource implements Source, StreamEvents {
     if (isMachineMissing(error) && "machine" in listener.target)
       return void this.moveToMachine(stream, listener, listener.target, error);
     if (!shouldRetry) return listener.end(error);
-    listener.lastError = error;
+    listener.recordRejection(error);
     if (endpoint !== "fine") return this.failOver(stream);
     const timer = this.runner.platform.setTimeout(() => this.resumeWatch(listener), watchRetryMs);
     timer.unref();

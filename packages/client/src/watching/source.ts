@@ -57,6 +57,8 @@ export interface Listener {
   waitForSpace(): Promise<void> | undefined;
   /** The last error from a node, which is reported instead of a less informative timeout. */
   lastError: QuorateError | undefined;
+  /** Records a rejection that the source will retry. It may end the watch. */
+  recordRejection(error: QuorateError): void;
   /** Ends the watch with an error, or with undefined if the client was closed. */
   end(error: QuorateError | undefined): void;
 }

@@ -57,6 +57,8 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   private readonly pendingReads: ((result: NextResult<Event> | Promise<NextResult<Event>>) => void)[] = [];
   /** Called when the buffer has space again. */
   private spaceWaiters: (() => void)[] = [];
+  /** When the current series of OVERLOADED errors began. */
+  private overloadedAt = 0;
   private isOver = false;
   /** The error that ended the watch, until the consumer has received it. */
   private error: QuorateError | undefined;
@@ -100,6 +102,14 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     this.awaitedMark = undefined;
     this.receivedAt = mark.requestedAt;
     if (this.pendingReads.length > 0) this.currentAt = this.receivedAt;
+  }
+
+  recordRejection(error: QuorateError): void {
+    const { platform, timeoutMs } = this.options;
+    if (this.lastError?.reason !== "OVERLOADED") this.overloadedAt = platform.now();
+    this.lastError = error;
+    // Unlike an outage, a prefix that has outgrown the node does not recover, so the application must learn of it.
+    if (error.reason === "OVERLOADED" && platform.now() - this.overloadedAt >= timeoutMs) this.end(error);
   }
 
   /** Keeps {@link currentAt} advancing while no key changes. */

@@ -13,6 +13,11 @@ export interface WatchQuery extends KeyRange {
   /** Send `progress` events only on request, so that an idle watch costs no CPU time. */
   readonly isQuiet?: boolean;
   readonly filter?: WatchFilter | undefined;
+  /**
+   * Called before each batch is built. If it returns a promise, `next` waits for it and calls it again. This lets
+   * watches that share a connection wait for it without holding events.
+   */
+  readonly waitForSpace?: (() => Promise<void> | undefined) | undefined;
 }
 
 /** Hides writes that only change an application's own bookkeeping. Its functions must be pure and must not throw. */

@@ -27,3 +27,21 @@ export function isLocked(content: Content | undefined): boolean {
 export function lockOwnerOf(content: Content | undefined): string | undefined {
   return content?.transactionState?.lock?.transaction;
 }
+
+/** Returns the revision and metadata of a content. It refers to no buffer, whereas a transaction's lock may. */
+export function withoutPayload({ ballot, index, version, tag, stamp }: Content): Content {
+  // Literals take less memory than the result of a spread.
+  if (stamp !== undefined) return { ballot, index, version, payload: undefined, tag, stamp };
+  if (tag !== undefined) return { ballot, index, version, payload: undefined, tag };
+  return { ballot, index, version, payload: undefined };
+}
+
+/** Estimates the heap of the optional parts of a content, which stay when its payload is evicted. */
+export function metadataBytesOf({ tag, stamp }: Content): number {
+  return (tag === undefined ? 0 : 32 + textBytesOf(tag)) + (stamp === undefined ? 0 : 210);
+}
+
+/** The heap of a string's characters. */
+export function textBytesOf(text: string): number {
+  return /[\u0100-\uffff]/.test(text) ? 2 * text.length : text.length;
+}

@@ -4,7 +4,8 @@ import { OperationError, notAppliedError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
 import { hasTransactionState, hasLastTransaction } from "../encoding/envelope.ts";
-import { isLocked, tryDecodeContent } from "./contents.ts";
+import { isLocked, textBytesOf, tryDecodeContent } from "./contents.ts";
+import { DeliveryPacer } from "./delivery-pacer.ts";
 import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
 import { PayloadCache } from "./payload-cache.ts";
 import { ProposalCache } from "./proposal-cache.ts";
@@ -12,6 +13,7 @@ import { RangeIndex, coveringRangeOf, isSingleKeyRange } from "./range-index.ts"
 import { CommitDetector, type CommitDetectorOptions } from "./commit-detector.ts";
 import { Streams, type StreamsOptions } from "./streams.ts";
 import { type Chosen, type KeyState, isSameContent } from "./view.ts";
+import { type RangeUsage, WatchBudget } from "./watch-budget.ts";
 import { Watcher } from "./watcher.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
@@ -22,12 +24,15 @@ export interface LearnerOptions
     Pick<Dependencies, "process" | "host" | "currentConfiguration"> {
   /** Throws if this node may not serve clients any more. */
   readonly checkServing: () => void;
+  /** See `ReplicaOptions.watchBytesMax`. */
+  readonly watchBytesMax?: (() => number) | undefined;
 }
 
 /** A range that is or was recently watched, with its watchers. */
 interface WatchedRange {
   /** Included in every position, so that a position is valid only for this range. */
   readonly id: number;
+  readonly name: string;
   readonly rangeLearner: RangeLearner;
   readonly watchers: Set<Watcher>;
   cancelEnd: (() => void) | undefined;
@@ -48,11 +53,19 @@ const progressIntervalMs = 5_000;
 /** The maximum number of ranges scanned at once. A membership change requires rescanning all of them. */
 const concurrentScansMax = 32;
 
-/** The memory limit for payloads that watchers have not read yet, or may read again. */
-const payloadBytesMax = 64 * 1024 * 1024;
+const mebibyte = 1024 * 1024;
+const defaultBytesMax = 1024 * mebibyte;
 
-/** The memory limit for recently proposed values. */
-const proposalBytesMax = 16 * 1024 * 1024;
+/** The share of the memory for ranges and watchers. The caches and the events in delivery get the rest. */
+const rangeShare = 7 / 8;
+
+/** The heap of an empty range, of a watcher with the server's state for it, and of a key whose value is being determined. */
+const rangeBytes = 5_500;
+const watcherBytes = 4_000;
+const unresolvedBytes = 500;
+
+/** Fewer deleted keys than this are not worth resetting the watches of a range. */
+const bloatedMin = 100;
 
 /**
  * Delivers chosen values to watchers (R22). Each distinct range has one `RangeLearner`, and all share one subscription
@@ -62,8 +75,10 @@ export class Learner {
   readonly #options: LearnerOptions;
   readonly #streams: Streams;
   readonly #commitDetector: CommitDetector;
-  readonly #payloads = new PayloadCache(payloadBytesMax);
-  readonly #proposals = new ProposalCache(proposalBytesMax);
+  readonly #budget: WatchBudget;
+  readonly #pacer: DeliveryPacer;
+  readonly #payloads: PayloadCache;
+  readonly #proposals: ProposalCache;
   readonly #scanSlots = new Semaphore(concurrentScansMax);
   readonly #watched = new Map<string, WatchedRange>();
   readonly #index = new RangeIndex<RangeLearner>();
@@ -83,10 +98,19 @@ export class Learner {
   #hasResponse = false;
   #hasGap = false;
   readonly #progressTimer: Timer;
-  #isStopped = false;
 
   constructor(options: LearnerOptions) {
     this.#options = options;
+    const { clock, watchBytesMax = () => defaultBytesMax } = options;
+    this.#payloads = new PayloadCache(Math.min(64 * mebibyte, watchBytesMax() / 16));
+    this.#proposals = new ProposalCache(Math.min(16 * mebibyte, watchBytesMax() / 32));
+    this.#pacer = new DeliveryPacer(clock, Math.min(4 * mebibyte, watchBytesMax() / 32));
+    this.#budget = new WatchBudget({
+      clock,
+      bytesMax: () => rangeShare * watchBytesMax(),
+      sharedBytes: () => unresolvedBytes * this.#commitDetector.size,
+      evict: (name, error) => this.#failRange(this.#watched.get(name) as WatchedRange, error),
+    });
     this.#progressTimer = new Timer(options.clock, () => this.#sendPeriodicProgress());
     this.#narrowingTimer = new Timer(options.clock, () => this.#narrowSubscription());
     const position = () => this.#position;
@@ -104,12 +128,18 @@ export class Learner {
     options.currentConfiguration.onAdopted(() => this.#onConfigurationChange());
   }
 
+  get memory(): WatchBudget["usage"] {
+    return this.#budget.usage;
+  }
+
   /** Starts a watch on a key range. See `Replica.watch`. */
-  watch({ from, end, keysOnly = false, after, filter, isQuiet = false }: WatchQuery): Watch {
+  watch({ from, end, keysOnly = false, after, filter, isQuiet = false, waitForSpace }: WatchQuery): Watch {
     if (!from.isWellFormed() || end?.isWellFormed() === false) {
       throw notAppliedError("INVALID_ARGUMENT", "the bounds of a key range must be well-formed Unicode");
     }
-    const watched = this.#getOrStartRange({ from, end }, filter);
+    const name = rangeKeyOf({ range: { from, end }, filter });
+    this.#budget.admit(name, watcherBytes + (this.#watched.has(name) ? 0 : emptyRangeBytesOf(name)));
+    const watched = this.#watched.get(name) ?? this.#startRange(name, { from, end }, filter);
     watched.cancelEnd?.();
     watched.cancelEnd = undefined;
     this.#lingering.delete(watched);
@@ -118,6 +148,8 @@ export class Learner {
     const watcher = new Watcher({
       rangeLearner: watched.rangeLearner,
       keysOnly,
+      waitForSpace,
+      pacer: this.#pacer,
       after: after === undefined ? 0 : parsePosition(after, formatPosition, this.#position),
       formatPosition,
       loadPayload: (state) => this.#loadPayload(watched.rangeLearner, state),
@@ -126,6 +158,7 @@ export class Learner {
     watched.watchers.add(watcher);
     if (!isQuiet) this.#periodic.add(watcher);
     this.#progressTimer.start(progressIntervalMs);
+    this.#updateUsage(watched);
     return watcher;
   }
 
@@ -143,16 +176,21 @@ export class Learner {
 
   /** Fails all watches, so that their clients resume on another node. */
   stop(reason: OperationError): void {
-    this.#isStopped = true;
     this.#failAllWatches(reason);
     this.#commitDetector.stop();
   }
 
   #failAllWatches(reason: OperationError): void {
-    for (const watched of this.#watched.values()) {
-      for (const watcher of watched.watchers) watcher.fail(reason);
-      this.#dropRange(watched);
-    }
+    for (const watched of this.#watched.values()) this.#failRange(watched, reason);
+  }
+
+  #failRange(watched: WatchedRange, reason: OperationError): void {
+    this.#dropRange(watched);
+    for (const watcher of watched.watchers) watcher.fail(reason);
+  }
+
+  #updateUsage(watched: WatchedRange): void {
+    if (!watched.rangeLearner.isStopped) this.#budget.update(watched.name, usageOf(watched));
   }
 
   #onConfigurationChange(): void {
@@ -167,10 +205,7 @@ export class Learner {
     this.#scheduleWakeup("gap");
   }
 
-  #getOrStartRange(range: KeyRange, filter: WatchFilter | undefined): WatchedRange {
-    const name = rangeKeyOf({ range, filter });
-    const known = this.#watched.get(name);
-    if (known !== undefined) return known;
+  #startRange(name: string, range: KeyRange, filter: WatchFilter | undefined): WatchedRange {
     this.#coveringRange = this.#coveringRange === undefined ? range : coveringRangeOf(this.#coveringRange, range);
     const rangeLearner: RangeLearner = new RangeLearner({
       ...this.#options,
@@ -184,13 +219,14 @@ export class Learner {
       scanSlots: this.#scanSlots,
       position: () => this.#position,
       nextPosition: () => ++this.#position,
+      onResize: () => this.#updateUsage(watched),
       onAwaitsResponse: () => this.#awaitingResponse.add(rangeLearner),
       onChange: () => {
         this.#changed.add(watched);
         this.#scheduleWakeup("events");
       },
     });
-    const watched: WatchedRange = { id: ++this.#lastId, rangeLearner, watchers: new Set(), cancelEnd: undefined };
+    const watched: WatchedRange = { id: ++this.#lastId, name, rangeLearner, watchers: new Set(), cancelEnd: undefined };
     this.#watched.set(name, watched);
     this.#index.add(range, rangeLearner);
     rangeLearner.start();
@@ -200,7 +236,8 @@ export class Learner {
   #onWatcherClosed(watched: WatchedRange, watcher: Watcher): void {
     watched.watchers.delete(watcher);
     this.#periodic.delete(watcher);
-    if (watched.watchers.size > 0 || this.#isStopped) return;
+    this.#updateUsage(watched);
+    if (watched.watchers.size > 0 || watched.rangeLearner.isStopped) return;
     watched.cancelEnd?.();
     watched.cancelEnd = this.#options.clock.after(lingerMs, () => this.#dropRange(watched));
     const [oldest] = this.#lingering.add(watched);
@@ -214,7 +251,8 @@ export class Learner {
     this.#changed.delete(watched);
     this.#lingering.delete(watched);
     this.#awaitingResponse.delete(rangeLearner);
-    if (!this.#watched.delete(rangeKeyOf(rangeLearner))) return;
+    if (!this.#watched.delete(watched.name)) return;
+    this.#budget.remove(watched.name);
     this.#index.remove(rangeLearner.range, rangeLearner);
     if (this.#watched.size > 0) return this.#narrowingTimer.start(Math.floor(this.#watched.size * narrowingMsPerRange));
     this.#coveringRange = undefined;
@@ -255,6 +293,8 @@ export class Learner {
   #sendPeriodicProgress(): void {
     for (const watcher of this.#periodic) watcher.schedulePeriodicProgress();
     this.#progressTimer.start(progressIntervalMs);
+    // The limit can fall, and unresolved keys can accumulate, while no range changes.
+    this.#budget.enforce();
   }
 
   #isUnseen(key: string, ballot: Ballot): boolean {
@@ -289,6 +329,19 @@ export class Learner {
     }
     return undefined;
   }
+}
+
+function usageOf({ name, watchers, rangeLearner: { view, staging, isSynced } }: WatchedRange): RangeUsage {
+  const bytes = emptyRangeBytesOf(name) + watcherBytes * watchers.size + view.bytes + staging.bytes;
+  if (watchers.size === 0) return { bytes, state: "idle" };
+  if (!isSynced) return { bytes, state: "starting" };
+  // The watchers come back, so evicting a range that consists mostly of them would gain nothing.
+  const isBloated = view.surplusDeletions >= bloatedMin && 2 * view.bytes > bytes;
+  return { bytes, state: isBloated ? "bloated" : "serving" };
+}
+
+function emptyRangeBytesOf(name: string): number {
+  return rangeBytes + 3 * textBytesOf(name);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { withoutPayload } from "./contents.ts";
 import type { KeyState } from "./view.ts";
 
 /** A published or staged state whose payload may be evicted. */
@@ -11,7 +12,7 @@ interface CacheEntry {
 /** Bounds the memory used by recently learned payloads. Evicted payloads are read again when a watcher needs them. */
 export class PayloadCache {
   readonly #bytesMax: number;
-  #entries: CacheEntry[] = [];
+  #entries: (CacheEntry | undefined)[] = [];
   /** The index of the oldest entry that has not been evicted. */
   #first = 0;
   #bytes = 0;
@@ -33,15 +34,16 @@ export class PayloadCache {
   }
 
   #evictOldest(): void {
-    const { known, content } = this.#entries[this.#first++] as CacheEntry;
+    const { known, content } = this.#entries[this.#first] as CacheEntry;
+    this.#entries[this.#first++] = undefined;
     this.#bytes -= sizeOf(content);
     if (known.content !== content) return;
-    known.content = { ...content, payload: undefined };
+    known.content = withoutPayload(content);
     known.put = undefined;
   }
 }
 
-/** Estimates a payload's memory, including its overhead and the copy sent to watchers. */
+/** Estimates a payload's memory, including its overhead and the event that watchers share. */
 function sizeOf({ payload, tag }: KeyState["content"]): number {
-  return 200 + 2 * (payload?.length ?? 0) + (tag?.length ?? 0);
+  return 700 + 2 * (payload?.length ?? 0) + (tag?.length ?? 0);
 }

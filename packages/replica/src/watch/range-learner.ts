@@ -35,6 +35,8 @@ export interface RangeLearnerOptions {
   readonly position: () => number;
   /** Called when there are new events for watchers. */
   readonly onChange: () => void;
+  /** Called when the memory of the view or the staged states may have changed. It may stop the learner. */
+  readonly onResize?: () => void;
   /** Requests one call of `wake` after the next response of a member. Otherwise only a gap causes one. */
   readonly onAwaitsResponse?: () => void;
 }
@@ -84,6 +86,7 @@ export class RangeLearner {
    * published.
    */
   #held: { readonly barrier: number; readonly progressRequests: ProgressRequests }[] = [];
+  #isSynced = false;
   #isStopped = false;
 
   constructor(options: RangeLearnerOptions) {
@@ -93,6 +96,11 @@ export class RangeLearner {
     this.view = new View(options.nextPosition, options.filter);
     this.staging = new Staging({ ...options, view: this.view, isBypassed: isSingleKeyRange(options.range) });
     this.#wakeup = new Wakeup(options.clock);
+  }
+
+  /** Whether the initial contents of the range have been learned. */
+  get isSynced(): boolean {
+    return this.#isSynced;
   }
 
   get isStopped(): boolean {
@@ -107,6 +115,7 @@ export class RangeLearner {
   stop(): void {
     this.#isStopped = true;
     this.staging.stop();
+    this.view.clear();
     this.#wakeup.wake();
   }
 
@@ -123,10 +132,12 @@ export class RangeLearner {
 
   /** Records the chosen value of a key. See {@link Staging.learn}. */
   learn(key: string, chosen: Chosen, requestedAt: number): boolean {
+    if (this.#isStopped) return true;
     const { last } = this.view;
     const isLearned = this.staging.learn(key, chosen, requestedAt);
     if (!this.staging.isEmpty) this.#wakeup.wake();
     if (this.view.last !== last) this.#options.onChange();
+    this.#options.onResize?.();
     return isLearned;
   }
 
@@ -167,6 +178,8 @@ export class RangeLearner {
       }
       return held.barrier >= oldest && held.progressRequests.size > 0;
     });
+    this.#isSynced = true;
+    this.#options.onResize?.();
   }
 
   /** Whether a progress request or an unpublished transaction waits for the learner to catch up. */
@@ -273,7 +286,7 @@ export class RangeLearner {
       const page = await lister
         .scanQuorum(this.range, { after, entriesMax, among }, clock.now() + pageTimeoutMs)
         .catch(() => undefined);
-      if (page === undefined) return false;
+      if (page === undefined || this.#isStopped) return false;
       for (const store of page.stores) stores.add(store);
       nextIndex = this.#learnScannedPage(page, present, nextIndex, requestedAt);
       if (page.upTo === undefined) {

@@ -1,5 +1,6 @@
 import { type Ballot, compareBallots, isZeroBallot, maxBallot, zeroBallot } from "@quorate/synod";
 import { type Content, emptyEnvelope } from "../encoding/envelope.ts";
+import { metadataBytesOf, textBytesOf } from "./contents.ts";
 import { type StateTransition, selectHeldBack } from "./holdback.ts";
 import type { PayloadCache } from "./payload-cache.ts";
 import type { ProposalCache } from "./proposal-cache.ts";
@@ -46,6 +47,10 @@ interface Deletion {
 /** The maximum number of staged states of one key. Beyond it, the two oldest are merged. */
 const stagedMax = 64;
 
+/** The heap of a staged state, including its part in the selection of the states to hold back, and of a deletion. */
+const stagedBytes = 700;
+const deletionBytes = 300;
+
 /**
  * Holds back the learned states of a range until they can be published to its view without exposing part of a
  * transaction (R32). A single-key write is published immediately, unless an earlier state of its key is held back.
@@ -60,10 +65,16 @@ export class Staging {
    */
   #begun = 0;
   #ended = 0;
+  #stagedBytes = 0;
   #waiting: (() => void)[] = [];
 
   constructor(options: StagingOptions) {
     this.#options = options;
+  }
+
+  /** The estimated heap of the unpublished states, without payloads. */
+  get bytes(): number {
+    return this.#stagedBytes + deletionBytes * this.#deletions.size;
   }
 
   get isEmpty(): boolean {
@@ -140,10 +151,12 @@ export class Staging {
     this.#ended = barrier;
     for (const [key, states] of this.#staged) this.#staged.set(key, this.#fillGaps(key, states));
     const held = selectHeldBack(this.#staged.values(), barrier);
+    this.#stagedBytes = 0;
     let oldest = Number.POSITIVE_INFINITY;
     for (const [key, states] of this.#staged) {
       const ready = states.splice(0, held.get(states) ?? states.length);
       if (ready.length > 0) this.#publishStaged(key, ready);
+      for (const state of states) this.#stagedBytes += sizeOf(key, state);
       if (states[0] === undefined) this.#staged.delete(key);
       else oldest = Math.min(oldest, states[0].from + 1);
     }
@@ -158,6 +171,7 @@ export class Staging {
 
   stop(): void {
     this.#staged.clear();
+    this.#deletions.clear();
     this.#wakeWaiters();
   }
 
@@ -194,6 +208,7 @@ export class Staging {
       from: this.#ended,
       to: this.#begun,
     };
+    const countBefore = states.length;
     // A run of single-key writes needs only its last state.
     const last = states.at(-1);
     if (last !== undefined && isSingleKeyStep(last) && isSingleKeyStep(state))
@@ -205,6 +220,7 @@ export class Staging {
       payloads.add(states[0] as Staged);
     }
     this.#staged.set(key, states);
+    if (states.length > countBefore) this.#stagedBytes += sizeOf(key, state);
   }
 
   /**
@@ -258,6 +274,10 @@ export class Staging {
     if (known !== undefined && known.content !== before) payloads.add(known);
     return isLearned;
   }
+}
+
+function sizeOf(key: string, { content }: Staged): number {
+  return stagedBytes + textBytesOf(key) + metadataBytesOf(content);
 }
 
 function isSingleKeyStep({ transaction, isGap }: StateTransition): boolean {

@@ -1,7 +1,8 @@
-import { type Ballot, compareBallots, isZeroBallot, maxBallot } from "@quorate/synod";
+import { type Ballot, compareBallots, isZeroBallot, maxBallot, sameBallot } from "@quorate/synod";
 import type { WatchEvent, WatchFilter } from "../api/watching.ts";
 import { type Content, emptyEnvelope } from "../encoding/envelope.ts";
 import { findFirstIndex } from "../encoding/search.ts";
+import { metadataBytesOf, textBytesOf, withoutPayload } from "./contents.ts";
 
 /** The chosen value of a key. */
 export interface Chosen {
@@ -26,8 +27,11 @@ export interface KeyState {
   repeatedAt?: number;
   /** The position of the key's last change that included a transaction's write, or 0. */
   transactionAt: number;
-  /** The most recent positions at which the key was alternately created and deleted. */
-  presenceChanges: readonly number[];
+  /**
+   * The most recent positions at which the key was alternately created and deleted. Most keys have one, which is stored
+   * without an array.
+   */
+  presenceChanges: number | readonly number[];
   /** The cached event for the content, built for the first watcher and evicted with the payload. */
   put: Extract<WatchEvent, { readonly kind: "put" }> | undefined;
 }
@@ -40,8 +44,13 @@ export function learnedAt({ at, repeatedAt = 0 }: Pick<KeyState, "at" | "repeate
 /** The limit on `presenceChanges` for a key that is repeatedly created and deleted. Must be even. */
 const presenceChangesMax = 16;
 
+function presenceChangesOf({ presenceChanges }: KeyState): readonly number[] {
+  return typeof presenceChanges === "number" ? [presenceChanges] : presenceChanges;
+}
+
 /** Whether a key existed at a position. May return a false positive for old positions. */
-export function wasPresentAt({ presenceChanges }: KeyState, position: number): boolean {
+export function wasPresentAt(known: KeyState, position: number): boolean {
+  const presenceChanges = presenceChangesOf(known);
   const next = presenceChanges.findIndex((changedAt) => changedAt > position);
   return next < 0
     ? presenceChanges.length % 2 === 1
@@ -49,15 +58,24 @@ export function wasPresentAt({ presenceChanges }: KeyState, position: number): b
 }
 
 /** Whether a key was created or deleted after position `after`, and no later than `upTo`. */
-export function wasCreatedOrDeletedIn({ presenceChanges }: KeyState, after: number, upTo: number): boolean {
-  return presenceChanges.some((changedAt) => changedAt > after && changedAt <= upTo);
+export function wasCreatedOrDeletedIn(known: KeyState, after: number, upTo: number): boolean {
+  return presenceChangesOf(known).some((changedAt) => changedAt > after && changedAt <= upTo);
 }
 
 /** The number of deleted keys remembered. A watcher that missed a forgotten deletion is reset. */
 const deletedMax = 10_000;
 
 /** Superseded log entries are removed once they outnumber the live ones by at least this many. */
-const staleMin = 1_000;
+const staleMin = 16;
+
+/** The heap of a key's state and of a log entry, as measured on 64-bit V8. */
+const stateBytes = 260;
+const logEntryBytes = 50;
+
+function sizeOf({ key, content, presenceChanges }: KeyState): number {
+  const historyBytes = typeof presenceChanges === "number" ? 0 : 80 + 8 * presenceChanges.length;
+  return stateBytes + textBytesOf(key) + metadataBytesOf(content) + historyBytes;
+}
 
 /** A change of a key. */
 export interface LogEntry {
@@ -81,6 +99,7 @@ export class View {
   /** The deleted keys, in order of deletion. */
   readonly #deleted = new Map<string, KeyState>();
   #log: LogEntry[] = [];
+  #stateBytes = 0;
   #last = 0;
   #forgotten = 0;
   #hasTransactions = false;
@@ -88,6 +107,16 @@ export class View {
   constructor(nextPosition: () => number, filter?: WatchFilter) {
     this.#nextPosition = nextPosition;
     this.#filter = filter;
+  }
+
+  /** The estimated heap of the view, without payloads. */
+  get bytes(): number {
+    return this.#stateBytes + logEntryBytes * this.#log.length;
+  }
+
+  /** By how many the remembered deletions outnumber the existing keys. */
+  get surplusDeletions(): number {
+    return 2 * this.#deleted.size - this.#known.size;
   }
 
   /** The position of the last change. */
@@ -139,14 +168,22 @@ export class View {
       if (!isZeroBallot(accepted) && compareBallots(accepted, known.accepted) < 0) return true;
       if (known.isPresent && learnedAt(known) > requestedAt) return false;
       known.accepted = maxBallot(known.accepted, accepted);
-      if (known.isPresent) this.#recordChange(known, { ...known.content, payload: undefined }, false);
+      if (known.isPresent) this.#recordChange(known, known.content, false);
       return true;
     }
-    known.accepted = maxBallot(known.accepted, accepted);
+    known.accepted = maxBallot(known.accepted, sharedBallot(accepted, content));
     const order = compareContents(content, known.content);
     if (order > 0) this.#recordChange(known, content, isPresent);
     else if (order === 0 && known.isPresent && known.content.payload === undefined) known.content = content;
     return true;
+  }
+
+  /** Frees the keys. A failed watcher refers to its view until its client reads again, which may be never. */
+  clear(): void {
+    this.#known.clear();
+    this.#deleted.clear();
+    this.#log = [];
+    this.#stateBytes = 0;
   }
 
   /** Records that the last change of a key included a transaction's write (R32). */
@@ -174,8 +211,8 @@ export class View {
   #addKey(key: string, accepted: Ballot, content: Content, isPresent: boolean): void {
     const known: KeyState = {
       key,
-      accepted,
-      content,
+      accepted: sharedBallot(accepted, content),
+      content: isPresent ? content : withoutPayload(content),
       isPresent: false,
       at: 0,
       transactionAt: 0,
@@ -183,6 +220,7 @@ export class View {
       put: undefined,
     };
     this.#known.set(key, known);
+    this.#stateBytes += sizeOf(known);
     if (isPresent) this.#recordChange(known, content, true);
     else this.#recordDeletion(known);
   }
@@ -190,7 +228,8 @@ export class View {
   #recordChange(known: KeyState, content: Content, isPresent: boolean): void {
     const wasPresent = known.isPresent;
     const isRepeat = wasPresent && this.#isSameValue(known.content, content);
-    known.content = content;
+    this.#stateBytes += metadataBytesOf(content) - metadataBytesOf(known.content);
+    known.content = isPresent ? content : withoutPayload(content);
     known.put = undefined;
     known.isPresent = isPresent;
     if (!isPresent && !wasPresent) return;
@@ -200,16 +239,21 @@ export class View {
     }
     known.at = this.#nextPosition();
     this.#last = known.at;
-    if (isPresent !== wasPresent) {
-      // Drop positions in pairs, so that the first one is always a creation.
-      const kept =
-        known.presenceChanges.length > presenceChangesMax ? known.presenceChanges.slice(2) : known.presenceChanges;
-      known.presenceChanges = [...kept, known.at];
-    }
+    if (isPresent !== wasPresent) this.#recordPresenceChange(known);
     if (!wasPresent) this.#deleted.delete(known.key);
     this.#log.push({ at: known.at, known });
     if (!isPresent) this.#recordDeletion(known);
     if (this.#log.length > staleMin + 2 * this.#known.size) this.#log = this.#log.filter(isLatestChange);
+  }
+
+  #recordPresenceChange(known: KeyState): void {
+    const earlier = presenceChangesOf(known);
+    // Drop positions in pairs, so that the first one is always a creation.
+    const kept = earlier.length > presenceChangesMax ? earlier.slice(2) : earlier;
+    this.#stateBytes -= sizeOf(known);
+    // Unlike a spread, `concat` allocates no spare capacity.
+    known.presenceChanges = kept.length === 0 ? known.at : kept.concat(known.at);
+    this.#stateBytes += sizeOf(known);
   }
 
   #isSameValue(before: Content, after: Content): boolean {
@@ -227,6 +271,7 @@ export class View {
     if (oldest === undefined) return;
     this.#deleted.delete(oldest.key);
     this.#known.delete(oldest.key);
+    this.#stateBytes -= sizeOf(oldest);
     this.#forgotten = Math.max(this.#forgotten, oldest.at);
     oldest.at = -1;
   }
@@ -234,6 +279,11 @@ export class View {
   #firstIndexAfter(position: number): number {
     return findFirstIndex(this.#log.length, (index) => (this.#log[index] as LogEntry).at > position);
   }
+}
+
+/** Most values are accepted at the ballot of their revision, so one object can serve as both. */
+function sharedBallot(accepted: Ballot, { ballot }: Content): Ballot {
+  return sameBallot(accepted, ballot) ? ballot : accepted;
 }
 
 /** The fields of a content that form its revision. */

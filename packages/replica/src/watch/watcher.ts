@@ -1,11 +1,13 @@
 import type { OperationError } from "../api/error.ts";
-import type { Watch, WatchEvent } from "../api/watching.ts";
+import type { Watch, WatchEvent, WatchQuery } from "../api/watching.ts";
 import { revisionOf } from "../encoding/envelope.ts";
 import { copyForCaller } from "../encoding/slab.ts";
+import type { DeliveryPacer } from "./delivery-pacer.ts";
 import type { RangeLearner } from "./range-learner.ts";
 import { type KeyState, type LogEntry, wasCreatedOrDeletedIn, isLatestChange, wasPresentAt } from "./view.ts";
 
-export interface WatcherOptions {
+export interface WatcherOptions extends Pick<WatchQuery, "waitForSpace"> {
+  readonly pacer?: DeliveryPacer;
   readonly rangeLearner: Pick<RangeLearner, "view" | "requestProgress">;
   readonly keysOnly: boolean;
   /** The last position delivered. Undefined for a reset, and 0 for a new watch. */
@@ -20,6 +22,8 @@ export interface WatcherOptions {
 /** The maximum number of events per batch, and the approximate limit on the size of their payloads. */
 const eventsMax = 1_000;
 const bytesMax = 1024 * 1024;
+/** The heap of an event on its way to the client, without its key and payload. */
+const eventBytes = 400;
 /** The number of payloads that are read together. */
 const concurrentLoadsMax = 32;
 
@@ -137,10 +141,16 @@ export class Watcher implements Watch {
       for (;;) {
         if (this.#end === "closed") return undefined;
         if (this.#end !== undefined) throw this.#end;
+        const { waitForSpace, pacer } = this.#options;
+        const turn = this.#hasMore ? (waitForSpace?.() ?? pacer?.waitForTurn()) : undefined;
+        if (turn !== undefined) {
+          await turn;
+          continue;
+        }
         const result = this.#takeEvents();
         // Avoid an unnecessary await: the events are usually available synchronously, and this runs thousands of times
         // per second.
-        const events = result instanceof Promise ? await result : result;
+        const events = result instanceof Promise ? await (pacer?.trackLoad(result) ?? result) : result;
         if (this.#end === undefined && events.length > 0) return events;
         if (this.#end !== undefined || this.#hasMore) continue;
         await new Promise<void>((resolve) => {
@@ -275,6 +285,8 @@ export class Watcher implements Watch {
   }
 
   #appendChange(events: WatchEvent[], change: Change): void {
+    const payloadBytes = change.kind === "put" ? change.current.payload.length : 0;
+    this.#options.pacer?.charge(eventBytes + change.key.length + payloadBytes);
     if (!this.#isPartial) return void events.push(change);
     if (this.#withheld !== undefined) events.push({ ...this.#withheld, more: true });
     this.#withheld = change;

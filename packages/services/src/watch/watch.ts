@@ -1,5 +1,5 @@
 import { decodeState } from "@quorate/machine";
-import { type KeyRange, type WatchEvent, keyAfter, withPrefix } from "@quorate/replica";
+import { type KeyRange, type WatchEvent, type WatchQuery, keyAfter, withPrefix } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { instancePrefix } from "../base/instance-register.ts";
 import type { HostedMachine } from "../actors/transitions/hosted-machine.ts";
@@ -24,7 +24,7 @@ export interface WatchContext extends MachineContext {
 }
 
 /** The target and options of a watch. */
-export interface WatchRequest {
+export interface WatchRequest extends Pick<WatchQuery, "waitForSpace"> {
   /** The machine whose instances are watched; undefined to watch keys. */
   readonly machine: string | undefined;
   /** One key or instance id; undefined to watch the prefix. */
@@ -73,7 +73,7 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
   const machine = request.machine === undefined ? undefined : requireMachine(node, request.machine);
   const namespace = machine === undefined ? "kv/" : instancePrefix(machine.name);
   const range = rangeOf(namespace, request, machine === undefined ? "key" : "id");
-  const { keysOnly, after, results = false } = request;
+  const { keysOnly, after, results = false, waitForSpace } = request;
   if (results && keysOnly) throw invalidArgument("results", "`results` cannot be combined with `keys_only`");
   if (after !== "") checkText("after", after, keyBytesMax);
   const { watchers } = node;
@@ -87,7 +87,7 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
     const filter = machine === undefined ? undefined : results ? resultFilter : instanceFilter;
     const watch = node
       .replica()
-      .watch({ ...range, keysOnly, filter, isQuiet: results, after: after === "" ? undefined : after });
+      .watch({ ...range, keysOnly, filter, waitForSpace, isQuiet: results, after: after === "" ? undefined : after });
     const isWait = machine !== undefined && results && request.name !== undefined;
     const source = isWait ? repeatAfterReload(watch, node.code, machine.name) : watch;
     return {

@@ -94,7 +94,8 @@ export class WatchStream {
       const range = machine
         ? { name: machine.id, prefix: machine.prefix, results: machine.results }
         : { name: key, prefix: prefix ?? "" };
-      const watch = startAuthorizedWatch(this.#context, { ...range, machine: machine?.name, keysOnly, after });
+      const request = { ...range, machine: machine?.name, keysOnly, after, waitForSpace: this.#waitForSpace };
+      const watch = startAuthorizedWatch(this.#context, request);
       this.#watches.set(id, watch);
       void this.#forwardEvents(id, watch);
     } catch (error) {
@@ -115,13 +116,18 @@ export class WatchStream {
     this.#endIfDone();
   }
 
+  readonly #waitForSpace = (): Promise<void> | undefined => {
+    if (this.#isEnded || this.#unreadBytes + this.#batchBytes < unreadBytesMax) return undefined;
+    return new Promise((resolve) => this.#blocked.push(resolve));
+  };
+
   /** Sends the events of a watch to the client until the watch ends. Never rejects. */
   async #forwardEvents(id: number, watch: Subscription): Promise<void> {
     try {
       for (;;) {
-        if (this.#unreadBytes + this.#batchBytes >= unreadBytesMax) {
-          await new Promise<void>((resolve) => this.#blocked.push(resolve));
-        }
+        // A proxied watch does not call `waitForSpace`.
+        const space = this.#waitForSpace();
+        if (space !== undefined) await space;
         const events = await watch.next();
         if (events === undefined || this.#watches.get(id) !== watch) return;
         for (const event of events) {
