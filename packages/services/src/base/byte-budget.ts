@@ -29,17 +29,17 @@ export class ByteBudget {
     this.#waitingMax = limits.waitingMax;
   }
 
+  get usage(): { readonly bytes: number; readonly bytesMax: number } {
+    return { bytes: this.#bytes, bytesMax: this.#bytesMax };
+  }
+
   /**
    * Reserves bytes, which must be returned with {@link give}. Returns undefined if they are available now. Otherwise
    * waits, and rejects with OVERLOADED at the deadline. A request larger than the whole budget runs alone. A priority
    * request waits only if the reserve is exhausted too.
    */
   take(bytes: number, deadline: number, hasPriority = false): Promise<void> | undefined {
-    const fitsReserve = hasPriority && this.#bytes + bytes <= (1 + reserveShare) * this.#bytesMax;
-    if (fitsReserve || (this.#waiting.size === 0 && this.#fits(bytes))) {
-      this.#bytes += bytes;
-      return undefined;
-    }
+    if (this.tryTake(bytes, hasPriority)) return undefined;
     if (this.#waiting.size >= this.#waitingMax) return Promise.reject(this.#overloadedError());
     return new Promise((resolve, reject) => {
       const waiter = {
@@ -57,6 +57,14 @@ export class ByteBudget {
       });
       this.#waiting.add(waiter);
     });
+  }
+
+  /** Like {@link take}, but returns false instead of waiting. */
+  tryTake(bytes: number, hasPriority = false): boolean {
+    const fitsReserve = hasPriority && this.#bytes + bytes <= (1 + reserveShare) * this.#bytesMax;
+    const isAvailable = fitsReserve || (this.#waiting.size === 0 && this.#fits(bytes));
+    if (isAvailable) this.#bytes += bytes;
+    return isAvailable;
   }
 
   /**

@@ -1,0 +1,105 @@
+import { ByteBudget } from "./byte-budget.ts";
+import type { BaseContext } from "./context.ts";
+import { ServiceError } from "./error.ts";
+
+/** One use of the heap, and the limit beyond which it is rejected. */
+export interface HeapUsage {
+  readonly use: string;
+  readonly bytes: number;
+  readonly bytesMax: number;
+  /** Whether a request was rejected recently, although the usage may be low now. */
+  readonly isRejecting?: boolean;
+  /** How to reduce the usage. */
+  readonly advice: string;
+}
+
+/** The state that every voter keeps on the heap for stored registers. */
+export interface StoredState {
+  readonly leaseBytes: () => number;
+  readonly heldLocks: { readonly bytes: number; has(register: string): boolean };
+}
+
+/** The heap of a stream or a waiting call, with its HTTP/2 stream. */
+export const callBytes = 12_000;
+
+/** The shares of the budget. Watches yield to all other uses, down to their minimum, because they can be evicted. */
+const shares = { calls: 1 / 2, sessions: 1 / 4, locks: 1 / 4, watchesMax: 4 / 5, watchesMin: 1 / 5 };
+
+/** Divides the heap among the state that grows with clients and outlasts a request timeout. */
+export class HeapBudget {
+  /** The watch streams, and the calls that wait for a lock, an effect or a state. */
+  readonly calls: ByteBudget;
+  /** The sessions and administrative streams. They carry deletions and results, so waiting calls must not displace them. */
+  readonly sessions: ByteBudget;
+  readonly #name: string;
+  readonly #bytesMax: number;
+  readonly #stored: StoredState;
+
+  constructor({ name, clock }: Pick<BaseContext, "name" | "clock">, bytesMax: number, stored: StoredState) {
+    this.calls = new ByteBudget(clock, { bytesMax: Math.floor(shares.calls * bytesMax), waitingMax: 0 });
+    this.sessions = new ByteBudget(clock, { bytesMax: Math.floor(shares.sessions * bytesMax), waitingMax: 0 });
+    this.#name = name;
+    this.#bytesMax = bytesMax;
+    this.#stored = stored;
+  }
+
+  /** Returns the memory that the other uses currently leave for watches. */
+  readonly watchBytesMax = (): number => {
+    const others =
+      this.#stored.leaseBytes() + this.#stored.heldLocks.bytes + this.calls.usage.bytes + this.sessions.usage.bytes;
+    return Math.max(shares.watchesMin * this.#bytesMax, shares.watchesMax * this.#bytesMax - others);
+  };
+
+  /** Every use except watches, which the replica reports. */
+  get usages(): readonly HeapUsage[] {
+    const leases = { use: "leases", bytes: this.#stored.leaseBytes(), bytesMax: this.#bytesMax };
+    return [
+      this.#callUsage,
+      this.#sessionUsage,
+      this.#lockUsage,
+      { ...leases, advice: "use fewer leases or shorter TTLs" },
+    ];
+  }
+
+  /** Counts a stream or a waiting call until the returned function is called, exactly once. Throws OVERLOADED. */
+  openCall(hasPriority = false): () => void {
+    if (!this.calls.tryTake(callBytes, hasPriority)) throw this.#overloadedError(this.#callUsage);
+    return () => this.calls.give(callBytes);
+  }
+
+  /** Like {@link openCall}, for a session or an administrative stream. */
+  openSession(): () => void {
+    if (!this.sessions.tryTake(callBytes)) throw this.#overloadedError(this.#sessionUsage);
+    return () => this.sessions.give(callBytes);
+  }
+
+  /** Throws OVERLOADED unless the lock is already held, or there is memory for another held lock. */
+  checkLock(register: string): void {
+    const usage = this.#lockUsage;
+    if (usage.bytes >= usage.bytesMax && !this.#stored.heldLocks.has(register)) throw this.#overloadedError(usage);
+  }
+
+  get #callUsage(): HeapUsage {
+    return {
+      use: "watch streams and waiting calls",
+      ...this.calls.usage,
+      advice: "spread the clients over the voters",
+    };
+  }
+
+  get #sessionUsage(): HeapUsage {
+    return { use: "sessions", ...this.sessions.usage, advice: "share one client per process" };
+  }
+
+  get #lockUsage(): HeapUsage {
+    const bytesMax = Math.floor(shares.locks * this.#bytesMax);
+    return { use: "held locks", bytes: this.#stored.heldLocks.bytes, bytesMax, advice: "release some locks" };
+  }
+
+  #overloadedError({ use, bytesMax, advice }: HeapUsage): ServiceError {
+    const problem = `${use} have reached their memory limit of ${bytesMax} bytes on ${this.#name}`;
+    return new ServiceError("OVERLOADED", `${problem}; ${advice}, or give the nodes more memory`, {
+      limit: String(bytesMax),
+    });
+  }
+}
