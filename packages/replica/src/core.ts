@@ -282,7 +282,7 @@ function createVotingParts(
 }
 
 /** Builds the components that run rounds for the clients of this node and of other nodes. */
-function createServingParts({ commands, onRelay }: ReplicaOptions, shared: VotingParts): ServingParts {
+function createServingParts({ commands, onRelay, watchBytesMax }: ReplicaOptions, shared: VotingParts): ServingParts {
   const { store, clock, limits, host, ballots, currentConfiguration, peers, isFull } = shared;
   const promises = new PromiseCache(limits.cachedPromisesBytesMax, ballots);
   const batchBytesMax = limits.frameBytesMax / batchSizeDivisor;
@@ -340,7 +340,14 @@ function createServingParts({ commands, onRelay }: ReplicaOptions, shared: Votin
     transactions,
     forwardReceiver: new ForwardReceiver({ ...shared, proposer, commands, bounds }),
     snapshots: new SnapshotReads({ ...shared, lister, deletions: host.deletions, readLocked }),
-    learner: new Learner({ ...shared, proposer, lister, waitForUnlock, checkServing: () => checkServing(shared) }),
+    learner: new Learner({
+      ...shared,
+      proposer,
+      lister,
+      waitForUnlock,
+      watchBytesMax,
+      checkServing: () => checkServing(shared),
+    }),
     channelSender,
     channelReceiver: new PeerChannelReceiver({ ...shared, handler: onRelay, distances: placement.distances }),
   };

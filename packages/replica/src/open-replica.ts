@@ -146,6 +146,7 @@ class OpenReplica implements Replica {
       registers: host.registers,
       room: this.#options.store.room?.() ?? "ample",
       pendingOperations: proposer.pending + reader.pending + transactions.pending + channelSender.pending,
+      watchMemory: this.#core.learner.memory,
       held: transactions.unfinishedCount,
       cuts: { snapshots: host.snapshots, waiting: this.#core.snapshotCoordinator.waiting },
       collection: collection.status,

@@ -122,6 +122,8 @@ export interface ReplicaOptions {
   readonly onRelay?: PeerChannelHandler;
   /** Judges the membership changes that this node coordinates. Without it, only the responses to this node count. */
   readonly changeAssessor?: ChangeAssessor;
+  /** Returns the current memory limit for all watches, in bytes. Beyond it, watches fail with OVERLOADED. Default: 1 GiB. */
+  readonly watchBytesMax?: () => number;
   /** The initial format level of a cluster that this node forms (R26). Default: the newest level. */
   readonly firstLevel?: number;
   /** Declares that this node must not hold data: a membership change that adds it as a voter is rejected. */
@@ -208,6 +210,8 @@ export interface ReplicaStatus {
   readonly registers: number;
   /** The state of free disk space. Absent if the store does not report it. */
   readonly room?: FreeSpace;
+  /** The estimated memory of the watches, the limit for new ones, and whether one was rejected in the last 30 s. */
+  readonly watchMemory?: { readonly bytes: number; readonly bytesMax: number; readonly isRejecting: boolean };
   /** The number of operations in progress on this node. */
   readonly pendingOperations: number;
   /** The number of registers in this store that belong to an unfinished transaction (R23). Default: 0. */

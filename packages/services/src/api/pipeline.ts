@@ -73,11 +73,7 @@ export class Pipeline {
     this.#services.inFlight.begin();
     if (!this.#isSweeping) this.#scheduleSweep();
     const { generation } = context.code;
-    const result =
-      call.bytes > smallBytes
-        ? this.#admitAndRun(context, operation, input, call)
-        : this.#runTraced(context, operation, input, call);
-    result.then(
+    this.#runWithinBudgets(context, operation, input, call).then(
       (output) => {
         if (this.#finishCall(call)) call.resolve(output);
       },
@@ -132,6 +128,27 @@ export class Pipeline {
       if (isOutdated(error)) await this.#retryAfterReload(call, error, generation, run);
       else this.#failCall(call, error);
     }
+  }
+
+  #runWithinBudgets<Input, Output>(
+    context: RequestContext,
+    operation: Operation<Input, Output>,
+    input: Input,
+    call: PendingCall<Output>,
+  ): Promise<Output> {
+    let release: (() => void) | undefined;
+    try {
+      // Other calls end within the request timeout, and the replica limits their number.
+      if (operation.blocks) release = this.#services.heap.openCall(isPriorityCall(call.name));
+    } catch (error) {
+      return Promise.reject(toClientError(context, call.name, error));
+    }
+    const result =
+      call.bytes > smallBytes
+        ? this.#admitAndRun(context, operation, input, call)
+        : this.#runTraced(context, operation, input, call);
+    if (release !== undefined) result.then(release, release);
+    return result;
   }
 
   async #admitAndRun<Input, Output>(

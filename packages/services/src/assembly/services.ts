@@ -33,6 +33,8 @@ import { WorkCounters } from "../base/work-counters.ts";
 import { createChangeAssessor } from "../cluster/health/change-assessor.ts";
 import { DiskCheck } from "../cluster/health/disk-check.ts";
 import { ReadinessMonitor } from "../cluster/health/readiness.ts";
+import { SharedProbes } from "../cluster/health/shared-probes.ts";
+import { HeapBudget } from "../base/heap-budget.ts";
 import { Surveyor } from "../cluster/health/surveyor.ts";
 import type { HostDiagnostics } from "../cluster/host.ts";
 import type { StatusContext } from "../cluster/status.ts";
@@ -140,6 +142,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly conditions: ConditionIndex;
   readonly messages: MessageDispatcher;
   readonly inFlight: InFlight;
+  readonly heap: HeapBudget;
   readonly delayedWrites: DelayedWrites;
   /** Bounds the memory of large values between their arrival and the response. */
   readonly arriving: ByteBudget;
@@ -155,6 +158,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
     readonly attention: WriteSubscription;
     readonly onRelay: PeerChannelHandler;
     readonly changeAssessor?: ChangeAssessor;
+    readonly watchBytesMax?: () => number;
   };
   /** Attaches the replica and starts lease expiry, alarms and the health check, which refreshes the user index. */
   readonly start: (replica: Replica) => void;
@@ -181,7 +185,15 @@ export function createServices(options: ServicesOptions): Services {
   const { role, directory, access } = membership;
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const deployment = new DeploymentFollower({ ...base, ...membership, code }, options.deployment);
-  const local = { ...base, version, code, deployment, diskCheck: new DiskCheck(base), host };
+  const local = {
+    ...base,
+    version,
+    code,
+    deployment,
+    diskCheck: new DiskCheck(base),
+    probes: new SharedProbes(base),
+    host,
+  };
   const autopilot = new Autopilot({ ...local, role, directory, machines });
   const [failureIndex, messages] = [new FailureIndex(leaseExpiry), new MessageDispatcher(clock)];
   const workCounters = new WorkCounters();
@@ -194,6 +206,7 @@ export function createServices(options: ServicesOptions): Services {
   };
   const health = createReadinessMonitor({ ...local, access, role }, { watchers, effects, ...locks }, options.onHealth);
   const limits = { valueBytesMax, ttlBytesMax, describeTtlExcess: () => describeTtlExcess(services, ttlBytesMax) };
+  const stored = { leaseBytes: () => leaseExpiry.ages.bytes, heldLocks: locks.lockMaintenance.held };
   const services: Services = {
     ...local,
     ...membership,
@@ -213,6 +226,7 @@ export function createServices(options: ServicesOptions): Services {
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     workCounters,
     inFlight: new InFlight(),
+    heap: new HeapBudget(base, ttlBytesMax, stored),
     router: new Router(),
     reservations: new Reservations(clock, () => attached?.intents),
     delayedWrites: new DelayedWrites(clock, () => attached?.intents),
@@ -222,6 +236,7 @@ export function createServices(options: ServicesOptions): Services {
     tracing: options.tracing,
     replicaOptions: {
       changeAssessor: createChangeAssessor(local),
+      watchBytesMax: () => services.heap.watchBytesMax(),
       attention: createWriteSubscription({ ...followers, access, autopilot, directory, deployment }, locks, log),
       commands: createCommandHandler(machines, { ...base, machines, recordsHistory, ...limits }),
       onRelay: (request, origin, deadline) => peerHandlerOf(request)(services, request, origin, deadline),

@@ -66,6 +66,11 @@ export class LockMaintenance {
     this.#tasks = new Scheduler(clock, takeoverMs);
   }
 
+  /** The locks that are held according to the local store. */
+  get held(): Pick<HolderIndex, "bytes" | "has"> {
+    return this.#holders;
+  }
+
   /** The number of registers that have a task. */
   get size(): number {
     return this.#deferred?.size ?? this.#tasks.size;

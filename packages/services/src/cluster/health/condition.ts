@@ -2,6 +2,7 @@ import { type MachineCode, type MachineVersion, versionsOf } from "../../actors/
 import type { BaseContext } from "../../base/context.ts";
 import type { HostDiagnostics } from "../host.ts";
 import type { DiskCheck, DiskFault } from "./disk-check.ts";
+import type { SharedProbes } from "./shared-probes.ts";
 
 /** The settings and the progress of a node for deployed code (R42). */
 export interface DeploymentCondition {
@@ -31,6 +32,7 @@ export interface NodeCondition {
 export interface ConditionContext extends BaseContext {
   readonly version: string;
   readonly diskCheck: DiskCheck;
+  readonly probes: SharedProbes;
   readonly code: MachineCode;
   readonly deployment?: { condition(): DeploymentCondition };
   readonly host: Pick<HostDiagnostics, "unreached">;

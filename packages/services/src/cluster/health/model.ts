@@ -14,6 +14,7 @@ export const problemKinds = [
   "disk-stalled",
   "disk-slow",
   "disk-full",
+  "memory-low",
   "sandbox-failed",
   "suspended",
   "catching-up",
