@@ -41,6 +41,7 @@ const libraries: readonly Folder[] = [
       "operations", // Pure evaluation of queued changes
       "acceptor", // The Paxos acceptor and its disk writes
       "peers", // Sending requests and counting responses
+      "indexing", // The index of pending work
       "membership", // The current configuration and its changes
       "placement", // Which node does a piece of work
       "forwarding", // Forwarding writes to a key's current proposer

@@ -1,6 +1,6 @@
 import { type ConfigurationId, type Member, type Progress, failoverLimits, supports } from "@quorate/membership";
 import { toError } from "@quorate/primitives";
-import type { Register, StoreId } from "@quorate/synod";
+import type { StoreId } from "@quorate/synod";
 import { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { Ballots } from "./acceptor/ballots.ts";
 import type { Bounds } from "./operations/bounded-change.ts";
@@ -17,6 +17,9 @@ import {
   stageOf,
 } from "./encoding/durable-state.ts";
 import { newId } from "./encoding/ids.ts";
+import type { ReplicaIndex } from "./indexing/replica-index.ts";
+import { type IndexState, openIndexState, storesIndex } from "./indexing/state.ts";
+import { StoredIndex } from "./indexing/stored-index.ts";
 import { Exchange } from "./peers/exchange.ts";
 import { Forwarder } from "./forwarding/forwarder.ts";
 import { PeerChannelReceiver } from "./forwarding/peer-channel-receiver.ts";
@@ -60,8 +63,7 @@ import type { Dependencies } from "./membership/dependencies.ts";
 /** The local acceptor, and the components that send Paxos requests to other stores. */
 interface VotingParts extends Dependencies {
   readonly startHistory: StartHistory;
-  /** Notifies subscribers of a local write to a register. */
-  readonly onLocalWrite: (key: string, register: Register | undefined) => void;
+  readonly index: ReplicaIndex;
   readonly intents: TicketIntents;
   readonly outbox: Outbox;
   readonly wallClocks: WallClocks;
@@ -105,6 +107,7 @@ export interface OpenedStore {
   readonly state: DurableState;
   readonly head: StoreHead;
   readonly startHistory: StartHistory;
+  readonly indexState: IndexState;
   /** Whether the store was blank and has just been formatted. */
   readonly isNew: boolean;
 }
@@ -114,23 +117,27 @@ export interface OpenedStore {
  * any batch sequence number is sent to a peer (R19).
  */
 export async function loadStoreState(
-  { store, random }: Pick<ReplicaOptions, "store" | "random">,
+  { store, random, attention }: Pick<ReplicaOptions, "store" | "random" | "attention">,
   head: StoreHead,
 ): Promise<OpenedStore> {
   const found = readDurableState(head);
   const state = found ?? createBlankState(newId(random) as StoreId);
-  const startHistory = new StartHistory(head, newId(random));
+  const startHistory = new StartHistory(head, newId(random), storesIndex(store));
+  const index = openIndexState(store, head, attention?.indexer);
   const meta = found === undefined ? [encodeIdentityMeta(state.identity), startHistory.meta] : [startHistory.meta];
-  const batch = { registers: [], meta, counter: head.counter, registersTotal: head.registers };
+  const batch = { registers: [], meta: [...meta, ...index.meta], counter: head.counter, registersTotal: head.registers };
   const sequence = await store.write(batch);
-  return { state, head: { ...head, sequence }, startHistory, isNew: found === undefined };
+  return { state, head: { ...head, sequence }, startHistory, indexState: index.state, isNew: found === undefined };
 }
 
 /** The commands of one forwarded batch may use at most the frame size limit divided by this number. */
 const batchSizeDivisor = 4;
 
+/** The options of a replica, and its index, which outlives the components. */
+type CoreOptions = ReplicaOptions & { readonly index: ReplicaIndex };
+
 /** Builds the components. `onFatal` must stop the process, so that nothing is served afterwards (R18). */
-export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal: (error: Error) => void): Core {
+export function createCore(options: CoreOptions, opened: OpenedStore, onFatal: (error: Error) => void): Core {
   let stopped = false;
   const reportFatal = (error: unknown) => {
     // Errors are expected while the components are being stopped.
@@ -144,6 +151,7 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
     ...createMaintenanceParts(voting, serving),
     stop: () => {
       stopped = true;
+      core.index.detach();
       core.restartCheck.stop();
       core.learner.stop(notReadyError("this node is stopping"));
       core.collection.stop();
@@ -165,17 +173,24 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
 
 /** Builds the acceptor. Its callbacks run only after all components have been created, so they may call `core`. */
 function createAcceptor(
-  options: ReplicaOptions,
+  options: CoreOptions,
   opened: OpenedStore,
   onFatal: Dependencies["onFatal"],
   core: () => Core,
-): Pick<VotingParts, "self" | "process" | "host" | "ballots" | "startHistory" | "onLocalWrite"> {
-  const { node, role, neverJoins, store, clock, limits, observe } = options;
+): Pick<VotingParts, "self" | "process" | "host" | "ballots" | "startHistory" | "index"> {
+  const { node, role, neverJoins, store, clock, limits, observe, index } = options;
   const { state, head, startHistory } = opened;
   // Every start uses a new process id, so that no ballot of an earlier process can be generated again (R1).
   const ballots = new Ballots(startHistory.process, head.counter, observe);
   const onLocalWrite = subscribeToLocalWrites(options.attention, ballots.proposer);
   const publisher = new AcceptPublisher({ clock, durable: () => host.durable });
+  const stored = new StoredIndex({
+    store,
+    state: opened.indexState,
+    indexer: options.attention?.indexer,
+    process: ballots.proposer,
+    onChanges: (changes) => index.onChanges(changes),
+  });
   const host: AcceptorHost = new AcceptorHost({
     ...limits,
     ...opened,
@@ -186,6 +201,7 @@ function createAcceptor(
     clock,
     observe,
     ballots,
+    batchIndexer: stored,
     onAdopted: (entry) => {
       const { currentConfiguration, restartCheck } = core();
       observe({ kind: "adopted", epoch: entry.configuration.epoch, joint: entry.configuration.kind === "joint" });
@@ -197,11 +213,11 @@ function createAcceptor(
     },
     onFatal,
     mayVote: (configuration) => core().restartCheck.mayVoteIn(configuration),
-    onWritten: (key, register) => {
-      onLocalWrite(key, register);
+    onWritten: (key, register, previous) => {
+      onLocalWrite(key, register, previous);
       const { promises, collection, transactions } = core();
       if (register !== undefined) promises.onLocalPromise(key, register.promised);
-      collection.onWritten(key, register);
+      if (register === undefined && previous?.value !== undefined) collection.onCollected();
       transactions.onWritten(key, register);
       publisher.onWritten(key, register);
     },
@@ -212,12 +228,13 @@ function createAcceptor(
     mayBegin: () => core().currentConfiguration.gate?.isOpen ?? true,
     onAnnounce: ({ progress }) => core().membershipMonitor.recordHeartbeat(progress),
   });
-  return { self: state.identity.store, process: ballots.proposer, host, ballots, startHistory, onLocalWrite };
+  index.attach({ stored, host, onFatal, onFound: onLocalWrite });
+  return { self: state.identity.store, process: ballots.proposer, host, ballots, startHistory, index };
 }
 
 /** Builds the acceptor, the request layer for other stores, and the tracker of the current configuration. */
 function createVotingParts(
-  options: ReplicaOptions,
+  options: CoreOptions,
   opened: OpenedStore,
   onFatal: Dependencies["onFatal"],
   core: () => Core,
@@ -358,7 +375,7 @@ function createMaintenanceParts(
   voting: VotingParts,
   { proposer, transactions, placement }: ServingParts,
 ): MaintenanceParts {
-  const { limits, onLocalWrite } = voting;
+  const { limits } = voting;
   const shared = { ...voting, proposer, register: new ConfigurationRegister(voting) };
   const refreshConfiguration = (): Promise<boolean> => membershipMonitor.refreshConfiguration();
   const reconfigurations = new Reconfigurations({ ...shared, refreshConfiguration, limits: limits.change });
@@ -367,11 +384,7 @@ function createMaintenanceParts(
   const membershipMonitor = new MembershipMonitor({ ...shared, reconfigurations, watchMs: limits.watchMs });
   const timeouts = limits.failover ?? failoverLimits(limits.roundMs);
   const failover = new FailoverMonitor({ ...shared, reconfigurations, limits: timeouts });
-  const onFound = (key: string, register: Register) => {
-    onLocalWrite(key, register);
-    transactions.onScanned(key, register);
-  };
-  const collection = new GarbageCollector({ ...shared, placement, onFound });
+  const collection = new GarbageCollector({ ...shared, placement });
   const supportsDigests = ({ store }: Member) => voting.peers.supports(store, "compare");
   const repair = new Repair({ ...shared, supportsDigests, rate: limits.repair ?? defaultRepairRate });
   return { reconfigurations, writeBarrier, snapshotCoordinator, membershipMonitor, failover, collection, repair };

@@ -31,6 +31,7 @@ import { type Core, type OpenedStore, createCore, currentProgress, loadStoreStat
 import { stageOf } from "./encoding/durable-state.ts";
 import { type OperationError, notAppliedError } from "./api/error.ts";
 import { Bootstrap } from "./bootstrap.ts";
+import { ReplicaIndex } from "./indexing/replica-index.ts";
 import { checkQuery, toRegisterPage, readPage } from "./inspection.ts";
 import { createForwardingCodec } from "./operations/key-queue.ts";
 import { checkKey, compareKeys } from "./encoding/keys.ts";
@@ -72,6 +73,7 @@ export async function openReplica(options: ReplicaOptions): Promise<Replica> {
 }
 
 class OpenReplica implements Replica {
+  readonly index: ReplicaIndex;
   readonly #options: ReplicaOptions;
   readonly #bootstrap: Bootstrap;
   readonly #roleListeners = new Set<(role: Role | undefined) => void>();
@@ -83,6 +85,7 @@ class OpenReplica implements Replica {
 
   constructor(options: ReplicaOptions, opened: OpenedStore) {
     this.#options = options;
+    this.index = new ReplicaIndex(options);
     this.#core = this.#createCore(opened);
     this.#bootstrap = new Bootstrap({
       ...options,
@@ -97,7 +100,7 @@ class OpenReplica implements Replica {
   }
 
   #createCore(opened: OpenedStore): Core {
-    const core = createCore(this.#options, opened, (error) => this.#stopOnFatalError(error));
+    const core = createCore({ ...this.#options, index: this.index }, opened, (error) => this.#stopOnFatalError(error));
     let { role } = core.currentConfiguration;
     core.currentConfiguration.onAdopted(() => {
       if (core.currentConfiguration.role === role) return;
@@ -149,6 +152,7 @@ class OpenReplica implements Replica {
       watchMemory: this.#core.learner.memory,
       held: transactions.unfinishedCount,
       cuts: { snapshots: host.snapshots, waiting: this.#core.snapshotCoordinator.waiting },
+      index: this.index.status,
       collection: collection.status,
       standings: repair.members,
     };

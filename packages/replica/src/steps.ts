@@ -26,6 +26,8 @@ export {
   type QueuedOperation,
   applyOperations,
 } from "./operations/operation.ts";
+export { findIndexMismatch } from "./indexing/verify.ts";
+export { MemoryIndexRecords } from "./memory/index-records.ts";
 export { RegisterCache } from "./cache/register-cache.ts";
 export { PendingBatch } from "./acceptor/pending-batch.ts";
 export { vote } from "./acceptor/vote.ts";

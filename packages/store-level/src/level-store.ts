@@ -4,6 +4,7 @@ import type {
   AcceptorStore,
   Register,
   FreeSpace,
+  IndexRecord,
   StoreBatch,
   StoreHead,
   StorePage,
@@ -18,10 +19,10 @@ import { StoreError } from "./error.ts";
 import { toStoreError, diskFullError, isDiskFullError, retryWhileOutOfDescriptors } from "./failure.ts";
 import { FileDamage } from "./files/damage.ts";
 import { Scrubber } from "./files/scrubber.ts";
-import { generateBindingId, eraseAll, eraseBatchMax, decodeRegisterOrThrow } from "./records/head.ts";
-import { type PageLimits, type PageRange, rangeAbove, readLastKeys, readPage } from "./records/page.ts";
+import { generateBindingId, eraseAll, eraseBatchMax, decodeIndexRecordOrThrow, decodeRegisterOrThrow } from "./records/head.ts";
+import { type PageLimits, type PageRange, indexRange, rangeAbove, readFirstRecords, readLastKeys, readPage } from "./records/page.ts";
 import { checkIntervalMs } from "./directory-monitor.ts";
-import { type Change, kinds, RecordCodec, encodeTextKey } from "./records/record.ts";
+import { type Change, kinds, RecordCodec, decodeTextKey, encodeTextKey } from "./records/record.ts";
 import { SpaceReclaimer, belowAllKeys, aboveAllKeys, compactRecentWrites } from "./disk-space/reclaim.ts";
 import { Compactor } from "./disk-space/compactor.ts";
 import { DiskReserve, spacePollMs } from "./disk-space/reserve.ts";
@@ -64,6 +65,7 @@ interface OpenState {
   /** The sequence numbers of the last submitted batch and the last written batch. */
   sequence: number;
   written: number;
+  hasIndexGuards: boolean;
 }
 
 /** The timeouts for a write to get disk space, and for reopening LevelDB. */
@@ -140,6 +142,27 @@ class LevelStore implements AcceptorStore {
     return await this.#read(({ engine }) => readLastKeys(engine.database, from, end, entriesMax));
   }
 
+  async listIndex(from: string, end: string | undefined, entriesMax: number): Promise<readonly IndexRecord[]> {
+    assertCount("entriesMax", entriesMax, 1);
+    const range = indexRange(from, end);
+    return await this.#read(async ({ engine, codec }) =>
+      (await readFirstRecords(engine.database, range, entriesMax)).map(
+        ([key, record]): IndexRecord => [decodeTextKey(key), decodeIndexRecordOrThrow(this.#directory, codec, key, record)],
+      ),
+    );
+  }
+
+  async getIndex(keys: readonly string[]): Promise<readonly (string | undefined)[]> {
+    const encoded = keys.map((key) => encodeTextKey(kinds.index, key));
+    return await this.#read(async ({ engine, codec }) => {
+      const records = await engine.database.getMany(encoded);
+      return encoded.map((key, at) => {
+        const record = records[at];
+        return record === undefined ? undefined : decodeIndexRecordOrThrow(this.#directory, codec, key, record);
+      });
+    });
+  }
+
   room(): FreeSpace {
     return this.#opened?.reserve.spaceState ?? "ample";
   }
@@ -149,6 +172,7 @@ class LevelStore implements AcceptorStore {
     // Encode synchronously: the caller may reuse its arrays, and later calls must get later sequence numbers.
     const { changes, bytes } = encodeBatch(opened, opened.sequence + 1, batch);
     const sequence = ++opened.sequence;
+    opened.hasIndexGuards ||= batch.index !== undefined;
     const { registersTotal } = batch;
     await this.#enqueueChange(async () => {
       const isCompactionDue = opened.reserve.accountForWrite(bytes);
@@ -211,6 +235,7 @@ class LevelStore implements AcceptorStore {
     opened.codec = new RecordCodec(binding);
     opened.sequence = 0;
     opened.written = 0;
+    opened.hasIndexGuards = false;
     const erased = this.#enqueueChange(({ engine } = opened) =>
       engine.withFailureMarker(eraseBatchMax, () => eraseAll(engine.database, binding)),
     );
@@ -237,7 +262,7 @@ class LevelStore implements AcceptorStore {
       const scrubber = new Scrubber(lock.path, tables);
       const reclaimer = new SpaceReclaimer();
       const { sequence } = head;
-      this.#opened = { lock, reserve, reclaimer, engine, scrubber, codec, sequence, written: sequence };
+      this.#opened = { lock, reserve, reclaimer, engine, scrubber, codec, sequence, written: sequence, hasIndexGuards: false };
       this.#scheduleCheck(this.#opened);
       return head;
     } catch (error) {

@@ -1,6 +1,7 @@
 import type { StoreBatch } from "@quorate/replica";
 import type { SpaceReclaimer } from "./disk-space/reclaim.ts";
 import { assertCount } from "./records/assert-count.ts";
+import { indexGuards } from "./records/page.ts";
 import {
   type Change,
   type RecordCodec,
@@ -19,13 +20,15 @@ export interface EncodedBatch {
 
 export interface BatchContext {
   readonly codec: RecordCodec;
+  /** Whether this process has written the {@link indexGuards}. */
+  readonly hasIndexGuards: boolean;
   readonly reserve: Pick<DiskReserve, "spaceState">;
   readonly reclaimer: Pick<SpaceReclaimer, "recordGarbage">;
 }
 
 /** Encodes a batch as database changes. Throws before any state changes if something cannot be encoded. */
 export function encodeBatch(
-  { codec, reserve, reclaimer }: BatchContext,
+  { codec, reserve, reclaimer, hasIndexGuards }: BatchContext,
   sequence: number,
   batch: StoreBatch,
 ): EncodedBatch {
@@ -42,6 +45,12 @@ export function encodeBatch(
     const key = encodeTextKey(kinds.meta, name);
     changes.push([key, value && codec.encodeMeta(key, value)]);
   }
+  for (const [name, value] of batch.index ?? []) {
+    const key = encodeTextKey(kinds.index, name);
+    changes.push([key, value === undefined ? undefined : codec.encodeIndexRecord(key, value)]);
+  }
+  if (batch.index !== undefined && !hasIndexGuards)
+    for (const key of indexGuards) changes.push([key, codec.encodeIndexRecord(key, "")]);
   if (level !== undefined || isUnfinished !== undefined) {
     const format = { binding: codec.binding, erasing: isUnfinished === true, level: level ?? 1 };
     assertCount("level", format.level, 1);

@@ -38,8 +38,8 @@ export const ballots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/core.ts",
-        from: "new StartHistory(head, newId(random))",
-        to: "new StartHistory(head, `process-of-${state.identity.store}`)",
+        from: "new StartHistory(head, newId(random),",
+        to: "new StartHistory(head, `process-of-${state.identity.store}`,",
       },
       {
         file: "packages/replica/src/core.ts",

@@ -27,7 +27,7 @@ import { checkDiskSpace } from "./disk-space.ts";
 import { SeenBatches } from "./seen-batches.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
-import { type AcceptorTables, PendingBatch } from "./pending-batch.ts";
+import { type AcceptorTables, type BatchIndexer, PendingBatch } from "./pending-batch.ts";
 import { Reservations } from "./reservations.ts";
 import { RecordTable } from "./record-table.ts";
 import { type TransactionBody, voteOnTransaction } from "./transaction-vote.ts";
@@ -51,6 +51,7 @@ export interface AcceptorHostOptions extends Pick<BackupSnapshotsOptions, "mayBe
   readonly state: DurableState;
   readonly ballots: Ballots;
   readonly startHistory: StartHistory;
+  readonly batchIndexer?: BatchIndexer;
   readonly clock: Clock;
   readonly observe: Observer;
   readonly cachedRegistersBytesMax: number;
@@ -76,7 +77,7 @@ export interface AcceptorHostOptions extends Pick<BackupSnapshotsOptions, "mayBe
   /** Called when the store is asked to accept a transaction, and so may get a transaction record. */
   readonly onTransactionProposed?: () => void;
   /** Called when a register has been durably written or removed. Not called for reserved keys. */
-  readonly onWritten: (key: string, register: Register | undefined) => void;
+  readonly onWritten: (key: string, register: Register | undefined, previous: Register | undefined) => void;
   /** Returns this store's replication lag (R29). */
   readonly replicationLag: () => ReplicationLag;
   readonly onAnnounce: (body: Extract<FencedBody, { readonly kind: "announce" }>, from: string) => void;
@@ -323,6 +324,11 @@ export class AcceptorHost {
     });
   }
 
+  /** Runs a step while the next batch is assembled, and resolves with its result once that batch is durable. */
+  runInBatch<Result>(step: (pending: PendingBatch) => Result): Promise<Result> {
+    return this.#runLocalStep([], step);
+  }
+
   /** Removes, in one batch, the registers that still hold only the given promise (R14). */
   dropPromises(promises: ReadonlyMap<string, Ballot>): Promise<void> {
     return this.#runLocalStep([...promises.keys()], (pending) => dropUnusedPromises(pending, promises));
@@ -424,7 +430,7 @@ export class AcceptorHost {
   }
 
   async #commit(pending: PendingBatch, operations: number): Promise<void> {
-    const { clock, store, ballots, startHistory, observe, onWritten } = this.#options;
+    const { clock, store, ballots, startHistory, observe, onWritten, batchIndexer } = this.#options;
     if (pending.isEmpty) {
       pending.applyToCache();
       return pending.runDurableCallbacks();
@@ -442,16 +448,20 @@ export class AcceptorHost {
       promises.keepCeilingAbove(adopted.epoch, ballots.counter);
     this.#registers += pending.growth;
     if (pending.floor !== this.#state.floor) this.#state = { ...this.#state, floor: pending.floor };
-    const batch = { ...pending.toStoreBatch(), counter: ballots.counter, registersTotal: this.#registers };
+    const votes = { ...pending.toStoreBatch(), counter: ballots.counter, registersTotal: this.#registers };
+    const extended = batchIndexer?.extend(votes, pending.replaced) ?? votes;
+    const batch = extended instanceof Promise ? await extended : extended;
+    if (this.#stopped) return;
     this.#durable = await store.write(batch);
     this.#diskProbes.record(startedAt);
     if (this.#stopped) return;
     pending.applyToCache();
+    batchIndexer?.onDurable(pending.written);
     for (const [key, register] of pending.written) {
       if (isReserved(key)) continue;
       this.#ranges.written(key, register);
       this.deletions.onWritten(key, register);
-      onWritten(key, register);
+      onWritten(key, register, pending.replaced.get(key));
     }
     // Run the callbacks after `onWritten`, so that a new subscriber's acknowledgement covers the whole batch (R22).
     pending.runDurableCallbacks();

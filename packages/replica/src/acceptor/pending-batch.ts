@@ -20,6 +20,14 @@ export interface AcceptorTables {
   readonly promises: VolatilePromises;
 }
 
+/** Maintains the index of pending work as part of the acceptor's batches (R46). */
+export interface BatchIndexer {
+  /** Adds the index changes to a batch. `replaced` has the durable registers that it overwrites. */
+  extend(batch: StoreBatch, replaced: ReadonlyMap<string, Register>): StoreBatch | Promise<StoreBatch>;
+  /** Called when that batch is durable. */
+  onDurable(written: ReadonlyMap<string, Register | undefined>): void;
+}
+
 /**
  * The pending writes of one store batch, layered over the register cache. They are invisible to other code until the
  * batch is durable.
@@ -32,6 +40,7 @@ export class PendingBatch {
   readonly #loaded: ReadonlyMap<string, Register | undefined>;
   readonly #uncached: ReadonlySet<string>;
   readonly #written = new Map<string, Register | undefined>();
+  readonly #replaced = new Map<string, Register>();
   readonly #meta = new Map<string, Uint8Array | undefined>();
   readonly #durableCallbacks: (() => void)[] = [];
   readonly #floorBefore: Ballot;
@@ -146,6 +155,7 @@ export class PendingBatch {
     this.#growth += (register === undefined ? 0 : 1) - (isNew ? 0 : 1);
     if (isNew && register !== undefined) this.#promises.delete(key);
     this.records.onRegisterWritten(key, register);
+    if (!isNew && !this.#written.has(key)) this.#replaced.set(key, before);
     this.#written.set(key, register);
     this.#lastRegister = register;
   }
@@ -168,6 +178,11 @@ export class PendingBatch {
   /** The registers written by this batch. Removed registers map to undefined. */
   get written(): ReadonlyMap<string, Register | undefined> {
     return this.#written;
+  }
+
+  /** The durable registers that this batch overwrites or removes. */
+  get replaced(): ReadonlyMap<string, Register> {
+    return this.#replaced;
   }
 
   /** Returns the writes to pass to the store. Call it once. */

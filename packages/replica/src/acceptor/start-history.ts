@@ -16,6 +16,18 @@ type Starts = readonly [Start, ...Start[]];
 
 const startsRecordName: MetaName = "opening";
 
+/**
+ * Ends the record of a process that maintains the stored index (R46). Every release rewrites the record in its first
+ * batch, and those without an index ignore and drop this whitespace.
+ */
+const indexMarker = "\n";
+
+/** Whether the last process that wrote to the store maintained its index. */
+export function wasLastOpenedWithIndex({ meta }: Pick<StoreHead, "meta">): boolean {
+  const bytes = meta.get(startsRecordName);
+  return bytes !== undefined && decodeText(bytes).endsWith(indexMarker);
+}
+
 /** The number of process starts that are recorded separately. All later starts share the last entry. */
 export const startsMax = 8;
 
@@ -49,10 +61,12 @@ export class StartHistory {
   readonly process: ProposerId;
   readonly #at: number;
   readonly #starts: Starts;
+  readonly #marker: string;
   #isDue = false;
 
   /** Adds this start to the stored history. `fresh` is a new random id. */
-  constructor({ sequence, meta }: Pick<StoreHead, "sequence" | "meta">, fresh: string) {
+  constructor({ sequence, meta }: Pick<StoreHead, "sequence" | "meta">, fresh: string, maintainsIndex = false) {
+    this.#marker = maintainsIndex ? indexMarker : "";
     const bytes = meta.get(startsRecordName);
     const before = bytes === undefined ? [] : (JSON.parse(decodeText(bytes)) as readonly Start[]);
     const [oldest, ...later] = before;
@@ -67,7 +81,7 @@ export class StartHistory {
 
   /** The record that must be durable before this process sends anything. */
   get meta(): MetaEntry {
-    return [startsRecordName, encodeText(JSON.stringify(this.#starts))];
+    return [startsRecordName, encodeText(JSON.stringify(this.#starts) + this.#marker)];
   }
 
   /** Returns the highest batch that `process` can have reported, unless batches have been lost since. */
@@ -87,10 +101,10 @@ export class StartHistory {
     this.#isDue = true;
   }
 
-  /** Returns the deletion of the obsolete record, to be added to the next batch, or undefined if none is due. */
-  takeDueDeletion(): readonly [MetaName, undefined] | undefined {
+  /** Returns the deletion of the obsolete history, to be added to the next batch, or undefined if none is due. */
+  takeDueDeletion(): readonly [MetaName, Uint8Array | undefined] | undefined {
     if (!this.#isDue) return undefined;
     this.#isDue = false;
-    return [startsRecordName, undefined];
+    return [startsRecordName, this.#marker === "" ? undefined : encodeText(`[]${this.#marker}`)];
   }
 }

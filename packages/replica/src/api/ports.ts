@@ -12,12 +12,17 @@ import type { Frame } from "./frame.ts";
  */
 export type MetaName = string;
 
+/** A record of the index of pending work (R46). The replica encodes it, and the key is never empty. */
+export type IndexRecord = readonly [key: string, value: string];
+
 /** A set of writes that a store applies atomically and durably. */
 export interface StoreBatch {
   /** The registers to write. An undefined register removes the key. */
   readonly registers: readonly (readonly [key: string, register: Register | undefined])[];
   /** The metadata records to write. An undefined value removes the record. */
   readonly meta: readonly (readonly [name: MetaName, value: Uint8Array | undefined])[];
+  /** The index records to write, if the store has {@link AcceptorStore.listIndex}. Undefined removes a record. */
+  readonly index?: readonly (readonly [key: string, value: string | undefined])[];
   /** The highest ballot counter that the replica has seen (R20). It is stored with the batch's sequence number. */
   readonly counter: number;
   /**
@@ -96,6 +101,14 @@ export interface AcceptorStore {
    * scans the range from its start.
    */
   lastKeys?(from: string, end: string | undefined, entriesMax: number): Promise<readonly string[]>;
+  /**
+   * Returns the first `entriesMax` index records in the range [`from`, `end`), in {@link compareKeys} order. Their keys
+   * are separate from those of registers. Without this method and `getIndex`, the replica keeps the index in memory, and
+   * reads the whole store at every start to build it.
+   */
+  listIndex?(from: string, end: string | undefined, entriesMax: number): Promise<readonly IndexRecord[]>;
+  /** Returns the value of each index record, in the same order, with undefined for absent keys. */
+  getIndex?(keys: readonly string[]): Promise<readonly (string | undefined)[]>;
   /**
    * Takes a snapshot as of the last written batch. It is never called during a write. A store without this method
    * cannot take part in backups (R25).

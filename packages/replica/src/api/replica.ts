@@ -19,6 +19,7 @@ import type { BackupSnapshot } from "./backup-snapshot.ts";
 import type { Delays } from "./delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./listing.ts";
 import type { AcceptorStore, Clock, Failpoint, Observer, Random, FreeSpace, Transport } from "./ports.ts";
+import type { IndexStatus, Indexer, LocalIndex } from "./local-index.ts";
 import type { Intents } from "./intents.ts";
 import type { PeerChannel, PeerChannelHandler } from "./peer-channel.ts";
 import type { MemberReplicationLag } from "./replication-lag.ts";
@@ -54,6 +55,8 @@ export interface ReplicaLimits {
   readonly volatilePromisesBytesMax?: number;
   /** The memory limit for requests that wait for the disk, in bytes. Further requests are dropped. Default: 64 MiB. */
   readonly waitingBytesMax?: number;
+  /** The number of entries that a window over the index of pending work keeps in memory (R46). Default: 4,096. */
+  readonly windowEntriesMax?: number;
   /** The maximum number of pending operations. Further operations are rejected with OVERLOADED. */
   readonly pendingOperationsMax: number;
   /** Selects the keys whose reads and changes are admitted up to twice `pendingOperationsMax`. Default: none. */
@@ -149,6 +152,8 @@ export interface WriteSubscription {
    * A predicate for the keys that the other fields do not select. It is called for every write, so it must be cheap.
    */
   readonly selects?: (key: string, isTagged: boolean) => boolean;
+  /** Adds queues to {@link Replica.index}. Without it, the whole store is read at startup to find the selected keys. */
+  readonly indexer?: Indexer | undefined;
   /**
    * Called when the store has durably written a selected key, or finds one at startup. The value is not necessarily
    * chosen, and a chosen value may never reach this store. `isOwn` is true if this process proposed the value, and so
@@ -218,6 +223,8 @@ export interface ReplicaStatus {
   readonly held?: number;
   /** The number of backup snapshots that this store holds, and of backup requests queued on this node (R25). */
   readonly cuts?: { readonly snapshots: number; readonly waiting: number };
+  /** The state of the index of pending work (R46). */
+  readonly index?: IndexStatus;
   /** The state of garbage collection. */
   readonly collection: CollectionStatus;
   /** The replication lag of each member, including this one. Empty during a membership change (R29). */
@@ -226,10 +233,7 @@ export interface ReplicaStatus {
 
 /** This node's view of the background garbage collection of deleted keys (R14). */
 export interface CollectionStatus {
-  /**
-   * The number of known tombstones in this store that await collection. The store may hold more while it is being
-   * scanned, after a start or a bulk delete.
-   */
+  /** The number of tombstones in this store that await collection. It may be too low until the index is ready. */
   readonly waiting: number;
   /**
    * The members that did not respond to the last garbage collection attempt. No tombstone is collected until they do.
@@ -255,7 +259,7 @@ export type StoredContent =
   | { readonly kind: "promise" }
   | { readonly kind: "value"; readonly revision: string; readonly version: number }
   /**
-   * A tombstone. `collection` tells whether the garbage collector has not found it yet, has queued it or is removing
+   * A tombstone. `collection` tells whether the garbage collector has not reached it yet, has queued it or is removing
    * it.
    */
   | { readonly kind: "deleted"; readonly collection: "unseen" | "waiting" | "trying" };
@@ -391,6 +395,8 @@ export interface Replica {
   ): Promise<Output>;
   /** Sends requests to the member that coordinates conflicting transactions. */
   readonly relay?: PeerChannel;
+  /** The index of pending work in this node's store (R46). */
+  readonly index?: LocalIndex;
   /** Orders writes behind the read-modify-writes that they would starve. */
   readonly intents?: Intents;
   /**

@@ -177,6 +177,11 @@ export function currentOf(content: Content): Current | undefined {
   return payload && new LazyCurrent(content, payload);
 }
 
+/** Like {@link currentOf}, but only a hint: the transaction that holds a lock may have committed a newer value. */
+export function currentIgnoringLock(content: Content): Current | undefined {
+  return content.payload && new LazyCurrent(content, content.payload);
+}
+
 /** Returns a copy whose payload the caller may modify. A spread would lose the getters of a register's content. */
 export function copyCurrent({ payload, version, revision, tag }: Current): Current {
   return { payload: copyForCaller(payload), version, revision, tag };

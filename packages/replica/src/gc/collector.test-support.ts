@@ -47,7 +47,7 @@ export interface CollectorFixture extends ScriptedMember {
 
 export async function startCollectorFixture(): Promise<CollectorFixture> {
   const node = await startScriptedMember({ settleMs });
-  // Let the initial scan of the store finish. It finds nothing.
+  // Discard the requests that the member sends when it starts.
   await node.clock.advance(settleMs);
   await node.take("prepare");
   const stores = [node.self, node.b, node.c].map(({ store }) => store);

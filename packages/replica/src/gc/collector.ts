@@ -11,6 +11,8 @@ export interface TombstoneCollectorOptions
   readonly tombstones: Tombstones;
   readonly proposer: Proposer;
   readonly settleMs: number;
+  /** Called when a tombstone cannot be collected for a reason that concerns only its key. */
+  readonly onSkipped: (key: string) => void;
 }
 
 /** The maximum number of keys in each of the two steps of R14 (accepting and removing a tombstone) at a time. */
@@ -139,9 +141,11 @@ export class TombstoneCollector {
         this.#pendingRemovals.set(tombstone.key, { ...outcome, tombstone, removeAtMs: nowMs + settleMs });
         return;
       case "no-tombstone":
-        return tombstones.dismiss(tombstone, nowMs);
+        tombstones.dismiss(tombstone, nowMs);
+        return this.#options.onSkipped(tombstone.key);
       case "contested":
-        return tombstones.release(tombstone, nowMs);
+        tombstones.release(tombstone, nowMs);
+        return this.#options.onSkipped(tombstone.key);
       case "blocked":
         this.#recordBlockingMembers(outcome.by, wasBlocked, nowMs);
         return tombstones.release(tombstone, tombstone.sinceMs);

@@ -1,22 +1,20 @@
 import { type NodeId, suspendedIn } from "@quorate/membership";
-import type { Ballot, Register, StoreId } from "@quorate/synod";
+import type { StoreId } from "@quorate/synod";
 import { TombstoneCollector, type TombstoneCollectorOptions } from "./collector.ts";
-import { isTombstone } from "../encoding/envelope.ts";
-import { isReserved } from "../encoding/keys.ts";
+import type { IndexWindow, LocalIndex } from "../api/local-index.ts";
+import { decodeBallot, replicaQueues } from "../indexing/items.ts";
 import { PromiseSweep } from "./promise-sweep.ts";
 import type { Placement } from "../api/placement.ts";
 import type { CollectionStatus, ReplicaLimits } from "../api/replica.ts";
-import { StoreScan } from "./store-scan.ts";
 import { Tombstones } from "./tombstones.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface GarbageCollectorOptions
-  extends Omit<TombstoneCollectorOptions, "tombstones" | "settleMs">,
+  extends Omit<TombstoneCollectorOptions, "tombstones" | "settleMs" | "onSkipped">,
     Pick<Dependencies, "self" | "host" | "store"> {
   readonly placement: Pick<Placement, "rankOf">;
-  readonly limits: Pick<ReplicaLimits, "settleMs" | "roundMs" | "pageEntriesMax" | "pageBytesMax">;
-  /** Called for each register that a scan of the store finds, except reserved ones. */
-  readonly onFound: (key: string, register: Register) => void;
+  readonly limits: Pick<ReplicaLimits, "settleMs" | "roundMs">;
+  readonly index: LocalIndex;
 }
 
 /** The number of round timeouts allowed for another member to collect a tombstone first: one per Paxos phase. */
@@ -25,49 +23,67 @@ const takeoverRounds = 2;
 /** The extra round timeouts for which a promise without a value is kept, because its round may just be slow. */
 const promiseRounds = 4;
 
-/** The maximum number of tombstones, and of promises without a value, that are tracked. Later scans find the rest. */
-const trackedMax = 65_536;
+/** A tombstone stays in the window for twice `settleMs`, so a window of the usual size would limit the rate. */
+const windowFactor = 8;
 
 /**
- * Garbage-collects deleted and absent keys (R14). It tracks them as they are written, and scans the store for older
- * ones. Promises without a value are dropped locally; tombstones are removed together with the other voters.
+ * Garbage-collects deleted and absent keys (R14), which it finds in the index. Promises without a value are dropped
+ * locally; tombstones are removed together with the other voters.
  */
 export class GarbageCollector {
   readonly #options: GarbageCollectorOptions;
   readonly #tombstones: Tombstones;
   readonly #collector: TombstoneCollector;
   readonly #promises: PromiseSweep;
-  readonly #scan: StoreScan;
+  readonly #window: IndexWindow;
+  /** The index position of each key in the window. */
+  readonly #positions = new Map<string, string>();
   readonly #unsubscribe: () => void;
   #collected = 0;
 
   constructor(options: GarbageCollectorOptions) {
-    const { clock, currentConfiguration, host, limits } = options;
+    const { clock, currentConfiguration, host, limits, index } = options;
     const { settleMs, roundMs } = limits;
     this.#options = options;
     const turnMs = Math.max(settleMs, takeoverRounds * roundMs);
-    this.#tombstones = new Tombstones({ max: trackedMax, settleMs, turnMs });
-    this.#collector = new TombstoneCollector({ ...options, tombstones: this.#tombstones, settleMs });
+    this.#tombstones = new Tombstones({ settleMs, turnMs });
+    const onSkipped = (key: string): void => {
+      const position = this.#positions.get(key);
+      if (position !== undefined) this.#window.postpone({ position }, turnMs);
+    };
+    this.#collector = new TombstoneCollector({ ...options, tombstones: this.#tombstones, settleMs, onSkipped });
     this.#promises = new PromiseSweep({
       clock,
       settleMs: settleMs + promiseRounds * roundMs,
-      max: trackedMax,
+      index,
+      entriesMax: windowFactor * index.windowEntriesMax,
       mayDrop: () => options.store.room?.() !== "none",
       drop: (promises) => host.dropPromises(promises),
     });
-    this.#scan = new StoreScan({
-      ...limits,
-      ...options,
-      hasCapacity: () => Math.max(this.#tombstones.size, this.#promises.size) < trackedMax / 2,
-      onFound: (key, register) => this.#onScanned(key, register),
+    this.#window = index.openWindow({
+      queue: replicaQueues.tombstones,
+      entriesMax: windowFactor * index.windowEntriesMax,
+      onEnter: ({ key, position, data }) => {
+        this.#positions.set(key, position);
+        this.#tombstones.track(key, decodeBallot(data), clock.now());
+        this.#collector.startTimer();
+      },
+      onLeave: ({ key, position }) => {
+        // A read may have found the key's next entry before the removal of this one was reported.
+        if (this.#positions.get(key) !== position) return;
+        this.#positions.delete(key);
+        this.#tombstones.untrack(key, clock.now());
+      },
     });
     this.#unsubscribe = currentConfiguration.onAdopted(() => this.#updateRanks());
     this.#updateRanks();
-    this.#scan.begin(settleMs);
   }
 
   get status(): CollectionStatus {
-    return { waiting: this.#tombstones.size, blockedBy: this.#findBlockingMembers(), collected: this.#collected };
+    // A dismissed tombstone is stale, and waits for repair instead.
+    const dismissed = this.#positions.size - this.#tombstones.size;
+    const waiting = Math.max(0, this.#options.index.count(replicaQueues.tombstones) - dismissed);
+    return { waiting, blockedBy: this.#findBlockingMembers(), collected: this.#collected };
   }
 
   /**
@@ -87,19 +103,9 @@ export class GarbageCollector {
     return this.#tombstones.has(key) ? "waiting" : "unseen";
   }
 
-  /** Called when the local store has durably written or removed a register. */
-  onWritten(key: string, register: Register | undefined): void {
-    this.#scan.onWritten(key);
-    if (register === undefined) {
-      const wasDeleted = this.#tombstones.untrack(key, this.#options.clock.now());
-      if (!this.#promises.untrack(key) || wasDeleted) this.#collected++;
-      return;
-    }
-    const { value, accepted, promised } = register;
-    if (value === undefined) return this.#rescanIfUntracked(this.#promises.track(key, promised));
-    this.#promises.untrack(key);
-    if (isTombstone(value)) this.#trackTombstone(key, accepted);
-    else this.#tombstones.untrack(key, this.#options.clock.now());
+  /** Called when the local store has durably removed a tombstone. */
+  onCollected(): void {
+    this.#collected++;
   }
 
   /** Called when a frame arrives from a store. */
@@ -109,28 +115,9 @@ export class GarbageCollector {
 
   stop(): void {
     this.#unsubscribe();
-    this.#scan.stop();
+    this.#window.close();
     this.#promises.stop();
     this.#collector.stop();
-  }
-
-  #onScanned(key: string, register: Register): void {
-    if (isReserved(key)) return;
-    this.#options.onFound(key, register);
-    const { value, accepted, promised } = register;
-    if (this.#tombstones.has(key) || this.#promises.has(key)) return;
-    if (value === undefined) this.#rescanIfUntracked(this.#promises.track(key, promised));
-    else if (isTombstone(value)) this.#trackTombstone(key, accepted);
-  }
-
-  #trackTombstone(key: string, accepted: Ballot): void {
-    this.#rescanIfUntracked(this.#tombstones.track(key, accepted, this.#options.clock.now()));
-    this.#collector.startTimer();
-  }
-
-  /** If a key could not be tracked, schedules another scan to find it later. */
-  #rescanIfUntracked(isTracked: boolean): void {
-    if (!isTracked) this.#scan.begin(this.#options.limits.settleMs);
   }
 
   #updateRanks(): void {

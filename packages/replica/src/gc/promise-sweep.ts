@@ -1,11 +1,13 @@
 import type { Ballot } from "@quorate/synod";
+import type { IndexWindow, LocalIndex } from "../api/local-index.ts";
 import type { Clock } from "../api/ports.ts";
+import { decodeBallot, replicaQueues } from "../indexing/items.ts";
 
 export interface PromiseSweepOptions {
   readonly clock: Clock;
   readonly settleMs: number;
-  /** The maximum number of promises to track. */
-  readonly max: number;
+  readonly index: Pick<LocalIndex, "openWindow">;
+  readonly entriesMax: number;
   /** Whether the disk has space for a write. */
   readonly mayDrop: () => boolean;
   readonly drop: (promises: ReadonlyMap<string, Ballot>) => Promise<void>;
@@ -20,38 +22,28 @@ const batchMax = 1024;
  */
 export class PromiseSweep {
   readonly #options: PromiseSweepOptions;
-  /** The tracked promises, oldest first. */
+  readonly #window: IndexWindow;
+  /** The promises in the window, oldest first. */
   readonly #tracked = new Map<string, { readonly promised: Ballot; readonly sinceMs: number }>();
   #cancelTick: (() => void) | undefined;
   #stopped = false;
 
   constructor(options: PromiseSweepOptions) {
     this.#options = options;
-  }
-
-  get size(): number {
-    return this.#tracked.size;
-  }
-
-  has(key: string): boolean {
-    return this.#tracked.has(key);
-  }
-
-  /** Tracks a promise without a value. Returns false if the limit has been reached. */
-  track(key: string, promised: Ballot): boolean {
-    const { clock, max } = this.#options;
-    if (!this.#tracked.delete(key) && this.#tracked.size >= max) return false;
-    this.#tracked.set(key, { promised, sinceMs: clock.now() });
-    this.#scheduleSweep();
-    return true;
-  }
-
-  /** Stops tracking a key that has a value or was removed. Returns true if it was tracked. */
-  untrack(key: string): boolean {
-    return this.#tracked.delete(key);
+    this.#window = options.index.openWindow({
+      queue: replicaQueues.promises,
+      entriesMax: options.entriesMax,
+      onEnter: ({ key, data }) => {
+        this.#tracked.delete(key);
+        this.#tracked.set(key, { promised: decodeBallot(data), sinceMs: options.clock.now() });
+        this.#scheduleSweep();
+      },
+      onLeave: ({ key }) => this.#tracked.delete(key),
+    });
   }
 
   stop(): void {
+    this.#window.close();
     this.#stopped = true;
     this.#cancelTick?.();
   }

@@ -6,15 +6,14 @@ const ballot = (counter: number): Ballot => ({ epoch: 1, counter, proposer: "p" 
 const settleMs = 100;
 
 /** Creates a tracker in which each key's prefix gives this node's rank for it: "0/…", "1/…". */
-function createTombstones(max = 10): Tombstones {
-  const tombstones = new Tombstones({ max, settleMs, turnMs: settleMs });
+function createTombstones(): Tombstones {
+  const tombstones = new Tombstones({ settleMs, turnMs: settleMs });
   tombstones.rank((key) => Number(key[0]), 0);
   return tombstones;
 }
 
-/** Tracks a tombstone for each key, and returns whether each was accepted. */
-function trackKeys(tombstones: Tombstones, nowMs: number, ...keys: readonly string[]): readonly boolean[] {
-  return keys.map((key) => tombstones.track(key, ballot(nowMs + 1), nowMs));
+function trackKeys(tombstones: Tombstones, nowMs: number, ...keys: readonly string[]): void {
+  for (const key of keys) tombstones.track(key, ballot(nowMs + 1), nowMs);
 }
 
 const takeDueKey = (tombstones: Tombstones, nowMs: number) => tombstones.takeDue(nowMs)?.key;
@@ -33,7 +32,7 @@ describe("tombstones that await garbage collection", () => {
   });
 
   it("wait turnMs for each member that precedes the local one in collection order, even if settleMs is shorter", () => {
-    const tombstones = new Tombstones({ max: 10, settleMs, turnMs: 7 * settleMs });
+    const tombstones = new Tombstones({ settleMs, turnMs: 7 * settleMs });
     tombstones.rank((key) => Number(key[0]), 0);
     trackKeys(tombstones, 0, "1/a", "0/a");
     expect([100, 799, 800].map((nowMs) => takeDueKey(tombstones, nowMs))).toEqual(["0/a", undefined, "1/a"]);
@@ -100,14 +99,6 @@ describe("tombstones that await garbage collection", () => {
     if (b !== undefined) tombstones.dismiss(b, 200);
     expect([tombstones.has("0/a"), tombstones.has("0/b")]).toEqual([false, true]);
     expect(takeDueKey(tombstones, 300)).toBe("0/b");
-  });
-
-  it("are limited in number, and track() returns false at the limit", () => {
-    const tombstones = createTombstones(2);
-    expect(trackKeys(tombstones, 0, "0/a", "0/b", "0/c")).toEqual([true, true, false]);
-    expect(trackKeys(tombstones, 5, "0/a")).toEqual([true]);
-    tombstones.untrack("0/b", 10);
-    expect(trackKeys(tombstones, 20, "0/c")).toEqual([true]);
   });
 
   it("use the new order of collecting members after a membership change", () => {

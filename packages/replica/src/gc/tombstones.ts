@@ -40,12 +40,11 @@ class RankQueue {
 }
 
 /**
- * The tombstones in this node's store that await garbage collection, up to a limit. Each waits for `settleMs`, plus
+ * Decides when to collect the tombstones that are in the index window. Each waits for `settleMs`, plus
  * `turnMs` for each member that is due to collect the key before this one. The wait is extended while those members
  * make progress.
  */
 export class Tombstones {
-  readonly #max: number;
   readonly #settleMs: number;
   readonly #turnMs: number;
   readonly #known = new Map<string, Tombstone>();
@@ -53,8 +52,7 @@ export class Tombstones {
   #rankOf: (key: string) => number = () => 0;
   #queues: RankQueue[] = [];
 
-  constructor({ max, settleMs, turnMs }: { readonly max: number; readonly settleMs: number; readonly turnMs: number }) {
-    this.#max = max;
+  constructor({ settleMs, turnMs }: { readonly settleMs: number; readonly turnMs: number }) {
     this.#settleMs = settleMs;
     this.#turnMs = turnMs;
   }
@@ -72,27 +70,24 @@ export class Tombstones {
     return this.#taken.has(key);
   }
 
-  /** Records a tombstone in the store. Returns false if the tracking limit is reached. */
-  track(key: string, accepted: Ballot, nowMs: number): boolean {
+  /** Records a tombstone in the store. */
+  track(key: string, accepted: Ballot, nowMs: number): void {
     const known = this.#known.get(key);
     // Only the key's promise has changed, so the wait does not restart.
-    if (known !== undefined && sameBallot(known.accepted, accepted)) return true;
-    if (known === undefined && this.#known.size >= this.#max) return false;
+    if (known !== undefined && sameBallot(known.accepted, accepted)) return;
     this.#startWait({ key, accepted, sinceMs: nowMs });
-    return true;
   }
 
-  /** Records that the store no longer has a tombstone for this key. Returns true if one was tracked. */
-  untrack(key: string, nowMs: number): boolean {
+  /** Records that the window no longer has a tombstone for this key. */
+  untrack(key: string, nowMs: number): void {
     const known = this.#known.get(key);
-    if (known === undefined) return false;
+    if (known === undefined) return;
     this.#known.delete(key);
     const queue = this.#queueOf(key);
     queue.delete(key);
     const { oldest } = queue;
     // Only removing the oldest counts as progress: other members may keep collecting newer keys and not know this one.
     if (oldest === undefined || known.sinceMs <= oldest.sinceMs) queue.progressAtMs = nowMs;
-    return true;
   }
 
   /**

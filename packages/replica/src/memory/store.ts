@@ -2,8 +2,9 @@ import { levelFields } from "@quorate/membership";
 import type { Register } from "@quorate/synod";
 // The main entry point exports its class as a CommonJS `default`, which Node.js and bundlers import differently.
 import { BTreeEx } from "sorted-btree/extended/index.js";
-import type { AcceptorStore, MetaName, StoreBatch, StoreHead, StorePage, StoreSnapshot } from "../api/ports.ts";
+import type { AcceptorStore, IndexRecord, MetaName, StoreBatch, StoreHead, StorePage, StoreSnapshot } from "../api/ports.ts";
 import { compareKeys } from "../encoding/keys.ts";
+import { MemoryIndexRecords } from "./index-records.ts";
 
 /**
  * The simulated disk of an in-memory store. It outlives the stores opened on it, which lets tests simulate restarts.
@@ -37,6 +38,7 @@ class Disk implements MemoryDisk {
   readonly registers: Map<string, Register> = new Map();
   readonly keys = new BTreeEx<string, undefined>(undefined, compareKeys);
   readonly meta: Map<MetaName, Uint8Array> = new Map();
+  index = new MemoryIndexRecords();
   header: typeof blankHeader = blankHeader;
   owner: MemoryStore | undefined;
 
@@ -45,6 +47,7 @@ class Disk implements MemoryDisk {
     // Stored registers and bytes are never modified in place, so disks can share them.
     for (const [key, register] of this.registers) copy.set(key, register);
     for (const [name, value] of this.meta) copy.meta.set(name, value);
+    copy.index = this.index.clone();
     copy.header = this.header;
     return copy;
   }
@@ -52,6 +55,7 @@ class Disk implements MemoryDisk {
   erase(): void {
     for (const key of this.registers.keys()) this.set(key, undefined);
     this.meta.clear();
+    this.index = new MemoryIndexRecords();
     this.header = blankHeader;
   }
 
@@ -112,6 +116,15 @@ class MemoryStore implements AcceptorStore {
     return { entries, last: true };
   }
 
+  async listIndex(from: string, end: string | undefined, entriesMax: number): Promise<readonly IndexRecord[]> {
+    assertCount("entriesMax", entriesMax, 1);
+    return this.#requireOpenDisk().index.listIndex(requireWellFormed(from), end, entriesMax);
+  }
+
+  async getIndex(keys: readonly string[]): Promise<readonly (string | undefined)[]> {
+    return this.#requireOpenDisk().index.getIndex(keys.map(requireWellFormed));
+  }
+
   snapshot(): StoreSnapshot {
     // The snapshot is a store on a private copy of the disk, so that no other store can take it over.
     const store = new MemoryStore(this.#requireOpenDisk().clone() as Disk);
@@ -141,6 +154,8 @@ class MemoryStore implements AcceptorStore {
     // Validate everything before changing anything, so that the batch is atomic.
     for (const [key] of registers) requireWellFormed(key);
     for (const [name] of meta) requireWellFormed(name);
+    for (const [key] of batch.index ?? []) requireWellFormed(key);
+    disk.index.apply(batch.index);
     for (const [key, register] of registers) disk.set(key, register && cloneRegister(register));
     for (const [name, value] of meta) {
       if (value === undefined) disk.meta.delete(name);

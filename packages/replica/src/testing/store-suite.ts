@@ -1,6 +1,7 @@
 import type { TestRunner } from "./runner.ts";
 import { bytesOf, expect, acceptedRegister, rejectionOf, sampleKeys } from "./store-samples.ts";
 import { declareListTests, declareRegisterTests } from "./store-suite-content.ts";
+import { declareIndexTests } from "./store-suite-index.ts";
 import { type StoreTest, type StoreUnderTest, empty, closeAndReopen } from "./store-harness.ts";
 
 /**
@@ -22,6 +23,7 @@ export function acceptorStoreSuite(runner: TestRunner, create: () => Promise<Sto
   runner.describe("store batches", () => declareBatchTests(test));
   runner.describe("store registers", () => declareRegisterTests(test));
   runner.describe("store listing", () => declareListTests(test));
+  runner.describe("store index, if supported", () => declareIndexTests(test));
 }
 
 function declareLifecycleTests(test: StoreTest): void {

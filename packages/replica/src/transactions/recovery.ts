@@ -1,6 +1,7 @@
 import type { Register } from "@quorate/synod";
 import type { Clock, Random } from "../api/ports.ts";
-import type { TransactionState } from "../encoding/transaction-state.ts";
+import type { IndexWindow, LocalIndex } from "../api/local-index.ts";
+import { replicaQueues } from "../indexing/items.ts";
 import { type LockResolver, storedTransactionState } from "./lock-resolver.ts";
 
 export interface TransactionRecoveryOptions {
@@ -9,6 +10,7 @@ export interface TransactionRecoveryOptions {
   readonly registerOf: (key: string) => Promise<Register | undefined>;
   /** Whether the local store is a member. A removed store keeps its stale locks forever. */
   readonly isMember: () => boolean;
+  readonly index: Pick<LocalIndex, "openWindow" | "count">;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -25,13 +27,10 @@ const jitterMs = 1_000;
 export const checkIntervalMs = 250;
 export const concurrencyMax = 64;
 
-/** The maximum number of registers tracked. Others are resolved when an operation encounters them. */
-const trackedMax = 65_536;
-
-/** A tracked register: its oldest unfinished transaction, and when to check it. */
+/** A register in the index window, and when to check it. */
 interface TrackedRegister {
-  readonly transaction: string;
-  readonly dueAtMs: number;
+  readonly position: string;
+  dueAtMs: number;
 }
 
 /**
@@ -41,42 +40,32 @@ interface TrackedRegister {
 export class TransactionRecovery {
   readonly #options: TransactionRecoveryOptions;
   readonly #tracked = new Map<string, TrackedRegister>();
+  readonly #window: IndexWindow;
   #cancel: (() => void) | undefined;
   #isStopped = false;
 
   constructor(options: TransactionRecoveryOptions) {
     this.#options = options;
+    this.#window = options.index.openWindow({
+      queue: replicaQueues.transactions,
+      // The wait restarts when one transaction replaces another, because a busy key may never be unlocked.
+      onEnter: ({ key, position }) => {
+        this.#tracked.set(key, { position, dueAtMs: options.clock.now() + abandonedDelayMs(options.random) });
+        this.#scheduleCheck();
+      },
+      onLeave: ({ key }) => this.#tracked.delete(key),
+    });
   }
 
   /** The number of registers in the local store that have a lock or a commit record. */
   get size(): number {
-    return this.#tracked.size;
-  }
-
-  /** Called when a register is written to or found in the local store. */
-  track(key: string, register: Register | undefined): void {
-    const state = storedTransactionState(register);
-    if (state === undefined) {
-      if (this.#tracked.size > 0) this.#tracked.delete(key);
-      return;
-    }
-    const known = this.#tracked.get(key);
-    // Compare ids: one transaction can replace another within a round, so a busy key may never be unlocked.
-    if (known?.transaction === oldestTransactionOf(state) || (known === undefined && this.#tracked.size >= trackedMax))
-      return;
-    this.#scheduleResolution(key, oldestTransactionOf(state));
-    this.#scheduleCheck();
+    return this.#options.index.count(replicaQueues.transactions);
   }
 
   stop(): void {
+    this.#window.close();
     this.#isStopped = true;
     this.#cancel?.();
-  }
-
-  #scheduleResolution(key: string, transaction: string): void {
-    const { clock, random } = this.#options;
-    const dueAtMs = clock.now() + abandonedDelayMs(random);
-    this.#tracked.set(key, { transaction, dueAtMs });
   }
 
   #scheduleCheck(): void {
@@ -100,11 +89,13 @@ export class TransactionRecovery {
   }
 
   async #resolveRegister(key: string): Promise<void> {
-    const { lockResolver, registerOf } = this.#options;
+    const { lockResolver, registerOf, clock, random } = this.#options;
     const state = storedTransactionState(await registerOf(key));
-    if (state === undefined) return void this.#tracked.delete(key);
+    const tracked = this.#tracked.get(key);
+    if (state === undefined || tracked === undefined) return;
     // Check again later, whatever the result of this attempt.
-    this.#scheduleResolution(key, oldestTransactionOf(state));
+    tracked.dueAtMs = clock.now() + abandonedDelayMs(random);
+    this.#window.postpone(tracked, checkIntervalMs);
     if (state.commitRecord !== undefined) await lockResolver.resolveCommitRecord(key, state.commitRecord);
     else if (state.lock !== undefined) await lockResolver.resolveLock(key, state.lock);
   }
@@ -113,9 +104,4 @@ export class TransactionRecovery {
 /** Returns how long to leave an unfinished transaction alone. The random part makes it likely that one node resolves it. */
 export function abandonedDelayMs(random: Random): number {
   return abandonedAfterMs + (random.uint32() / 2 ** 32) * jitterMs;
-}
-
-/** Returns the id of a register's oldest transaction. A commit record is older than a lock on the same register. */
-function oldestTransactionOf({ commitRecord, lock }: TransactionState): string {
-  return (commitRecord ?? lock)?.transaction ?? "";
 }

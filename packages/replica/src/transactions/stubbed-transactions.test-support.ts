@@ -12,6 +12,7 @@ export function createLockingTransactions(
     proposer: { ...proposer, checkOverload: () => undefined },
     currentConfiguration: { configuration: undefined },
     host: { records: { unfinishedKeyCount: 0 } },
+    index: { openWindow: () => ({ close: () => {} }), count: () => 0 },
     cachedRegisterOf: () => undefined,
     registerOf: () => Promise.resolve(undefined),
     read: () => Promise.resolve(undefined),

@@ -153,17 +153,11 @@ export class Transactions {
   /** Called when the local store has durably written a register. */
   onWritten(key: string, register: Register | undefined): void {
     this.#lockResolver.onWritten(key, register);
-    this.#recovery.track(key, register);
   }
 
   /** Called when the local store is asked to accept a transaction. */
   onProposed(): void {
     this.#sweep.start();
-  }
-
-  /** Called for each register that a scan of the local store finds. */
-  onScanned(key: string, register: Register): void {
-    this.#recovery.track(key, register);
   }
 
   /** The number of registers in the local store that belong to an unfinished transaction. */

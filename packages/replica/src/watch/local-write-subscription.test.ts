@@ -1,3 +1,4 @@
+import type { Register } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
@@ -10,9 +11,12 @@ it("a subscriber to local writes is notified that a key's metadata tag was remov
     { prefix: "time/", key: "users", taggedPrefix: "machine/", stored: (_, current) => void tags.push(current?.tag) },
     ballot.proposer,
   );
+  let previous: Register | undefined;
   const write = (fields: Partial<Envelope>) => {
     const value = encodeEnvelope({ ...emptyEnvelope, ballot, version: 1, payload: Uint8Array.of(1), ...fields });
-    written("machine/1", { promised: ballot, accepted: ballot, value });
+    const register = { promised: ballot, accepted: ballot, value };
+    written("machine/1", register, previous);
+    previous = register;
   };
   write({ tag: "pending work" });
   write({ transactionState: { lock: { transaction: "t", primaryKey: "a", attempt: 0 }, commitRecord: undefined } });

@@ -10,23 +10,26 @@ import { tryDecodeContent, isLocked } from "./contents.ts";
 export function subscribeToLocalWrites(
   subscription: WriteSubscription | undefined,
   process: ProposerId,
-): (key: string, register: Register | undefined) => void {
+): (key: string, register: Register | undefined, previous?: Register) => void {
   if (subscription === undefined) return () => {};
   const { prefix, key: exactKey, taggedPrefix, selects } = subscription;
-  const tagged = new Set<string>();
-  const isSubscribed = (key: string, value: Uint8Array | undefined): boolean => {
+  /** The locked keys under `taggedPrefix` whose tag was removed, which has not been reported yet. */
+  const unreported = new Set<string>();
+  const isTaggable = (key: string): boolean => taggedPrefix !== undefined && key.startsWith(taggedPrefix);
+  const isSubscribed = (key: string, register: Register | undefined, previous: Register | undefined): boolean => {
     if (key.startsWith(prefix) || key === exactKey) return true;
-    const isTagged = value !== undefined && hasTag(value);
-    if (taggedPrefix === undefined || !key.startsWith(taggedPrefix)) return selects?.(key, isTagged) === true;
-    if (isTagged) tagged.add(key);
-    return tagged.has(key);
+    if (!isTaggable(key)) return selects?.(key, isTagged(register)) === true;
+    return unreported.delete(key) || isTagged(register) || isTagged(previous);
   };
-  return (key, register) => {
-    if (!isSubscribed(key, register?.value)) return;
+  return (key, register, previous) => {
+    if (!isSubscribed(key, register, previous)) return;
     const content = register?.value && tryDecodeContent(register.value);
-    if (isLocked(content)) return;
-    // A key stays subscribed until the removal of its metadata tag has been reported.
-    if (content?.tag === undefined) tagged.delete(key);
-    subscription.stored(key, content && currentOf(content), register?.accepted.proposer === process);
+    if (!isLocked(content))
+      subscription.stored(key, content && currentOf(content), register?.accepted.proposer === process);
+    else if (isTaggable(key) && !isTagged(register) && !key.startsWith(prefix)) unreported.add(key);
   };
+}
+
+function isTagged(register: Register | undefined): boolean {
+  return register?.value !== undefined && hasTag(register.value);
 }

@@ -82,6 +82,15 @@ export function decodeRegisterOrThrow(directory: string, codec: RecordCodec, key
   }
 }
 
+/** Decodes the value of an index record. Throws a {@link StoreError} that names it. */
+export function decodeIndexRecordOrThrow(directory: string, codec: RecordCodec, key: Buffer, record: Buffer): string {
+  try {
+    return codec.decodeIndexRecord(key, record);
+  } catch (error) {
+    throw toRecordError(directory, `index record ${JSON.stringify(decodeTextKey(key))}`, error);
+  }
+}
+
 /** Decodes the format record. Throws a {@link StoreError} that names it. */
 export function decodeFormatOrThrow(directory: string, record: Buffer): FormatRecord {
   return decodeOrThrow(directory, "the format record", () => decodeFormat(record));
@@ -144,7 +153,7 @@ async function assertEmptyIfUnformatted(database: Database, directory: string): 
   const [first] = await database.keys({ limit: 1 }).all();
   if (first === undefined) return;
   const kind = first[0];
-  const isOurs = kind === kinds.ring || kind === kinds.meta || kind === kinds.register;
+  const isOurs = kind === kinds.ring || kind === kinds.meta || kind === kinds.register || kind === kinds.index;
   const problem: StoreProblem = isOurs
     ? { code: "INCOMPLETE", what: "The format record is missing, but other records exist", item: "the format record" }
     : { code: "FOREIGN", what: "The directory contains another program's database" };

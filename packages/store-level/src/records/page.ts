@@ -65,6 +65,39 @@ export async function readPage(
   }
 }
 
+/**
+ * Two permanent records enclose the index. A LevelDB iterator steps over deleted keys until it finds a live one, even
+ * outside its range, so reads at the end of the registers or of the database would pay for every deleted index record.
+ */
+export const indexGuards: readonly [Buffer, Buffer] = [Buffer.of(kinds.index), Buffer.of(kinds.index + 1)];
+
+/** Returns the key range of the index records in [`from`, `end`). */
+export function indexRange(from: string, end: string | undefined): PageRange {
+  const lt = end === undefined ? indexGuards[1] : encodeTextKey(kinds.index, end);
+  return from === "" ? { gt: indexGuards[0], lt } : { gte: encodeTextKey(kinds.index, from), lt };
+}
+
+/** Reads the first `entriesMax` keys and records of a range. */
+export async function readFirstRecords(
+  database: Database,
+  range: PageRange,
+  entriesMax: number,
+): Promise<readonly (readonly [Buffer, Buffer])[]> {
+  const found: [Buffer, Buffer][] = [];
+  const iterator = database.iterator({ ...range, highWaterMarkBytes: readAheadBytes });
+  try {
+    while (found.length < entriesMax) {
+      const chunk = await iterator.nextv(Math.min(readAheadEntries, entriesMax - found.length));
+      if (chunk.length === 0) return found;
+      found.push(...chunk);
+    }
+    await assertNothingSkipped(iterator, range);
+    return found;
+  } finally {
+    await iterator.close();
+  }
+}
+
 /** Returns the last register keys in the range from `from` up to but excluding `end`, in descending order. */
 export async function readLastKeys(
   database: Database,

@@ -13,6 +13,7 @@ export const kinds = {
   ring: 0xb1,
   meta: 0xb2,
   register: 0xb3,
+  index: 0xb4,
 } as const;
 
 /** The number of recent batches whose sequence numbers are kept, to detect a dropped batch on open (R19). */
@@ -155,6 +156,16 @@ export class RecordCodec {
 
   decodeMeta(key: Buffer, record: Buffer): Uint8Array {
     return toPlainBytes(verifyChecksum(record, crc32(key, this.#seed)).rest());
+  }
+
+  encodeIndexRecord(key: Buffer, value: string): Buffer {
+    const record = allocateRecord(Buffer.byteLength(value));
+    record.write(value, 1);
+    return writeChecksum(key, record, this.#seed);
+  }
+
+  decodeIndexRecord(key: Buffer, record: Buffer): string {
+    return verifyChecksum(record, crc32(key, this.#seed)).rest().toString("utf8");
   }
 
   encodeRegister(key: Buffer, { promised, accepted, value }: Register): Buffer {

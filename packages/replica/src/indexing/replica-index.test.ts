@@ -1,0 +1,251 @@
+import { afterEach, describe, expect, it } from "vitest";
+import type { IndexItem, IndexQuery, Indexer } from "../api/local-index.ts";
+import type { AcceptorStore, FreeSpace, StoreBatch } from "../api/ports.ts";
+import { decodeText } from "../encoding/text.ts";
+import { type MemoryDisk, createMemoryStore } from "../memory/store.ts";
+import { reconfigure } from "../test-support/cluster.test-support.ts";
+import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+import { findIndexMismatch } from "./verify.ts";
+
+let cluster: VirtualCluster;
+afterEach(() => cluster.close());
+
+const queue = "q";
+
+/** The settings of the stores, which a test may change, and what they have observed. */
+class Stores {
+  hasIndex = true;
+  room: FreeSpace = "ample";
+  /** The time between reading a page of registers and returning it. */
+  listMs = 0;
+  listed = 0;
+  onWritten: (batch: StoreBatch) => void = () => {};
+
+  readonly wrap = (store: AcceptorStore): AcceptorStore => ({
+    open: () => store.open(),
+    get: (keys) => store.get(keys),
+    list: async (...query) => {
+      const page = await store.list(...query);
+      this.listed += page.entries.length;
+      if (this.listMs > 0) await cluster.pause(this.listMs);
+      return page;
+    },
+    write: (batch) => store.write(batch).finally(() => this.onWritten(batch)),
+    room: () => this.room,
+    erase: () => store.erase(),
+    close: () => store.close(),
+    ...(this.hasIndex && { listIndex: store.listIndex!.bind(store), getIndex: store.getIndex!.bind(store) }),
+  });
+}
+
+/** Starts nodes in which the value of each key under `w/` lists its own index entries. */
+async function start({ hasIndex = true, names = ["a"] } = {}) {
+  const stores = Object.assign(new Stores(), { hasIndex });
+  const time = { nowMs: 0 };
+  const indexer = {
+    version: "1",
+    selects: (key) => key.startsWith("w/"),
+    itemsOf: (_, { payload }) => JSON.parse(decodeText(payload)) as IndexItem[],
+    startupQueues: ["startup"],
+    countdowns: {
+      dueOf: (_, { ttlMs }) => time.nowMs + ttlMs,
+      stamp: () => String(time.nowMs),
+      resume: (stamp) => void (time.nowMs = Number(stamp ?? 0)),
+    },
+  } satisfies Indexer;
+  const reported = new Map<string, number | undefined>();
+  const stored = (key: string, current?: { version: number }) => void reported.set(key, current?.version);
+  const attention = { prefix: "w/", indexer: indexer as Indexer | undefined, stored };
+  const limits = { pageEntriesMax: 4, windowEntriesMax: 1, settleMs: 100 };
+  cluster = await startVirtualCluster(names, 1, { attention, limits, store: stores.wrap });
+  const node = cluster.node("a");
+  const index = () => node.replica.index!;
+  const put = (key: string | number, ...items: IndexItem[]) => cluster.put(node, `w/${key}`, JSON.stringify(items));
+  const fill = (length: number) => Promise.all(Array.from({ length }, (_, at) => put(10 + at, { queue, order: at })));
+  const ready = () => index().whenReady(cluster.now() + 10_000);
+  const page = (query: Partial<IndexQuery> = {}) => ready().then(() => index().page({ queue, entriesMax: 99, ...query }));
+  const restart = async (disk = node.disk) => {
+    node.crash();
+    node.disk = disk;
+    stores.listed = 0;
+    reported.clear();
+    await node.restart();
+  };
+  const verify = async (disk = node.disk) => {
+    const store = createMemoryStore(disk.clone());
+    const { meta } = await store.open();
+    const [{ entries }, records] = [await store.list(undefined, 1e6, 1e9), await store.listIndex!("", undefined, 1e6)];
+    expect(findIndexMismatch({ meta, registers: entries, records }, indexer)).toBeUndefined();
+  };
+  return { stores, time, indexer, attention, reported, node, index, put, fill, ready, page, restart, verify };
+}
+
+describe.each([true, false])("the index, on a store with index records: %s", (hasIndex) => {
+  it("follows writes and deletions, and has the same entries after a restart", async () => {
+    const { node, index, put, page, restart, verify } = await start({ hasIndex });
+    await put("a", { queue, order: 1 }, { queue: "q2" });
+    await put("b", { queue, order: 36, data: "old" });
+    await put("c", { queue });
+    await put("a", { queue, order: 1e12 }, { queue, order: 35, weight: 5 });
+    await put("b", { queue, order: 36, data: "new" });
+    await cluster.remove(node, "w/c");
+    await cluster.put(node, "w/d", "the indexer throws");
+    const entries = await page();
+    expect(entries.map(({ key, data }) => key + data)).toEqual(["w/a", "w/bnew", "w/a"]);
+    await restart();
+    expect([await page(), index().count(queue), index().queues("q")]).toEqual([entries, 7, [queue]]);
+    expect((await index().load(["w/a", "w/c"])).map((current) => current?.version)).toEqual([2, undefined]);
+    await verify();
+  });
+
+  it("sorts and skips groups and ids that contain its separators", async () => {
+    const { put, page } = await start({ hasIndex });
+    const names = ["", "\0", "\u0001", "\u0001\u0002", "a", "a\0", "\ufffd", "\u{10000}"];
+    const items = names.flatMap((group) => names.map((id) => ({ queue, group, id })));
+    await put("\0", ...items.toReversed(), { queue, group: "\ud800" });
+    const all = await page();
+    expect(all).toMatchObject(items);
+    for (const [at, after] of all.entries()) expect(await page({ after })).toEqual(all.slice(at + 1));
+    expect(await page({ group: "a" })).toEqual(all.slice(32, 40));
+    expect(await page({ after: { group: "a" } })).toEqual(all.slice(40));
+  });
+
+  it("restarts a countdown only for a new renewal", async () => {
+    const { time, index, put, page, verify } = await start({ hasIndex });
+    const orders: number[] = [];
+    for (const renewal of ["1", "1", "2"]) {
+      time.nowMs += 100;
+      await put("a", { queue, countdown: { ttlMs: 5, renewal }, data: `${time.nowMs}` });
+      orders.push(...(await page()).map(({ order }) => order));
+    }
+    expect([orders, await index().dueOf("w/a")]).toEqual([[105, 105, 305], { order: 305, renewal: "2" }]);
+    await put("a");
+    expect([await page(), await index().dueOf("w/a")]).toEqual([[], undefined]);
+    await verify();
+  });
+
+  it("includes the writes that a page of the build has missed", async () => {
+    const { stores, indexer, index, put, fill, page, restart, verify } = await start({ hasIndex });
+    await fill(20);
+    [indexer.version, stores.listMs] = ["2", 50];
+    await restart();
+    await cluster.until("a page has been read", () => stores.listed > 0);
+    await Promise.all([put(10), put(105, { queue, order: 50 }), put(29)]);
+    await cluster.until("a page has been indexed", () => index().status.registersDone > 0);
+    await expect(index().page({ queue, entriesMax: 1 })).rejects.toThrow("indexing its store (4 of 22 registers)");
+    await expect(index().whenReady(cluster.now() + 1)).rejects.toMatchObject({ reason: "NOT_READY" });
+    const orders = (await page()).map(({ order }) => order);
+    expect([orders[0], ...orders.slice(-2), index().count(queue)]).toEqual([1, 18, 50, 19]);
+    await verify();
+  });
+});
+
+describe("the stored index", () => {
+  it("adds nothing to the batch of a plain put", async () => {
+    const { stores, node } = await start();
+    await cluster.put(node, "first", "x");
+    const batches: StoreBatch[] = [];
+    stores.onWritten = (batch) => batches.push(batch);
+    for (const key of ["first", "second"]) await cluster.put(node, key, "y");
+    expect(batches.map(({ index = [], meta }) => [...index, ...meta])).toEqual([[], []]);
+  });
+
+  it("is ready without a scan after a restart, which reports the startup queues and resumes the clock", async () => {
+    const { stores, time, reported, put, fill, ready, restart } = await start();
+    await fill(10);
+    time.nowMs = 70;
+    await put("lease", { queue: "startup", countdown: { ttlMs: 5, renewal: "1" } });
+    time.nowMs = 0;
+    await restart();
+    await ready();
+    expect([stores.listed, [...reported.keys()], time.nowMs]).toEqual([0, ["w/lease"], 70]);
+  });
+
+  it("is rebuilt after a process without an index has written to the store", async () => {
+    const { stores, put, fill, page, restart, verify } = await start();
+    await fill(2);
+    stores.hasIndex = false;
+    await restart();
+    await Promise.all([put(10), put("new", { queue, order: 9 })]);
+    stores.hasIndex = true;
+    await restart();
+    expect((await page()).map(({ key }) => key)).toEqual(["w/11", "w/new"]);
+    await verify();
+  });
+
+  it("loses no entry if the process is killed after any batch of a build", async () => {
+    const { stores, indexer, node, index, put, fill, ready, page, restart, verify } = await start();
+    await fill(12);
+    await Promise.all(Array.from({ length: 12 }, (_, at) => put(`0${at}`)));
+    const disks: MemoryDisk[] = [];
+    stores.onWritten = () => disks.push(node.disk.clone());
+    [indexer.version, stores.listMs] = ["2", 50];
+    await restart();
+    // The first page has no entries, so its progress is not saved until this write.
+    await cluster.until("a page has been indexed", () => index().status.registersDone > 0);
+    await put("00", { queue: "other" });
+    await ready();
+    const listed: number[] = [];
+    for (const disk of disks.splice(0)) {
+      await verify(disk);
+      await restart(disk);
+      expect([(await page()).length, index().count(queue)]).toEqual([12, 12]);
+      await verify();
+      listed.push(stores.listed);
+    }
+    expect([...new Set(listed)]).toEqual([25, 21, 9, 5, 1, 0]);
+  });
+
+  it("is not built while the disk has no space", async () => {
+    const { stores, indexer, node, fill, page, restart } = await start();
+    await fill(5);
+    [indexer.version, stores.room] = ["2", "none"];
+    await restart();
+    const { durableSequence } = node.replica.status();
+    await cluster.pause(1_000);
+    expect(node.replica.status()).toMatchObject({ durableSequence, index: { isReady: false } });
+    stores.room = "low";
+    expect(await page()).toHaveLength(5);
+  });
+
+  it("empties a window when the store is erased, and fills it from the copies when the node rejoins", async () => {
+    const { node, index, put, verify } = await start({ names: ["a", "b"] });
+    const events: string[] = [];
+    index().openWindow({ queue, onEnter: () => events.push("enter"), onLeave: () => events.push("leave") });
+    await put("a", { queue });
+    const other = cluster.node("b");
+    await reconfigure(other, [other]);
+    await cluster.until("the store is retired", () => node.replica.status().stage.kind === "retired");
+    await node.replica.reformat();
+    await reconfigure(other, [other, node]);
+    expect([events, index().count(queue)]).toEqual([["enter", "leave", "enter"], 1]);
+    await verify();
+  });
+
+  it("serves pending work while more tombstones than fit in memory wait for a voter, and collects them later", async () => {
+    const { node, put, fill, page, restart } = await start({ names: ["a", "b", "c"] });
+    await fill(40);
+    cluster.node("c").crash();
+    await Promise.all((await page()).map(({ key }) => cluster.remove(node, key)));
+    await put("work", { queue });
+    await restart();
+    expect(node.replica.status()).toMatchObject({ index: { isReady: true }, collection: { waiting: 40 } });
+    expect(await page()).toMatchObject([{ key: "w/work" }]);
+    await cluster.node("c").restart();
+    await cluster.until("all are collected", () => node.replica.status().registers === 2);
+  });
+});
+
+it("a subscription without an indexer finds its keys at startup, even one that is written while its page is being read", async () => {
+  const { stores, attention, reported, put, fill, ready, restart } = await start();
+  await fill(6);
+  attention.indexer = undefined;
+  await restart();
+  await ready();
+  stores.listMs = 50;
+  await restart();
+  await cluster.until("a page has been read", () => stores.listed > 0);
+  await put(10);
+  await ready();
+  expect([...reported.values()]).toEqual([2, 1, 1, 1, 1, 1]);
+});

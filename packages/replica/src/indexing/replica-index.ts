@@ -1,0 +1,207 @@
+import { MultiMap, waitForCallback } from "@quorate/primitives";
+import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
+import type { Current } from "../api/change.ts";
+import { type OperationError, notAppliedError } from "../api/error.ts";
+import type {
+  IndexChange,
+  IndexEntry,
+  IndexQuery,
+  IndexStatus,
+  IndexWindow,
+  IndexWindowOptions,
+  LocalIndex,
+  StoredCountdown,
+} from "../api/local-index.ts";
+import type { ReplicaOptions } from "../api/replica.ts";
+import { compareKeys } from "../encoding/keys.ts";
+import { buildIndex } from "./build.ts";
+import { countdownKeyOf, decodeCountdown } from "./draft.ts";
+import { indexedContentOf } from "./items.ts";
+import { spanOf, startOf } from "./positions.ts";
+import { RangeReader } from "./range-reader.ts";
+import { type StartupReportOptions, reportQueue, reportStore } from "./startup-report.ts";
+import type { StoredIndex } from "./stored-index.ts";
+import { QueueWindow } from "./window.ts";
+
+/** The parts that are recreated when the store is reformatted. */
+export interface IndexSource extends Pick<StartupReportOptions, "onFound"> {
+  readonly stored: StoredIndex;
+  readonly host: Pick<AcceptorHost, "runInBatch" | "registers" | "cachedRegisterOf">;
+  readonly onFatal: (error: unknown) => void;
+}
+
+interface Attached extends IndexSource {
+  readonly reader: RangeReader;
+  isComplete: boolean;
+  isReady: boolean;
+}
+
+type ReplicaIndexOptions = Pick<ReplicaOptions, "store" | "clock" | "limits" | "attention">;
+
+const defaultWindowEntriesMax = 4_096;
+
+/** The readers' side of the index. Its windows and subscriptions outlive a reformat of the store. */
+export class ReplicaIndex implements LocalIndex {
+  readonly windowEntriesMax: number;
+  readonly #options: ReplicaIndexOptions;
+  readonly #windows = new MultiMap<string, QueueWindow>();
+  readonly #listeners = new Set<(change: IndexChange) => void>();
+  readonly #waiters = new Set<() => void>();
+  #source: Attached | undefined;
+
+  constructor(options: ReplicaIndexOptions) {
+    this.#options = options;
+    this.windowEntriesMax = requirePositive(
+      "windowEntriesMax",
+      options.limits.windowEntriesMax ?? defaultWindowEntriesMax,
+    );
+  }
+
+  /** Starts serving the index of a store that has just been opened, and builds what is missing. */
+  attach(parts: IndexSource): void {
+    const isComplete = parts.stored.build.phase === "complete";
+    const source = { ...parts, reader: new RangeReader(parts.stored), isComplete, isReady: false };
+    this.#source = source;
+    for (const window of this.#allWindows()) window.clear();
+    this.#prepare(source).catch(source.onFatal);
+  }
+
+  /** Stops all reads, because the store is about to be closed or erased. */
+  detach(): void {
+    this.#source = undefined;
+    for (const window of this.#allWindows()) window.suspend();
+    for (const wake of this.#waiters) wake();
+  }
+
+  /** Must be called with the changes of every durable batch. */
+  onChanges(changes: readonly IndexChange[]): void {
+    // A read that a callback starts must see the whole batch.
+    for (const { kind, entry } of changes) if (kind === "added") this.#source?.reader.onAdded(entry);
+    for (const change of changes) {
+      for (const window of this.#windows.get(change.entry.queue)) window.onChange(change);
+      for (const listener of this.#listeners) listener(change);
+    }
+  }
+
+  get status(): IndexStatus {
+    const build = this.#source?.stored.build;
+    const registersTotal = this.#source?.host.registers ?? 0;
+    const done = build?.phase === "building" ? build.done : 0;
+    const registersDone = build?.phase === "complete" ? registersTotal : Math.min(done, registersTotal);
+    return { isReady: this.#source?.isReady ?? false, registersDone, registersTotal };
+  }
+
+  async whenReady(deadline: number): Promise<void> {
+    const { clock } = this.#options;
+    if (this.#source?.isReady === false) {
+      await waitForCallback<void>(clock, deadline - clock.now(), (wake) => {
+        this.#waiters.add(wake);
+        return () => this.#waiters.delete(wake);
+      });
+    }
+    if (!this.status.isReady) throw this.#notReadyError();
+  }
+
+  count(queue: string): number {
+    return this.#source?.stored.counts.get(queue.toWellFormed()) ?? 0;
+  }
+
+  queues(prefix: string): readonly string[] {
+    const names = [...(this.#source?.stored.counts.keys() ?? [])];
+    return names.filter((queue) => queue.startsWith(prefix) && this.count(queue) > 0).toSorted(compareKeys);
+  }
+
+  async page(query: IndexQuery): Promise<readonly IndexEntry[]> {
+    const entriesMax = requirePositive("entriesMax", query.entriesMax);
+    if (this.#source?.isComplete !== true) throw this.#notReadyError();
+    const span = { from: startOf(query), end: spanOf(query).end };
+    return await this.#read(({ reader }) => reader.read(query, span, entriesMax));
+  }
+
+  load(keys: readonly string[]): Promise<readonly (Current | undefined)[]> {
+    return this.#read(({ host, stored }) =>
+      stored.observeWrites(async (written) => {
+        const found = new Map(keys.map((key) => [key, host.cachedRegisterOf(key)]));
+        const missing = keys.filter((key) => found.get(key) === undefined && key.isWellFormed());
+        const loaded = missing.length === 0 ? [] : await this.#options.store.get(missing);
+        missing.forEach((key, at) => found.set(key, loaded[at]));
+        return keys.map((key) => indexedContentOf((written.has(key) ? written : found).get(key)));
+      }),
+    );
+  }
+
+  dueOf(key: string): Promise<StoredCountdown | undefined> {
+    return this.#read(async ({ stored, isComplete }) => {
+      if (!isComplete || !key.isWellFormed()) return undefined;
+      return decodeCountdown((await stored.records.getIndex([countdownKeyOf(key)]))[0]);
+    });
+  }
+
+  subscribe(prefix: string, listener: (change: IndexChange) => void): () => void {
+    const filter = (change: IndexChange): void => {
+      if (change.entry.queue.startsWith(prefix)) listener(change);
+    };
+    this.#listeners.add(filter);
+    return () => this.#listeners.delete(filter);
+  }
+
+  openWindow(options: IndexWindowOptions): IndexWindow {
+    const queue = options.queue.toWellFormed();
+    const window: QueueWindow = new QueueWindow({
+      ...options,
+      entriesMax: requirePositive("entriesMax", options.entriesMax ?? this.windowEntriesMax),
+      clock: this.#options.clock,
+      // A read fails only if the replica has stopped. The window is then suspended, and ignores the result.
+      read: (span, entriesMax) => this.#read(({ reader }) => reader.read(options, span, entriesMax)).catch(() => []),
+      onError: (error) => this.#source?.onFatal(error),
+      onClose: () => this.#windows.delete(queue, window),
+    });
+    this.#windows.add(queue, window);
+    if (this.status.isReady) window.start();
+    return window;
+  }
+
+  async #prepare(source: Attached): Promise<void> {
+    const { store, clock, limits, attention } = this.#options;
+    const options = { ...source, store, clock, limits, isStopped: () => this.#source !== source };
+    if (!source.isComplete) await buildIndex(options);
+    source.isComplete = true;
+    if (attention !== undefined && attention.indexer === undefined && source.host.registers > 0)
+      await reportStore(options);
+    for (const queue of attention?.indexer?.startupQueues ?? []) {
+      if (this.count(queue) > 0) await reportQueue(options, queue);
+    }
+    if (options.isStopped()) return;
+    source.isReady = true;
+    for (const window of this.#allWindows()) window.start();
+    for (const wake of this.#waiters) wake();
+  }
+
+  /** An unreadable record is fatal (R19). */
+  async #read<Result>(task: (source: Attached) => Promise<Result>): Promise<Result> {
+    const source = this.#source;
+    if (source === undefined) throw this.#notReadyError();
+    try {
+      return await task(source);
+    } catch (error) {
+      source.onFatal(error);
+      throw this.#notReadyError();
+    }
+  }
+
+  #allWindows(): readonly QueueWindow[] {
+    return [...this.#windows].flatMap(([, windows]) => [...windows]);
+  }
+
+  #notReadyError(): OperationError {
+    if (this.#source === undefined) return notAppliedError("NOT_READY", "this node is stopping");
+    const { registersDone, registersTotal } = this.status;
+    const progress = `${registersDone} of ${registersTotal} registers`;
+    return notAppliedError("NOT_READY", `this node is indexing its store (${progress}); retry, or use another member`);
+  }
+}
+
+function requirePositive(name: string, value: number): number {
+  if (Number.isSafeInteger(value) && value > 0) return value;
+  throw new RangeError(`${name} must be a positive integer, got ${value}`);
+}

@@ -1,0 +1,181 @@
+import { type ProposerId, type Register, sameBallot } from "@quorate/synod";
+import type { BatchIndexer, PendingBatch } from "../acceptor/pending-batch.ts";
+import type { IndexChange, Indexer } from "../api/local-index.ts";
+import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
+import { MemoryIndexRecords } from "../memory/index-records.ts";
+import { IndexDraft, type ItemsChange, countdownKeyOf, hasCountdown } from "./draft.ts";
+import { itemsOfRegister } from "./items.ts";
+import { spanOf } from "./positions.ts";
+import {
+  type BuildState,
+  type IndexState,
+  type IndexingStore,
+  encodeBuildMeta,
+  encodeCountMeta,
+  encodeStampMeta,
+  isCovered,
+  storesIndex,
+} from "./state.ts";
+
+export interface StoredIndexOptions {
+  readonly store: AcceptorStore;
+  readonly state: IndexState;
+  readonly indexer: Indexer | undefined;
+  readonly process: ProposerId;
+  readonly onChanges: (changes: readonly IndexChange[]) => void;
+}
+
+/** Registers by key. A removed one maps to undefined. */
+export type Registers = ReadonlyMap<string, Register | undefined>;
+
+/** One step of a build. */
+export interface BuildStep {
+  readonly next: BuildState;
+  /** The durable registers that the index covers from now on. */
+  readonly registers?: Registers;
+  readonly outdatedRecords?: readonly string[];
+  /** Whether to save the progress even if no record changes. */
+  readonly isCheckpoint: boolean;
+}
+
+/** An empty queue keeps its records unless there are more queues than this, because most fill again soon. */
+const retainedQueuesMax = 1024;
+
+/** Keeps the index of one store equal to the entries of its registers, batch by batch (R46). */
+export class StoredIndex implements BatchIndexer {
+  /** The durable records. They are in memory if the store cannot hold them. */
+  readonly records: IndexingStore | MemoryIndexRecords;
+  readonly #options: StoredIndexOptions;
+  readonly #counts: Map<string, number>;
+  /** The counts that the current batch changes. Undefined removes the queue. */
+  readonly #newCounts = new Map<string, number | undefined>();
+  readonly #observers = new Set<Map<string, Register | undefined>>();
+  #draft: IndexDraft | undefined;
+  #build: BuildState;
+  #savedBuild: BuildState;
+
+  constructor(options: StoredIndexOptions) {
+    const { store, state, indexer } = options;
+    this.#options = options;
+    this.records = storesIndex(store) ? store : new MemoryIndexRecords();
+    this.#counts = new Map(state.counts);
+    this.#build = state.build;
+    this.#savedBuild = state.build;
+    indexer?.countdowns?.resume(state.stamp);
+  }
+
+  /** The state of the build, including the current batch. */
+  get build(): BuildState {
+    return this.#build;
+  }
+
+  /** The durable count of each queue. */
+  get counts(): ReadonlyMap<string, number> {
+    return this.#counts;
+  }
+
+  /** Runs a task that reads the store. `written` collects the registers that become durable meanwhile. */
+  async observeWrites<Result>(task: (written: Registers) => Promise<Result>): Promise<Result> {
+    const written = new Map<string, Register | undefined>();
+    this.#observers.add(written);
+    try {
+      return await task(written);
+    } finally {
+      this.#observers.delete(written);
+    }
+  }
+
+  /** Adds a step of the build to a batch. The batch's own writes are indexed after it. */
+  advance(pending: PendingBatch, { next, registers, outdatedRecords = [], isCheckpoint }: BuildStep): void {
+    const { indexer, state } = this.#options;
+    const draft = this.#openDraft();
+    for (const key of outdatedRecords) draft.records.set(key, undefined);
+    for (const [key, register] of registers ?? []) {
+      const after = itemsOfRegister(indexer, key, register);
+      if (after.length > 0) draft.add({ key, before: [], after, isOwn: false });
+    }
+    this.#build = next;
+    const needsWrite = !(this.records instanceof MemoryIndexRecords) && (isCheckpoint || draft.records.size > 0);
+    if (needsWrite) pending.putMeta(encodeBuildMeta(state.version, next));
+    // An empty batch is neither extended nor written.
+    else this.#updateCounts(draft);
+    pending.whenDurable(() => this.#publish());
+  }
+
+  extend(batch: StoreBatch, replaced: Registers): StoreBatch | Promise<StoreBatch> {
+    const { indexer, process } = this.#options;
+    const countdowns: ItemsChange[] = [];
+    for (const [key, register] of batch.registers) {
+      const previous = replaced.get(key);
+      if (!isCovered(this.#build, key) || hasSameValue(previous, register)) continue;
+      const before = itemsOfRegister(indexer, key, previous);
+      const after = itemsOfRegister(indexer, key, register);
+      if (before.length === 0 && after.length === 0) continue;
+      const change = { key, before, after, isOwn: register?.accepted.proposer === process };
+      if (before.some(hasCountdown)) countdowns.push(change);
+      else this.#openDraft().add(change);
+    }
+    return countdowns.length === 0 ? this.#addDraftTo(batch) : this.#extendWithCountdowns(batch, countdowns);
+  }
+
+  onDurable(written: Registers): void {
+    for (const observer of this.#observers) for (const [key, register] of written) observer.set(key, register);
+    this.#publish();
+  }
+
+  async #extendWithCountdowns(batch: StoreBatch, changes: readonly ItemsChange[]): Promise<StoreBatch> {
+    const records = await this.records.getIndex(changes.map(({ key }) => countdownKeyOf(key)));
+    changes.forEach((change, at) => this.#openDraft().add(change, records[at]));
+    return this.#addDraftTo(batch);
+  }
+
+  #openDraft(): IndexDraft {
+    this.#draft ??= new IndexDraft(this.#options.indexer?.countdowns);
+    return this.#draft;
+  }
+
+  #addDraftTo(batch: StoreBatch): StoreBatch {
+    const { indexer, state } = this.#options;
+    const draft = this.#draft;
+    if (draft === undefined) return batch;
+    this.#updateCounts(draft);
+    if (this.records instanceof MemoryIndexRecords) return batch;
+    const meta = new Map(batch.meta);
+    for (const [queue, count] of this.#newCounts) {
+      meta.set(...encodeCountMeta(queue, count));
+      // A record after the queue ends every read of it. LevelDB would step over the next queue's deleted entries.
+      if (count === undefined || !this.#counts.has(queue))
+        draft.records.set(spanOf({ queue }).end, count === undefined ? undefined : "");
+    }
+    // Otherwise a resumed build would count this batch's entries again.
+    if (this.#savedBuild !== this.#build) meta.set(...encodeBuildMeta(state.version, this.#build));
+    this.#savedBuild = this.#build;
+    if (draft.startsCountdown && indexer?.countdowns) meta.set(...encodeStampMeta(indexer.countdowns.stamp()));
+    return { ...batch, meta: [...meta], index: [...draft.records] };
+  }
+
+  #updateCounts({ growth }: IndexDraft): void {
+    this.#newCounts.clear();
+    for (const [queue, added] of growth) {
+      const count = (this.#counts.get(queue) ?? 0) + added;
+      this.#newCounts.set(queue, count === 0 && this.#counts.size > retainedQueuesMax ? undefined : count);
+    }
+  }
+
+  #publish(): void {
+    const draft = this.#draft;
+    if (draft === undefined) return;
+    this.#draft = undefined;
+    if (this.records instanceof MemoryIndexRecords) this.records.apply([...draft.records]);
+    for (const [queue, count] of this.#newCounts) {
+      if (count === undefined) this.#counts.delete(queue);
+      else this.#counts.set(queue, count);
+    }
+    this.#options.onChanges(draft.changes);
+  }
+}
+
+/** Whether a write changed only the promise of a register that has a value. */
+function hasSameValue(before: Register | undefined, after: Register | undefined): boolean {
+  return after?.value !== undefined && before?.value === after.value && sameBallot(before.accepted, after.accepted);
+}

@@ -1,0 +1,212 @@
+import { BTreeEx } from "sorted-btree/extended/index.js";
+import type { IndexChange, IndexEntry, IndexWindow, IndexWindowOptions } from "../api/local-index.ts";
+import type { Clock } from "../api/ports.ts";
+import { compareKeys } from "../encoding/keys.ts";
+import { isInRange, keyAfter } from "../encoding/ranges.ts";
+import { Timer } from "../peers/timer.ts";
+import { type Span, higherOf, isBelow, lowerOf, spanOf } from "./positions.ts";
+
+export interface WindowOptions extends IndexWindowOptions {
+  readonly entriesMax: number;
+  readonly clock: Clock;
+  readonly read: (span: Span, entriesMax: number) => Promise<readonly IndexEntry[]>;
+  readonly onError: (error: unknown) => void;
+  readonly onClose: () => void;
+}
+
+/** A pass over a span of positions, and the entries that it holds. */
+class Pass {
+  readonly entries = new BTreeEx<string, IndexEntry>(undefined, compareKeys);
+  /** The positions that the pass has yet to read. */
+  unread: Span = { from: "", end: "" };
+  /** During a read, the changes that it may miss. */
+  missed: Map<string, IndexChange> | undefined;
+
+  get isDone(): boolean {
+    return !isBelow(this.unread.from, this.unread.end);
+  }
+}
+
+/** Bounds how long one page blocks the event loop. */
+const pageEntriesMax = 1_000;
+
+/** The maximum delay of a Node.js timer. */
+const timerMsMax = 2 ** 31 - 1;
+
+/**
+ * Implements {@link IndexWindow} with two passes, so that neither kind of entry starves the other. The main pass reads
+ * the range once and follows its changes. The retry pass repeatedly reads the span of the entries that were dropped.
+ */
+export class QueueWindow implements IndexWindow {
+  readonly #options: WindowOptions;
+  readonly #postponed = new Map<string, IndexEntry>();
+  readonly #timer: Timer;
+  #main = new Pass();
+  #retry = new Pass();
+  /** Covers the postponed entries that have left the window since the last retry pass began. */
+  #dropped: (Span & { readonly delayMs: number }) | undefined;
+  #isStarted = false;
+  #isClosed = false;
+
+  constructor(options: WindowOptions) {
+    this.#options = options;
+    this.#timer = new Timer(options.clock, () => {
+      this.#retry.unread = this.#dropped ?? this.#retry.unread;
+      this.#dropped = undefined;
+      this.#refill();
+    });
+  }
+
+  get holdsAll(): boolean {
+    return this.#isStarted && this.#main.isDone && this.#retry.isDone && this.#dropped === undefined;
+  }
+
+  /** Starts reading. The index must be complete. */
+  start(): void {
+    this.#isStarted = true;
+    this.#main.unread = spanOf(this.#options);
+    this.#refill();
+  }
+
+  /** Removes all entries, because the store was erased. */
+  clear(): void {
+    const entries = [...this.#main.entries.values(), ...this.#retry.entries.values(), ...this.#postponed.values()];
+    this.#reset();
+    for (const entry of entries) if (!this.#isClosed) this.#options.onLeave(entry, true);
+  }
+
+  /** Stops reading until the next `start`. */
+  suspend(): void {
+    this.#isStarted = false;
+    this.#timer.cancel();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#reset();
+    this.#options.onClose();
+  }
+
+  /** Must be called for every change of the queue. */
+  onChange(change: IndexChange): void {
+    const { kind, entry, isOwn } = change;
+    const { position } = entry;
+    const { group, onEnter, onLeave } = this.#options;
+    if (!this.#isStarted || (group !== undefined && group.toWellFormed() !== entry.group)) return;
+    this.#main.missed?.set(position, change);
+    this.#retry.missed?.set(position, change);
+    const holder = this.#holderOf(position);
+    const held = holder?.get(position);
+    if (holder === undefined || held === undefined) {
+      if (kind !== "removed") this.#admit(this.#main, entry, isOwn);
+    } else if (kind === "removed") {
+      holder.delete(position);
+      onLeave(held, true);
+      this.#refill();
+    } else if (held.data !== entry.data) {
+      holder.set(position, entry);
+      onEnter(entry, isOwn);
+    }
+  }
+
+  postpone({ position }: Pick<IndexEntry, "position">, delayMs: number): void {
+    const holder = this.#holderOf(position);
+    const entry = holder?.get(position);
+    if (holder === undefined || entry === undefined || holder === this.#postponed) return;
+    holder.delete(position);
+    if (this.#postponed.size < this.#options.entriesMax) this.#postponed.set(position, entry);
+    else this.#drop(entry, delayMs);
+    this.#refill();
+  }
+
+  retryNow(): void {
+    this.#dropped &&= { ...this.#dropped, delayMs: 0 };
+    this.#refill();
+  }
+
+  #drop(entry: IndexEntry, delayMs: number): void {
+    const [from, end] = [entry.position, keyAfter(entry.position)];
+    const known = this.#dropped ?? { from, end, delayMs };
+    this.#dropped = {
+      from: lowerOf(known.from, from),
+      end: higherOf(known.end, end),
+      delayMs: Math.min(known.delayMs, delayMs),
+    };
+    this.#options.onLeave(entry, false);
+  }
+
+  #reset(): void {
+    this.suspend();
+    this.#main = new Pass();
+    this.#retry = new Pass();
+    this.#postponed.clear();
+    this.#dropped = undefined;
+  }
+
+  #holderOf(position: string): Pass["entries"] | Map<string, IndexEntry> | undefined {
+    if (this.#postponed.has(position)) return this.#postponed;
+    if (this.#main.entries.has(position)) return this.#main.entries;
+    return this.#retry.entries.has(position) ? this.#retry.entries : undefined;
+  }
+
+  /** Adds an entry that the pass will not read. A full pass gives up its last entry, and reads it again later. */
+  #admit(pass: Pass, entry: IndexEntry, isOwn: boolean | undefined): void {
+    const { entries, unread } = pass;
+    if (!isBelow(entry.position, unread.from)) return;
+    entries.set(entry.position, entry);
+    if (entries.size > this.#options.entriesMax) {
+      // The retry pass may still hold entries of its previous span, so it gives up the new one.
+      const last = pass === this.#main ? (entries.get(entries.maxKey() as string) as IndexEntry) : entry;
+      entries.delete(last.position);
+      pass.unread = { from: last.position, end: unread.end };
+      if (last === entry) return;
+      this.#options.onLeave(last, false);
+    }
+    if (this.#isStarted) this.#options.onEnter(entry, isOwn);
+  }
+
+  #refill(): void {
+    if (!this.#isStarted) return;
+    const { entriesMax, clock, onError } = this.#options;
+    for (const pass of [this.#main, this.#retry]) {
+      if (pass.missed === undefined && pass.entries.size <= entriesMax / 2 && !pass.isDone)
+        this.#fill(pass).catch(onError);
+    }
+    const delayMs = this.#dropped?.delayMs ?? Infinity;
+    if (delayMs < Infinity && this.#retry.isDone && this.#retry.missed === undefined)
+      this.#timer.fireBy(clock.now() + Math.min(Math.max(1, delayMs), timerMsMax));
+  }
+
+  async #fill(pass: Pass): Promise<void> {
+    const { entriesMax, read } = this.#options;
+    for (let room = entriesMax - pass.entries.size; room > 0 && !pass.isDone; room -= pageEntriesMax) {
+      const [{ unread }, wanted] = [pass, Math.min(room, pageEntriesMax)];
+      const missed = new Map<string, IndexChange>();
+      pass.missed = missed;
+      // The extra entry shows where the next page begins, and whether there is one.
+      const page = await read(unread, wanted + 1);
+      if (!this.#isStarted || (pass !== this.#main && pass !== this.#retry)) return;
+      // The pass has overflowed meanwhile, so the page no longer follows its entries.
+      if (pass.unread !== unread) break;
+      const covered = { from: unread.from, end: page[wanted]?.position ?? unread.end };
+      pass.unread = { from: covered.end, end: unread.end };
+      for (const { entry, isOwn } of applyChanges(page, missed, covered)) {
+        if (this.#isStarted && this.#holderOf(entry.position) === undefined) this.#admit(pass, entry, isOwn);
+      }
+    }
+    pass.missed = undefined;
+    this.#refill();
+  }
+}
+
+/** Returns the current entries of a span in order, given a page and the changes since it was requested. */
+function applyChanges(
+  page: readonly IndexEntry[],
+  changes: ReadonlyMap<string, IndexChange>,
+  span: Span,
+): readonly { readonly entry: IndexEntry; readonly isOwn?: boolean }[] {
+  const unchanged = page.filter(({ position }) => !changes.has(position)).map((entry) => ({ entry }));
+  return [...unchanged, ...[...changes.values()].filter(({ kind }) => kind !== "removed")]
+    .filter(({ entry }) => isInRange(entry.position, span))
+    .toSorted((a, b) => compareKeys(a.entry.position, b.entry.position));
+}
