@@ -23,6 +23,11 @@ export function addToChecksum(sum: number, hash: number): number {
   return result >= modulus ? result - modulus : result;
 }
 
+/** Returns the checksum of two disjoint ranges together. */
+export function joinChecksums(first: number, second: number): number {
+  return addToChecksum(addToChecksum(first, second), modulus - emptySum);
+}
+
 /** A hash of a key and its revision. Unlike the accepted ballot, the revision changes only with the content. */
 export function hashKeyAndRevision(key: string, revision: string): number {
   const hash = new Hash();

@@ -4,15 +4,14 @@ import type { Current } from "../api/change.ts";
 import type { KeyRange, ListQuery, Listing } from "../api/listing.ts";
 import { currentOf } from "../encoding/envelope.ts";
 import { compareKeys } from "../encoding/keys.ts";
-import { cursorBefore } from "../encoding/ranges.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import { cursorBefore, keyAfter } from "../encoding/ranges.ts";
 import { decodeOrThrow } from "../proposer/reader.ts";
-import { type PageRequestOptions, type PassRequest, requestQuorumPages } from "./page-requests.ts";
+import { DeletedRuns, type DeletedRunsOptions } from "./deleted-runs.ts";
+import { type PassRequest, requestQuorumPages } from "./page-requests.ts";
 import { PageBuilder, type ListedKey, entrySizeOf } from "./page.ts";
 import { type ScannedKey, type PassResult, mergeQuorumPages } from "./pass.ts";
 
-export interface ListerOptions extends PageRequestOptions {
-  readonly currentConfiguration: CurrentConfiguration;
+export interface ListerOptions extends DeletedRunsOptions {
   readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
   /** Estimates from the local store where the last entries of a range start. Default: the start of the range. */
   readonly estimateTailStart?: (range: KeyRange, entriesMax: number) => Promise<string>;
@@ -57,9 +56,11 @@ export class Lister {
   readonly #options: ListerOptions;
   /** Decoded values from earlier listings. Most keys are unchanged, and the bytes are immutable. */
   readonly #decodedCache = new WeakMap<Uint8Array, ListedKey>();
+  readonly #deletedRuns: DeletedRuns;
 
   constructor(options: ListerOptions) {
     this.#options = options;
+    this.#deletedRuns = new DeletedRuns(options);
   }
 
   /**
@@ -84,9 +85,9 @@ export class Lister {
     { page, deadline, partialResultAtMs, onKey, shouldRead }: PageContext,
   ): Promise<string | undefined> {
     let entriesMin = scanEntriesMin;
-    for (let after = cursorBefore(range.from); ; entriesMin = Math.min(2 * entriesMin, scanEntriesMax)) {
+    for (let after = cursorBefore(range.from); ; ) {
       const entriesMax = Math.max(entriesMin, page.remaining);
-      const { found, upTo } = await this.scanQuorum(range, { after, entriesMax }, deadline);
+      const { found, upTo } = await this.#scanOrSkip(range, { after, entriesMax }, deadline, onKey === undefined);
       for (let index = 0; index < found.length; index += readsMax) {
         for (const keyState of await this.#resolveKeys(found.slice(index, index + readsMax), deadline, shouldRead)) {
           if (!page.add(keyState)) return page.lastKey;
@@ -97,6 +98,7 @@ export class Lister {
       // Return a full page without checking whether more keys follow. The request for the next page finds that out.
       const isDone = page.remaining <= 0 || this.#options.clock.now() > partialResultAtMs;
       if (isDone && compareKeys(upTo, range.from) >= 0) return upTo;
+      if (found.length > 0) entriesMin = Math.min(2 * entriesMin, scanEntriesMax);
       after = upTo;
     }
   }
@@ -109,6 +111,13 @@ export class Lister {
     const { page, partialResultAtMs, onKey } = pageContext;
     const { clock, estimateTailStart = async () => from } = this.#options;
     for (let before = end; ; ) {
+      const run = before === undefined || onKey !== undefined ? undefined : this.#deletedRuns.findBelow(before);
+      if (run !== undefined && (await this.#deletedRuns.confirm(run, pageContext.deadline))) {
+        if (compareKeys(run.from, from) <= 0) return undefined;
+        if (clock.now() > partialResultAtMs) return run.from;
+        before = run.from;
+        continue;
+      }
       const start = await estimateTailStart({ from, end: before }, Math.max(scanEntriesMin, page.remaining));
       const { reached, last } = await this.#readTail({ from: start, end: before }, pageContext);
       for (const keyState of last.toReversed()) {
@@ -128,7 +137,7 @@ export class Lister {
   ): Promise<{ readonly reached: string; readonly last: readonly ListedKey[] }> {
     let [reached, last] = [range.from, [] as ListedKey[]];
     for (let after = cursorBefore(range.from); ; ) {
-      const { found, upTo } = await this.scanQuorum(range, { after, entriesMax: scanEntriesMax }, deadline);
+      const { found, upTo } = await this.#scanOrSkip(range, { after, entriesMax: scanEntriesMax }, deadline, false);
       for (let index = 0; index < found.length; index += readsMax) {
         last.push(...(await this.#resolveKeys(found.slice(index, index + readsMax), deadline, shouldRead)));
       }
@@ -141,6 +150,30 @@ export class Lister {
       if (upTo === undefined) return { reached, last };
       after = upTo;
     }
+  }
+
+  /** Scans a page. With `maySkip`, a known run of tombstones at its start is returned as a page without keys. */
+  async #scanOrSkip(
+    range: KeyRange,
+    request: PassRequest,
+    deadline: number,
+    maySkip: boolean,
+  ): Promise<Omit<PassResult, "stores">> {
+    const from = compareKeys(request.after, range.from) < 0 ? range.from : keyAfter(request.after);
+    const run = maySkip ? this.#deletedRuns.find(from) : undefined;
+    if (run !== undefined && (await this.#deletedRuns.confirm(run, deadline))) {
+      if (range.end !== undefined && compareKeys(range.end, run.end) <= 0) return { found: [], upTo: undefined };
+      const upTo = cursorBefore(run.end);
+      if (compareKeys(upTo, from) >= 0) return { found: [], upTo };
+    }
+    const { epoch } = this.#options.currentConfiguration.context();
+    const pass = await this.scanQuorum(range, request, deadline);
+    this.#deletedRuns.record(
+      pass.found,
+      { from, end: pass.upTo === undefined ? range.end : keyAfter(pass.upTo) },
+      epoch,
+    );
+    return pass;
   }
 
   /**

@@ -3,6 +3,7 @@ import { compareKeys } from "../../encoding/keys.ts";
 import { isInRange, keyAfter } from "../../encoding/ranges.ts";
 import { findFirstIndex } from "../../encoding/search.ts";
 import { addToChecksum, emptySum, hashKeyAndBallot } from "../../encoding/checksum.ts";
+import { type CachedPage, DeletedPages } from "./deleted-pages.ts";
 
 type Entry = readonly [key: string, register: Register];
 
@@ -22,14 +23,6 @@ export interface RangeQuery {
   readonly end: string | undefined;
   readonly entriesMax: number;
   readonly bytesMax: number;
-}
-
-/** Registers with values, in key order, and their checksum. */
-export interface CachedPage {
-  readonly entries: readonly Entry[];
-  readonly sum: number;
-  /** The last key that the page covers, or undefined if it covers the entire requested range. */
-  readonly upTo: string | undefined;
 }
 
 /** A store read in progress, and the concurrent writes that it may miss. */
@@ -57,6 +50,7 @@ const rangeEntriesMax = 8_192;
  * applied by the next listing.
  */
 export class RangeCache {
+  readonly deleted: DeletedPages = new DeletedPages();
   readonly #bytesMax: number;
   readonly #onBytes: (bytes: number) => void;
   /** The cached ranges, sorted and non-overlapping. */
@@ -74,6 +68,7 @@ export class RangeCache {
 
   /** Called after a register was durably written or removed. */
   written(key: string, register: Register | undefined): void {
+    this.deleted.written(key);
     for (const { written } of this.#pendingReads) written.set(key, register);
     if (this.#ranges.length === 0) return;
     if (this.#written.push([key, register]) > queuedWritesMax) this.#clear();

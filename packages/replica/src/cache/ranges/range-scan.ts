@@ -4,8 +4,9 @@ import type { FencedBody } from "../../api/frame.ts";
 import type { AcceptorStore } from "../../api/ports.ts";
 import { compareKeys } from "../../encoding/keys.ts";
 import { isInRange, keyAfter } from "../../encoding/ranges.ts";
-import { addToChecksum, emptySum, hashKeyAndBallot } from "../../encoding/checksum.ts";
-import type { CachedPage, RangeQuery, RangeCache } from "./range-cache.ts";
+import { addToChecksum, emptySum, hashKeyAndBallot, joinChecksums } from "../../encoding/checksum.ts";
+import { type CachedPage, type DeletedPages, isAllDeleted } from "./deleted-pages.ts";
+import type { RangeQuery, RangeCache } from "./range-cache.ts";
 
 type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
 
@@ -24,6 +25,9 @@ type Source = Omit<StoreRanges, "ranges"> & Partial<Pick<StoreRanges, "ranges">>
 /** The number of extra registers that a store may have and still be compared with the requester's page in one step. */
 const extraEntriesMax = 64;
 
+/** Limits the reads with which a store confirms a run of tombstones. */
+const confirmation = { readsMax: 256, entriesMax: 256 };
+
 /** Returns a store's accepted values for a listing (R21), including those of all requests processed before it. */
 export async function scanRange(
   { after = "", end, entriesMax = 1, sum: requesterSum, values }: ScanBody,
@@ -35,7 +39,15 @@ export async function scanRange(
       ? { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax), bytesMax: pageBytesMax }
       : // Allow a larger page, because the requester's page was full and the same registers may be slightly larger here.
         { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax) + extraEntriesMax, bytesMax: 2 * pageBytesMax };
-  const { entries, sum, upTo } = await readRangePage(query, context);
+  const deleted = context.ranges?.deleted;
+  const read = () => readRangePage(query, context);
+  const page = await (deleted?.read(after, read) ?? read());
+  const { entries, sum, upTo } = page;
+  // The requester's checksum may cover a run of tombstones that is longer than a page.
+  if (deleted && requesterSum !== undefined && end !== undefined && upTo !== undefined && isAllDeleted(page)) {
+    if (requesterSum === (await sumTombstones(after, end, deleted, context)))
+      return { keys: [], ballots: [], values: undefined, end: undefined, total: total(), sum: requesterSum };
+  }
   const rest = { end: upTo, total: total(), sum };
   if (requesterSum === sum && upTo === undefined) return { keys: [], ballots: [], values: undefined, ...rest };
   return {
@@ -44,6 +56,33 @@ export async function scanRange(
     values: values ? entries.map(([, { value }]) => value as Uint8Array) : undefined,
     ...rest,
   };
+}
+
+/** Returns the checksum of a range. Undefined if it has a live key, or if too little of it is cached. */
+async function sumTombstones(
+  start: string,
+  end: string,
+  deleted: DeletedPages,
+  source: Source,
+): Promise<number | undefined> {
+  let sum = emptySum;
+  for (let [after, reads] = [start, 0]; compareKeys(keyAfter(after), end) < 0; ) {
+    const next = deleted.next(after);
+    if (next?.after === after && compareKeys(next.upTo, end) < 0) {
+      [sum, after] = [joinChecksums(sum, next.sum), next.upTo];
+      continue;
+    }
+    if (++reads > confirmation.readsMax) return undefined;
+    // Stop at the next boundary of a cached page.
+    const boundary = next && (compareKeys(after, next.after) < 0 ? next.after : next.upTo);
+    const last = boundary !== undefined && compareKeys(boundary, end) < 0 ? boundary : undefined;
+    const limits = { entriesMax: confirmation.entriesMax, bytesMax: source.pageBytesMax };
+    const query = { after, end: last === undefined ? end : keyAfter(last), ...limits };
+    const page = await deleted.read(after, () => readRangePage(query, source), last);
+    if (!isAllDeleted(page)) return undefined;
+    [sum, after] = [joinChecksums(sum, page.sum), page.upTo ?? last ?? end];
+  }
+  return sum;
 }
 
 async function readRangePage(query: RangeQuery, { store, ranges }: Source): Promise<CachedPage> {
