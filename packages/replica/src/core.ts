@@ -123,9 +123,14 @@ export async function loadStoreState(
   const found = readDurableState(head);
   const state = found ?? createBlankState(newId(random) as StoreId);
   const startHistory = new StartHistory(head, newId(random), storesIndex(store));
-  const index = openIndexState(store, head, attention?.indexer);
+  const index = await openIndexState(store, head, attention?.indexer);
   const meta = found === undefined ? [encodeIdentityMeta(state.identity), startHistory.meta] : [startHistory.meta];
-  const batch = { registers: [], meta: [...meta, ...index.meta], counter: head.counter, registersTotal: head.registers };
+  const batch = {
+    registers: [],
+    meta: [...meta, ...index.meta],
+    counter: head.counter,
+    registersTotal: head.registers,
+  };
   const sequence = await store.write(batch);
   return { state, head: { ...head, sequence }, startHistory, indexState: index.state, isNew: found === undefined };
 }
@@ -371,10 +376,7 @@ function createServingParts({ commands, onRelay, watchBytesMax }: ReplicaOptions
 }
 
 /** Builds the components that change the membership, and those that maintain the data in the background. */
-function createMaintenanceParts(
-  voting: VotingParts,
-  { proposer, transactions, placement }: ServingParts,
-): MaintenanceParts {
+function createMaintenanceParts(voting: VotingParts, { proposer, placement }: ServingParts): MaintenanceParts {
   const { limits } = voting;
   const shared = { ...voting, proposer, register: new ConfigurationRegister(voting) };
   const refreshConfiguration = (): Promise<boolean> => membershipMonitor.refreshConfiguration();

@@ -4,7 +4,21 @@ export type { Command, Commands } from "./api/command.ts";
 export type { BackupSnapshot, BackupSnapshotEntry } from "./api/backup-snapshot.ts";
 export type { Delays, SlowOperation, SlowStep } from "./api/delays.ts";
 export type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
-export type { Countdown, CountdownClock, IndexChange, IndexEntry, IndexItem, IndexQuery, IndexRange, IndexStatus, IndexWindow, IndexWindowOptions, Indexer, LocalIndex, StoredCountdown } from "./api/local-index.ts";
+export type {
+  Countdown,
+  CountdownClock,
+  IndexChange,
+  IndexEntry,
+  IndexItem,
+  IndexQuery,
+  IndexRange,
+  IndexStatus,
+  IndexWindow,
+  IndexWindowOptions,
+  Indexer,
+  LocalIndex,
+  StoredCountdown,
+} from "./api/local-index.ts";
 export type { PeerChannel, PeerChannelHandler } from "./api/peer-channel.ts";
 export type { Intent, Intents } from "./api/intents.ts";
 export type { KeySharing, Placement } from "./api/placement.ts";

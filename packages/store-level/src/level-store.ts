@@ -19,8 +19,22 @@ import { StoreError } from "./error.ts";
 import { toStoreError, diskFullError, isDiskFullError, retryWhileOutOfDescriptors } from "./failure.ts";
 import { FileDamage } from "./files/damage.ts";
 import { Scrubber } from "./files/scrubber.ts";
-import { generateBindingId, eraseAll, eraseBatchMax, decodeIndexRecordOrThrow, decodeRegisterOrThrow } from "./records/head.ts";
-import { type PageLimits, type PageRange, indexRange, rangeAbove, readFirstRecords, readLastKeys, readPage } from "./records/page.ts";
+import {
+  generateBindingId,
+  eraseAll,
+  eraseBatchMax,
+  decodeIndexRecordOrThrow,
+  decodeRegisterOrThrow,
+} from "./records/head.ts";
+import {
+  type PageLimits,
+  type PageRange,
+  indexRange,
+  rangeAbove,
+  readFirstRecords,
+  readLastKeys,
+  readPage,
+} from "./records/page.ts";
 import { checkIntervalMs } from "./directory-monitor.ts";
 import { type Change, kinds, RecordCodec, decodeTextKey, encodeTextKey } from "./records/record.ts";
 import { SpaceReclaimer, belowAllKeys, aboveAllKeys, compactRecentWrites } from "./disk-space/reclaim.ts";
@@ -147,7 +161,10 @@ class LevelStore implements AcceptorStore {
     const range = indexRange(from, end);
     return await this.#read(async ({ engine, codec }) =>
       (await readFirstRecords(engine.database, range, entriesMax)).map(
-        ([key, record]): IndexRecord => [decodeTextKey(key), decodeIndexRecordOrThrow(this.#directory, codec, key, record)],
+        ([key, record]): IndexRecord => [
+          decodeTextKey(key),
+          decodeIndexRecordOrThrow(this.#directory, codec, key, record),
+        ],
       ),
     );
   }
@@ -262,7 +279,17 @@ class LevelStore implements AcceptorStore {
       const scrubber = new Scrubber(lock.path, tables);
       const reclaimer = new SpaceReclaimer();
       const { sequence } = head;
-      this.#opened = { lock, reserve, reclaimer, engine, scrubber, codec, sequence, written: sequence, hasIndexGuards: false };
+      this.#opened = {
+        lock,
+        reserve,
+        reclaimer,
+        engine,
+        scrubber,
+        codec,
+        sequence,
+        written: sequence,
+        hasIndexGuards: false,
+      };
       this.#scheduleCheck(this.#opened);
       return head;
     } catch (error) {

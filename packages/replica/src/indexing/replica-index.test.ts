@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { IndexItem, IndexQuery, Indexer } from "../api/local-index.ts";
 import type { AcceptorStore, FreeSpace, StoreBatch } from "../api/ports.ts";
 import { decodeText } from "../encoding/text.ts";
-import { type MemoryDisk, createMemoryStore } from "../memory/store.ts";
+import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "../memory/store.ts";
 import { reconfigure } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { findIndexMismatch } from "./verify.ts";
@@ -63,7 +63,8 @@ async function start({ hasIndex = true, names = ["a"] } = {}) {
   const put = (key: string | number, ...items: IndexItem[]) => cluster.put(node, `w/${key}`, JSON.stringify(items));
   const fill = (length: number) => Promise.all(Array.from({ length }, (_, at) => put(10 + at, { queue, order: at })));
   const ready = () => index().whenReady(cluster.now() + 10_000);
-  const page = (query: Partial<IndexQuery> = {}) => ready().then(() => index().page({ queue, entriesMax: 99, ...query }));
+  const page = (query: Partial<IndexQuery> = {}) =>
+    ready().then(() => index().page({ queue, entriesMax: 99, ...query }));
   const restart = async (disk = node.disk) => {
     node.crash();
     node.disk = disk;
@@ -171,6 +172,18 @@ describe("the stored index", () => {
     await restart();
     expect((await page()).map(({ key }) => key)).toEqual(["w/11", "w/new"]);
     await verify();
+  });
+
+  it("is rebuilt on a copy of only the registers and the metadata", async () => {
+    const { node, fill, page, restart } = await start();
+    await fill(2);
+    const disk = createMemoryDisk();
+    const [source, copy] = [createMemoryStore(node.disk.clone()), createMemoryStore(disk)];
+    const [head] = await Promise.all([source.open(), copy.open()]);
+    const { entries } = await source.list(undefined, 10, 1e6);
+    await copy.write({ ...head, registers: entries, meta: [...head.meta], registersTotal: head.registers });
+    await restart(disk);
+    expect(await page()).toHaveLength(2);
   });
 
   it("loses no entry if the process is killed after any batch of a build", async () => {

@@ -4,6 +4,7 @@ import type { AcceptorStore, StoreBatch, StoreHead } from "../api/ports.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import { indexFormat } from "./items.ts";
+import { spanOf } from "./positions.ts";
 
 /** How far the index has been built. */
 export type BuildState =
@@ -37,11 +38,11 @@ export function storesIndex(store: AcceptorStore): store is AcceptorStore & Inde
 }
 
 /** Returns the state of a store's index, and the records that the first batch must write to discard an outdated one. */
-export function openIndexState(
+export async function openIndexState(
   store: AcceptorStore,
   head: StoreHead,
   indexer: Indexer | undefined,
-): { readonly state: IndexState; readonly meta: readonly Meta[] } {
+): Promise<{ readonly state: IndexState; readonly meta: readonly Meta[] }> {
   const version = `${indexFormat}/${indexer?.version ?? ""}`;
   const isBlank = head.sequence === 0;
   if (!storesIndex(store)) {
@@ -49,13 +50,20 @@ export function openIndexState(
     return { state: { version, build, counts: new Map(), stamp: undefined }, meta: [] };
   }
   const stored = readIndexState(head.meta);
-  if (stored?.version === version && wasLastOpenedWithIndex(head)) return { state: stored, meta: [] };
+  if (stored?.version === version && wasLastOpenedWithIndex(head) && (await hasRecords(store, stored)))
+    return { state: stored, meta: [] };
   const build: BuildState = { phase: isBlank ? "complete" : "clearing" };
   const deletions = [...(stored?.counts.keys() ?? [])].map((queue) => encodeCountMeta(queue, undefined));
   return {
     state: { version, build, counts: new Map(), stamp: stored?.stamp },
     meta: [encodeBuildMeta(version, build), ...deletions],
   };
+}
+
+/** A program that does not know index records may have copied only the registers and the metadata to this store. */
+async function hasRecords(store: IndexingStore, { counts }: IndexState): Promise<boolean> {
+  const ends = [...counts.keys()].map((queue) => spanOf({ queue }).end);
+  return ends.length === 0 || !(await store.getIndex(ends)).includes(undefined);
 }
 
 /** Decodes the metadata records of an index, which may be outdated. */

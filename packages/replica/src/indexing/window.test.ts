@@ -42,9 +42,17 @@ function openWindow(entriesMax: number, count: number, onEnter: (entry: IndexEnt
     if (before === data) return;
     records.apply([[entry.position, data]]);
     if (before === undefined) reader.onAdded(entry);
-    window.onChange({ kind: data === undefined ? "removed" : before === undefined ? "added" : "updated", entry, isOwn: false });
+    window.onChange({
+      kind: data === undefined ? "removed" : before === undefined ? "added" : "updated",
+      entry,
+      isOwn: false,
+    });
   };
-  const stored = () => records.listIndex("", undefined, Infinity).map(decodeEntry).map(({ order, data }) => [order, data] as const);
+  const stored = () =>
+    records
+      .listIndex("", undefined, Infinity)
+      .map(decodeEntry)
+      .map(({ order, data }) => [order, data] as const);
   return { clock, window, reader, readsFrom, held, write, stored };
 }
 

@@ -1,9 +1,9 @@
+import { Timer } from "@quorate/primitives";
 import { BTreeEx } from "sorted-btree/extended/index.js";
 import type { IndexChange, IndexEntry, IndexWindow, IndexWindowOptions } from "../api/local-index.ts";
 import type { Clock } from "../api/ports.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { isInRange, keyAfter } from "../encoding/ranges.ts";
-import { Timer } from "../peers/timer.ts";
 import { type Span, higherOf, isBelow, lowerOf, spanOf } from "./positions.ts";
 
 export interface WindowOptions extends IndexWindowOptions {

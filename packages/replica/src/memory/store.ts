@@ -2,7 +2,15 @@ import { levelFields } from "@quorate/membership";
 import type { Register } from "@quorate/synod";
 // The main entry point exports its class as a CommonJS `default`, which Node.js and bundlers import differently.
 import { BTreeEx } from "sorted-btree/extended/index.js";
-import type { AcceptorStore, IndexRecord, MetaName, StoreBatch, StoreHead, StorePage, StoreSnapshot } from "../api/ports.ts";
+import type {
+  AcceptorStore,
+  IndexRecord,
+  MetaName,
+  StoreBatch,
+  StoreHead,
+  StorePage,
+  StoreSnapshot,
+} from "../api/ports.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { MemoryIndexRecords } from "./index-records.ts";
 

@@ -6,6 +6,7 @@ import { configurationsAreChosen } from "./configurations-are-chosen.ts";
 import { onlyFinishedTransactionsAreCopied } from "./copies-are-finished.ts";
 import { durableBeforeResponse } from "./durable-before-response.ts";
 import { framesAreValid } from "./frames-are-valid.ts";
+import { indexMatchesRegisters } from "./index-matches-registers.ts";
 import type { Invariant } from "./invariant.ts";
 import { recordsNeedTheirFormatLevel } from "./mixed-versions.ts";
 import { newVotersHaveAllData } from "./new-voters-have-all-data.ts";
@@ -76,5 +77,6 @@ export function allInvariants(retainedLinks: number): readonly Invariant[] {
     rolledBackTransactionsAreNotChosen(),
     recordsNeedTheirFormatLevel(),
     ticketsBlockOnlyCompetitors(),
+    indexMatchesRegisters(),
   ];
 }

@@ -1,5 +1,6 @@
 import {
   type AcceptorStore,
+  type Indexer,
   type Register,
   type StoreBatch,
   type StoreHead,
@@ -7,6 +8,7 @@ import {
   type StoreSnapshot,
   compareKeys,
 } from "@quorate/replica";
+import { MemoryIndexRecords } from "@quorate/replica/steps";
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
@@ -15,6 +17,9 @@ import type { Owner, VirtualTime } from "./virtual-time.ts";
 export interface Image {
   readonly registers: Map<string, Register>;
   readonly meta: Map<string, Uint8Array>;
+  readonly index?: MemoryIndexRecords;
+  /** The indexer of the last process that wrote to the disk, for the invariants. */
+  indexer?: Indexer | undefined;
   sequence: number;
   counter: number;
   registersTotal: number;
@@ -47,6 +52,8 @@ export class Disk {
   busyUntilMs = 0;
   /** While set, every sync takes this long. */
   slowSyncMs?: number;
+  /** The indexer of the running process. */
+  indexer?: Indexer | undefined;
   readonly #onDurable: (disk: Disk, batch: DurableBatch) => void;
 
   constructor(node: string, onDurable: (disk: Disk, batch: DurableBatch) => void) {
@@ -55,7 +62,7 @@ export class Disk {
   }
 
   /** Makes a batch durable. */
-  apply({ registers, meta, counter, registersTotal, level }: StoreBatch): number {
+  apply({ registers, meta, index, counter, registersTotal, level }: StoreBatch): number {
     const { image } = this;
     const writes = registers.map(([key, after]): Write => [key, image.registers.get(key), after]);
     for (const [key, register] of registers) {
@@ -66,6 +73,8 @@ export class Disk {
       if (value === undefined) image.meta.delete(name);
       else image.meta.set(name, value);
     }
+    image.index?.apply(index);
+    image.indexer = this.indexer;
     image.counter = counter;
     image.registersTotal = registersTotal;
     image.level = level ?? image.level;
@@ -100,12 +109,20 @@ export class Disk {
 }
 
 /** Copies an image for a later rollback. Registers and bytes are immutable, so they are shared. */
-export function copyImage({ registers, meta, ...numbers }: Image): Image {
-  return { ...numbers, registers: new Map(registers), meta: new Map(meta) };
+export function copyImage({ registers, meta, index, ...rest }: Image): Image {
+  return { ...rest, registers: new Map(registers), meta: new Map(meta), ...(index && { index: index.clone() }) };
 }
 
 function emptyImage(): Image {
-  return { registers: new Map(), meta: new Map(), sequence: 0, counter: 0, registersTotal: 0, level: 1 };
+  return {
+    registers: new Map(),
+    meta: new Map(),
+    index: new MemoryIndexRecords(),
+    sequence: 0,
+    counter: 0,
+    registersTotal: 0,
+    level: 1,
+  };
 }
 
 /** The result of I/O that a crashed process starts while finishing its task: it never completes. */
@@ -119,6 +136,8 @@ export interface DiskStoreOptions {
   readonly owner: Owner;
   readonly stream: Stream;
   readonly syncMs: number;
+  /** Whether the process ignores the index records, like an earlier release. */
+  readonly ignoresIndex?: boolean;
   /** Returns the current fault probabilities, which change when fault injection stops. */
   readonly faults: () => Pick<Faults, "writeDeath" | "slowSync" | "eio" | "fullDisk">;
   readonly onFault: (kind: string) => void;
@@ -128,11 +147,20 @@ export interface DiskStoreOptions {
 
 /** A process's view of its disk. After the first error, every call rejects. */
 export class DiskStore implements AcceptorStore {
+  readonly listIndex?: NonNullable<AcceptorStore["listIndex"]>;
+  readonly getIndex?: NonNullable<AcceptorStore["getIndex"]>;
   readonly #options: DiskStoreOptions;
   #error: Error | undefined;
 
   constructor(options: DiskStoreOptions) {
     this.#options = options;
+    if (options.ignoresIndex === true) return;
+    const records = (): MemoryIndexRecords => {
+      this.#beginRead();
+      return options.disk.image.index ?? new MemoryIndexRecords();
+    };
+    this.listIndex = async (from, end, entriesMax) => records().listIndex(from, end, entriesMax);
+    this.getIndex = async (keys) => records().getIndex(keys);
   }
 
   async open(): Promise<StoreHead> {
