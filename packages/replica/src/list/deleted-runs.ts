@@ -57,6 +57,10 @@ export class DeletedRuns {
   /** Records the runs among the keys that a scan, which began in `epoch`, found in a range. */
   record(found: readonly ScannedKey[], covered: KeyRange, epoch: number): void {
     const keysMin = Math.min(deletedKeysMin, this.#options.limits.pageEntriesMax);
+    const above = covered.end === undefined ? undefined : this.#runs.get(covered.end);
+    // An empty page may close the gap between two runs.
+    if (found.length === 0 && above !== undefined && this.findBelow(covered.from)?.end === covered.from)
+      this.#add({ from: covered.from, end: above.from, epoch, count: 0, sum: emptySum });
     for (let [first, at] = [0, 0]; at <= found.length; at++) {
       const next = found[at];
       if (next?.value !== undefined && isTombstone(next.value) && this.find(next.key) === undefined) continue;
@@ -66,9 +70,8 @@ export class DeletedRuns {
           (total, { key, ballot }) => addToChecksum(total, hashKeyAndBallot(key, ballot)),
           emptySum,
         );
-        // Otherwise a run ends at its last key, because a queue adds its next keys just above that.
-        const adjacent = next === undefined && covered.end !== undefined ? this.#runs.get(covered.end) : undefined;
-        const end = adjacent?.from ?? keyAfter((keys.at(-1) as ScannedKey).key);
+        // Unless another run follows, this one ends at its last key, because a queue adds its next keys just above that.
+        const end = next === undefined && above !== undefined ? above.from : keyAfter((keys.at(-1) as ScannedKey).key);
         this.#add({ from: previous ? keyAfter(previous.key) : covered.from, end, epoch, count: keys.length, sum });
       }
       first = at + 1;
