@@ -4,6 +4,7 @@ import { bundleBytesMax } from "@quorate/services/values";
 import * as v from "valibot";
 import { tryOrUndefined } from "../base/try.ts";
 import { type CodeImage, copyImage, emptyImage, extendImage, importKey } from "./code-image.ts";
+import { isTypeScriptFile } from "./module-record.ts";
 
 /** Every sandbox process holds all sources, within its memory limit. */
 const unpackedBytesMax = 16 * 1024 * 1024;
@@ -41,10 +42,6 @@ const schema = v.object({
 
 export function urlInBundle(path: string): string {
   return pathToFileURL(root + path).href;
-}
-
-export function isTypeScriptFile(path: string): boolean {
-  return /\.[cm]?ts$/.test(path);
 }
 
 /** Throws if the bundle exceeds a size limit. */

@@ -2,36 +2,37 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { FailureLog } from "@quorate/services/internal";
+import { FailureLog, type MachineSource } from "@quorate/services/internal";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { expect, it, onTestFinished } from "vitest";
 import { createBundleSource } from "./bundle-source.ts";
 import { bundleMachines } from "./bundler.ts";
+import { MachineFiles } from "./machine-files.ts";
 
-/** Bundles `main.ts` of a project, and deletes the project. */
-async function bundleProject(
-  files: Readonly<Record<string, string>>,
-  warn?: (message: string) => void,
-): Promise<Uint8Array> {
+type Project = Readonly<Record<string, string>>;
+
+const log = { debug() {}, info() {}, warn() {}, error() {} };
+const options = { operationMs: 60_000, log, failureLog: new FailureLog(systemClock, log) };
+
+const bundleProject = (files: Project, warn?: (message: string) => void) =>
+  withProject(files, (main) => bundleMachines([main], warn));
+const load = (bundle: Uint8Array) => loadSource(createBundleSource(bundle, "hash", options));
+
+/** Passes `main.ts` of a project to `use`, and deletes the project. */
+async function withProject<Result>(files: Project, use: (main: string) => Promise<Result>): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), "quorate bundle é-"));
   try {
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, name)), { recursive: true });
       writeFileSync(join(folder, name), text);
     }
-    return await bundleMachines([join(folder, "main.ts")], warn);
+    return await use(join(folder, "main.ts"));
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-async function load(bundle: Uint8Array) {
-  const log = { debug() {}, info() {}, warn() {}, error() {} };
-  const source = createBundleSource(bundle, "hash", {
-    operationMs: 60_000,
-    log,
-    failureLog: new FailureLog(systemClock, log),
-  });
+async function loadSource(source: MachineSource) {
   const machines = await source.load();
   onTestFinished(() => source.release?.(machines, true));
   return machines;
@@ -62,6 +63,46 @@ it("a bundle runs without its files, keeps variable names, and does not depend o
   expect(await bundleProject(project)).toEqual(bundle);
   const migrated = await (await load(bundle)).get("m")?.migrated("1", { state: "[]", version: 1 });
   expect(migrated).toMatchObject({ state: JSON.stringify(["rød", "json", "json", "é", "lazy", "()=>named"]) });
+});
+
+it("resolves every module as the sandbox does for files", async () => {
+  const project = {
+    "tsconfig.json": '{ "compilerOptions": { "paths": { "shared": ["./alias.ts"], "~/*": ["./*"] } } }',
+    "alias.ts": 'export default "alias";',
+    "node_modules/shared/index.js": 'module.exports = "package";',
+    "node_modules/shared/deep.js": 'module.exports = "deep";',
+    "node_modules/dual/package.json": '{ "exports": { "import": "./a.mjs", "require": "./b.cjs" } }',
+    "node_modules/dual/a.mjs": 'export { default } from "./loose";',
+    "node_modules/dual/loose.js": 'module.exports = "imported";',
+    "node_modules/dual/b.cjs": 'module.exports = "required";',
+    "x.js": 'module.exports = "js";',
+    "x.ts": 'export default "ts";',
+    "data.json": '"json"',
+    "late.js": 'module.exports = "late";',
+    "esm/package.json": '{ "type": "module" }',
+    "esm/bare.js": "globalThis.seen = typeof module;",
+    "calls.cjs": `exports.run = () => [require("./x"), require("dual"), require("~/late")];
+      exports.never = () => require("absent");`,
+    "main.ts": `import { defineMachine } from "@quorate/machine";
+      import shared from "shared";
+      import deep from "shared/deep";
+      import dual from "dual";
+      import exact from "./x.js";
+      import bare from "./x";
+      import data from "./data";
+      import "./esm/bare.js";
+      import { run } from "./calls.cjs";
+      const migrate = () => [shared, deep, dual, exact, bare, data, globalThis.seen, ...run()].join();
+      export default defineMachine({ name: "m", version: 2, initial: "", migrate, transitions: { run: { apply: (state) => ({ state }) } } });`,
+  };
+  const warnings: string[] = [];
+  const deployed = await load(await bundleProject(project, (line) => warnings.push(line)));
+  const fromFiles = await withProject(project, (main) => loadSource(new MachineFiles({ ...options, files: [main] })));
+  for (const machines of [fromFiles, deployed]) {
+    const migrated = await machines.get("m")?.migrated("1", { state: '""', version: 1 });
+    expect(migrated).toMatchObject({ state: '"package,deep,imported,js,ts,json,undefined,js,required,late"' });
+  }
+  expect(warnings).toEqual([expect.stringContaining('calls.cjs:2: Could not resolve "absent"')]);
 });
 
 it.each([

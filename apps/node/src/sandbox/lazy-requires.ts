@@ -1,9 +1,9 @@
-import { createRequire, isBuiltin } from "node:module";
-import { pathToFileURL } from "node:url";
+import { isBuiltin } from "node:module";
 import { tryOrUndefined } from "../base/try.ts";
 import { type Resolution, importKey } from "./code-image.ts";
-import { machinePackage, withoutHooks } from "./module-hooks.ts";
+import { machinePackage } from "./module-hooks.ts";
 import type { ModuleRecord } from "./module-record.ts";
+import { resolveRequire } from "./resolver.ts";
 
 /** Modules that may never run count against the memory limit of each process, so no more are added beyond this size. */
 const lazyBytesMax = 16 * 1024 * 1024;
@@ -26,7 +26,7 @@ export function addLazyRequires(modules: ModuleRecord): void {
     for (const [, specifier] of source.matchAll(requireCall)) {
       if (specifier === undefined || specifier === machinePackage || isBuiltin(specifier)) continue;
       const key = importKey(parentUrl, specifier, false);
-      const resolution = resolutions[key] ?? resolveRequire(specifier, parentUrl);
+      const resolution = resolutions[key] ?? resolutionOf(specifier, parentUrl);
       modules.addResolution(key, resolution);
       if (!("url" in resolution) || resolution.url.endsWith(".node")) continue;
       const { url } = resolution;
@@ -38,9 +38,9 @@ export function addLazyRequires(modules: ModuleRecord): void {
   }
 }
 
-function resolveRequire(specifier: string, parentUrl: string): Resolution {
+function resolutionOf(specifier: string, parentUrl: string): Resolution {
   try {
-    return { url: pathToFileURL(withoutHooks(() => createRequire(parentUrl).resolve(specifier))).href };
+    return { url: resolveRequire(specifier, parentUrl).url };
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
     return { message, code };

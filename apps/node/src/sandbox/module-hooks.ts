@@ -5,7 +5,8 @@ import { tryOrUndefined } from "../base/try.ts";
 import { importKey } from "./code-image.ts";
 import { locateImport } from "./load-error.ts";
 import { type ModuleRecord, isUserFile } from "./module-record.ts";
-import { compile, findImport } from "./typescript.ts";
+import { areHooksBypassed, resolveModule, withoutHooks } from "./resolver.ts";
+import { compile } from "./typescript.ts";
 
 /** Resolves to the node's own copy, so a machine file needs no node_modules. It is part of the release, not of the image. */
 export const machinePackage = "@quorate/machine";
@@ -15,7 +16,6 @@ type ResolveFilename = (specifier: string, parent?: { readonly filename?: string
 const resolveFilename = (Reflect.get(Module, "_resolveFilename") as ResolveFilename).bind(Module);
 
 let installed: { deregister(): void } | undefined;
-let isBypassed = false;
 
 /**
  * Makes this process load modules from the image of `modules`, and add those that it lacks. The hooks stay until the next
@@ -27,40 +27,30 @@ export function installModuleHooks(modules: ModuleRecord): void {
   Reflect.set(Module, "_resolveFilename", createFilenameResolver(modules));
 }
 
-/** Runs the sandbox's own code, such as the compiler, whose modules do not belong in the image. */
-export function withoutHooks<Result>(run: () => Result): Result {
-  isBypassed = true;
-  try {
-    return run();
-  } finally {
-    isBypassed = false;
-  }
-}
-
 /** In Node.js 22, `require` in an imported CommonJS module finds its file without the hooks, and then imports that URL. */
 function createFilenameResolver(modules: ModuleRecord): ResolveFilename {
   return (specifier, parent, ...rest) => {
-    if (isBypassed || !parent?.filename || isBuiltin(specifier)) return resolveFilename(specifier, parent, ...rest);
-    const key = importKey(pathToFileURL(parent.filename).href, specifier, false);
+    if (areHooksBypassed() || !parent?.filename || isBuiltin(specifier))
+      return resolveFilename(specifier, parent, ...rest);
+    const parentUrl = pathToFileURL(parent.filename).href;
+    const key = importKey(parentUrl, specifier, false);
     const known = modules.resolve(key);
     if (known !== undefined) return fileURLToPath(known.url);
-    const path = resolveFilename(specifier, parent, ...rest);
-    modules.addResolution(key, { url: pathToFileURL(path).href });
-    return path;
+    const resolveAsNode = () => ({ url: pathToFileURL(resolveFilename(specifier, parent, ...rest)).href });
+    const { url } = resolveModule({ specifier, parentUrl }, resolveAsNode);
+    modules.addResolution(key, { url });
+    return fileURLToPath(url);
   };
 }
 
 function createResolveHook(modules: ModuleRecord): ResolveHookSync {
   const resolveOnDisk: ResolveHookSync = (specifier, context, next) => {
+    const { parentURL: parentUrl } = context;
+    const dependOn = (path: string): void => modules.reportDependency(path);
     try {
-      return next(specifier, context);
+      return resolveModule({ specifier, parentUrl, dependOn }, () => next(specifier, context));
     } catch (error) {
-      const { parentURL } = context;
-      // Installed packages keep Node's own rules.
-      if (!isUserFile(parentURL)) throw error;
-      const found = withoutHooks(() => findImport(specifier, parentURL, (path) => modules.reportDependency(path)));
-      if (found !== undefined) return { url: found, shortCircuit: true };
-      const location = locateImport(specifier, parentURL, modules);
+      const location = isUserFile(parentUrl) ? locateImport(specifier, parentUrl, modules) : undefined;
       if (location !== undefined && error instanceof Error) {
         error.message = `${error.message.replace(/( imported from |\nRequire stack:).*/s, "")} imported from ${location}`;
       }
@@ -85,7 +75,7 @@ function createResolveHook(modules: ModuleRecord): ResolveHookSync {
     }
   };
   return (specifier, context, next) => {
-    if (isBypassed) return next(specifier, context);
+    if (areHooksBypassed()) return next(specifier, context);
     if (specifier === machinePackage) return { url: machinePackageUrl, shortCircuit: true };
     const { parentURL } = context;
     const resolved = resolveInImage(specifier, context, next);
@@ -99,7 +89,7 @@ function createResolveHook(modules: ModuleRecord): ResolveHookSync {
 function createLoadHook(modules: ModuleRecord): LoadHookSync {
   const { texts, formats, compiled } = modules.image;
   return (url, context, next) => {
-    if (isBypassed || !url.startsWith("file:") || url.endsWith(".node")) return next(url, context);
+    if (areHooksBypassed() || !url.startsWith("file:") || url.endsWith(".node")) return next(url, context);
     const isInImage = url in texts;
     const source = modules.read(url);
     if (!(url in compiled) && isTypeScriptModule(url, source)) {

@@ -98,3 +98,7 @@ export function pathsInAncestors(file: string, name: string): readonly string[] 
 export function isUserFile(url: string | undefined): url is string {
   return url !== undefined && url.startsWith("file:") && !url.includes("/node_modules/");
 }
+
+export function isTypeScriptFile(path: string): boolean {
+  return /\.[cm]?ts$/.test(path);
+}

@@ -39,7 +39,7 @@ export function compile(source: string, url: string): string {
  * `dependOn` with each path whose creation or change could alter the result.
  */
 export function findImport(specifier: string, parentUrl: string, dependOn: (path: string) => void): string | undefined {
-  const isPath = /^(\.\.?(\/|$)|\/)/.test(specifier);
+  const isPath = isPathSpecifier(specifier);
   if (!isPath) for (const path of packageDefinitionFiles(specifier, parentUrl)) dependOn(path);
   const paths = isPath ? [fileURLToPath(new URL(specifier, parentUrl))] : resolvePathAliases(specifier, parentUrl);
   const found = paths.flatMap(candidateFilesOf).find((path) => {
@@ -47,6 +47,11 @@ export function findImport(specifier: string, parentUrl: string, dependOn: (path
     return fileStampOf(path) !== absentStamp;
   });
   return found === undefined ? undefined : pathToFileURL(realpathSync(found)).href;
+}
+
+/** Whether a specifier is a relative or absolute path, rather than the name of a package or an alias. */
+export function isPathSpecifier(specifier: string): boolean {
+  return /^(\.\.?(\/|$)|\/)/.test(specifier);
 }
 
 /** The files that can define a bare specifier: an installed package, `imports` in package.json, or an alias. */
@@ -65,5 +70,5 @@ function resolvePathAliases(specifier: string, parentUrl: string): readonly stri
 
 function candidateFilesOf(path: string): readonly string[] {
   const completed = [path, join(path, "index")].flatMap((base) => [`${base}.ts`, `${base}.js`]);
-  return [path, path.replace(/\.([cm]?)js$/, ".$1ts"), ...completed];
+  return [path, path.replace(/\.([cm]?)js$/, ".$1ts"), ...completed, `${path}.json`];
 }
