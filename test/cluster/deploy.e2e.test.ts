@@ -191,11 +191,13 @@ it("REST deploys and rolls back through a standby, and doctor reports a voter wi
     expect(guarded).toMatchObject({ code: 4, stderr: expect.stringContaining(`not ${otherHash}`) });
     expect(await rollBack("?force=true")).toMatchObject({ machines: [{ version: 1 }], nodes: [{ state: "active" }] });
 
-    const joined = await cluster.spawn("b", ["--join", grpcUrl]).ready;
+    const joined = await cluster.spawn("b", ["--join", grpcUrl, "--machines", writeMachine(cluster, "b", 1)]).ready;
+    expect((await fetch(`${joined.httpUrl}/v1/machines/tally/1`)).status).toBe(503);
     await eventually(async () =>
       expect((await quorate(["doctor", "--endpoints", grpcUrl])).stdout).toContain("disabled on b"),
     );
     expect((await fetch(`${joined.httpUrl}/healthz`)).status).toBe(503);
+    expect((await fetch(`${joined.httpUrl}/readyz`)).status).toBe(503);
     expect((await quorate(["machines", "reload", "--endpoints", grpcUrl])).stderr).toContain("runs deployed code");
   });
 });

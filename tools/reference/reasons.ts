@@ -21,7 +21,7 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   REVISION_MISMATCH: "Another write came first. Read again and use the new revision",
   RANGE_CHANGED: "Keys changed during a snapshot. Retry, or read fewer",
   LEASE_NOT_FOUND: "The lease has expired, was revoked or never existed. Grant a new one",
-  LOCKED: "Another client holds the lock. Retry, or wait longer",
+  LOCKED: "Another client holds the lock. Retry, or wait longer. With the metadata `paused`: resume the instance first",
   INVALID_ARGUMENT: "The message names the invalid input",
   VALUE_TOO_LARGE: "A value, input or state exceeds its [limit](limits.md)",
   UNAUTHENTICATED: "Send a valid token or client certificate",

@@ -11,7 +11,7 @@ export interface DeployOptions extends CallOptions {
   readonly dryRun?: boolean | undefined;
   /** Does not check the code against the stored instances. */
   readonly skipCheck?: boolean | undefined;
-  /** Accepts code that removes a state machine or lowers its version. Implies `skipCheck`. */
+  /** Accepts code that removes a state machine or lowers its version. The rest of the check still runs. */
   readonly force?: boolean | undefined;
 }
 
@@ -28,7 +28,7 @@ export interface DeployResult {
   /** The SHA-256 hash of the selected bundle, in hexadecimal. Empty after a rollback to the files. */
   readonly hash: string;
   readonly machines: readonly MachineVersion[];
-  /** The voters; empty in a dry run. Those that are not `active` keep trying to load the code. */
+  /** The voters; empty in a dry run. Those that are not `active` keep trying to load a selected bundle. */
   readonly nodes: readonly {
     readonly node: string;
     readonly state: "active" | "loading" | "failed" | "unreachable";

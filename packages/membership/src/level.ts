@@ -58,6 +58,8 @@ export const featureLevels = {
   deployedCode: 6,
   /** Reads that trust ballots from before a membership change (R43). Older releases would copy unchosen values. */
   trustedBallots: 7,
+  /** Messages that stay held after the ID of their paused sender is reused (R41). Older releases would deliver them. */
+  heldMessages: 7,
 } as const;
 
 export type Feature = keyof typeof featureLevels;

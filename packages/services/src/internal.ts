@@ -69,6 +69,7 @@ export type { HostDiagnostics, HostReport } from "./cluster/host.ts";
 export { checkFullyHealthy, currentHealth } from "./cluster/health/checks.ts";
 export { type Health, problemKinds } from "./cluster/health/model.ts";
 export { monitorHealth } from "./cluster/health/monitor.ts";
+export { checkMachinesReady } from "./cluster/health/machine-readiness.ts";
 export { checkReady, readyMsMax } from "./cluster/health/readiness.ts";
 export type { Precondition } from "./idempotency/idempotency.ts";
 export { registerOfKey, quoteForMessage } from "./kv/kv.ts";

@@ -85,6 +85,12 @@ export class Delays {
     return this.#entries.length === 0 ? undefined : this.#entries.map(({ stored }) => stored);
   }
 
+  /** The alarms that the active states wait for, whether or not they were set. */
+  get awaited(): readonly string[] {
+    const open = this.#entries.filter(({ stored, current }) => current !== undefined && !stored.hasFired);
+    return [...open.map(({ stored }) => alarmNameOf(stored)), ...this.#unrecorded.map(({ type }) => type)];
+  }
+
   /** Records a new timer, and returns the name of its alarm. The caller has cancelled any previous one. */
   start(type: string, random: () => number): string {
     const current = this.#chart.delays.find((delay) => delay.type === type);

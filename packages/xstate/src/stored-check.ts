@@ -1,3 +1,4 @@
+import { type Replaced, requireProgress } from "./replacement.ts";
 import type { Step } from "./step.ts";
 import type { StoredSystem, System } from "./system.ts";
 import type { DelayedEvent } from "./timers.ts";
@@ -15,6 +16,7 @@ interface StoredCheck {
   readonly now: number;
   readonly call?: PendingCall;
   readonly isReplacement?: true;
+  readonly replaced?: Replaced;
 }
 
 /**
@@ -23,13 +25,15 @@ interface StoredCheck {
  * two cannot disagree, and discards the result.
  */
 export function createChecker(step: Step): object {
-  const check = (state: StoredSystem, { call, isReplacement, ...moment }: StoredCheck): void => {
+  const check = (state: StoredSystem, { call, isReplacement, replaced, ...moment }: StoredCheck): void => {
     // The next event would start the chart again, and repeat its effects.
     if (isReplacement && !state.isStarted)
       throw new Error('it must have "isStarted": true, as `quorate state` prints it');
     if (!state.isStarted) return;
+    const context = { ...moment, random: () => 0, isInternal: true };
+    if (replaced !== undefined) return requireProgress(state, replaced, (each, act) => step(each, context, act));
     try {
-      step(state, { ...moment, random: () => 0, isInternal: true }, (system) => call && deliver(system, call));
+      step(state, context, (system) => call && deliver(system, call));
     } catch (error) {
       // An error of a guard or an action depends on the context, which may change before the call is due.
       if (call === undefined || isUnsupported(error)) throw error;

@@ -116,6 +116,11 @@ export class System {
     this.#throwIfFailed();
   }
 
+  /** The actors that can still receive events, parents first. */
+  get running(): readonly ActorRecord[] {
+    return [...this.#byActor.values()].filter(isRunning);
+  }
+
   /** Delivers an event from a client to the root. */
   send(event: AnyEventObject): void {
     const [, id] = /^xstate\.(?:(?:done|error)\.actor|snapshot)\.(.*)$/s.exec(event.type) ?? [];

@@ -74,6 +74,12 @@ export class Timers {
     };
   }
 
+  /** The alarms that the actor is known to wait for, by their names in the instance. */
+  get awaited(): readonly string[] {
+    const raised = [...this.#pending.values()].flatMap(({ latest }) => latest ?? []);
+    return [...(this.#delays?.awaited ?? []), ...raised, ...this.#names].map((alarm) => this.#qualifiedName(alarm));
+  }
+
   set(event: DelayedEvent, afterMs: number, id: string | undefined): void {
     if (id === undefined) return this.#setAlarm(`xstate.raise.${this.#random()}`, afterMs, event);
     if (this.#delays !== undefined && isAfterEvent(id)) {

@@ -12,6 +12,7 @@ const waiting = `${services}/actors/transitions/waiting.test.ts`;
 const alarms = "packages/testing/src/alarms.test.ts";
 const unreported = "packages/testing/src/unreported-work.test.ts";
 const test = "packages/testing/src/deployment.test.ts";
+const selection = `${services}/api/operations/deployment.test.ts`;
 
 /** Mutants of pending work during a deployment of new machine code. */
 export const deployments: readonly Mutant[] = [
@@ -139,5 +140,32 @@ export const deployments: readonly Mutant[] = [
     breaks: "work that was accepted at a limit cannot be retried",
     rewrites: [{ file: resolve, from: "describeAlarmExcess(counted)", to: "describeAlarmExcess(tag)" }],
     killer: byTest(`${services}/actors/failures/limits.test.ts`, "a maximum-size alarm"),
+  },
+  {
+    name: "own-code-before-read",
+    rule: "R42",
+    breaks: "a voter runs its files before it has read whether they were replaced",
+    rewrites: [
+      { file: "packages/services/src/deployment/follower.ts", from: "node.code.machines.size > 0", to: "false" },
+    ],
+    killer: byTest(selection, "never runs files that were replaced"),
+  },
+  {
+    name: "replaced-code-after-partition",
+    rule: "R42",
+    breaks: "a voter that has missed a deployment runs its old code while it loads",
+    rewrites: [
+      { file: "packages/services/src/deployment/follower.ts", from: "if (this.#hasReadFailed)", to: "if (false)" },
+    ],
+    killer: byTest(selection, "returns from a partition"),
+  },
+  {
+    name: "ready-without-machines",
+    rule: "R42",
+    breaks: "a voter that alone cannot run the machines is ready",
+    rewrites: [
+      { file: "packages/services/src/cluster/health/machine-readiness.ts", from: "!isServedElsewhere && ", to: "" },
+    ],
+    killer: byTest(selection, "is not ready while"),
   },
 ];

@@ -25,7 +25,7 @@ export const effects: readonly Mutant[] = [
     rule: "R34",
     breaks: "the result of an effect overtakes a due alarm",
     rewrites: [
-      { file: results, from: "unlessAlarmDue(change, dueBy(register))", to: "unlessAlarmDue(change, undefined)" },
+      { file: results, from: "unlessAlarmDue(change, dueBy(register),", to: "unlessAlarmDue(change, undefined," },
     ],
     killer: byTest(resultTests, "is processed after a due alarm, which may cancel the effect"),
   },

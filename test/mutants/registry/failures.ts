@@ -29,7 +29,7 @@ export const failures: readonly Mutant[] = [
     name: "failure-stored-twice",
     rule: "R35",
     breaks: "a failure is stored for a message that is no longer pending",
-    rewrites: [{ file: consume, from: "remaining.length < keys.size", to: "remaining.length < 0" }],
+    rewrites: [{ file: consume, from: ".length < keys.size", to: ".length < 0" }],
     killer: byTest(test, "is not undone by a late report"),
   },
   {

@@ -106,7 +106,7 @@ export const lifecycle: readonly Mutant[] = [
     rewrites: [
       {
         file: `${services}/actors/instances/put-state.ts`,
-        from: "mergePendingWork(parseTag(stored?.tag), restored)",
+        from: "mergePendingWork(inheritedTag(stored, node), restored)",
         to: "restored",
       },
     ],

@@ -2,6 +2,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const actors = "packages/services/src/actors";
 const [historyTests, repairTests] = [`${actors}/repair/history.test.ts`, `${actors}/repair/repair.test.ts`];
+const pauseTests = "packages/testing/src/pause.test.ts";
 
 /** Mutants of the history and the repairs of an instance. */
 export const repairs: readonly Mutant[] = [
@@ -55,5 +56,25 @@ export const repairs: readonly Mutant[] = [
     breaks: "an instance is listed for a value that was never chosen",
     rewrites: [{ file: `${actors}/repair/list-instances.ts`, from: "hasCondition(tag, condition)", to: "true" }],
     killer: byTest(repairTests, "lists each paused"),
+  },
+  {
+    name: "call-overtakes-held-alarm",
+    rule: "R41",
+    breaks: "a paused instance accepts a call after an alarm was due",
+    rewrites: [
+      {
+        file: "packages/services/src/actors/transitions/due-alarm.ts",
+        from: "{ ...first, isHeld: true }",
+        to: "undefined",
+      },
+    ],
+    killer: byTest(pauseTests, "refuses calls until"),
+  },
+  {
+    name: "reused-id-releases-messages",
+    rule: "R41",
+    breaks: "a new instance releases the messages that a pause holds",
+    rewrites: [{ file: "packages/services/src/actors/transitions/tag.ts", from: "heldAt: pausedAt, ", to: "" }],
+    killer: byTest(pauseTests, "the old messages stay held"),
   },
 ];

@@ -11,6 +11,9 @@ import type { Workload } from "./workload.ts";
 const entries = 8;
 const ids = ["a", "b"] as const;
 const jobs = 12;
+const alarmMs = 100;
+/** One node may sample the time of a transaction, and another check its alarms. */
+const clockErrorMs = 100;
 
 /** Lists each applied transition in its state. A job starts an effect, an alarm and a message to its own instance. */
 export const journal: AnyMachine = defineMachine({
@@ -31,7 +34,7 @@ export const journal: AnyMachine = defineMachine({
             retry: { attempts: 1_000, delayMs: 100, maxDelayMs: 400 },
           },
         },
-        alarms: { [job]: { transition: "ring", input: job, afterMs: 100 } },
+        alarms: { [job]: { transition: "ring", input: job, afterMs: alarmMs } },
         send: [{ machine, id, transition: "note", input: job }],
       }),
     },
@@ -157,13 +160,23 @@ export class RepairWorkload implements Workload {
     const isWhole = replayed.steps.filter(({ skipped }) => skipped === undefined).length === lines.length;
     if (!isWhole || replayed.difference !== undefined || !isDeepStrictEqual(replayed.state, state))
       report("a replay gives the stored state", "R40", JSON.stringify(replayed.difference ?? history));
+    this.#checkPauses(history);
+    count("history replayed");
+  }
+
+  #checkPauses(history: InstanceHistory): void {
+    const { report } = this.#context;
+    const dueTimes = new Map<unknown, number>();
     let isPaused = false;
-    for (const { cause, transition } of history.entries) {
+    for (const { cause, transition, input, atMs } of history.entries) {
+      if (isPaused && cause === "user" && Math.min(...dueTimes.values()) < atMs - clockErrorMs)
+        report("no call overtakes an alarm that a pause holds", "R41", JSON.stringify(history));
+      if (transition === "start") dueTimes.set(input, atMs + alarmMs);
+      if (transition === "ring") dueTimes.delete(input);
       if (transition === "pause" || transition === "resume") isPaused = transition === "pause";
       if (isPaused && (cause === "alarm" || cause === "message"))
         report("a pause holds work", "R41", JSON.stringify(history));
     }
-    count("history replayed");
   }
 }
 

@@ -194,7 +194,7 @@ export function connectionHint(message: string): string {
 }
 
 function suggestNextStep(
-  { reason, message, refusal }: QuorateError,
+  { reason, message, refusal, metadata }: QuorateError,
   exitCode: ExitCode,
   context: CommandContext,
 ): string {
@@ -204,6 +204,7 @@ function suggestNextStep(
       ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry"
       : "the write may still be applied; a retry can apply it twice unless both attempts carry the same idempotency key or expected revision";
   }
+  if ("paused" in metadata) return "run `quorate instances resume MACHINE ID`, then retry";
   if (reason === "EPOCH_MISMATCH" && context.command === "reconfig abort") {
     return "there is no membership change to abort; `quorate member list` shows the current members";
   }

@@ -116,7 +116,7 @@ async function waitUntilReady(node: RunningNode, parts: NodeComponents, log: Log
   });
   const isReady = (): Promise<boolean> =>
     checkReady(shared, shared.clock.now() + readyMsMax).then(
-      () => true,
+      () => !shared.code.isBrieflyWithheld,
       () => false,
     );
   while (!(await isReady())) await sleep(pollMs, undefined, { signal: node.stopping });

@@ -271,8 +271,10 @@ export function authorize<Input>(
   return refresh === undefined ? check() : refresh.then(check);
 }
 
+/** Whether a call changed nothing, because the code of this node is outdated or not yet known to be current (R42). */
 function isOutdated(error: unknown): error is ServiceError {
-  return error instanceof ServiceError && error.reason === "MACHINE_OUTDATED" && error.outcome === "not-applied";
+  if (!(error instanceof ServiceError) || error.outcome !== "not-applied") return false;
+  return error.reason === "MACHINE_OUTDATED" || "unconfirmedCode" in error.metadata;
 }
 
 function runOperation<Input, Output>(

@@ -32,6 +32,7 @@ import type { Tracing } from "../base/tracing.ts";
 import { WorkCounters } from "../base/work-counters.ts";
 import { createChangeAssessor } from "../cluster/health/change-assessor.ts";
 import { DiskCheck } from "../cluster/health/disk-check.ts";
+import { withMachineReadiness } from "../cluster/health/machine-readiness.ts";
 import { ReadinessMonitor } from "../cluster/health/readiness.ts";
 import { SharedProbes } from "../cluster/health/shared-probes.ts";
 import { HeapBudget } from "../base/heap-budget.ts";
@@ -127,7 +128,7 @@ export interface ServicesOptions {
   readonly tracing?: Tracing | undefined;
   /** Examines the host for `quorate doctor`. If it is omitted, such requests are rejected. */
   readonly host?: HostDiagnostics;
-  /** Called after each health check with whether this node is a member and reaches a quorum. */
+  /** Called after each health check with whether this node is a member, reaches a quorum and runs its machines. */
   readonly onHealth?: (isServing: boolean) => void;
 }
 
@@ -204,7 +205,8 @@ export function createServices(options: ServicesOptions): Services {
     lockWaiters: new LockWaiters(clock, hasLease),
     lockMaintenance: new LockMaintenance(clock, hasLease),
   };
-  const health = createReadinessMonitor({ ...local, access, role }, { watchers, effects, ...locks }, options.onHealth);
+  const onHealth = withMachineReadiness(code, () => services, options.onHealth);
+  const health = createReadinessMonitor({ ...local, access, role }, { watchers, effects, ...locks }, onHealth);
   const limits = { valueBytesMax, ttlBytesMax, describeTtlExcess: () => describeTtlExcess(services, ttlBytesMax) };
   const stored = { leaseBytes: () => leaseExpiry.ages.bytes, heldLocks: locks.lockMaintenance.held };
   const services: Services = {
@@ -441,7 +443,7 @@ function startSchedulers(node: RequestContext): void {
 }
 
 /** Announces the new machines, and retries the work that was waiting for them instead of leaving it to its timers. */
-function resumeAfterReload(node: Services): void {
+function resumeAfterReload(node: Services): () => void {
   const { alarms, messages, effects, clock, requestTimeoutMs } = node;
   node.failureLog.reset();
   if (node.role.current === "standby") node.relay.registration.update();
@@ -450,5 +452,8 @@ function resumeAfterReload(node: Services): void {
   };
   retry();
   // An attempt that is still running with the previous code may yet be postponed.
-  for (const delayMs of [requestTimeoutMs / 10, requestTimeoutMs]) clock.after(delayMs, retry);
+  const timers = [requestTimeoutMs / 10, requestTimeoutMs].map((delayMs) => clock.after(delayMs, retry));
+  return () => {
+    for (const cancel of timers) cancel();
+  };
 }

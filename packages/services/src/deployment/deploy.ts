@@ -16,7 +16,13 @@ import { bundleBytesMax } from "../base/limits.ts";
 import type { ConditionContext } from "../cluster/health/condition.ts";
 import { quoteForMessage } from "../kv/kv.ts";
 import type { DeploymentFollower } from "./follower.ts";
-import { type Activation, listRunningMachines, requireWillingMembers, waitForActivation } from "./members.ts";
+import {
+  type Activation,
+  listRunningMachines,
+  requireOwnCode,
+  requireWillingMembers,
+  waitForActivation,
+} from "./members.ts";
 import {
   type Deployments,
   commitDeployments,
@@ -145,11 +151,12 @@ async function select(node: DeployContext, plan: Plan, call: DeployCall): Promis
   // This node loads the code again after the commit, so that all nodes switch at about the same time.
   const machines = await code.inspect(plan.source, call.signal, async (loaded) => {
     if (force !== true) checkNoDowngrade(running, loaded);
-    if (force !== true && skipCheck !== true) await verifyInstances(node, loaded, throwIfAbandoned);
+    if (skipCheck !== true) await verifyInstances(node, loaded, throwIfAbandoned, force === true);
     return versionsOf(loaded);
   });
   const after = plan.after(machines);
   const hash = after[0]?.hash ?? "";
+  if (hash === "" && machines.length > 0 && force !== true) await requireOwnCode(node);
   if (dryRun === true) return { hash, machines, nodes: [] };
   await authorize(node, call);
   throwIfAbandoned();
@@ -164,6 +171,11 @@ async function select(node: DeployContext, plan: Plan, call: DeployCall): Promis
   return {
     hash,
     machines,
-    nodes: await waitForActivation(node, hash, deadline, async () => !isAbandoned() && !(await isSuperseded())),
+    nodes: await waitForActivation(
+      node,
+      { hash, machines },
+      deadline,
+      async () => !isAbandoned() && !(await isSuperseded()),
+    ),
   };
 }

@@ -19,6 +19,7 @@ const loadRetryMsMax = 30_000;
 /** A node that was cut off for longer may have missed a deployment, and its old code could fail overdue work. */
 const unconfirmedMsMax = 60_000;
 const notLoadedYet = "it is still reading or loading the deployed code";
+const notConfirmedYet = "it has not yet read from a quorum whether code is deployed";
 
 /** The settings of a node for deployed code. */
 export interface DeploymentOptions {
@@ -47,21 +48,32 @@ export class DeploymentFollower {
   #failure: { readonly hash: string; readonly retries: number; readonly retryAt: number } | undefined;
   #cancelTimer: () => void = () => {};
   #confirmedAt = Number.POSITIVE_INFINITY;
+  /** Whether the node has machines of its own, and cannot load the deployed code that would replace them. */
+  readonly #hasOnlyOwnCode: boolean;
   #isRunning = false;
   #isOutdated = false;
+  #wasStored = false;
+  #hasReadFailed = false;
 
-  constructor(node: FollowerContext, options: DeploymentOptions = {}) {
+  /** Without `options`, no node of the cluster is expected to deploy, so only a local write of the list starts the reads. */
+  constructor(node: FollowerContext, options?: DeploymentOptions) {
     this.#node = node;
-    this.#options = options;
-    if (options.sourceOf === undefined) return;
-    node.code.withhold(notLoadedYet);
-    node.role.onChange(() => this.refresh());
+    this.#options = options ?? {};
+    this.#hasOnlyOwnCode = options !== undefined && options.sourceOf === undefined && node.code.machines.size > 0;
+    if (options === undefined) return;
+    if (options.sourceOf !== undefined || this.#hasOnlyOwnCode) this.#withholdUntilRead();
+    node.role.onChange(() => {
+      if (this.#hasOnlyOwnCode && this.#isExempt()) node.code.resume();
+      else if (this.#hasOnlyOwnCode) this.#withholdUntilRead();
+      this.refresh();
+    });
   }
 
   condition(): DeploymentCondition {
     const { code, role } = this.#node;
     return {
       isAllowed: this.#options.sourceOf !== undefined,
+      hasOwnCode: code.hasOwnCode,
       exposedBy: this.#options.exposedBy,
       hash: code.withheld === undefined ? this.#loaded : undefined,
       failedHash: this.#failure?.hash,
@@ -73,7 +85,8 @@ export class DeploymentFollower {
   stored(): void {
     // Deploying the same code again retries a failed load at once.
     this.#failure = undefined;
-    if (this.deployments === undefined) this.#node.code.withhold(notLoadedYet);
+    if (this.deployments === undefined && !this.#isExempt()) this.#withholdUntilRead();
+    this.#wasStored = true;
     this.refresh();
   }
 
@@ -104,6 +117,27 @@ export class DeploymentFollower {
     throw new ServiceError("CORRUPT", "the stored bundle is missing or does not match its hash; deploy it again");
   }
 
+  /** Whether the node neither runs machines in its role, nor could load deployed code ahead of a promotion. */
+  #isExempt(): boolean {
+    const { current } = this.#node.role;
+    return current === "witness" || (current === "standby" && this.#options.sourceOf === undefined);
+  }
+
+  /** A node that has no machines to run needs the list only to explain why, so it reads an empty list once. */
+  #needsPolling(): boolean {
+    if (this.#isExempt()) return false;
+    const canRunMachines = this.#options.sourceOf !== undefined || this.#hasOnlyOwnCode;
+    return canRunMachines || this.#wasStored || this.deployments?.length !== 0;
+  }
+
+  #withholdUntilRead(): void {
+    const { code } = this.#node;
+    if (code.withheld !== undefined) return;
+    this.#failure = undefined;
+    if (this.#options.sourceOf === undefined) code.withhold(notConfirmedYet, { isBrief: true });
+    else code.withhold(notLoadedYet);
+  }
+
   #schedule(delayMs: number): void {
     this.#cancelTimer();
     if (!this.#stopping.signal.aborted) this.#cancelTimer = this.#node.clock.after(delayMs, () => void this.#run());
@@ -111,26 +145,31 @@ export class DeploymentFollower {
 
   async #run(): Promise<void> {
     [this.#isRunning, this.#isOutdated] = [true, false];
-    let delayMs = pollMs;
     try {
-      if (this.#node.role.current !== "witness") await this.#converge();
+      if (!this.#isExempt()) await this.#converge();
+      this.#hasReadFailed = false;
     } catch (error) {
       this.#node.log.debug({ err: error }, "failed to read the deployed code");
-      delayMs = readRetryMs;
+      this.#hasReadFailed = true;
     }
     this.#isRunning = false;
-    this.#schedule(this.#isOutdated ? 0 : delayMs);
+    const delayMs = this.#hasReadFailed ? readRetryMs : pollMs;
+    if (this.#isOutdated || this.#needsPolling()) this.#schedule(this.#isOutdated ? 0 : delayMs);
+    else this.#confirmedAt = Number.POSITIVE_INFINITY;
   }
 
   async #converge(): Promise<void> {
     const { code, clock, access } = this.#node;
-    if (clock.now() - this.#confirmedAt > unconfirmedMsMax) code.withhold(code.withheld ?? notLoadedYet);
+    if (clock.now() - this.#confirmedAt > unconfirmedMsMax) this.#withholdUntilRead();
     const hash = await this.#readSelected();
     if (hash === this.#loaded) {
       this.#failure = undefined;
       return code.resume();
     }
     if (this.#failure?.hash === hash && clock.now() < this.#failure.retryAt) return;
+    if (this.#options.sourceOf === undefined) return this.#recordFailure(hash, notAllowedError([this.#node.name]));
+    // The node was cut off, so the deployment has not waited for it, and callers may already rely on the new code.
+    if (this.#hasReadFailed) this.#withholdUntilRead();
     await code.whileReplacing(async () => {
       try {
         const [bundle] = await Promise.all([hash === "" ? undefined : this.#read(hash), access.refreshIfStale()]);

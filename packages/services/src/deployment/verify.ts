@@ -1,5 +1,5 @@
 import { keyAfter, withPrefix } from "@quorate/replica";
-import { type Incompatibility, checkCompatibility } from "../actors/transitions/compatibility.ts";
+import { type Incompatibility, checkCompatibility, needsHigherVersion } from "../actors/transitions/compatibility.ts";
 import type { Machines } from "../actors/transitions/hosted-machine.ts";
 import type { BaseContext } from "../base/context.ts";
 import { requestDeadline } from "../base/deadline.ts";
@@ -11,12 +11,14 @@ const quotedProblemsMax = 3;
 
 /**
  * Throws INVALID_ARGUMENT if the code cannot use a stored instance or its pending work. Each instance is checked on its
- * own, so no snapshot is needed. `throwIfAbandoned` is called before each page.
+ * own, so no snapshot is needed. `throwIfAbandoned` is called before each page. `acceptsDowngrade` ignores the states
+ * and the work of higher versions, which wait for those versions.
  */
 export async function verifyInstances(
   node: BaseContext,
   machines: Machines,
   throwIfAbandoned: () => void,
+  acceptsDowngrade: boolean,
 ): Promise<void> {
   const problems: Incompatibility[] = [];
   const pages = async function* () {
@@ -29,7 +31,9 @@ export async function verifyInstances(
       range = { ...range, from: keyAfter(next) };
     }
   };
-  await checkCompatibility(machines, pages(), (problem) => problems.push(problem));
+  await checkCompatibility(machines, pages(), (problem) => {
+    if (!acceptsDowngrade || !needsHigherVersion(problem)) problems.push(problem);
+  });
   if (problems.length === 0) return;
   const quoted = problems
     .slice(0, quotedProblemsMax)

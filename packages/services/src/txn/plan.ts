@@ -67,6 +67,7 @@ export interface Comparison {
 export interface Operation {
   readonly register: string;
   readonly mayChange: boolean;
+  readonly deletesInstance?: true;
   /** The lease that a put attaches its key to. The transaction must include its register. */
   readonly lease?: LeaseTarget | undefined;
   readonly evaluate: (current: Current | undefined, leases: LeaseChanges) => Evaluated | Promise<Evaluated>;
@@ -252,6 +253,7 @@ function planStateDeletion(register: string): Operation {
   return {
     register,
     mayChange: true,
+    deletesInstance: true,
     evaluate: (current) => {
       if (!isDeletable(current)) return { answer: { kind: "deleteState", deleted: 0 } };
       const { payload, tag } = deletionWrite(parseTag(current.tag));

@@ -202,7 +202,10 @@ function allComparisonsHold(compare: Plan["compare"], contents: Contents): boole
 
 /** Evaluates the transaction on these contents. Returns the final payload of each changed register, and the results. */
 async function evaluatePlan(plan: Plan, contents: Contents, dueBy: DueBy): Promise<Resolution<TxnOutcome>> {
-  throwIfAlarmsDue(contents, dueBy);
+  throwIfAlarmsDue(contents, dueBy, (instance) => {
+    const changes = operationsOf(plan).filter(({ register, mayChange }) => mayChange && register === instance);
+    return changes.length > 0 && changes.every(({ deletesInstance }) => deletesInstance);
+  });
   const succeeded = allComparisonsHold(plan.compare, contents);
   const writes = new Map<string, Uint8Array | undefined>();
   const tags = new Map<string, string>();

@@ -88,7 +88,7 @@ function addSharedOptions(command: Command): Command {
   return command
     .option("--dry-run", "load and check the code on one voter, but change nothing")
     .option("--skip-check", "do not check the code against the stored instances")
-    .option("--force", "accept code that removes a state machine or lowers its version; implies --skip-check");
+    .option("--force", "accept code that removes a state machine or lowers its version");
 }
 
 async function bundleFiles({ stderr }: Shell, files: readonly string[]): Promise<Uint8Array> {
@@ -118,11 +118,15 @@ async function select(
   writeReport(shell.stdout, writeOut, result, lines.map((line) => `${escapeControls(line)}\n`).join(""));
   const inactive = nodes.filter(({ state }) => state === "failed" || state === "loading").map(({ node }) => node);
   if (inactive.length === 0) return;
+  const remedy =
+    hash === ""
+      ? "update the files on those nodes and run `quorate machines reload`, or deploy the code again"
+      : "fix the cause on those nodes, or run `quorate machines rollback`";
   throw new CommandError(`the code was selected, but is not running on ${inactive.join(", ")}`, {
     exitCode: ExitCode.error,
     reason: "INVALID_MACHINES",
     outcome: "applied",
-    next: "check `quorate machines status`; fix the cause on those nodes, or run `quorate machines rollback`",
+    next: `check \`quorate machines status\`; ${remedy}`,
     metadata: {},
   });
 }

@@ -23,7 +23,7 @@ const deployment = v.object({
 const options = {
   dryRun: booleanParameter("Load and check the code, but change nothing."),
   skipCheck: booleanParameter("Do not check the code against the stored instances."),
-  force: booleanParameter("Accept code that removes a state machine or lowers its version. Implies `skipCheck`."),
+  force: booleanParameter("Accept code that removes a state machine or lowers its version."),
 };
 
 const activation = v.object({

@@ -152,6 +152,7 @@ export const machineRoutes: readonly Route[] = [
     result: v.object({ output: v.unknown(), revision: v.nullable(revision), version }),
     hasEtag: true,
     errors: [
+      "LOCKED",
       "UNKNOWN_MACHINE",
       "UNKNOWN_TRANSITION",
       "REVISION_MISMATCH",

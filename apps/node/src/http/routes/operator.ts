@@ -1,6 +1,7 @@
 import {
   ServiceError,
   anyUser,
+  checkMachinesReady,
   checkReady,
   checkFullyHealthy,
   clusterOperations,
@@ -132,8 +133,11 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
     }),
     probeRoute(
       "readyz",
-      "Check that the node is a member, reaches a quorum, and has no hung disk",
-      checkReady,
+      "Check that the node is a member, reaches a quorum, has no hung disk, and runs its state machines",
+      async (node, deadline) => {
+        await checkReady(node, deadline);
+        await checkMachinesReady(node, deadline);
+      },
       "ready",
     ),
     probeRoute(

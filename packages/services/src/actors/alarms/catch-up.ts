@@ -2,9 +2,10 @@ import { getOrInsert } from "@quorate/primitives";
 import { type Contents, OperationError, type Replica } from "@quorate/replica";
 import { ServiceError } from "../../base/error.ts";
 import { clusterTime } from "../../base/cluster-time.ts";
-import { machinePrefix } from "../../base/instance-register.ts";
+import { instanceOf, machinePrefix } from "../../base/instance-register.ts";
+import { quoteForMessage } from "../../kv/kv.ts";
 import type { NamedAlarm } from "../transitions/tag.ts";
-import { dueAlarmOf } from "../transitions/due-alarm.ts";
+import { type DueAlarm, dueAlarmOf } from "../transitions/due-alarm.ts";
 import { fireAlarm, isPostponed } from "./fire.ts";
 import type { MachineContext } from "../transitions/context.ts";
 
@@ -16,20 +17,23 @@ export type DueBy = (register: string) => number | undefined;
 
 /** Ends an attempt that changed nothing because these alarms, by register, must fire first. */
 export class AlarmsDue extends Error {
-  readonly alarms: ReadonlyMap<string, NamedAlarm>;
+  readonly alarms: ReadonlyMap<string, DueAlarm>;
 
-  constructor(alarms: ReadonlyMap<string, NamedAlarm>) {
+  constructor(alarms: ReadonlyMap<string, DueAlarm>) {
     super("alarms are due");
     this.alarms = alarms;
   }
 }
 
-/** Throws {@link AlarmsDue} if any instance among the contents of a transaction has a due alarm. */
-export function throwIfAlarmsDue(contents: Contents, dueBy: DueBy): void {
-  const due = new Map<string, NamedAlarm>();
+/**
+ * Throws {@link AlarmsDue} if any instance among the contents of a transaction has a due alarm. A pause does not
+ * prevent a deletion.
+ */
+export function throwIfAlarmsDue(contents: Contents, dueBy: DueBy, isOnlyDeleted: (register: string) => boolean): void {
+  const due = new Map<string, DueAlarm>();
   for (const [register, current] of contents) {
     const alarm = register.startsWith(machinePrefix) ? dueAlarmOf(current, dueBy(register)) : undefined;
-    if (alarm !== undefined) due.set(register, alarm);
+    if (alarm !== undefined && !(alarm.isHeld && isOnlyDeleted(register))) due.set(register, alarm);
   }
   if (due.size > 0) throw new AlarmsDue(due);
 }
@@ -56,6 +60,7 @@ export async function runAfterDueAlarms<Result>(
       );
     } catch (error) {
       if (!(error instanceof AlarmsDue)) throw error;
+      for (const [register, alarm] of error.alarms) if (alarm.isHeld) throw heldAlarmError(register, alarm);
       const firing = [...error.alarms].map(async ([register, alarm]) => {
         const retryMs = await startOrJoinFiring(node, register, alarm);
         if (isPostponed(retryMs)) (skipped ??= new Set()).add(register);
@@ -88,4 +93,11 @@ function alarmTimeoutError(): ServiceError {
     "OVERLOADED",
     "timed out waiting for a due alarm (a scheduled transition) of this state machine instance; retry later",
   );
+}
+
+/** The error for a transition that would overtake an alarm that a pause holds (R41). */
+export function heldAlarmError(register: string, { name }: NamedAlarm): ServiceError {
+  const { machine, id } = instanceOf(register);
+  const cause = `${machine} ${quoteForMessage(id)} is paused, and its overdue alarm ${quoteForMessage(name)} must fire first`;
+  return new ServiceError("LOCKED", `${cause}; resume the instance`, { paused: "true" });
 }

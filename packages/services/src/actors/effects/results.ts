@@ -13,7 +13,13 @@ import { consumeWork, effectRemoval, noopChange } from "../transitions/consume-w
 import { unlessAlarmDue } from "../transitions/due-alarm.ts";
 import { describeVersionMismatch, prepareCall, remainingRolloutMs } from "../transitions/internal-call.ts";
 import { preview } from "../transitions/preview.ts";
-import { fullRetryMs, outdatedRetryMs, rolloutMsMax, untriedRetryMs } from "../transitions/retry-delays.ts";
+import {
+  fullRetryMs,
+  outdatedRetryMs,
+  pausedRetryMs,
+  rolloutMsMax,
+  untriedRetryMs,
+} from "../transitions/retry-delays.ts";
 import type { PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
 import {
@@ -347,10 +353,13 @@ async function applyResult(
   const change = prepared?.kind === "ready" ? prepared.change : rejection === undefined ? succeedChange : rejectChange;
   const remove = effectRemoval(effect.id, result.isCurrent);
   const output = await runAfterDueAlarms(node, deadline, async (dueBy) => {
-    const consume = consumeWork(remove, unlessAlarmDue(change, dueBy(register)), ({ kind }) => kind === "applied");
+    const guarded = unlessAlarmDue(change, dueBy(register), prepared?.kind !== "ready");
+    const consume = consumeWork(remove, guarded, ({ kind }) => kind === "applied");
     const previewed = result.mayHaveWaited === true ? await preview(node, register, consume, deadline) : undefined;
     const { output } =
       previewed?.kind === "keep" ? previewed : await changeWithHandoff(node, register, consume, deadline);
+    if (output.kind === "alarm-due" && output.alarm.isHeld)
+      throw new Postponed(pausedRetryMs, "the instance is paused");
     if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
     return output;
   });

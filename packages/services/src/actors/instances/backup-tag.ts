@@ -49,6 +49,7 @@ const message: Shape = {
   transition: name,
   input: optional(json),
   key: token,
+  heldAt: optional(time),
   trace: optional(token),
   at: time,
   code: text,

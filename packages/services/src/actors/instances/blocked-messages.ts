@@ -1,18 +1,22 @@
+import type { Current } from "@quorate/replica";
+import { clusterTime } from "../../base/cluster-time.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
+import { heldAlarmError } from "../alarms/catch-up.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import { dueAlarmOf } from "../transitions/due-alarm.ts";
 import { describeVersionMismatch } from "../transitions/internal-call.ts";
 import { type PendingMessage, parseMachineVersion } from "../transitions/tag.ts";
 import { outdatedRejection } from "../transitions/transition-result.ts";
 
-/** A pending message, with the reason why this node's code cannot deliver it, if there is one. */
+/** A pending message, with the reason why this node cannot deliver it, if there is one. */
 export type ExplainedMessage = PendingMessage & { readonly error?: string };
 
 /** The limits on reading receivers. Blocked messages are the oldest, so their receivers come first. */
 const receiversMax = 32;
 const readMsMax = 1_000;
 
-/** Marks the messages of an instance of the machine `sender` that wait for other code (R30). */
+/** Marks the messages of an instance of the machine `sender` that wait for other code (R30) or for `resume` (R41). */
 export async function explainMessages(
   node: MachineContext,
   sender: string,
@@ -22,29 +26,38 @@ export async function explainMessages(
   const now = node.clock.now();
   const readBy = now + Math.min(readMsMax, (deadline - now) / 2);
   const receivers = new Set(outbox.map(({ machine, id }) => instanceRegister(machine, id)));
-  const versions = new Map<string, number>();
+  const contents = new Map<string, Current | undefined>();
   // A receiver that cannot be read must not hide the sender's pending work.
   await Promise.allSettled(
     [...receivers].slice(0, receiversMax).map(async (register) => {
-      versions.set(register, parseMachineVersion((await node.replica().read(register, readBy))?.tag));
+      contents.set(register, await node.replica().read(register, readBy));
     }),
   );
   return outbox.map((message) => {
-    const error = describeMissingCode(
-      node,
-      sender,
-      message,
-      versions.get(instanceRegister(message.machine, message.id)),
-    );
+    const receiver = contents.get(instanceRegister(message.machine, message.id));
+    const error =
+      describePause(message, receiver, clusterTime(node)) ??
+      describeMissingCode(node, sender, message, parseMachineVersion(receiver?.tag));
     return error === undefined ? message : { ...message, error };
   });
+}
+
+function describePause(
+  { machine, id, heldAt }: PendingMessage,
+  receiver: Current | undefined,
+  now: number,
+): string | undefined {
+  if (heldAt !== undefined)
+    return "held by the pause of an earlier instance with this ID; resume the instance to deliver it";
+  const alarm = dueAlarmOf(receiver, now);
+  return alarm?.isHeld && heldAlarmError(instanceRegister(machine, id), alarm).message;
 }
 
 function describeMissingCode(
   node: MachineContext,
   sender: string,
   { machine, code }: PendingMessage,
-  storedVersion = 1,
+  storedVersion: number,
 ): string | undefined {
   const receiver = node.machines.get(machine);
   if (receiver === undefined) return `state machine ${JSON.stringify(machine)} is not loaded on this node`;

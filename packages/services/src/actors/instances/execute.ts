@@ -169,9 +169,11 @@ export function requireMachine(node: MachineContext, name: string): HostedMachin
   checkText("machine", name, nameBytesMax);
   const machine = node.machines.get(name);
   if (machine !== undefined) return machine;
-  const { withheld } = node.code;
-  if (withheld !== undefined)
-    throw new ServiceError("NOT_READY", `${node.name} serves no state machines, because ${withheld}`);
+  const { withheld, isBrieflyWithheld } = node.code;
+  if (withheld !== undefined) {
+    const metadata = isBrieflyWithheld ? { unconfirmedCode: "true" } : {};
+    throw new ServiceError("NOT_READY", `${node.name} serves no state machines, because ${withheld}`, metadata);
+  }
   const message = `state machine ${JSON.stringify(name)} is not loaded on this node`;
   throw new ServiceError("UNKNOWN_MACHINE", message, { known: [...node.machines.keys()].join(",") });
 }

@@ -6,18 +6,11 @@ import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { clusterSupports } from "../../base/features.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
 import { checkText, validateAndCopyValue } from "../../kv/kv.ts";
-import { supportsPendingWork } from "../transitions/commit.ts";
+import { inheritedTag, supportsPendingWork } from "../transitions/commit.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { planRun, schedulesUnsupported } from "../transitions/recurrence.ts";
 import { rejectFinalResult } from "../transitions/final-result.ts";
-import {
-  type FinalResult,
-  type Tag,
-  attributeToUser,
-  parseTag,
-  writeWithTag,
-  unlessStateless,
-} from "../transitions/tag.ts";
+import { type FinalResult, type Tag, attributeToUser, writeWithTag, unlessStateless } from "../transitions/tag.ts";
 import { pauseUnsupportedError } from "../transitions/transition-error.ts";
 import { levelTooLow, limitsUnsupported } from "../transitions/transition-result.ts";
 import {
@@ -55,6 +48,8 @@ export async function putState(
   if (backupExcess !== undefined) throw invalidArgument("tag", `the instance would have ${backupExcess}`);
   checkSchedules(node, restored);
   if (restored.pausedAt !== undefined && !clusterSupports(node, "instanceHistory")) throw pauseUnsupportedError();
+  if (restored.outbox?.some(({ heldAt }) => heldAt !== undefined) && !clusterSupports(node, "heldMessages"))
+    throw pauseUnsupportedError();
   const step = repairStepOf("restore", clusterTime(node), node.caller.actor);
   const recorded = { machine: node.machines.get(machine) ?? { fingerprint: "" }, host: node, step };
 
@@ -62,7 +57,7 @@ export async function putState(
     const current = unlessStateless(stored);
     const isConditionMet = absent ? current === undefined : revision === undefined || revision === current?.revision;
     if (!isConditionMet) return { kind: "keep", output: conditionError(Boolean(absent), current?.revision) };
-    const tag = mergePendingWork(parseTag(stored?.tag), restored);
+    const tag = mergePendingWork(inheritedTag(stored, node), restored);
     const excess = findLimitExcess(node, payload, tag);
     if (excess === undefined) {
       const write = writeWithTag({ payload }, tag);

@@ -38,7 +38,7 @@ export type Obstacle =
   | { readonly kind: "rejected"; readonly rejected: Rejected[] }
   | { readonly kind: "full"; readonly message: PendingMessage; readonly isOutboxFull: boolean }
   | { readonly kind: "alarm"; readonly alarm: NamedAlarm }
-  | { readonly kind: "outdated" | "untried" }
+  | { readonly kind: "outdated" | "untried" | "paused" }
   /** The evaluation continues without locks. Its result is reused if the state is unchanged. */
   | { readonly kind: "slow"; readonly ready: Promise<void> };
 
@@ -56,6 +56,8 @@ export interface DeliveryResult {
 export interface ApplyOptions {
   readonly dueBy: DueBy;
   readonly valueBytesMax: number;
+  /** Whether the format level has the feature `heldMessages`. */
+  readonly confinesPauses?: boolean;
   /** Whether the time for evaluation has run out. */
   readonly isLate: () => boolean;
   /** Resolves with false if the time for evaluation runs out first. */
@@ -95,7 +97,7 @@ export async function applyMessages(
   const bySender = Map.groupBy(progress.delivered, ({ delivery }) => delivery.sender);
   for (const [register, draft] of drafts) {
     const { outbox, write } = draft.finish(keysOf(bySender.get(register) ?? []));
-    outboxes.set(register, draft.pausedAt === undefined ? outbox : []);
+    outboxes.set(register, outbox);
     if (write !== undefined) writes.set(register, write.payload);
     if (write?.tag !== undefined) tags.set(register, write.tag);
     if (draft.isOverfilled) overfilled.add(register);
@@ -155,7 +157,7 @@ async function applyToReceiver(
     if (index > 0 && !hasWaited && isLate()) return postponeItems(index, Promise.resolve());
     const alarm = dueAlarmOf(draft.current, dueBy(delivery.receiver));
     if (alarm !== undefined) {
-      obstacles.set(delivery, earlier ?? { kind: "alarm", alarm });
+      obstacles.set(delivery, earlier ?? (alarm.isHeld ? { kind: "paused" } : { kind: "alarm", alarm }));
       continue;
     }
     let decision = change(draft.current);

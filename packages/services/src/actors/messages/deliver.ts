@@ -1,5 +1,6 @@
 import { type Change, type Clock, type Contents, OperationError, type Transform } from "@quorate/replica";
 import { requestDeadline } from "../../base/deadline.ts";
+import { clusterSupports } from "../../base/features.ts";
 import { AlarmsDue, type DueBy, runAfterDueAlarms } from "../alarms/catch-up.ts";
 import { clusterTime } from "../../base/cluster-time.ts";
 import { instanceOf } from "../../base/instance-register.ts";
@@ -7,7 +8,7 @@ import { type FailureCause, causeOfRejection } from "../failures/content.ts";
 import { recordFailedMessages } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { prepareCall } from "../transitions/internal-call.ts";
-import { outdatedRetryMs, untriedRetryMs } from "../transitions/retry-delays.ts";
+import { outdatedRetryMs, pausedRetryMs, untriedRetryMs } from "../transitions/retry-delays.ts";
 import { type PendingMessage, parseActiveWork } from "../transitions/tag.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
 import { type DeliveryResult, type Delivery, type Obstacle, type Rejected, applyMessages } from "./apply.ts";
@@ -177,7 +178,8 @@ export class BatchDelivery {
     const budgetMs = evaluationMs * 4 ** Math.max(0, stalls - 1);
     const transform = (contents: Contents) => {
       const endMs = clock.now() + budgetMs;
-      const options = { dueBy, valueBytesMax, isLate: () => clock.now() > endMs };
+      const confinesPauses = clusterSupports(this.#node, "heldMessages");
+      const options = { dueBy, valueBytesMax, confinesPauses, isLate: () => clock.now() > endMs };
       return withTimer(clock, budgetMs, (waitFor) => applyMessages(deliveries, contents, { ...options, waitFor }));
     };
     const startedAt = routes.nextSequence();
@@ -308,6 +310,7 @@ export class BatchDelivery {
 /** The outcome for an obstacle that only time can remove; undefined for any other. */
 function waitingOutcome(obstacle: Obstacle): Outcome | undefined {
   if (obstacle.kind === "full") return obstacle;
+  if (obstacle.kind === "paused") return { kind: "later", retryMs: pausedRetryMs };
   if (obstacle.kind === "untried") return { kind: "later", retryMs: untriedRetryMs };
   return obstacle.kind === "outdated" ? { kind: "later", retryMs: outdatedRetryMs } : undefined;
 }

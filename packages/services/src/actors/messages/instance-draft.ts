@@ -1,5 +1,14 @@
 import type { Current, Decision } from "@quorate/replica";
-import { type InstanceWrite, type PendingMessage, encodeTag, parseTag, writeWithTag } from "../transitions/tag.ts";
+import {
+  type InstanceWrite,
+  type PendingMessage,
+  activeWorkOf,
+  confinePause,
+  encodeTag,
+  isStateless,
+  parseTag,
+  writeWithTag,
+} from "../transitions/tag.ts";
 import { instanceBytes, messagesMax, describeSizeExcess, workBytesLimit } from "../transitions/work-limits.ts";
 
 /** An outbox may grow to this multiple of its limits to resolve a deadlock. */
@@ -18,17 +27,22 @@ export class InstanceDraft {
   /** Whether a transition took the outbox beyond its limits. */
   isOverfilled = false;
   /** Kept apart like the outbox that it holds. */
-  readonly pausedAt: number | undefined;
+  #pausedAt: number | undefined;
+  readonly #confinesPauses: boolean;
   readonly #stored: Current | undefined;
   readonly #valueBytesMax: number;
-  readonly #outbox: PendingMessage[];
+  #outbox: PendingMessage[];
   #count: number;
   #bytes: number;
   #isChanged = false;
 
-  constructor(stored: Current | undefined, { valueBytesMax }: { readonly valueBytesMax: number }) {
+  constructor(
+    stored: Current | undefined,
+    { valueBytesMax, confinesPauses = false }: { readonly valueBytesMax: number; readonly confinesPauses?: boolean },
+  ) {
     const { outbox = [], ...others } = parseTag(stored?.tag);
-    this.pausedAt = others.pausedAt;
+    this.#pausedAt = others.pausedAt;
+    this.#confinesPauses = confinesPauses;
     this.#stored = stored;
     this.#valueBytesMax = valueBytesMax;
     this.#outbox = [...outbox];
@@ -65,20 +79,25 @@ export class InstanceDraft {
       if (isOver && (!mayOverfill || fill > overfillFactor)) return false;
       this.isOverfilled ||= isOver;
     }
+    if (this.#pausedAt !== undefined && this.#confinesPauses && isStateless(this.current)) {
+      const { outbox = [] } = confinePause({ pausedAt: this.#pausedAt, outbox: this.#outbox });
+      [this.#outbox, this.#pausedAt] = [[...outbox], undefined];
+    }
     this.#outbox.push(...sent);
     [this.#count, this.#bytes, this.#isChanged] = [count, bytes, true];
     this.current = { payload, tag, revision: "", version: (this.#stored?.version ?? 0) + 1 };
     return true;
   }
 
-  /** The outbox without the delivered messages, and the write of the register if it has changed. */
+  /** The messages that may be delivered next, and the write of the register if it has changed. */
   finish(delivered: ReadonlySet<string>): { outbox: readonly PendingMessage[]; write: InstanceWrite | undefined } {
     const outbox = this.#outbox.filter(({ key }) => !delivered.has(key));
+    const active = activeWorkOf({ outbox, pausedAt: this.#pausedAt }).outbox ?? [];
     if (this.current === undefined || (!this.#isChanged && outbox.length === this.#outbox.length)) {
-      return { outbox, write: undefined };
+      return { outbox: active, write: undefined };
     }
-    const write = writeWithTag(this.current, { ...parseTag(this.current.tag), outbox, pausedAt: this.pausedAt });
-    return { outbox, write: write.kind === "delete" && this.#stored === undefined ? undefined : write };
+    const write = writeWithTag(this.current, { ...parseTag(this.current.tag), outbox, pausedAt: this.#pausedAt });
+    return { outbox: active, write: write.kind === "delete" && this.#stored === undefined ? undefined : write };
   }
 }
 

@@ -1,6 +1,6 @@
 import { type Current, compareKeys } from "@quorate/replica";
 import { BTreeEx } from "sorted-btree/extended/index.js";
-import { type PendingEffect, type Tag, parseTag } from "../transitions/tag.ts";
+import { type PendingEffect, type Tag, heldSince, parseTag } from "../transitions/tag.ts";
 
 /** The conditions that an instance's own register shows. */
 export const indexedConditions = ["retrying", "paused", "finished"] as const;
@@ -13,7 +13,7 @@ export function retryingEffectOf({ effects }: Tag): PendingEffect | undefined {
 
 export function hasCondition(tag: Tag, condition: IndexedCondition): boolean {
   if (condition === "retrying") return retryingEffectOf(tag) !== undefined;
-  return (condition === "paused" ? tag.pausedAt : tag.result) !== undefined;
+  return (condition === "paused" ? heldSince(tag) : tag.result) !== undefined;
 }
 
 const createSet = () => new BTreeEx<string, undefined>(undefined, compareKeys);

@@ -9,7 +9,7 @@ import { failureIdBytesMax, failurePrefix, parseFailureRegister } from "../failu
 import { listFailures } from "../failures/list.ts";
 import { requireMachine } from "../instances/execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { type Tag, parseTag } from "../transitions/tag.ts";
+import { type Tag, heldSince, parseTag } from "../transitions/tag.ts";
 import {
   type ConditionIndex,
   type IndexedCondition,
@@ -73,7 +73,7 @@ export async function listInstances(
 
 function detailsOf(tag: Tag, condition: IndexedCondition): Partial<ListedInstance> {
   const effect = condition === "retrying" ? retryingEffectOf(tag) : undefined;
-  if (effect === undefined) return { atMs: tag.pausedAt };
+  if (effect === undefined) return { atMs: heldSince(tag) };
   const { name, error, claim, at } = effect;
   return { effect: name, error, cause: rootCauseOf(stackOf(tag, effect)), atMs: claim === undefined ? at : undefined };
 }

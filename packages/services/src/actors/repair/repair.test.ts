@@ -70,6 +70,20 @@ it("a pause holds alarms, effects and start timeouts without writing, but not a 
   expect(await jobs.state("1")).toEqual(["finished", "rang", "paid"]);
 });
 
+it("a result that arrives after a held alarm was due is kept, and applied after that alarm", async () => {
+  const alarms = { soon: { transition: "note", input: "rang", afterMs: 5_000 } };
+  await jobs.startEffects("1", { charge: {}, silent: { onDone: undefined } }, "a", alarms);
+  const running = [await jobs.claimOne(), await jobs.claimOne()];
+  await jobs.nodes.call("b", Instance.Pause, instance);
+  await jobs.sleep(6_000);
+  for (const effect of running) expect(await jobs.complete("a", effect, "paid")).toBe(true);
+  await jobs.sleep(40_000);
+  expect([await jobs.state("1"), await jobs.pendingEffects("1")]).toMatchObject([[], [{ name: "charge" }]]);
+  await jobs.nodes.call("c", Instance.Resume, instance);
+  await jobs.sleep(5_000);
+  expect(await jobs.state("1")).toEqual(["rang", "paid"]);
+});
+
 it("a node that has missed a pause fires the alarm only after it has ended", async () => {
   await jobs.startEffects("1", {}, "a", { soon: { transition: "note", input: "rang", afterMs: 5_000 } });
   await jobs.sleep(1_000);

@@ -6,18 +6,18 @@ import { ServiceError, invalidArgument } from "../../base/error.ts";
 import { clusterSupports } from "../../base/features.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
 import { randomId } from "../../base/random.ts";
-import { checkSize, checkText, quoteForMessage, readRegister } from "../../kv/kv.ts";
+import { checkSize, checkText, quoteForMessage } from "../../kv/kv.ts";
 import { cancellation, remainingBackoffMs, withResult } from "../effects/attempts.ts";
 import type { EffectContext } from "../effects/context.ts";
 import { expireAttempts } from "../effects/results.ts";
 import { parseJson, registerOfInstance, requireMachine } from "../instances/execute.ts";
 import { repairStepOf } from "../transitions/job.ts";
 import { tagWithHistory } from "../transitions/record-history.ts";
-import type { PendingCall } from "../transitions/stored-check.ts";
-import { type PendingEffect, type Tag, encodeTag, isStateless, parseTag } from "../transitions/tag.ts";
+import { type PendingEffect, type Tag, encodeTag, heldSince, isStateless, parseTag } from "../transitions/tag.ts";
 import { pauseUnsupportedError, runnerBusyError } from "../transitions/transition-error.ts";
 import { outdatedRejection } from "../transitions/transition-result.ts";
 import { describeSizeExcess, hasMessagesOrEffects, instanceBytes } from "../transitions/work-limits.ts";
+import { findStateProblem } from "./state-check.ts";
 
 // An administrator's changes of an instance (R41).
 
@@ -48,13 +48,16 @@ export function pause(node: EffectContext, instance: Instance, deadline: number)
 
 export function resume(node: EffectContext, instance: Instance, deadline: number): Promise<RepairResult> {
   const set = randomId(node.random, 9);
-  return repair(node, instance, "resume", deadline, ({ pausedAt, alarms = {}, effects = [], ...others }, now) => {
-    if (pausedAt === undefined) return undefined;
+  return repair(node, instance, "resume", deadline, (tag, now) => {
+    if (heldSince(tag) === undefined) return undefined;
+    const { pausedAt, alarms = {}, effects = [], ...others } = tag;
+    const outbox = (tag.outbox ?? []).map(({ heldAt: _heldAt, ...message }) => message);
+    if (pausedAt === undefined) return { tag: { ...tag, outbox } };
     // A node whose store missed the pause has given up on a held alarm, and schedules only one that has changed.
     const renewed = Object.fromEntries(Object.entries(alarms).map(([name, alarm]) => [name, { ...alarm, set }]));
     // The pause does not count toward a start timeout.
     const ready = effects.map((each) => (each.claim === undefined ? { ...each, at: Math.max(each.at, now) } : each));
-    return { tag: { ...others, alarms: renewed, effects: ready } };
+    return { tag: { ...others, outbox, alarms: renewed, effects: ready } };
   });
 }
 
@@ -115,35 +118,6 @@ export async function replaceState(
   });
 }
 
-/** Asks a machine whose states refer to its code whether it can continue from this one, with the pending work. */
-async function findStateProblem(
-  node: EffectContext,
-  instance: Instance,
-  state: string,
-  deadline: number,
-): Promise<string | undefined> {
-  const [machine, { id }] = [requireMachine(node, instance.machine), instance];
-  const { alarms = {}, effects = [] } = parseTag(
-    (await readRegister(node, registerOfInstance(machine, id), deadline))?.tag,
-  );
-  const check = async (call?: PendingCall): Promise<string | undefined> => {
-    const stored = { id, now: clusterTime(node), isReplacement: true, ...(call && { call }) } as const;
-    const result = await machine.migrated(id, { state, version: machine.version }, stored);
-    if (result === undefined || "isFinal" in result) throw runnerBusyError();
-    return result.kind === "rejected" ? result.message : undefined;
-  };
-  const problem = await check();
-  if (problem !== undefined) return problem;
-  const results = effects.flatMap(({ name, onDone }) =>
-    onDone ? [[name, { transition: onDone, effect: name }] as const] : [],
-  );
-  for (const [name, call] of [...Object.entries(alarms), ...results]) {
-    if ((await check(call)) !== undefined)
-      return `nothing in it awaits the pending ${quoteForMessage(name)}; send an event to leave the current state`;
-  }
-  return undefined;
-}
-
 /** `replace` returns what takes the effect's place, or undefined if there is nothing to do. */
 async function repairEffect(
   node: EffectContext,
@@ -186,7 +160,7 @@ async function repair(
   const change: Change<Edit> = (current) => {
     if (current instanceof PendingDecision) return current as PendingDecision<never>;
     // A pause also holds the messages of an instance that has been deleted since.
-    const isHeld = action === "resume" && parseTag(current?.tag).pausedAt !== undefined;
+    const isHeld = action === "resume" && heldSince(parseTag(current?.tag)) !== undefined;
     if (current === undefined || (isStateless(current) && !isHeld))
       return { kind: "keep", output: new ServiceError("KEY_NOT_FOUND", `${describe(instance)} has no stored state`) };
     const output = edit(parseTag(current.tag), now, current);

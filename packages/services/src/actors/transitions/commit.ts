@@ -14,6 +14,7 @@ import {
   type InstanceWrite,
   type PendingEffect,
   type Tag,
+  confinePause,
   deletionWrite,
   encodeTag,
   isStateless,
@@ -100,7 +101,7 @@ function decide(
   const rejection = addsWork || payload === undefined ? rejectUnsupportedWork(result, hostOf(writer)) : undefined;
   if (rejection !== undefined) return { kind: "keep", output: rejection };
 
-  const before = parseTag(current?.tag);
+  const before = inheritedTag(current, writer.host);
   const scheduled = resolveSchedules(result, before, writer);
   if (scheduled.kind === "rejected") return { kind: "keep", output: scheduled };
   const added = addsWork ? createPendingWork(result, current, writer) : {};
@@ -110,7 +111,8 @@ function decide(
   const alarmExcess = result.alarms === undefined ? undefined : describeAlarmExcess(tag);
   if (alarmExcess !== undefined)
     return { kind: "keep", output: transitionFailure(`the instance would have ${alarmExcess}`) };
-  const encodedTag = isPlain && (before.version ?? 1) === tag.version ? current?.tag : encodeTag(tag);
+  const encodedTag =
+    isPlain && !isStateless(current) && (before.version ?? 1) === tag.version ? current?.tag : encodeTag(tag);
   const write =
     payload === undefined ? deletionWrite(tag, tag.result) : ({ kind: "write", payload, tag: encodedTag } as const);
   const excess = hasMessagesOrEffects(tag) ? rejectIfOverLimit(write, current, tag, added, hostOf(writer)) : undefined;
@@ -120,6 +122,12 @@ function decide(
   return current === undefined && write.kind === "delete"
     ? { kind: "keep", output: absent }
     : { ...write, output: absent };
+}
+
+/** The metadata from which a write of an instance starts. A new instance does not inherit the pause of a deleted one. */
+export function inheritedTag(current: Stored | undefined, host: Pick<TransitionHost, "replica"> | undefined): Tag {
+  const tag = parseTag(current?.tag);
+  return isStateless(current) && host !== undefined && clusterSupports(host, "heldMessages") ? confinePause(tag) : tag;
 }
 
 /** Returns a result with the effects and messages to store. Reports of invalid work pass through the outbox (R35). */

@@ -112,10 +112,10 @@ async function checkEffect(machine: HostedMachine, id: string, effect: PendingEf
       (await checkCall(machine, machine, { transition, input, machine: machine.name, id, code, at, effect }))
     );
   }
+  const outdated = checkVersion(machine, decodeStamp(code, machine).version);
+  if (outdated !== undefined) return outdated;
   const missing = [onDone, onError].find((name) => name !== undefined && !Object.hasOwn(machine.transitions, name));
-  if (missing !== undefined)
-    return describeInvalidCall(machine.name, missing, { kind: "unknown-transition", known: [] });
-  return checkVersion(machine, decodeStamp(code, machine).version);
+  return missing && describeInvalidCall(machine.name, missing, { kind: "unknown-transition", known: [] });
 }
 
 async function checkCall(
@@ -135,4 +135,9 @@ async function checkCall(
 
 function checkVersion({ name, version }: HostedMachine, needed: number): string | undefined {
   return needed > version ? `needs version ${needed} of state machine ${name}, got version ${version}` : undefined;
+}
+
+/** Whether the problem is that a higher version of a machine wrote the state or the work. */
+export function needsHigherVersion({ message }: Incompatibility): boolean {
+  return /^needs version \d+ of state machine /.test(message);
 }

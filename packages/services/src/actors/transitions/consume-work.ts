@@ -36,8 +36,8 @@ export function messageRemoval(messages: readonly PendingMessage[]): Removal {
   const keys = new Set(messages.map(({ key }) => key));
   return (tag) => {
     const { outbox = [] } = activeWorkOf(tag);
-    const remaining = outbox.filter(({ key }) => !keys.has(key));
-    return outbox.length - remaining.length < keys.size ? undefined : { ...tag, outbox: remaining };
+    if (outbox.filter(({ key }) => keys.has(key)).length < keys.size) return undefined;
+    return { ...tag, outbox: (tag.outbox ?? []).filter(({ key }) => !keys.has(key)) };
   };
 }
 

@@ -1,13 +1,20 @@
 import { type Change, type Current, PendingDecision } from "@quorate/replica";
 import type { TransitionResult } from "./transition-result.ts";
-import { parseActiveWork, parseAlarms, type NamedAlarm } from "./tag.ts";
+import { withHistory } from "./tag-text.ts";
+import { parseAlarms, parseTag, type NamedAlarm } from "./tag.ts";
 
 // Pure functions that defer a transition while its instance has an alarm that is due (R24).
+
+/** An alarm that must fire before the next transition of its instance. */
+export interface DueAlarm extends NamedAlarm {
+  /** Set if the instance is paused, so that the alarm cannot fire and the transition cannot run yet (R41). */
+  readonly isHeld?: true;
+}
 
 /** The output of a transition that did not run because this alarm must fire first. */
 export interface AlarmDue {
   readonly kind: "alarm-due";
-  readonly alarm: NamedAlarm;
+  readonly alarm: DueAlarm;
 }
 
 /** The alarms of an instance that may fire, earliest first. */
@@ -22,23 +29,27 @@ export function sortAlarms(alarms: ReturnType<typeof parseAlarms>): readonly Nam
 }
 
 /** The earliest alarm of an instance, if it is due at `dueBy`. */
-export function dueAlarmOf(current: Current | undefined, dueBy: number | undefined): NamedAlarm | undefined {
+export function dueAlarmOf(current: Current | undefined, dueBy: number | undefined): DueAlarm | undefined {
   if (current?.tag === undefined || dueBy === undefined) return undefined;
-  if (parseActiveWork(current.tag).alarms === undefined) return undefined;
-  const [first] = alarmsInOrder(current.tag);
-  return first !== undefined && first.at <= dueBy ? first : undefined;
+  const { alarms, pausedAt } = parseTag(withHistory(current.tag, undefined));
+  const first = alarms && sortAlarms(alarms)[0];
+  if (first === undefined || first.at > dueBy) return undefined;
+  return pausedAt === undefined ? first : { ...first, isHeld: true };
 }
 
 /**
  * Wraps a transition so that it does not run if an alarm is due at `dueBy`. The check is part of the change, so it
- * costs no read.
+ * costs no read. A change that runs no code of the machine sets `ignoresHeld`.
  */
 export function unlessAlarmDue(
   change: Change<TransitionResult>,
   dueBy: number | undefined,
+  ignoresHeld = false,
 ): Change<TransitionResult | AlarmDue> {
   return (current) => {
     const alarm = current instanceof PendingDecision ? undefined : dueAlarmOf(current, dueBy);
-    return alarm === undefined ? change(current) : { kind: "keep", output: { kind: "alarm-due", alarm } };
+    return alarm === undefined || (ignoresHeld && alarm.isHeld)
+      ? change(current)
+      : { kind: "keep", output: { kind: "alarm-due", alarm } };
   };
 }

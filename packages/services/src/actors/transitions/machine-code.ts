@@ -49,14 +49,18 @@ export class MachineCode {
   readonly machines: Machines;
   /** The number of activations so far. */
   generation = 0;
-  /** Called after each activation. */
-  onActivated: () => void = () => {};
+  /** Called after each activation. A function that it returns is called at the next one, or when the node stops. */
+  onActivated: () => (() => void) | void = () => {};
   /** Why the node serves no machines; undefined if it serves them. */
   withheld: string | undefined;
+  /** Whether the machines are withheld only until a quorum read ends, so that calls wait instead of failing. */
+  isBrieflyWithheld = false;
   /** Whether the cluster has deployed code, which replaces the node's own. */
   isDeployed = false;
   /** The source of the node's own code: its files, or else its initial machines. */
   readonly ownSource: MachineSource;
+  /** Whether the node has files or initial machines. */
+  readonly hasOwnCode: boolean;
   readonly #node: Pick<BaseContext, "clock" | "log" | "requestTimeoutMs">;
   readonly #source: MachineSource | undefined;
   readonly #published = new Map<string, HostedMachine>();
@@ -67,6 +71,7 @@ export class MachineCode {
   #isReplacing = false;
   #activatedBy: readonly string[] = [];
   #staged: Staged | undefined;
+  #endActivation: (() => void) | void = undefined;
   #loads = 0;
   #localReloads = 0;
 
@@ -79,6 +84,7 @@ export class MachineCode {
     this.#source = source;
     this.#active = initial;
     this.ownSource = source ?? { load: async () => initial };
+    this.hasOwnCode = source !== undefined || initial.size > 0;
     this.#activeSource = this.ownSource;
     this.machines = this.#published;
     this.#publish();
@@ -173,16 +179,18 @@ export class MachineCode {
   }
 
   /** Hides all machines until `resume` or `replace`. Calls then fail with NOT_READY, and pending work waits. */
-  withhold(reason: string): void {
-    this.withheld = reason;
+  withhold(reason: string, { isBrief = false }: { readonly isBrief?: boolean } = {}): void {
+    [this.withheld, this.isBrieflyWithheld] = [reason, isBrief];
     this.#publish();
+    for (const wake of this.#waiters) wake();
   }
 
   /** Serves the active machines again, if they are withheld. */
   resume(): void {
     if (this.withheld === undefined) return;
-    this.withheld = undefined;
+    [this.withheld, this.isBrieflyWithheld] = [undefined, false];
     this.#announce();
+    for (const wake of this.#waiters) wake();
   }
 
   /** Calls `notify` after each activation, until the returned function is called. */
@@ -213,13 +221,13 @@ export class MachineCode {
   }
 
   /**
-   * Waits while a higher version of the machine is staged, since nodes do not activate it at the same instant. It uses
-   * at most half of the remaining time, so that a client can still try another node.
+   * Waits while a higher version of the machine is staged, since nodes do not activate it at the same instant, or while
+   * the machines are briefly withheld. It uses at most half of the remaining time, so that a client can try another node.
    */
   async waitForUpgrade(name: string, deadline: number = Number.POSITIVE_INFINITY): Promise<void> {
     const { clock, requestTimeoutMs } = this.#node;
     const isStaged = (this.#staged?.machines.get(name)?.version ?? 0) > (this.#active.get(name)?.version ?? 0);
-    if (!isStaged && !this.#isReplacing) return;
+    if (!isStaged && !this.#isReplacing && !this.isBrieflyWithheld) return;
     await waitForCallback<void>(clock, Math.min(requestTimeoutMs, deadline - clock.now()) / 2, (wake) => {
       this.#waiters.add(wake);
       return () => void this.#waiters.delete(wake);
@@ -228,6 +236,7 @@ export class MachineCode {
 
   /** Discards any staged code. */
   stop(): void {
+    this.#endActivation?.();
     for (const id of this.#staged?.reloads.keys() ?? []) this.discard(id);
   }
 
@@ -253,7 +262,8 @@ export class MachineCode {
   #announce(): void {
     this.generation++;
     this.#publish();
-    this.onActivated();
+    this.#endActivation?.();
+    this.#endActivation = this.onActivated();
     for (const notify of this.#subscribers) notify();
   }
 

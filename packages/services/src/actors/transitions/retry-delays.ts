@@ -6,6 +6,8 @@ import type { TransitionResult } from "./transition-result.ts";
 export const fullRetryMs = 1_000;
 /** The retry delay for a transition that was not attempted because the machine runner had to kill similar ones. */
 export const untriedRetryMs = 3_000;
+/** The retry delay for a transition behind an alarm that a pause holds. */
+export const pausedRetryMs = 2_000;
 /** The retry delay for a transition that needs other code, which another node may have, or a higher format level. */
 export const outdatedRetryMs = 10_000;
 /** The longest expected rolling update. After it, no other node is assumed to have code that this node lacks. */

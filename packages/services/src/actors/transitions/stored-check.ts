@@ -17,6 +17,12 @@ export interface StoredCheck {
   readonly call?: PendingCall;
   /** Set for a state that an administrator has supplied. */
   readonly isReplacement?: true;
+  /** The state that it replaces, as JSON, and the names of the work that stays pending. */
+  readonly replaced?: {
+    readonly state: string;
+    readonly alarms: readonly string[];
+    readonly effects: readonly string[];
+  };
 }
 
 /** Throws if the code cannot use the state, or cannot make the call in that state. */

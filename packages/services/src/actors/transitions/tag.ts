@@ -67,6 +67,8 @@ export interface PendingMessage extends Omit<SentMessage, "version">, Origin {
   readonly at: number;
   /** Set if the message repeats the result transition of an effect. */
   readonly effect?: EffectSource;
+  /** Set if an earlier instance with this ID sent it and was deleted during a pause: the time of that pause (R41). */
+  readonly heldAt?: number;
 }
 
 /** An effect that waits for a worker, or that a worker is running. */
@@ -119,7 +121,22 @@ export function parseTag(text: string | undefined): Tag {
 
 /** The work that may proceed. While an instance is paused, only the attempts that have started may finish (R41). */
 export function activeWorkOf(tag: Tag): Pick<Tag, "alarms" | "outbox" | "effects"> {
-  return tag.pausedAt === undefined ? tag : { effects: (tag.effects ?? []).filter(({ claim }) => claim !== undefined) };
+  if (tag.pausedAt !== undefined) return { effects: (tag.effects ?? []).filter(({ claim }) => claim !== undefined) };
+  return tag.outbox?.some(isHeld) ? { ...tag, outbox: tag.outbox.filter((message) => !isHeld(message)) } : tag;
+}
+
+function isHeld({ heldAt }: PendingMessage): boolean {
+  return heldAt !== undefined;
+}
+
+/** Since when a register has waited for `resume`; undefined if it does not. */
+export function heldSince({ pausedAt, outbox }: Tag): number | undefined {
+  return pausedAt ?? outbox?.find(isHeld)?.heldAt;
+}
+
+/** Confines the pause of a deleted instance to its messages, so that a new instance with its ID runs (R41). */
+export function confinePause({ pausedAt, outbox = [], ...others }: Tag): Tag {
+  return { ...others, outbox: pausedAt === undefined ? outbox : outbox.map((each) => ({ heldAt: pausedAt, ...each })) };
 }
 
 /** Parses the metadata of an instance for {@link activeWorkOf}. */

@@ -6,6 +6,7 @@ import { inlineMachines } from "../../actors/transitions/inline.ts";
 import { requestDeadline } from "../../base/deadline.ts";
 import { bundleBytesMax } from "../../base/limits.ts";
 import { currentHealth } from "../../cluster/health/checks.ts";
+import { checkMachinesReady } from "../../cluster/health/machine-readiness.ts";
 import { bundleRegister, commitDeployments, hashOfBundle } from "../../deployment/store.ts";
 import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";
 
@@ -31,22 +32,27 @@ function machinesOf({ label, version = 1, isSilent }: Code) {
 
 const bundleOf = (code: Code, bytes = 0): Buffer => Buffer.from(JSON.stringify(code).padEnd(bytes));
 
-async function start({ disabled = "", exposed = "", level = 6 } = {}) {
+async function start({ disabled = "", exposed = "", level = 6, withoutFiles = "" } = {}) {
   const hosts = { broken: "", loadMs: {} as Record<string, number>, disabled };
+  const isServing: Record<string, boolean | undefined> = {};
+  const files: Record<string, ReturnType<typeof machinesOf>> = {};
   const testbed: StandbyCluster = await StandbyCluster.of(voters, {
     level,
     optionsOf(name) {
       const sourceOf = (bundle: Uint8Array) => ({
         async load() {
           await testbed.cluster.sleep(hosts.loadMs[name] ?? 200);
-          if (hosts.broken === name) throw new Error("out of memory");
+          if (hosts.broken.includes(name)) throw new Error("out of memory");
           return machinesOf(JSON.parse(Buffer.from(bundle).toString()) as Code);
         },
       });
       return {
         valueBytesMax: 1_024,
-        machines: machinesOf({ label: "files" }),
-        machineSource: { load: async () => machinesOf({ label: "files" }) },
+        onHealth: (serving) => void (isServing[name] = serving),
+        ...(name !== withoutFiles && {
+          machines: machinesOf({ label: "files" }),
+          machineSource: { load: async () => files[name] ?? machinesOf({ label: "files" }) },
+        }),
         deployment: {
           sourceOf: name === hosts.disabled ? undefined : sourceOf,
           exposedBy: name === exposed ? "--cors" : undefined,
@@ -64,6 +70,8 @@ async function start({ disabled = "", exposed = "", level = 6 } = {}) {
     testbed,
     cluster,
     hosts,
+    files,
+    isServing,
     waitForHash,
     execute,
     deploy: (code: Code, options = {}, via = "a") =>
@@ -158,6 +166,33 @@ describe("R42: a deployment", () => {
     expect([await labels(), await countRegisters()]).toEqual(["good,good,good", 2]);
   });
 
+  it("is still checked if it is forced, except for what a lower version implies", async () => {
+    const { testbed, deploy, execute } = await start();
+    await deploy({ label: "silent", isSilent: true });
+    await deploy({ label: "good" });
+    await execute("a", "arm");
+    await expect(testbed.call("a", Rollback, { force: true })).rejects.toThrow("has no transition");
+    await testbed.call("a", Rollback, { force: true, skipCheck: true });
+  });
+
+  it("is not rolled back to the files while a voter has none", async () => {
+    const { testbed, deploy, labels } = await start({ withoutFiles: "c" });
+    await deploy({ label: "x" });
+    await expect(testbed.call("a", Rollback, { toFiles: true })).rejects.toThrow("no state machine files on c");
+    expect(await labels()).toBe("x,x,x");
+  });
+
+  it("reports the voters whose files differ after a rollback to them", async () => {
+    const { testbed, deploy, files } = await start();
+    await deploy({ label: "x" });
+    Object.assign(files, { b: machinesOf({ label: "files", version: 2 }), c: new Map() });
+    expect((await testbed.call("a", Rollback, { toFiles: true })).nodes).toMatchObject([
+      { state: "active" },
+      { state: "failed", problem: "its files have version 2 of state machine log, not 1" },
+      { state: "failed", problem: "its files lack state machine log" },
+    ]);
+  });
+
   it("fails if another one commits first", async () => {
     const { deploy, hosts, labels, countRegisters } = await start();
     hosts.loadMs["b"] = 1_000;
@@ -201,6 +236,60 @@ describe("R42: a deployment", () => {
 });
 
 describe("R42: a node", () => {
+  it("without the flag never runs files that were replaced while it was down", async () => {
+    const { cluster, deploy, execute, hosts } = await start();
+    await cluster.stop("c");
+    await deploy({ label: "new" });
+    hosts.disabled = "c";
+    await cluster.start("c");
+    await expect(execute("c")).rejects.toMatchObject({ reason: "NOT_READY" });
+    await expect(execute("c")).rejects.toThrow("--allow-deploy");
+  });
+
+  it("without the flag delays its first call until it has read that nothing is deployed", async () => {
+    const { cluster, execute } = await start({ disabled: "c" });
+    for (const name of voters) await cluster.stop(name);
+    await cluster.start("c");
+    const first = execute("c");
+    await cluster.sleep(100);
+    expect(cluster.node("c").machines.size).toBe(0);
+    await cluster.start("a");
+    expect(await first).toMatchObject({ outputJson: '"files"' });
+  });
+
+  it.each(["", "c"])(
+    "stops its replaced code when it returns from a partition (flag missing on %j)",
+    async (disabled) => {
+      const { cluster, deploy, execute, hosts } = await start({ disabled });
+      hosts.loadMs["c"] = 20_000;
+      cluster.network.filter((_, from, to) => (from === "c" || to === "c" ? "drop" : "deliver"));
+      await deploy({ label: "new" });
+      await cluster.sleep(10_000);
+      cluster.network.filter(undefined);
+      await cluster.waitUntil(() => cluster.node("c").code.isDeployed);
+      await expect(execute("c")).rejects.toMatchObject({ reason: "NOT_READY" });
+    },
+  );
+
+  it("is not ready while it cannot run the code, unless no voter can", async () => {
+    const { cluster, deploy, hosts, isServing } = await start();
+    const probe = async (name: string) => {
+      await cluster.node(name).surveyor.verify(cluster.node(name));
+      await checkMachinesReady(cluster.node(name), Infinity);
+    };
+    hosts.broken = "c";
+    const { hash } = await deploy({ label: "new" });
+    await probe("a");
+    await expect(probe("c")).rejects.toThrow("c cannot run state machines");
+    await cluster.waitUntil(() => isServing["a"] === true && isServing["c"] === false);
+    Object.assign(hosts, { broken: "abc", loadMs: { a: 10_000 } });
+    for (const name of ["a", "b"]) await cluster.stop(name).then(() => cluster.start(name));
+    await expect(probe("a")).rejects.toThrow("still loading");
+    await cluster.waitUntil(() => cluster.node("a").deployment.condition().failedHash === hash);
+    for (const name of voters) await probe(name);
+    await cluster.waitUntil(() => voters.every((name) => isServing[name]));
+  });
+
   it("runs neither calls nor pending work with its files while it loads the deployed code", async () => {
     const { cluster, deploy, execute, hosts, waitForHash, testbed } = await start();
     await execute("a", "arm");
