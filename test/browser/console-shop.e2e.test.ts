@@ -86,6 +86,21 @@ it("an operator finds a stuck order, reads the cause, retries the charge and see
   await expectText(page, "This node", "Node s1");
 });
 
+it("the console ends all backoffs with one button, and does not show the card", async () => {
+  const port = await freePort();
+  startWorker(port);
+  for (const id of ["1002", "1003"]) await placeAndPay(id);
+  const page = await open("#console/instance?machine=order&id=1002");
+  await expectText(page, "Pending work", "[redacted]");
+  await page.getByRole("link", { name: "Failures" }).click();
+  await expectText(page, "Retrying", /order\/1002 .* order\/1003/);
+  const payments = createServer((_, response) => response.end('{"chargeId":"ch-2"}')).listen(port, "127.0.0.1");
+  onTestFinished(() => void payments.close());
+  await once(payments, "listening");
+  await press(page, "Retrying", "End all backoffs");
+  await expectText(page, "Retrying", "Queued 2 effects for a retry. No effect is retrying.");
+});
+
 it("the console shows a backlog with its limit, pauses and resumes, and cancels an effect after confirmation", async () => {
   for (const id of ["2001", "2002"]) await placeAndPay(id);
   const page = await open("#console/machines?machine=order");

@@ -94,6 +94,7 @@ await_failure
 quorate failures retry --all | prints 'retried 1'
 await_failure
 quorate failures discard --all | prints 'discarded 1'
+quorate instances retry-all | prints "retried 0"
 quorate instances retry-effect door front chime | prints unchanged
 quorate instances cancel-effect door front chime
 paused=$(quorate instances pause door front)

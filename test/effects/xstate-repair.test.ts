@@ -27,7 +27,9 @@ it("repairs an XState instance, and replays its history", async () => {
   await expect(replace({ ...state, value: "paid" })).rejects.toThrow("nothing in it awaits");
   await replace({ ...state, context: { cents: 2 } });
   await cluster.advance("2m");
-  await expect(instances.cancelEffect(order, "1", "charge")).rejects.toThrow('its effects include "x:1"');
+  await expect(instances.cancelEffect(order, "1", "charge")).rejects.toThrow(
+    'its effects include "order.charging:invoke',
+  );
   await instances.cancelEffect(order, "1", "x:1");
   const replayed = replay(order, await instances.history(order, "1"));
   expect(replayed).toMatchObject({ difference: undefined, state: { value: "unpaid", context: { cents: 2 } } });

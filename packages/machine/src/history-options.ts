@@ -6,7 +6,10 @@ export interface HistoryOptions {
   readonly entries?: number | undefined;
   /** Their total size in bytes, from 1,024 to 49,152. Default: 32,768. */
   readonly bytes?: number | undefined;
-  /** The names of the input fields, at any depth, whose values are not recorded. `true` records no input at all. */
+  /**
+   * The names of the input fields, at any depth, whose values are hidden in the history, the failures and the pending
+   * work. `true` hides all inputs and earlier states.
+   */
   readonly redact?: boolean | readonly string[] | undefined;
 }
 

@@ -13,16 +13,40 @@ export interface InstanceHistory {
   readonly start?: Json | undefined;
   /** Oldest first, without gaps. */
   readonly entries: readonly HistoryEntry[];
+  /** The last transitions that threw an error, oldest first. They changed nothing, so they are not entries. */
+  readonly crashes?: readonly HistoryCrash[] | undefined;
+  /** Set for an XState machine: the fields of its states that are not the adapter's bookkeeping. */
+  readonly stateFields?: readonly string[] | undefined;
 }
 
-/** One transition or repair of an instance. */
+/** A transition that threw an error. */
+export interface HistoryCrash
+  extends Omit<
+    HistoryEntry,
+    "sequence" | "work" | "moreWork" | "digests" | "failure" | "repeats" | "state" | "isCreated" | "isDeleted"
+  > {
+  /** The `sequence` of the last entry before it, or 0. */
+  readonly after: number;
+  /** The state on which it ran, unless that is too large or has a redacted value. */
+  readonly before?: Json | undefined;
+  /** The instance did not exist, so the transition ran on the initial state. */
+  readonly wasAbsent?: true | undefined;
+  readonly message: string;
+  readonly stack?: string | undefined;
+}
+
+/** One transition, repair or failure of an instance. */
 export interface HistoryEntry {
   /** Counts the instance's entries from 1, including those that are no longer kept. */
   readonly sequence: number;
   /** The `now` of the transition, as Unix time in milliseconds. */
   readonly atMs: number;
+  /** `repair` marks every entry in which no transition ran. */
   readonly cause: "user" | "alarm" | "message" | "effect" | "repair";
-  /** For a repair: `retry-effect`, `cancel-effect`, `pause`, `resume`, `replace-state` or `restore`. */
+  /**
+   * For a repair: `retry-effect`, `cancel-effect`, `pause`, `resume`, `replace-state`, `restore`, `retry-failure` or
+   * `discard-failure`. For work that became a failure: `failure`.
+   */
   readonly transition: string;
   /** The name of the alarm or effect, or the sender of the message as `MACHINE/ID`. */
   readonly source?: string | undefined;
@@ -48,6 +72,21 @@ export interface HistoryEntry {
   readonly work: readonly HistoryWork[];
   /** The number of further items that did not fit in `work`. */
   readonly moreWork?: number | undefined;
+  /** Hashes of the nonempty parts of the result, for `replay`. Null if a part could reveal a redacted value. */
+  readonly digests?:
+    | (Readonly<Partial<Record<"output" | "alarms" | "send" | "effects" | "keepResultMs", string | null>>> & {
+        /** The fields whose values were masked before hashing. */
+        readonly masked?: readonly string[];
+      })
+    | undefined;
+  /** The work that failed, or whose failure was retried or discarded. `source` is its name or its receiver. */
+  readonly failure?:
+    | { readonly kind: HistoryWork["kind"]; readonly reason: string; readonly message: string }
+    | undefined;
+  /** How often an entry that changed nothing has recurred before the next change, and when it last did. */
+  readonly repeats?: { readonly count: number; readonly lastAtMs: number } | undefined;
+  /** Set for an XState machine: these fields with the names that its chart uses. */
+  readonly display?: Pick<HistoryEntry, "transition" | "source" | "work"> | undefined;
   /** The state afterwards. Absent if a later change was too large to keep, or erased a redacted field. */
   readonly state?: Json | undefined;
   readonly isCreated?: true | undefined;

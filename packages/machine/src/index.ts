@@ -16,7 +16,7 @@ export type {
 export type { AnyHandlers, EffectContext, EffectHandler } from "./handlers.ts";
 export type { EffectHandlers } from "./inferred-handlers.ts";
 export type { HistoryOptions } from "./history-options.ts";
-export type { HistoryEntry, HistoryWork, InstanceHistory } from "./history.ts";
+export type { HistoryCrash, HistoryEntry, HistoryWork, InstanceHistory } from "./history.ts";
 export { message } from "./message.ts";
 export type { Message, SentMessage } from "./send.ts";
 export { type TransitionRun, type TransitionWork, actorWorkIn } from "./result.ts";

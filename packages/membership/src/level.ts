@@ -60,6 +60,8 @@ export const featureLevels = {
   trustedBallots: 7,
   /** Messages that stay held after the ID of their paused sender is reused (R41). Older releases would deliver them. */
   heldMessages: 7,
+  /** Digests, failures and repeat counts in a history, and crash records. Older releases would not show them. */
+  historyDetails: 7,
 } as const;
 
 export type Feature = keyof typeof featureLevels;

@@ -3,6 +3,7 @@ export { BoundedMap } from "./bounded-map.ts";
 export { type Timers, sleep, waitForCallback, withDeadline, withTimeout } from "./deadline.ts";
 export { createDeferred } from "./deferred.ts";
 export { brandError, messageOf, toError, unknownOutcomeAdvice } from "./errors.ts";
+export { escapeControls, escapeLines } from "./escape.ts";
 export { getOrInsert } from "./get-or-insert.ts";
 export { finalizeHash, fnv1a, mixBits } from "./hash.ts";
 export { MultiMap } from "./multi-map.ts";

@@ -2,6 +2,7 @@
 
 export { freePermits, limiterRegister, nextExpiry } from "./actors/effects/limiter.ts";
 export { replacementCounts } from "./actors/effects/replaced.ts";
+export { compareDigests } from "./actors/history/digests.ts";
 export { summarizeWork } from "./actors/history/work.ts";
 export { waitingAges } from "./actors/effects/waiting-ages.ts";
 export {

@@ -2,7 +2,14 @@ export { type Participant, type TestCluster, type TestClusterOptions, testCluste
 export type { Duration } from "./duration.ts";
 export type { Fault, InjectedFault } from "./faults.ts";
 export type { ClusterOptions } from "./options.ts";
-export { type Replay, type ReplayDifference, type ReplayOptions, type ReplayStep, replay } from "./replay.ts";
+export {
+  type Replay,
+  type ReplayCrash,
+  type ReplayDifference,
+  type ReplayOptions,
+  type ReplayStep,
+  replay,
+} from "./replay.ts";
 export {
   type SimulateOptions,
   type SimulatedCluster,

@@ -3,6 +3,7 @@ import { type Mutant, byTest } from "../mutant.ts";
 const actors = "packages/services/src/actors";
 const [historyTests, repairTests] = [`${actors}/repair/history.test.ts`, `${actors}/repair/repair.test.ts`];
 const pauseTests = "packages/testing/src/pause.test.ts";
+const replayTests = "packages/testing/src/history.test.ts";
 
 /** Mutants of the history and the repairs of an instance. */
 export const repairs: readonly Mutant[] = [
@@ -28,6 +29,49 @@ export const repairs: readonly Mutant[] = [
     breaks: "the sizes of several histories make a transaction fail",
     rewrites: [{ file: `${actors}/transitions/shed-diagnostics.ts`, from: "reduce(tag)", to: "tag" }],
     killer: byTest(historyTests, "yields to a transaction"),
+  },
+  {
+    name: "digest-of-secret",
+    rule: "R40",
+    breaks: "a redacted value can be recovered from a digest",
+    rewrites: [{ file: `${actors}/history/digests.ts`, from: "isSecret ? null : hash(text)", to: "hash(text)" }],
+    killer: byTest(replayTests, "keeps no digest"),
+  },
+  {
+    name: "redact-all-keeps-states",
+    rule: "R40",
+    breaks: "earlier states show a value although all inputs are redacted",
+    rewrites: [
+      {
+        file: `${actors}/history/redact.ts`,
+        from: "if (redact === true) return true;",
+        to: "if (redact === true) return false;",
+      },
+    ],
+    killer: byTest(replayTests, "no list shows the value"),
+  },
+  {
+    name: "idle-alarm-displaces-history",
+    rule: "R40",
+    breaks: "an alarm that changes nothing displaces the other entries",
+    rewrites: [{ file: `${actors}/history/format.ts`, from: "entry.details.isIdle &&", to: "undefined &&" }],
+    killer: byTest(replayTests, "counts the runs of alarms"),
+  },
+  {
+    name: "crash-record-never-expires",
+    rule: "R40",
+    breaks: "the record of a crash is kept forever",
+    rewrites: [{ file: `${actors}/transitions/crash-log.ts`, from: "tag: ttlTag(ttlMs)", to: "tag: undefined" }],
+    killer: byTest(replayTests, "deletes them after a day"),
+  },
+  {
+    name: "retry-all-runs-cancelled-effect",
+    rule: "R41",
+    breaks: "retrying all failures runs a cancelled effect",
+    rewrites: [
+      { file: "apps/node/src/cli/commands/failures.ts", from: "&& isCancelledEffect(failure)", to: "&& false" },
+    ],
+    killer: byTest("apps/node/src/integration/instances.io.test.ts", "only if it is named"),
   },
   {
     name: "cancellation-replaces-result",

@@ -160,6 +160,9 @@ export class RepairWorkload implements Workload {
     const isWhole = replayed.steps.filter(({ skipped }) => skipped === undefined).length === lines.length;
     if (!isWhole || replayed.difference !== undefined || !isDeepStrictEqual(replayed.state, state))
       report("a replay gives the stored state", "R40", JSON.stringify(replayed.difference ?? history));
+    const hasDigests = recorded.every(({ digests }) => digests !== undefined);
+    if (hasDigests && replayed.unchecked?.length !== 0)
+      report("a replay checks the work of every transition", "R40", JSON.stringify(replayed.unchecked));
     this.#checkPauses(history);
     count("history replayed");
   }

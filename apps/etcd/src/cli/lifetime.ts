@@ -1,4 +1,5 @@
 import { setMaxListeners } from "node:events";
+import { escapeLines } from "@quorate/primitives";
 import { type Logger, pino } from "pino";
 import { type ServeFlags, logLevelOf } from "./serve-flags.ts";
 
@@ -15,7 +16,7 @@ export class Lifetime {
     // A closed pipe or a full disk must not end the process.
     for (const output of [process.stdout, process.stderr]) output.on("error", () => undefined);
     const options = { level: logLevelOf(flags), base: { name: flags.name }, timestamp: pino.stdTimeFunctions.isoTime };
-    this.log = pino(options, process.stderr);
+    this.log = pino(options, { write: (line: string) => void process.stderr.write(escapeLines(line)) });
     setMaxListeners(0, this.signal);
     for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => this.stop());
   }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Client } from "@quorate/client";
-import { messageOf } from "@quorate/primitives";
+import { escapeLines, messageOf } from "@quorate/primitives";
 import { type Command, Option } from "commander";
 import { pino } from "pino";
 import type { KnownPasswords } from "../migration/accounts.ts";
@@ -22,8 +22,8 @@ export interface CopyFlags
 const userVariables = { from: "ETCDCTL_USER", to: "ETCDCTL_TO_USER" };
 
 export const terminal: Output = {
-  report: (message) => void process.stdout.write(`${message}\n`),
-  warn: (message) => void process.stderr.write(`warning: ${message}\n`),
+  report: (message) => void process.stdout.write(escapeLines(`${message}\n`)),
+  warn: (message) => void process.stderr.write(escapeLines(`warning: ${message}\n`)),
 };
 
 /** Adds the URL and the credentials of one side. */

@@ -1,5 +1,5 @@
 import { TlsError } from "@quorate/client/tls";
-import { messageOf } from "@quorate/primitives";
+import { escapeLines, messageOf } from "@quorate/primitives";
 import { StartRefusal } from "../member/settings.ts";
 import { selectsMember } from "./etcd-configuration.ts";
 import { UsageError } from "./flag-values.ts";
@@ -14,7 +14,7 @@ export async function runProgram(args: readonly string[]): Promise<number> {
     await (await import("./run-member.ts")).runMember(args);
     return 0;
   } catch (error) {
-    process.stderr.write(`error: ${messageOf(error)}\n`);
+    process.stderr.write(escapeLines(`error: ${messageOf(error)}\n`));
     return [UsageError, TlsError, StartRefusal].some((type) => error instanceof type) ? 2 : 1;
   }
 }

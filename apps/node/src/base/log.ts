@@ -1,3 +1,4 @@
+import { escapeLines } from "@quorate/primitives";
 import { type DestinationStream, type Logger as ProcessLogger, pino } from "pino";
 import { LogWriter } from "./log-writer.ts";
 import type { LogFormat, LogLevel } from "./log-options.ts";
@@ -19,7 +20,7 @@ export function createLogger(name: string, level: LogLevel, format: LogFormat): 
     log.warn(`dropped ${lost} log lines because stderr was not writable`),
   ));
   const target: DestinationStream = {
-    write: (line) => lines.write(format === "json" ? line : formatConsoleLine(line)),
+    write: (line) => lines.write(escapeLines(format === "json" ? line : formatConsoleLine(line))),
   };
   const log = pino({ level, base: { node: name }, timestamp: () => `,"time":"${new Date().toISOString()}"` }, target);
   return log;

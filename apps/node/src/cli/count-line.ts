@@ -1,4 +1,4 @@
-import type { Shell } from "./shell.ts";
+import { type Shell, replaceLine } from "./shell.ts";
 
 /** The interval between progress updates on a terminal, and between progress lines on any other output. */
 const terminalIntervalMs = 100;
@@ -25,10 +25,11 @@ export function createCountLine(
       printedAt = now();
       isShown = true;
       const words = `${what}: ${count}${total === undefined ? "" : ` of about ${Math.max(count, total)}`} ${unit}`;
-      stderr.write(isTerminal ? `\r\u001b[K${words}` : `${words}\n`);
+      if (isTerminal) replaceLine(stderr, words);
+      else stderr.write(`${words}\n`);
     },
     finish() {
-      if (isTerminal && isShown) stderr.write("\r\u001b[K");
+      if (isTerminal && isShown) replaceLine(stderr, "");
     },
   };
 }

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
+import { escapeLines } from "@quorate/primitives";
 import { ProcessGroup } from "./process-group.ts";
 import { handleSignals, killOnParentExit } from "./supervision.ts";
 
@@ -69,7 +70,7 @@ export async function runProcessGroup(
   const exited = new Promise<number>((resolve) => {
     child.once("close", (code, by) => resolve(code ?? exitCodeOfSignal(by)));
     child.on("error", (error) => {
-      process.stderr.write(`quorate: cannot run ${program}: ${error.message}\n`);
+      process.stderr.write(escapeLines(`quorate: cannot run ${program}: ${error.message}\n`));
       if (child.pid === undefined) resolve(notFound);
     });
   });

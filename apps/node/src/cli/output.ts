@@ -1,6 +1,9 @@
+import { escapeControls } from "@quorate/primitives";
 import { encodeValueForJson } from "../base/json-value.ts";
 import type { WriteOut } from "./arguments.ts";
 import type { Sink } from "./shell.ts";
+
+export { escapeControls };
 
 /** A table: its column names, and one cell per column in each row. */
 export interface Rows {
@@ -37,7 +40,7 @@ export function writeRows(sink: Sink, writeOut: WriteOut | undefined, rows: Rows
     case "table":
       return void sink.write(drawTable(rows));
     case "simple":
-      return void sink.write(rows.rows.map((row) => `${row.join(", ")}\n`).join(""));
+      return void sink.write(rows.rows.map((row) => `${row.map(escapeControls).join(", ")}\n`).join(""));
   }
 }
 
@@ -49,14 +52,6 @@ export function drawTable({ columns, rows: given }: Rows): string {
   const formatRow = (cells: readonly string[]): string =>
     `|${widths.map((width, index) => ` ${(cells[index] ?? "").padEnd(width)} `).join("|")}|\n`;
   return `${rule}${formatRow(columns)}${rule}${rows.map(formatRow).join("")}${rule}`;
-}
-
-/** Escapes control characters as JSON does, so that a cell cannot break its line or control the terminal. */
-export function escapeControls(text: string): string {
-  return text.replaceAll(/\p{Cc}/gu, (character) => {
-    const escaped = JSON.stringify(character).slice(1, -1);
-    return escaped === character ? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}` : escaped;
-  });
 }
 
 /** Writes a single count: as a bare number by default, and otherwise under `name`. */

@@ -1,5 +1,5 @@
 import type { Progress } from "@quorate/client";
-import type { Sink } from "./shell.ts";
+import { type Sink, replaceLine } from "./shell.ts";
 
 /** Shows the progress of one membership change or format level upgrade. */
 export interface ProgressLine {
@@ -32,7 +32,7 @@ export function createProgressLine(sink: Sink, now: () => number, descriptions: 
   return {
     show(progress) {
       if (sink.isTTY === true) {
-        sink.write(`\r\u001b[K${describeProgress(progress, descriptions)}`);
+        replaceLine(sink, describeProgress(progress, descriptions));
       } else {
         const same = shown?.phase === progress.phase;
         if (same && now() - (shown?.at ?? 0) < PLAIN_LINE_INTERVAL_MS) return;

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { join, sep } from "node:path";
+import { escapeLines } from "@quorate/primitives";
 import { FailureLog } from "@quorate/services/internal";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { systemClock } from "@quorate/transport-grpc/system";
@@ -102,12 +103,14 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
 function printResult(result: LoadResult): void {
   const time = new Date().toTimeString().slice(0, 8);
   if (result.kind === "loaded") {
-    for (const warning of result.warnings) process.stderr.write(`${time} warning: ${warning}\n`);
-    process.stdout.write(`${time} loaded ${result.names.join(", ")}\n`);
+    for (const warning of result.warnings) process.stderr.write(escapeLines(`${time} warning: ${warning}\n`));
+    process.stdout.write(escapeLines(`${time} loaded ${result.names.join(", ")}\n`));
     return;
   }
   // The messages of the loader are written for `quorate start --machines`, and have absolute paths.
   const message = ` ${result.message.replace(/^--machines /, "")}`.replaceAll(` ${process.cwd()}${sep}`, " ").trim();
   const state = result.names.length === 0 ? "no state machines are loaded yet" : "the previous code keeps running";
-  process.stderr.write(`${time} error: ${message}\n${" ".repeat(time.length)} ${state}; save a file to try again\n`);
+  process.stderr.write(
+    escapeLines(`${time} error: ${message}\n${" ".repeat(time.length)} ${state}; save a file to try again\n`),
+  );
 }

@@ -1,3 +1,4 @@
+import { escapeLines } from "@quorate/primitives";
 import { stepNames, upgradeStepNames } from "@quorate/membership";
 import { repairFailpoint, transactionFailpoints } from "@quorate/replica";
 import { systemClock } from "@quorate/transport-grpc/system";
@@ -106,11 +107,11 @@ export async function exitAfterStartError(subcommand: string, error: unknown, lo
   await flushLog();
   if (error instanceof UsageError) {
     // Exit here: the listeners are open by now and would keep the process alive.
-    process.stderr.write(`error: ${error.message}\n`);
+    process.stderr.write(escapeLines(`error: ${error.message}\n`));
     process.exit(ExitCode.usage);
   }
   if (!(error instanceof StartRefusal)) exitOnError(error, log);
-  process.stderr.write(`quorate ${subcommand}: ${error.reason}: ${error.message}\n`);
+  process.stderr.write(escapeLines(`quorate ${subcommand}: ${error.reason}: ${error.message}\n`));
   process.exit(error.exitCode);
 }
 

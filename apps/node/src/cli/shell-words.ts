@@ -3,7 +3,7 @@ import { escapeControls } from "./output.ts";
 /** Quotes a word for a POSIX shell. The result has no control characters, so it is safe to print. */
 export function shellQuote(word: string): string {
   if (/^[\w./:@-]+$/.test(word)) return word;
-  if (/\p{Cc}/u.test(word)) return `$'${escapeControls(word.replaceAll(/['\\]/g, String.raw`\$&`))}'`;
+  if (escapeControls(word) !== word) return `$'${escapeControls(word.replaceAll(/['\\]/g, String.raw`\$&`))}'`;
   return `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 

@@ -1,4 +1,5 @@
 import type { ConnectedClient, ConnectOptions } from "@quorate/client";
+import { escapeLines } from "@quorate/primitives";
 import type { execute, runProcessGroup } from "./execute.ts";
 import { ExitCode } from "../base/exit-code.ts";
 
@@ -6,6 +7,8 @@ import { ExitCode } from "../base/exit-code.ts";
 export interface Sink {
   write(chunk: string | Uint8Array): unknown;
   readonly isTTY?: boolean | undefined;
+  /** The underlying stream, if this one escapes its output. */
+  readonly raw?: Sink;
 }
 
 /** Everything the CLI needs from its process. Tests supply their own. */
@@ -41,7 +44,22 @@ export interface Shell extends ProcessContext {
   exitCode: ExitCode;
 }
 
-/** Creates a shell with exit code 0. */
+/** Creates a shell with exit code 0, whose output cannot control a terminal. */
 export function createShell(context: ProcessContext): Shell {
-  return { ...context, exitCode: ExitCode.ok };
+  return { ...context, stdout: escaping(context.stdout), stderr: escaping(context.stderr), exitCode: ExitCode.ok };
+}
+
+/** Escapes all text. Bytes are data, such as a value or a backup, and stay exact unless they go to a terminal. */
+function escaping(raw: Sink): Sink {
+  const { isTTY } = raw;
+  const write: Sink["write"] = (chunk) => {
+    if (typeof chunk === "string") return raw.write(escapeLines(chunk));
+    return raw.write(isTTY === true ? escapeLines(Buffer.from(chunk).toString()) : chunk);
+  };
+  return { raw, isTTY, write };
+}
+
+/** Erases the current line of a terminal, and writes the text in its place. */
+export function replaceLine(sink: Sink, text: string): void {
+  (sink.raw ?? sink).write(`\r\u001b[K${escapeLines(text)}`);
 }

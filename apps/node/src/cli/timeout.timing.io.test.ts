@@ -64,6 +64,7 @@ const commands: Readonly<Record<string, string>> = {
   "instances list": "paused",
   "instances pause": "m id",
   "instances resume": "m id",
+  "instances retry-all": "--machine m",
   "instances retry-effect": "m id e",
   "instances cancel-effect": "m id e",
   "instances replace-state": "m id 1 --if-revision r",

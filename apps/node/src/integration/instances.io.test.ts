@@ -16,6 +16,7 @@ const invoice = defineMachine({
     pay: {
       apply: () => ({ state: { step: "paying" }, effects: { charge: { type: "charge", retry, onError: "declined" } } }),
     },
+    payOut: { apply: (state) => ({ state, effects: { payout: { type: "payout" } } }) },
     declined: { input: effectError, apply: (_, { code }) => ({ state: { step: String(code) } }) },
     close: { apply: () => ({ state: { step: "paid" }, output: 7, delete: true, keepResultMs: 3_600_000 }) },
     remind: { apply: (state) => ({ state, alarms: { remind: { afterMs: 0, transition: "refuse" } } }) },
@@ -119,6 +120,32 @@ describe.each(["voter", "standby"] as const)("through a %s", (via) => {
     expect(await rest(`${path}/history`)).toMatchObject({ entries });
     expect(await rest("/invoice/done/pause", "")).toMatchObject({ code: 404 });
     expect(await rest("")).toMatchObject({ code: 400 });
+  });
+
+  it("the CLI retries a cancelled effect only if it is named, and the history says who did", async () => {
+    const { cli, client } = await setUp(via);
+    for (const transition of ["payOut", "remind"] as const) await client.machine(invoice, "p").execute(transition);
+    await client.instances.cancelEffect(invoice, "p", "payout");
+    await eventually(async () => expect(await collect(client.failures.list())).toHaveLength(2));
+    const { code, stdout, stderr } = await cli("failures", "retry", "--all");
+    expect([code, stdout, (await client.pending(invoice, "p")).effects]).toEqual([0, "retried 1\n", []]);
+    await cli(...(/`quorate (.*)`/.exec(stderr)?.[1] ?? "").replaceAll("'", "").split(" "));
+    expect((await client.pending(invoice, "p")).effects).toHaveLength(1);
+    expect((await cli("history", "invoice", "p")).stdout).toMatch(
+      /retry-failure +of effect payout by root .*\n +error: .*EFFECT_CANCELLED/,
+    );
+  });
+
+  it("the CLI ends all backoffs with one command", async () => {
+    const { cli, client, waitForAttempt } = await setUp(via);
+    await client.machine(invoice, "c").execute("pay");
+    await waitForAttempt("c", 1);
+    expect((await cli("instances", "retry-all", "--type", "mail")).stdout).toBe("retried 0\n");
+    expect(await cli("instances", "retry-all", "--machine", "invoice")).toMatchObject({
+      code: 0,
+      stdout: "retried 2\n",
+    });
+    for (const id of ["a b", "c"]) await waitForAttempt(id, 2);
   });
 
   it("the CLI finds, describes and repairs an instance", async () => {

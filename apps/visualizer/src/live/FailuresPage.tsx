@@ -1,13 +1,15 @@
 import { Fragment, type JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Panel, Select } from "../ui/controls.tsx";
+import { Button, Panel, Select } from "../ui/controls.tsx";
 import { consoleHash } from "../ui/routes.ts";
+import { Outcome, newActionSignal, useAction } from "./actions.tsx";
 import { InstanceLink, RelativeTime } from "./details.tsx";
 import { FailuresPanel } from "./FailuresPanel.tsx";
 import { labels } from "./labels.ts";
 import { Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
 import { type Condition, type ListedInstance, fetchByCondition } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
+import { retryAllEffects } from "./retry-all.ts";
 import { usePolledRequest } from "./use-polled.ts";
 
 const text = labels.conditions;
@@ -49,15 +51,27 @@ function ConditionPanel({
 }: Scope & { readonly condition: Exclude<Condition, "failed"> }): JSX.Element {
   const [cursors, setCursors] = useState<readonly string[]>([]);
   const query = { condition, machine, limit, after: cursors.at(-1) };
-  const { value: page, problem } = usePolledRequest(JSON.stringify([base, query]), (signal) =>
-    fetchByCondition(base, query, signal),
-  );
+  const {
+    value: page,
+    problem,
+    refresh,
+  } = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchByCondition(base, query, signal));
   const { title, none, time } = text[condition];
   const isRetrying = condition === "retrying";
   const hasPages = cursors.length > 0 || page?.next !== undefined;
   const columns = [labels.failures.instance, ...(isRetrying ? [text.effect, text.error] : []), ...(time ? [time] : [])];
+  const { outcome, isBusy, run } = useAction(refresh);
+  const { label, request, done } = text.retryAll;
+  const retryAll = isRetrying && (page?.items.length ?? 0) > 0 && (
+    <Button
+      label={label}
+      reason={isBusy ? labels.busy : undefined}
+      onPress={() => void run(request, () => retryAllEffects(base, machine, newActionSignal), done)}
+    />
+  );
   return (
-    <Panel label={title} class={isRetrying ? "live-panel live-wide" : "live-panel"}>
+    <Panel label={title} head={retryAll} class={isRetrying ? "live-panel live-wide" : "live-panel"}>
+      <Outcome outcome={outcome} />
       <Problem problem={problem} />
       {page === undefined && problem === undefined && <p class="live-note">{labels.pages.loading}</p>}
       {page?.items.length === 0 && <p>{hasPages ? labels.pages.empty : none}</p>}

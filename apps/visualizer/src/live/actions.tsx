@@ -7,6 +7,11 @@ import type { ApiResponse } from "./node-api.ts";
 /** Longer than the node's default request timeout, so that the node reports the cause. */
 const timeoutMs = 10_000;
 
+/** The signal that ends one request of an action. */
+export function newActionSignal(): AbortSignal {
+  return AbortSignal.timeout(timeoutMs);
+}
+
 interface ActionOutcome {
   readonly isDone: boolean;
   readonly message: string;
@@ -29,7 +34,7 @@ export function useAction(onSettled: () => void): Action {
   const [isBusy, setBusy] = useState(false);
   const run: Action["run"] = async (description, send, describeResult) => {
     setBusy(true);
-    const response = await send(AbortSignal.timeout(timeoutMs)).catch(() => undefined);
+    const response = await send(newActionSignal()).catch(() => undefined);
     const isDone = response?.kind === "ok";
     if (isDone) setOutcome({ isDone, message: describeResult(response.value) });
     else {

@@ -231,6 +231,11 @@ export const labels = {
     retrying: { title: "Retrying", none: "No effect is retrying.", time: "Next attempt" },
     paused: { title: "Paused", none: "No instance is paused.", time: "Paused" },
     finished: { title: "Finished", none: "No final results are kept.", time: undefined },
+    retryAll: {
+      label: "End all backoffs",
+      request: "retry the effects",
+      done: (count: number): string => `Queued ${count} ${count === 1 ? "effect" : "effects"} for a retry.`,
+    },
     effect: "Effect",
     error: "Last error",
     running: "running",

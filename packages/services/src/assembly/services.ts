@@ -69,6 +69,7 @@ import type { Connect } from "../cluster/standby/port.ts";
 import { VoterProxy } from "../cluster/standby/voter-proxy.ts";
 import { transitionCommands } from "../actors/transitions/commands.ts";
 import { asExpiringKey } from "../actors/transitions/final-result.ts";
+import { CrashLog } from "../actors/transitions/crash-log.ts";
 import { FailureLog } from "../actors/transitions/failure-log.ts";
 import type { Machines, TransitionHost } from "../actors/transitions/hosted-machine.ts";
 import { MachineCode, type MachineSource } from "../actors/transitions/machine-code.ts";
@@ -226,6 +227,7 @@ export function createServices(options: ServicesOptions): Services {
     isSoleCode,
     recordsHistory,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
+    crashLog: new CrashLog(),
     workCounters,
     inFlight: new InFlight(),
     heap: new HeapBudget(base, ttlBytesMax, stored),

@@ -1,3 +1,4 @@
+import { escapeLines } from "@quorate/primitives";
 import type { SessionFailure } from "@quorate/protos/codecs";
 import { OperationError, type Outcome, type Random, type Reason, brandError, type Change } from "@quorate/replica";
 import { randomUuid } from "./random.ts";
@@ -20,9 +21,6 @@ export type ErrorReason =
   | "NAME_EXISTS"
   | "NAME_NOT_FOUND";
 
-// Control characters, which a terminal would interpret. Tabs and line feeds are allowed.
-const unprintable = /(?![\t\n])\p{Cc}/gu;
-
 /** An error as clients receive it, on every interface. */
 export class ServiceError extends Error {
   static {
@@ -41,16 +39,12 @@ export class ServiceError extends Error {
     outcome: Outcome = "not-applied",
   ) {
     // The message may contain user input or truncated text, and every interface must be able to encode it.
-    super(message.toWellFormed().replaceAll(unprintable, escapeCharacter));
+    super(escapeLines(message.toWellFormed()));
     this.name = "ServiceError";
     this.reason = reason;
     this.outcome = outcome;
     this.metadata = metadata;
   }
-}
-
-function escapeCharacter(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
 /** Creates an INVALID_ARGUMENT error about one field of a request. */

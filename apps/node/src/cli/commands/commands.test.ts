@@ -33,7 +33,8 @@ describe("quorate get", () => {
     expect((await runCli(argv, { answers: { get: VALUE } })).bytes).toEqual(VALUE.value);
     expect((await runCli(argv, { answers: { get: open } })).stdout).toBe("v");
     expect((await runCli(argv, { answers: { get: open }, isTTY: true })).stdout).toBe("v\n");
-    expect((await runCli(argv, { answers: { get: VALUE }, isTTY: true })).bytes).toEqual(VALUE.value);
+    // An invalid byte could be a control character for the terminal.
+    expect((await runCli(argv, { answers: { get: VALUE }, isTTY: true })).bytes).toEqual(Buffer.from("\ufffd\n"));
   });
 
   it("prints nothing for a missing key and exits 4, in every format", async () => {

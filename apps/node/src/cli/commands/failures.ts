@@ -8,6 +8,7 @@ import { READ, type Session, WRITE, defineCommand, runWithClient, failUsage } fr
 import { CommandError } from "../failure.ts";
 import { addJsonOption } from "../json-flag.ts";
 import { escapeControls, writeReport, writeRows } from "../output.ts";
+import { formatOperands } from "../shell-words.ts";
 import type { Shell } from "../shell.ts";
 
 interface Filter extends Pick<ListFailuresOptions, "id" | "kind" | "limit"> {
@@ -77,7 +78,7 @@ function failureToRow(failure: Failure): string[] {
   const subject = to === undefined ? name : `to ${to.machine} ${to.id}`;
   const work = `${kind} ${subject}: ${transition ?? type}`;
   const cause = code === undefined ? reason : `${reason} (${code})`;
-  return [failureId, work, failedAt.toISOString(), String(count), cause, message].map(escapeControls);
+  return [failureId, work, failedAt.toISOString(), String(count), cause, message];
 }
 
 function resolveCommand(shell: Shell, action: Action, description: string): Command {
@@ -87,7 +88,10 @@ function resolveCommand(shell: Shell, action: Action, description: string): Comm
   ]);
   return addFilterOptions(command)
     .argument("[failure-id...]", "IDs from `quorate failures list`")
-    .option("--all", "all failures, or all that match --machine, --id and --kind")
+    .option(
+      "--all",
+      `all failures, or all that match --machine, --id and --kind${action === "retry" ? ", except cancelled effects" : ""}`,
+    )
     .action(async (ids: readonly string[], options: Filter & { readonly all?: true }) => {
       const filter = parseFilter(command, options);
       if ((options.all === true) === ids.length > 0) failUsage(command, "specify either failure IDs or --all");
@@ -95,8 +99,14 @@ function resolveCommand(shell: Shell, action: Action, description: string): Comm
         failUsage(command, "--machine, --id and --kind require --all");
       }
       await runWithClient(command, shell, WRITE, "", async (session) => {
-        const groups = ids.length > 0 ? [ids] : await listFailureIdsByInstance(session, filter);
-        reportResults(session, action, await resolveFailures(session, action, groups), ids.length > 0);
+        const { groups, cancelled } =
+          ids.length > 0 ? { groups: [ids], cancelled: [] } : await selectFailures(session, action, filter);
+        reportResults(
+          session,
+          action,
+          { ...(await resolveFailures(session, action, groups)), cancelled },
+          ids.length > 0,
+        );
       });
     });
 }
@@ -104,16 +114,25 @@ function resolveCommand(shell: Shell, action: Action, description: string): Comm
 /**
  * Lists all failures before any is retried. Otherwise work that fails again would be listed and retried indefinitely.
  */
-async function listFailureIdsByInstance(
-  { client }: Session,
-  filter: ListFailuresOptions,
-): Promise<readonly (readonly string[])[]> {
-  const groups = new Map<string, string[]>();
-  for await (const { machine, id, failureId } of client.failures.list(filter)) {
-    const group = getOrInsert(groups, `${machine}/${id}`, () => []);
-    group.push(failureId);
+async function selectFailures({ client }: Session, action: Action, filter: ListFailuresOptions): Promise<Selection> {
+  const [groups, cancelled] = [new Map<string, string[]>(), [] as string[]];
+  for await (const failure of client.failures.list(filter)) {
+    if (action === "retry" && isCancelledEffect(failure)) cancelled.push(failure.failureId);
+    else getOrInsert(groups, `${failure.machine}/${failure.id}`, () => []).push(failure.failureId);
   }
-  return [...groups.values()];
+  return { groups: [...groups.values()], cancelled };
+}
+
+/** If the effect's `onError` failed, a retry repeats only that transition, which completes the cancellation. */
+function isCancelledEffect({ kind, code, transition }: Failure): boolean {
+  return kind === "effect" && code === "EFFECT_CANCELLED" && transition === undefined;
+}
+
+interface Selection {
+  /** The failure IDs of each instance. */
+  readonly groups: readonly (readonly string[])[];
+  /** The effects that an administrator has cancelled. They are retried only if they are named (R41). */
+  readonly cancelled: readonly string[];
 }
 
 interface Tally {
@@ -158,14 +177,23 @@ async function resolveFailures(
 function reportResults(
   { shell, writeOut }: Session,
   action: Action,
-  { done, missing, errors, fatal }: Tally,
+  { done, missing, errors, fatal, cancelled }: Tally & Pick<Selection, "cancelled">,
   isNamed: boolean,
 ): void {
   const verb = action === "retry" ? "retried" : "discarded";
   const notFound = { reason: "NAME_NOT_FOUND", message: "the failure does not exist" };
   const skipped = [...(isNamed ? missing.map((failureId) => ({ failureId, ...notFound })) : []), ...errors];
-  writeReport(shell.stdout, writeOut, { [verb]: done, skipped }, `${verb} ${done}\n`);
+  writeReport(
+    shell.stdout,
+    writeOut,
+    { [verb]: done, skipped, ...(cancelled.length > 0 && { cancelled }) },
+    `${verb} ${done}\n`,
+  );
   if (writeOut !== "json") {
+    for (const failureId of cancelled) {
+      const retry = `quorate failures retry ${formatOperands(failureId)}`;
+      shell.stderr.write(`skipped an effect that an administrator cancelled; to run it anyway, use \`${retry}\`\n`);
+    }
     for (const { failureId, reason, message } of skipped)
       shell.stderr.write(`${escapeControls(`${failureId}: ${message} [${reason}]`)}\n`);
   }

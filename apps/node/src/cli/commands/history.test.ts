@@ -59,3 +59,21 @@ it("`quorate history` says how to enable the history, and that an older node has
     stderr: expect.stringContaining("older release"),
   });
 });
+
+it("`quorate history` prints crashes in order, and a chart without the adapter's bookkeeping", async () => {
+  const step = { ...common, cause: "user", transition: "send", display: { transition: "PAY", work: [] } } as const;
+  const chart: InstanceHistory = {
+    ...history,
+    stateFields: ["value"],
+    start: { value: "open", sequence: 1 },
+    entries: [{ ...step, sequence: 2, state: { value: "paid", sequence: 2 } }],
+    crashes: [{ ...step, after: 1, message: "no price" }],
+  };
+  expect((await runCli(["history", "order", "1"], { answers: { history: chart } })).stdout).toBe(
+    `crash  1970-01-01T00:00:00.000Z  PAY  call  version 2 (0123abcd)
+    threw: no price
+#2  1970-01-01T00:00:00.000Z  PAY  call  version 2 (0123abcd)
+    state.value: "open" -> "paid"
+`,
+  );
+});

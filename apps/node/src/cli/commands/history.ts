@@ -26,14 +26,20 @@ export function historyCommand(shell: Shell): Command {
     );
 }
 
-function explainMissingEntries({ machine, status, isRecording, entries }: InstanceHistory): string | undefined {
+function explainMissingEntries({
+  machine,
+  status,
+  isRecording,
+  entries,
+  crashes = [],
+}: InstanceHistory): string | undefined {
   if (!isRecording) {
     return (
       `state machine ${machine} records no history; add \`history: true\` to its definition and deploy it. ` +
       "A cluster that was created by release 0.4.0 or earlier also needs `quorate upgrade`"
     );
   }
-  if (entries.length > 0) return undefined;
+  if (entries.length + crashes.length > 0) return undefined;
   if (status === "absent") return "the instance is absent: it was never written, or it was deleted with its history";
   return "no transition of this instance has been recorded";
 }

@@ -6,10 +6,11 @@ import { READ, WRITE, defineCommand, runWithClient } from "../command.ts";
 import { InvalidInput } from "../failure.ts";
 import { addJsonOption } from "../json-flag.ts";
 import { readJson } from "../json-input.ts";
-import { escapeControls, writeReport, writeRows } from "../output.ts";
+import { writeReport, writeRows } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import { formatOperands } from "../shell-words.ts";
 import type { Shell } from "../shell.ts";
+import { retryAllCommand } from "./retry-effects.ts";
 
 type Condition = ListInstancesOptions["condition"];
 
@@ -66,13 +67,15 @@ const pauseRepairs: readonly Repair[] = [
   },
 ];
 
-/** `quorate instances list|retry-effect|cancel-effect|pause|resume|replace-state`. */
+/** `quorate instances list|retry-all|retry-effect|cancel-effect|pause|resume|replace-state`. */
 export function instancesCommand(shell: Shell): Command {
   const command = defineCommand("instances", "find and repair state machine instances that are stuck", [
     "instances list retrying",
     "instances retry-effect order 1042 charge",
     "instances pause order 1042",
-  ]).addCommand(listCommand(shell));
+  ])
+    .addCommand(listCommand(shell))
+    .addCommand(retryAllCommand(shell));
   for (const repair of effectRepairs)
     command.addCommand(repairCommand(shell, repair).argument("<effect>", "the name or the ID of a pending effect"));
   for (const repair of pauseRepairs) command.addCommand(repairCommand(shell, repair));
@@ -100,7 +103,7 @@ function listCommand(shell: Shell): Command {
 }
 
 function formatCell(value: string | Date = "-"): string {
-  return typeof value === "string" ? escapeControls(value) : value.toISOString();
+  return typeof value === "string" ? value : value.toISOString();
 }
 
 function replaceStateCommand(shell: Shell): Command {

@@ -1,9 +1,9 @@
 import type { ListOptions, ListedEntry, ListedState } from "@quorate/client";
 import { encodeValueForJson } from "../../base/json-value.ts";
-import { writeEntry } from "../entry.ts";
+import { writeEntry, writeKey } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { valueAsJson, writeCount, writeJson, writeRows } from "../output.ts";
+import { escapeControls, valueAsJson, writeCount, writeJson, writeRows } from "../output.ts";
 import type { Shell, Sink } from "../shell.ts";
 import type { Session } from "../command.ts";
 
@@ -30,8 +30,10 @@ export async function printKeysWithPrefix(session: Session, prefix: string, flag
   if (flags.countOnly === true) return await printCount(session, client.listKeys(options));
   if (writeOut === "table") return await printTable(session, options, flags.keysOnly === true);
   if (flags.keysOnly === true) {
-    const formatKeyLine = (key: string): string => (writeOut === "json" ? JSON.stringify({ key }) : `${key}\n`);
-    return await printEach(session, client.listKeys(options), formatKeyLine);
+    if (writeOut === "json")
+      return await printEach(session, client.listKeys(options), (key) => JSON.stringify({ key }));
+    for await (const key of client.listKeys(options)) writeKey(shell.stdout, key);
+    return;
   }
   if (writeOut !== "json") {
     for await (const entry of client.list(options)) writeListedEntry(shell.stdout, entry, flags);
@@ -52,7 +54,7 @@ export async function printStates(session: Session, machine: string, prefix: str
   if (flags.countOnly === true) return await printCount(session, states);
   if (writeOut !== "table") {
     const formatState = (one: ListedState<unknown>): string =>
-      writeOut === "json" ? JSON.stringify(one) : `${one.id}\n${JSON.stringify(one.state)}\n`;
+      writeOut === "json" ? JSON.stringify(one) : `${escapeControls(one.id)}\n${JSON.stringify(one.state)}\n`;
     return await printEach(session, states, formatState, "machines");
   }
   const rows: string[][] = [];

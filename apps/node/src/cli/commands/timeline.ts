@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { HistoryEntry, HistoryWork, InstanceHistory } from "@quorate/machine";
+import type { HistoryCrash, HistoryEntry, HistoryWork, InstanceHistory } from "@quorate/machine";
 import { type Rows, escapeControls } from "../output.ts";
 
 // Formats the history of an instance for reading. Only the JSON output is complete.
@@ -25,36 +25,64 @@ export function timelineRows(history: InstanceHistory): Rows {
   };
 }
 
-function describeEntries({ start, entries }: InstanceHistory) {
-  return entries.map((entry, index) => {
-    const { sequence, atMs, transition, version, fingerprint, work, moreWork, isDeleted } = entry;
+function describeEntries({ start, entries, crashes = [], stateFields }: InstanceHistory) {
+  const visible = (state: unknown): unknown =>
+    stateFields && state
+      ? Object.fromEntries(Object.entries(state).filter(([key]) => stateFields.includes(key)))
+      : state;
+  const applied = entries.map((entry, index) => {
+    const { sequence, work, moreWork, isDeleted, failure, repeats } = { ...entry, ...entry.display };
     return {
-      heading: [
-        `#${sequence}`,
-        new Date(atMs).toISOString(),
-        transition,
-        describeCause(entry),
-        `version ${version} (${fingerprint})`,
-      ],
+      position: sequence,
+      heading: describeHeading(`#${sequence}`, entry),
       details: [
         ...describeInput(entry),
-        ...describeState(index === 0 ? start : entries[index - 1]?.state, entry.state),
+        ...(failure
+          ? [`error: ${failure.message} [${failure.reason}]`]
+          : describeState(visible(index === 0 ? start : entries[index - 1]?.state), visible(entry.state))),
         ...work.map(describeWork),
         ...(moreWork === undefined ? [] : [`more work: ${moreWork} not recorded`]),
         ...(isDeleted ? ["deletes the instance"] : []),
+        ...(repeats
+          ? [`occurred ${repeats.count + 1} times, last at ${new Date(repeats.lastAtMs).toISOString()}`]
+          : []),
       ],
     };
   });
+  const thrown = crashes.map((crash) => ({
+    position: crash.after,
+    heading: describeHeading("crash", crash),
+    details: [...describeInput(crash), ...`threw: ${crash.stack ?? crash.message}`.split("\n")],
+  }));
+  return [...applied, ...thrown].toSorted((one, other) => one.position - other.position);
 }
 
-function describeCause({ cause, source, user }: HistoryEntry): string {
+function describeHeading(number: string, step: HistoryEntry | HistoryCrash): readonly string[] {
+  const shown = { ...step, ...step.display };
+  const { atMs, transition, version, fingerprint } = shown;
+  return [
+    number,
+    new Date(atMs).toISOString(),
+    transition,
+    describeCause(shown),
+    `version ${version} (${fingerprint})`,
+  ];
+}
+
+function describeCause({
+  cause,
+  source,
+  user,
+  failure,
+}: Pick<HistoryEntry, "cause" | "source" | "user" | "failure">): string {
   if (cause === "user") return user === undefined ? "call" : `call by ${user}`;
   const link = { alarm: "", effect: "", message: "from ", repair: "of effect " }[cause];
-  const origin = source === undefined ? cause : `${cause} ${link}${source}`;
+  const subject = failure ? `of ${failure.kind === "message" ? "message to" : failure.kind} ` : `${cause} ${link}`;
+  const origin = source === undefined ? cause : subject + source;
   return user === undefined ? origin : `${origin} ${cause === "repair" ? "by" : "as"} ${user}`;
 }
 
-function describeInput({ input, omitted }: HistoryEntry): readonly string[] {
+function describeInput({ input, omitted }: HistoryEntry | HistoryCrash): readonly string[] {
   if (input !== undefined) return [`input: ${formatValue(input)}`];
   return omitted === undefined ? [] : [`input: (${omitted === "redacted" ? omitted : "too large to record"})`];
 }

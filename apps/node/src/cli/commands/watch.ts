@@ -80,7 +80,8 @@ async function printEvents({ shell, writeOut }: Session, events: Watching<AnyEve
       stdout.write(formatRow([event.type.toUpperCase(), keyOrInstanceId(event), value, revision]));
     } else {
       stdout.write(`${event.type.toUpperCase()}\n`);
-      writeEntry(stdout, keyOrInstanceId(event), valueOf(event), false);
+      if ("id" in event) stdout.write(`${escapeControls(event.id)}\n${Buffer.from(valueOf(event)).toString()}\n`);
+      else writeEntry(stdout, event.key, valueOf(event), false);
     }
   }
 }

@@ -41,6 +41,14 @@ const historyEntry = v.looseObject({
   state: v.optional(withDescription(v.unknown(), "The state afterwards, if it is known.")),
 });
 
+const historyCrash = v.looseObject({
+  ...v.omit(historyEntry, ["sequence", "work", "state"]).entries,
+  after: integer("The sequence of the last entry before this transition threw an error, or 0."),
+  before: v.optional(withDescription(v.unknown(), "The state on which it ran, if it is known.")),
+  message: string(),
+  stack: v.optional(string()),
+});
+
 const history = v.object({
   machine: string(),
   id: string(),
@@ -48,6 +56,8 @@ const history = v.object({
   isRecording: boolean("Whether the cluster records the transitions of this machine."),
   start: v.optional(withDescription(v.unknown(), "The state before the first entry, if it is known.")),
   entries: arrayOf(historyEntry),
+  crashes: v.optional(arrayOf(historyCrash)),
+  stateFields: v.optional(arrayOf(string("A field of an XState snapshot that is not the adapter's bookkeeping."))),
 });
 
 const repair = {

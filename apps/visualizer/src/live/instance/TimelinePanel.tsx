@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Button, Panel } from "../../ui/controls.tsx";
-import { CodeBlock, InstanceLink } from "../details.tsx";
+import { CodeBlock, InstanceLink, StackTrace } from "../details.tsx";
 import { formatJson } from "../format.ts";
 import { Problem } from "../list-controls.tsx";
 import type { Polled } from "../use-polled.ts";
-import type { Address, History, HistoryEntry } from "./api.ts";
+import type { Address, History, HistoryCall, HistoryCrash, HistoryEntry } from "./api.ts";
 import { text as pageText } from "./labels.ts";
 import { StateChanges } from "./StateChanges.tsx";
 
@@ -22,54 +22,84 @@ interface TimelinePanelProps {
 /** The recorded transitions and repairs of an instance, newest first. */
 export function TimelinePanel({ address, history: { value, problem } }: TimelinePanelProps): JSX.Element {
   const entries = value?.entries ?? [];
+  const items = [
+    ...entries.map((entry, index) => ({
+      position: entry.sequence,
+      item: (
+        <Entry key={entry.sequence} entry={entry} before={index === 0 ? value?.start : entries[index - 1]?.state} />
+      ),
+    })),
+    ...(value?.crashes ?? []).map((crash, index) => ({
+      position: crash.after,
+      item: <Crash key={`crash ${index}`} crash={crash} />,
+    })),
+  ].toSorted((one, other) => one.position - other.position);
   const dropped = (entries[0]?.sequence ?? 1) - 1;
   const save = (): void => download(`${address.machine}-${address.id}.history.json`, value?.document);
   return (
     <Panel
       label={text.title}
       class="live-panel"
-      head={entries.length > 0 && <Button label={text.export} onPress={save} />}
+      head={items.length > 0 && <Button label={text.export} onPress={save} />}
     >
       <Problem problem={problem} />
       {value?.isRecording === false && <p>{text.off}</p>}
-      {value?.isRecording === true && entries.length === 0 && <p>{text.empty}</p>}
-      {entries.length > 0 && (
-        <ol class="instance-timeline">
-          {entries
-            .map((entry, index) => (
-              <Entry
-                key={entry.sequence}
-                entry={entry}
-                before={index === 0 ? value?.start : entries[index - 1]?.state}
-              />
-            ))
-            .toReversed()}
-        </ol>
-      )}
+      {value?.isRecording === true && items.length === 0 && <p>{text.empty}</p>}
+      {items.length > 0 && <ol class="instance-timeline">{items.map(({ item }) => item).toReversed()}</ol>}
       {dropped > 0 && <p class="live-note">{text.dropped(dropped)}</p>}
     </Panel>
   );
 }
 
-function Entry({ entry, before }: { readonly entry: HistoryEntry; readonly before: unknown }): JSX.Element {
-  const { sequence, atMs, cause, transition, source, user, input, omitted, state, work, moreWork } = entry;
-  const [isOpen, setOpen] = useState(false);
+function Call({
+  call,
+  number,
+  failedKind,
+}: {
+  readonly call: HistoryCall;
+  readonly number: string;
+  readonly failedKind?: string | undefined;
+}): JSX.Element {
+  const { atMs, cause, transition, source, user, input, omitted, version, fingerprint } = call;
   return (
-    <li data-cause={cause}>
+    <>
       <header>
         <h3 class="mono">{transition}</h3>
         <span>
-          {text.causes[cause] ?? cause} {source !== undefined && <WorkName kind={cause} name={source} />}
+          {failedKind === undefined ? (text.causes[cause] ?? cause) : text.failureOf(failedKind)}{" "}
+          {source !== undefined && <WorkName kind={failedKind ?? cause} name={source} />}
         </span>
       </header>
       <p class="live-note">
-        #{sequence} · <time title={new Date(atMs).toISOString()}>{timeFormat.format(atMs)}</time> ·{" "}
-        {text.code(entry.version, entry.fingerprint)}
+        {number} · <time title={new Date(atMs).toISOString()}>{timeFormat.format(atMs)}</time> ·{" "}
+        {text.code(version, fingerprint)}
         {user !== undefined && text.user(user)}
       </p>
       {input !== undefined && <p class="mono">{formatJson(input, inputLengthMax)}</p>}
       {omitted !== undefined && <p class="live-note">{text.omitted(omitted)}</p>}
-      {entry.isCreated ? (
+    </>
+  );
+}
+
+function Crash({ crash }: { readonly crash: HistoryCrash }): JSX.Element {
+  return (
+    <li data-cause={crash.cause}>
+      <Call call={crash} number={text.notApplied} />
+      <p class="live-bad">{text.threw(crash.message)}</p>
+      <StackTrace stack={crash.stack} />
+    </li>
+  );
+}
+
+function Entry({ entry, before }: { readonly entry: HistoryEntry; readonly before: unknown }): JSX.Element {
+  const { sequence, cause, input, state, work, moreWork, failure, repeats } = entry;
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <li data-cause={cause}>
+      <Call call={entry} number={`#${sequence}`} failedKind={failure?.kind} />
+      {failure !== undefined ? (
+        <p class="live-bad">{failure.message}</p>
+      ) : entry.isCreated ? (
         <p>{text.created}</p>
       ) : before === undefined || state === undefined ? (
         <p class="live-note">{text.unknownChange}</p>
@@ -87,6 +117,7 @@ function Entry({ entry, before }: { readonly entry: HistoryEntry; readonly befor
       ))}
       {moreWork > 0 && <p class="live-note">{pageText.more(moreWork)}</p>}
       {entry.isDeleted && <p>{text.deleted}</p>}
+      {repeats && <p class="live-note">{text.repeated(repeats.count, timeFormat.format(repeats.lastAtMs))}</p>}
       <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>{text.details}</summary>
         {isOpen && <CodeBlock label={text.details} text={formatJson({ input, state }, detailsLengthMax, "block")} />}

@@ -27,13 +27,14 @@ export interface History {
   readonly start: unknown;
   /** Oldest first. */
   readonly entries: readonly HistoryEntry[];
+  /** The transitions that threw an error, oldest first. */
+  readonly crashes: readonly HistoryCrash[];
   /** The whole response, for the export. */
   readonly document: unknown;
 }
 
-/** The displayed fields of the `HistoryEntry` of `@quorate/machine`. */
-export interface HistoryEntry {
-  readonly sequence: number;
+/** The fields that entries and crashes share. */
+export interface HistoryCall {
   readonly atMs: number;
   readonly cause: string;
   readonly transition: string;
@@ -43,6 +44,20 @@ export interface HistoryEntry {
   readonly omitted: string | undefined;
   readonly version: number;
   readonly fingerprint: string;
+}
+
+export interface HistoryCrash extends HistoryCall {
+  /** The sequence of the entry before it. */
+  readonly after: number;
+  readonly message: string;
+  readonly stack: string | undefined;
+}
+
+/** The displayed fields of the `HistoryEntry` of `@quorate/machine`. */
+export interface HistoryEntry extends HistoryCall {
+  readonly sequence: number;
+  readonly failure: { readonly kind: string; readonly message: string } | undefined;
+  readonly repeats: { readonly count: number; readonly lastAtMs: number } | undefined;
   readonly work: readonly { readonly kind: string; readonly name: string; readonly target: string | null }[];
   readonly moreWork: number;
   readonly state: unknown;
@@ -71,10 +86,12 @@ export function fetchHistory(address: Address, signal: AbortSignal): Promise<Api
   return sendRequest(`${urlOf(address)}/history`, signal, async (response) => {
     const document: unknown = await response.json();
     const fields = fieldsOf(document);
+    const stateFields = fields.has("stateFields") ? fields.texts("stateFields") : undefined;
     return {
       isRecording: fields.flag("isRecording"),
-      start: fields.json("start"),
-      entries: fields.list("entries").map(decodeEntry),
+      start: pickFields(fields.json("start"), stateFields),
+      entries: fields.list("entries").map((entry) => decodeEntry(entry, stateFields)),
+      crashes: fields.has("crashes") ? fields.list("crashes").map(decodeCrash) : [],
       document,
     };
   });
@@ -95,23 +112,50 @@ function urlOf({ base, machine, id }: Address): string {
   return `${base}v1/instances/${encodeURIComponent(machine)}/${encodeURIComponent(id)}`;
 }
 
-function decodeEntry(fields: Fields): HistoryEntry {
+function pickFields(state: unknown, names: readonly string[] | undefined): unknown {
+  return names && state ? Object.fromEntries(Object.entries(state).filter(([key]) => names.includes(key))) : state;
+}
+
+/** The fields with the names of an XState chart, if there are any. */
+function displayOf(fields: Fields): Fields {
+  return fields.has("display") ? fields.fields("display") : fields;
+}
+
+function decodeCall(fields: Fields): HistoryCall {
   return {
-    sequence: fields.number("sequence"),
     atMs: fields.number("atMs"),
     cause: fields.text("cause"),
-    transition: fields.text("transition"),
-    source: readOptionalText(fields, "source"),
+    transition: displayOf(fields).text("transition"),
+    source: readOptionalText(displayOf(fields), "source"),
     user: readOptionalText(fields, "user"),
     input: fields.json("input"),
     omitted: readOptionalText(fields, "omitted"),
     version: fields.number("version"),
     fingerprint: fields.text("fingerprint"),
-    work: fields
+  };
+}
+
+function decodeCrash(fields: Fields): HistoryCrash {
+  return {
+    ...decodeCall(fields),
+    after: fields.number("after"),
+    message: fields.text("message"),
+    stack: readOptionalText(fields, "stack"),
+  };
+}
+
+function decodeEntry(fields: Fields, stateFields: readonly string[] | undefined): HistoryEntry {
+  const [failure, repeats] = ["failure", "repeats"].map((name) => (fields.has(name) ? fields.fields(name) : undefined));
+  return {
+    ...decodeCall(fields),
+    sequence: fields.number("sequence"),
+    failure: failure && { kind: failure.text("kind"), message: failure.text("message") },
+    repeats: repeats && { count: repeats.number("count"), lastAtMs: repeats.number("lastAtMs") },
+    work: displayOf(fields)
       .list("work")
       .map((each) => ({ kind: each.text("kind"), name: each.text("name"), target: each.textOrNull("target") })),
     moreWork: fields.has("moreWork") ? fields.number("moreWork") : 0,
-    state: fields.json("state"),
+    state: pickFields(fields.json("state"), stateFields),
     isCreated: fields.has("isCreated"),
     isDeleted: fields.has("isDeleted"),
   };

@@ -92,6 +92,10 @@ export const text = {
     started: (kind: string): string =>
       kind === "message" ? "Sent a message to" : kind === "alarm" ? "Set alarm" : "Started effect",
     cancelled: (kind: string): string => `Cancelled ${kind}`,
+    notApplied: "Not applied",
+    threw: (message: string): string => `Threw an error: ${message}`,
+    failureOf: (kind: string): string => (kind === "message" ? "of message to" : `of ${kind}`),
+    repeated: (count: number, last: string): string => `Occurred ${count + 1} times, last on ${last}.`,
     created: "Created the instance.",
     deleted: "Deleted the instance.",
     unknownChange: "The state change is not kept.",

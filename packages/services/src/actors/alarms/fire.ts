@@ -14,6 +14,7 @@ import { preview } from "../transitions/preview.ts";
 import { planRun } from "../transitions/recurrence.ts";
 import { fullRetryMs, outdatedRetryMs, retryMsOf } from "../transitions/retry-delays.ts";
 import { type NamedAlarm, isSameAlarm } from "../transitions/tag.ts";
+import { reportRejection } from "../transitions/transition-error.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
 
 /** Whether an alarm with this retry delay may wait for a long time, so that operations must not wait for it. */
@@ -127,8 +128,7 @@ async function fireSingleAlarm(
     return { retryMs: outdatedRetryMs, remaining: [] };
   if (cause === undefined) return { retryMs: ran && retryMsOf(ran), remaining, isDeferred };
   const source = { machine, id, transition: alarm.transition };
-  // A transition that had to be killed has already been logged.
-  if (ran?.kind === "rejected" && !("isFinal" in ran)) node.failureLog.report(source, ran);
+  if (ran?.kind === "rejected") reportRejection(node, source, ran);
   if (keepsFailures) {
     // A transition that had to be killed may have used up the deadline, and would then run again and again.
     await recordFailure(node, register, { kind: "alarm", alarm }, cause, requestDeadline(node));

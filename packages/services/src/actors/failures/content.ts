@@ -1,4 +1,4 @@
-import { type Rejection, checkEffectTiming } from "@quorate/machine";
+import { type HistoryOptions, type Rejection, checkEffectTiming } from "@quorate/machine";
 import { invalidWorkOf } from "../transitions/invalid-work.ts";
 import type { NamedAlarm, PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { Overdue } from "../transitions/transition-result.ts";
@@ -47,6 +47,8 @@ export interface StoredFailure {
    * failure expire.
    */
   readonly hadError?: true;
+  /** The redaction when it failed, for nodes that do not have the machine. */
+  readonly redact?: HistoryOptions["redact"];
   /** The last part of the failure's id. */
   readonly nonce: string;
 }

@@ -15,6 +15,7 @@ import {
   failurePrefix,
   parseFailureRegister,
 } from "./failure-id.ts";
+import { redactFailure } from "./redact.ts";
 
 /** The minimum number of entries per read. A smaller read would cost the same, and a filter may skip most entries. */
 const readEntriesMin = 100;
@@ -69,7 +70,7 @@ async function checkHasFailures(node: MachineContext, machine: string, deadline:
  * other instances.
  */
 async function scanFailures(
-  { clock, replica }: MachineContext,
+  { clock, replica, machines }: MachineContext,
   rights: Rights,
   query: FailureQuery,
   deadline: number,
@@ -92,7 +93,7 @@ async function scanFailures(
       if ((query.id === "" || location.id === query.id) && (query.kind === "" || location.kind === query.kind)) {
         bytes += 3 * key.length + current.payload.length;
         if (entries.length >= limit || (entries.length > 0 && bytes > pageBytesMax)) return { entries, next };
-        const failure = decodeFailure(current.payload);
+        const failure = redactFailure(machines, location.machine, decodeFailure(current.payload));
         const { machine, id } = location;
         entries.push({ ...failure, machine, id, failureId: failureIdOf(key, failure.nonce) });
       }

@@ -3,9 +3,11 @@ import { stackLengthMax } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
 import { clusterTime } from "../../base/cluster-time.ts";
+import { instanceOf } from "../../base/instance-register.ts";
 import { readRegister } from "../../kv/kv.ts";
 import { type Removal, alarmRemoval, effectRemoval, messageRemoval } from "../transitions/consume-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import { recordsDetails } from "../transitions/record-history.ts";
 import { type PendingMessage, parseTag, writeWithTag } from "../transitions/tag.ts";
 import { describeWorkExcess } from "../transitions/work-limits.ts";
 import {
@@ -19,6 +21,8 @@ import {
   failureBytesMax,
 } from "./content.ts";
 import { failureIdOf, failureRegister, parseFailureId } from "./failure-id.ts";
+import { withFailureEntry } from "./history.ts";
+import { redactCause, redactionOfFailure } from "./redact.ts";
 
 /** Beyond this many failed alarms of one instance, those with further names share one failure record. */
 const alarmFailuresMax = 100;
@@ -42,7 +46,7 @@ export async function recordFailure(
     work.kind === "alarm"
       ? alarmKeySuffix(node, register, work.alarm.name)
       : orderedKeySuffix(node, await readRegister(node, register, deadline), 0);
-  const failures = new Map([[failureRegister(register, work.kind, slot), createFailure(node, work, cause)]]);
+  const failures = new Map([[failureRegister(register, work.kind, slot), createFailure(node, register, work, cause)]]);
   return await moveToFailures(node, register, removalOf(work), failures, deadline);
 }
 
@@ -63,7 +67,7 @@ export async function recordFailedMessages(
     batch.map(([message, cause], index) => {
       const work = failedWorkOf(message);
       const target = failureRegister(register, work.kind, orderedKeySuffix(node, instance, index));
-      return [target, createFailure(node, work, cause)];
+      return [target, createFailure(node, register, work, cause)];
     }),
   );
   try {
@@ -82,11 +86,15 @@ async function moveToFailures(
   failures: ReadonlyMap<string, StoredFailure>,
   deadline: number,
 ): Promise<boolean> {
+  const { machine } = instanceOf(register);
   const transform = (contents: Contents): Resolution<readonly (readonly [string, StoredFailure])[]> => {
     const current = contents.get(register);
     const remaining = remove(parseTag(current?.tag));
     if (current === undefined || remaining === undefined) return { writes: new Map(), output: [] };
-    const { payload, tag } = writeWithTag(current, remaining);
+    const { payload, tag } = [...failures.values()].reduce(
+      (write, failure) => withFailureEntry(node, write, { action: "failure", machine, failure, at: failure.at }),
+      writeWithTag(current, remaining),
+    );
     const stored = [...failures].map(
       ([target, failure]) => [target, mergeWithEarlier(contents.get(target), failure)] as const,
     );
@@ -103,18 +111,23 @@ async function moveToFailures(
   return stored.length > 0;
 }
 
-function createFailure(
-  node: MachineContext,
-  work: FailedWork,
-  { reason, message, code, stack }: FailureCause,
-): StoredFailure {
+function createFailure(node: MachineContext, register: string, work: FailedWork, given: FailureCause): StoredFailure {
+  const { redact } = redactionOfFailure(node.machines, instanceOf(register).machine, { work });
+  const { reason, message, code, stack } = redactCause(given, work, { redact });
   const cause = {
     reason,
     message: cutText(message, messageLengthMax).toWellFormed(),
     ...(code !== undefined && { code: cutText(code, codeLengthMax).toWellFormed() }),
     ...(stack !== undefined && { stack: cutText(stack, stackLengthMax).toWellFormed() }),
   };
-  return { work: withoutOversizedResult(node, work), cause, at: clusterTime(node), nonce: randomText(node), count: 1 };
+  return {
+    work: withoutOversizedResult(node, work),
+    cause,
+    at: clusterTime(node),
+    nonce: randomText(node),
+    count: 1,
+    ...(redact && recordsDetails(node) && { redact }),
+  };
 }
 
 /** Drops a result that no outbox could hold. A retry then runs the effect again, which its handler must tolerate anyway. */

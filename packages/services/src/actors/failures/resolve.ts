@@ -8,6 +8,7 @@ import { checkText, readRegister, quoteForMessage } from "../../kv/kv.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import {
+  type InstanceWrite,
   type NamedAlarm,
   type Origin,
   type PendingMessage,
@@ -19,10 +20,13 @@ import {
 import { describeAlarmExcess, describeLimitExcess } from "../transitions/work-limits.ts";
 import { type FailedWork, type StoredFailure, decodeFailure, failureBytesMax } from "./content.ts";
 import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
+import { recordsFailures, withFailureEntry } from "./history.ts";
 
 /** Deletes a failure. Resolves with false if it does not exist. */
 export async function discardFailure(node: MachineContext, failureId: string, deadline: number): Promise<boolean> {
-  const { register, nonce } = requireFailureId(failureId);
+  const location = requireFailureId(failureId);
+  if (recordsFailures(node, location.machine)) return await discardWithEntry(node, location, deadline);
+  const { register, nonce } = location;
   const change: Change<boolean> = (current) => {
     if (current instanceof PendingDecision) return current as PendingDecision<boolean>;
     return decodeMatchingFailure(current, nonce) === undefined
@@ -30,6 +34,29 @@ export async function discardFailure(node: MachineContext, failureId: string, de
       : { kind: "delete", output: true };
   };
   return (await node.replica().change(register, change, deadline)).output;
+}
+
+async function discardWithEntry(
+  node: MachineContext,
+  { register, instance, machine, nonce }: ReturnType<typeof requireFailureId>,
+  deadline: number,
+): Promise<boolean> {
+  const event = { action: "discard-failure", machine, at: clusterTime(node), by: node.caller.actor } as const;
+  const transform = (contents: Contents): Resolution<boolean> => {
+    const [stored, current] = [contents.get(register), unlessStateless(contents.get(instance))];
+    const failure = decodeMatchingFailure(stored, nonce);
+    if (failure === undefined) return { writes: new Map(), output: false };
+    const write =
+      current && withFailureEntry(node, writeWithTag(current, parseTag(current.tag)), { ...event, failure });
+    return removeFailure(register, instance, write);
+  };
+  return await node.replica().transact([instance, register], transform, deadline);
+}
+
+function removeFailure(register: string, instance: string, write: InstanceWrite | undefined): Resolution<boolean> {
+  const writes = new Map(write === undefined ? [] : [[instance, write.payload]]).set(register, undefined);
+  const tags = new Map(write?.tag === undefined ? [] : [[instance, write.tag]]);
+  return { writes, tags, primaryBytesMax: failureBytesMax, output: true };
 }
 
 /** The values that retried work gets in place of its original ones. `key` is unique. */
@@ -79,9 +106,8 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
       const error = new ServiceError("OVERLOADED", `the instance would have ${excess}; retry later`);
       return { writes: new Map(), output: error };
     }
-    const writes = new Map([[instance, write.payload]]).set(register, undefined);
-    const tags = new Map(write.tag === undefined ? [] : [[instance, write.tag]]);
-    return { writes, tags, primaryBytesMax: failureBytesMax, output: true };
+    const event = { action: "retry-failure", machine, failure, at: retry.at, by: actor } as const;
+    return removeFailure(register, instance, withFailureEntry(node, write, event));
   };
   const output = await node.replica().transact([instance, register], transform, deadline);
   if (output instanceof ServiceError) throw output;

@@ -1,16 +1,21 @@
-import type { HistoryEntry, HistoryOptions, HistoryWork, Moment } from "@quorate/machine";
+import type { HistoryEntry, HistoryOptions, HistoryWork, InstanceHistory } from "@quorate/machine";
+import { type ReadOptions, type StoredCall, decodeCall, parseField, redactCall } from "./call.ts";
 import { type Delta, applyDelta } from "./delta.ts";
+import { erasesSecret } from "./redact.ts";
 
 // The stored form of an instance's history (R40): JSON arrays, one per line, so that a write parses only the last.
 
 /** The fields that most entries lack. */
 export interface Details
-  extends Pick<HistoryEntry, "source" | "omitted" | "previousVersion" | "moreWork" | "isCreated" | "isDeleted">,
-    Pick<Moment, "effect" | "alarm"> {
-  /** Default: "user". */
-  readonly cause?: HistoryEntry["cause"] | undefined;
-  /** The ID of the user. */
-  readonly by?: string | undefined;
+  extends Pick<
+      HistoryEntry,
+      "previousVersion" | "moreWork" | "isCreated" | "isDeleted" | "digests" | "failure" | "repeats"
+    >,
+    Omit<StoredCall, "input"> {
+  /** Background work that changed nothing. Its repetitions are only counted. */
+  readonly isIdle?: true | undefined;
+  /** The labels of the started effects that differ from both their name and their type. */
+  readonly labels?: readonly (readonly [name: string, label: string])[] | undefined;
   readonly work?: readonly (readonly [HistoryWork["kind"], HistoryWork["name"], HistoryWork["target"]])[] | undefined;
 }
 
@@ -39,9 +44,10 @@ type Line = readonly [
   sequence: number,
 ];
 
-const [undoIndex, sequenceIndex] = [2, 8] as const;
+const [undoIndex, detailsIndex, sequenceIndex] = [2, 5, 8] as const;
+export const defaultBytes: number = 32 * 1024;
 const separator = ",\n";
-const fingerprintLength = 8;
+export const fingerprintLength = 8;
 /** The total size of the states in a decoded history. Standard gRPC clients reject messages above 4 MiB. */
 const statesBytesMax = 3 * 1024 * 1024;
 
@@ -49,13 +55,12 @@ const statesBytesMax = 3 * 1024 * 1024;
 export function appendEntry(
   history: string | undefined,
   entry: NewEntry,
-  { entries = 20, bytes = 32 * 1024 }: HistoryOptions,
+  { entries = 20, bytes = defaultBytes }: HistoryOptions,
 ): string {
   if (history === undefined) return encodeWithin(1, entry, bytes / 2).text;
-  const lines = history.split(separator);
-  const previous = JSON.parse(lines.pop() ?? "") as Line;
-  const { line, text } = encodeWithin(previous[sequenceIndex] + 1, entry, bytes / 2);
-  lines.push(JSON.stringify(toRelative(previous, line)), text);
+  const lines =
+    (entry.details.isIdle && absorbIdle(history, encodeWithin(0, entry, bytes / 2).line, entries / 2)) ??
+    appendLine(history, entry, bytes / 2);
   const kept = lines.slice(-entries);
   const joined = kept.join(separator);
   let start = 0;
@@ -65,6 +70,38 @@ export function appendEntry(
     start += dropped.length;
   }
   return joined.slice(start);
+}
+
+function appendLine(history: string, entry: NewEntry, bytesMax: number): readonly string[] {
+  const lines = history.split(separator);
+  const previous = JSON.parse(lines.pop() ?? "") as Line;
+  const { line, text } = encodeWithin(previous[sequenceIndex] + 1, entry, bytesMax);
+  lines.push(JSON.stringify(toRelative(previous, line)), text);
+  return lines;
+}
+
+/**
+ * Counts an idle line as a repetition of an equal one since the last change. Omits that of an alarm if there are
+ * `idleMax` others. Returns the resulting lines, or undefined if the line must be appended.
+ */
+function absorbIdle(history: string, line: Line, idleMax: number): readonly string[] | undefined {
+  const lines = parseLines(history);
+  const end = lines.findIndex((each) => !each[detailsIndex].isIdle);
+  const idle = end < 0 ? lines : lines.slice(0, end);
+  const key = repetitionKey(line);
+  const first = idle.find((each) => repetitionKey(each) === key);
+  if (first === undefined)
+    return line[detailsIndex].cause === "alarm" && idle.length >= idleMax ? history.split(separator) : undefined;
+  const repeats = { count: (first[detailsIndex].repeats?.count ?? 0) + 1, lastAtMs: line[0] };
+  const counted: Line = Object.assign([], first, { [detailsIndex]: { ...first[detailsIndex], repeats } });
+  return lines
+    .with(lines.indexOf(first), counted)
+    .map((each, index, all) => JSON.stringify(index === 0 ? each : toRelative(each, all[index - 1] as Line)))
+    .toReversed();
+}
+
+function repetitionKey([, , , input, transition, { cause, source, by, failure }, fingerprint]: Line): string {
+  return JSON.stringify([input, transition, cause, source, by, failure?.kind, failure?.reason, fingerprint]);
 }
 
 function toRelative(line: Line, next: Line): readonly unknown[] {
@@ -87,6 +124,12 @@ function parseLines(history: string): readonly Line[] {
 
 export function lastEntryOf(history: string | undefined): string | undefined {
   return history?.slice(history.lastIndexOf("\n") + 1);
+}
+
+/** The sequence of the last entry, or 0. */
+export function lastSequenceOf(history: string | undefined): number {
+  const last = lastEntryOf(history);
+  return last === undefined ? 0 : (JSON.parse(last) as Line)[sequenceIndex];
 }
 
 /** Removes the deltas of all entries, so that nothing remains of the earlier states. */
@@ -117,13 +160,16 @@ function encodeWithin(
   ];
   const text = JSON.stringify(line);
   if (Buffer.byteLength(text) <= bytesMax) return { line, text };
-  const { work, moreWork = 0, effect, alarm, source } = details;
+  const { work, moreWork = 0, effect, alarm, source, labels, digests, failure } = details;
   const reductions: (readonly [part: unknown, rest: Partial<NewEntry>])[] = [
     [input, { input: null, details: { ...details, omitted: "too-large" } }],
     [undo, { undo: null }],
     [work, { details: { ...details, work: undefined, moreWork: moreWork + (work?.length ?? 0) } }],
     [effect ?? alarm, { details: { ...details, effect: undefined, alarm: undefined, omitted: "too-large" } }],
     [source, { details: { ...details, source: undefined } }],
+    [labels, { details: { ...details, labels: undefined } }],
+    [digests, { details: { ...details, digests: undefined } }],
+    [failure?.message || undefined, { details: { ...details, failure: failure && { ...failure, message: "" } } }],
   ];
   const [largest] = reductions
     .filter(([part]) => part !== null && part !== undefined)
@@ -136,35 +182,33 @@ function encodeWithin(
 export function decodeHistory(
   history: string | undefined,
   lastState: string | undefined,
-  nameOfUser: (id: string) => string,
-): { readonly start?: HistoryEntry["state"]; readonly entries: readonly HistoryEntry[] } {
-  if (history === undefined) return { entries: [] };
-  let [state, bytes] = [lastState, Buffer.byteLength(lastState ?? "")];
-  const entries = parseLines(history).map((line): HistoryEntry => {
+  options: ReadOptions,
+): Pick<InstanceHistory, "start" | "entries"> & { readonly labels: ReadonlyMap<string, string> } {
+  const lines = history === undefined ? [] : parseLines(history);
+  let [state, bytes] = [history && lastState, Buffer.byteLength(lastState ?? "")];
+  const entries = lines.map((line): HistoryEntry => {
     const [atMs, seed, undo, input, transition, details, fingerprint, version, sequence] = line;
-    const { cause = "user", by, work = [], effect, ...others } = details;
+    const { work = [], digests, isIdle: _, labels: _labels, ...others } = details;
     const after = state;
     state = after === undefined || undo === null ? undefined : applyDelta(after, undo);
     if ((bytes += Buffer.byteLength(state ?? "")) > statesBytesMax) state = undefined;
+    if (state !== undefined && erasesSecret(state, after, options)) state = undefined;
+    const stored = { ...others, input: input ?? undefined };
+    const call = redactCall(stored, options);
     return {
       sequence,
       atMs,
-      cause,
       transition,
-      ...parseField("input", input ?? undefined),
-      ...(by !== undefined && { user: nameOfUser(by) }),
-      ...others,
-      ...(effect && { effect: { ...effect, ...parseField("meta", effect.meta) } as HistoryEntry["effect"] }),
+      ...decodeCall(call, options),
       version,
       fingerprint,
       seed,
       work: work.map(([kind, name, target]) => ({ kind, name, target })),
+      // Digests from before a field was redacted cover its value.
+      ...(digests && call === stored && { digests }),
       ...parseField("state", after),
     };
   });
-  return { ...parseField("start", state), entries: entries.toReversed() };
-}
-
-function parseField(name: string, json: string | undefined): object {
-  return json === undefined ? {} : { [name]: JSON.parse(json) as unknown };
+  const labels = new Map(lines.flatMap((line) => line[detailsIndex].labels ?? []));
+  return { ...parseField("start", state), entries: entries.toReversed(), labels };
 }

@@ -1,6 +1,23 @@
 import type { HistoryOptions } from "@quorate/machine";
+import { getOrInsert } from "@quorate/primitives";
 
-/** Returns the JSON without the values that must not be recorded, or undefined if none of it may be. Never throws. */
+// Pure functions that apply the option `redact` (R40).
+
+/** JSON texts that may have redacted fields. */
+export type Sources = readonly (string | undefined)[];
+
+const placeholder = "[redacted]";
+/** A shorter value occurs in almost any text by chance. */
+const secretLengthMin = 3;
+
+/** Combines the options `history` of several machines, so that the result hides what any of them does. */
+export function redactionOf(...all: readonly (boolean | HistoryOptions | undefined)[]): HistoryOptions {
+  const lists = all.map((each) => (typeof each === "object" && each.redact) || []);
+  const names = [...new Set(lists.filter((each) => each !== true).flat())];
+  return { redact: lists.includes(true) || (names.length > 0 && names) };
+}
+
+/** Returns the JSON without the values that must not be recorded, or undefined if none of it may be. */
 export function redactJson(json: string | undefined, { redact = false }: HistoryOptions): string | undefined {
   if (json === undefined || redact === true) return undefined;
   if (redact === false) return json;
@@ -8,7 +25,7 @@ export function redactJson(json: string | undefined, { redact = false }: History
   const replace = (name: string, value: unknown): unknown => {
     if (!redact.includes(name)) return value;
     isChanged = true;
-    return "[redacted]";
+    return placeholder;
   };
   try {
     const redacted = JSON.stringify(JSON.parse(json), replace);
@@ -19,23 +36,58 @@ export function redactJson(json: string | undefined, { redact = false }: History
   }
 }
 
-/** Whether the earlier state has a value in a redacted field that the later one lacks. A delta would preserve it. */
-export function erasesSecret(before: string, after: string, { redact = false }: HistoryOptions): boolean {
-  if (typeof redact === "boolean" || !redact.some((name) => before.includes(`${JSON.stringify(name)}:`))) return false;
+/** Removes the redacted values of `sources` from a text, such as an error message that quotes them. */
+export function redactText(text: string, sources: Sources, { redact = false }: HistoryOptions): string {
+  if (redact === false) return text;
   try {
-    const kept = secretsIn(after, redact);
-    return [...secretsIn(before, redact)].some((secret) => !kept.has(secret));
+    const secrets = redact === true ? sources : valuesOf(secretsIn(sources, redact));
+    return secrets
+      .flatMap((json) => (json === undefined ? [] : scalarsIn(JSON.parse(json))))
+      .filter((secret) => secret.length >= secretLengthMin && text.includes(secret))
+      .toSorted((one, other) => other.length - one.length)
+      .reduce((rest, secret) => rest.replaceAll(secret, placeholder), text);
+  } catch {
+    return placeholder;
+  }
+}
+
+/** The strings and numbers in a value, also as JSON would quote them. */
+function scalarsIn(value: unknown): readonly string[] {
+  if (typeof value === "string") return [...new Set([value, JSON.stringify(value).slice(1, -1)])];
+  if (typeof value === "number") return [String(value)];
+  return Object.values(value ?? {}).flatMap(scalarsIn);
+}
+
+/** Whether the earlier state may have a redacted value that the later one lacks. A delta would preserve it. */
+export function erasesSecret(before: string, after: string | undefined, { redact = false }: HistoryOptions): boolean {
+  if (redact === false || before === after) return false;
+  if (redact === true) return true;
+  try {
+    const earlier = valuesOf(secretsIn([before], redact));
+    const kept = new Set(earlier.length === 0 ? [] : valuesOf(secretsIn([after], redact)));
+    return earlier.some((secret) => !kept.has(secret));
   } catch {
     return true;
   }
 }
 
-function secretsIn(json: string, names: readonly string[]): ReadonlySet<string> {
-  const secrets = new Set<string>();
-  JSON.stringify(JSON.parse(json), (name, value: unknown) => {
-    if (!names.includes(name)) return value;
-    if (value !== null && value !== "") secrets.add(JSON.stringify(value));
-    return undefined;
-  });
+/** The values of redacted fields as JSON, by field name. */
+export type Secrets = ReadonlyMap<string, ReadonlySet<string>>;
+
+/** Throws if a source is nested too deeply. */
+export function secretsIn(sources: Sources, names: readonly string[]): Secrets {
+  const secrets = new Map<string, Set<string>>();
+  for (const json of sources) {
+    if (json === undefined || !names.some((name) => json.includes(`${JSON.stringify(name)}:`))) continue;
+    JSON.stringify(JSON.parse(json), (name, value: unknown) => {
+      if (!names.includes(name)) return value;
+      if (value !== null && value !== "") getOrInsert(secrets, name, () => new Set()).add(JSON.stringify(value));
+      return undefined;
+    });
+  }
   return secrets;
+}
+
+function valuesOf(secrets: Secrets): readonly string[] {
+  return [...secrets.values()].flatMap((values) => Array.from(values));
 }

@@ -1,17 +1,22 @@
 import { clusterTime } from "../../base/cluster-time.ts";
 import { readRegister } from "../../kv/kv.ts";
+import { redactInput } from "../failures/redact.ts";
+import { redactText, redactionOf } from "../history/redact.ts";
+import { listedNamesOf } from "../history/xstate.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { sortAlarms } from "../transitions/due-alarm.ts";
-import { type NamedAlarm, type PendingEffect, parseTag } from "../transitions/tag.ts";
+import { type NamedAlarm, type PendingEffect, type Tag, parseTag } from "../transitions/tag.ts";
 import { type ExplainedMessage, explainMessages } from "./blocked-messages.ts";
 import { requireMachine, registerOfInstance } from "./execute.ts";
 import { stackOf } from "../effects/stacks.ts";
+
+type ListedEffect = PendingEffect & { readonly stack: string | undefined };
 
 /** The alarms, messages and effects that an instance has pending. */
 export interface PendingWork {
   readonly alarms: readonly NamedAlarm[];
   readonly messages: readonly ExplainedMessage[];
-  readonly effects: readonly (PendingEffect & { readonly isRunning: boolean; readonly stack: string | undefined })[];
+  readonly effects: readonly (ListedEffect & { readonly isRunning: boolean })[];
 }
 
 /** Reads the pending work of an instance. A deleted instance may still have undelivered messages. */
@@ -33,18 +38,31 @@ export async function pendingWorkOf(
   deadline: number,
 ): Promise<PendingWork> {
   const tag = parseTag(text);
-  const { alarms = {}, outbox = [], effects = [] } = tag;
+  const { alarms = {}, outbox = [] } = tag;
   const now = clusterTime(node);
+  const history = node.machines.get(machine)?.history;
+  const messages = await explainMessages(node, machine, outbox, deadline);
   return {
-    alarms: sortAlarms(alarms),
-    messages: await explainMessages(node, machine, outbox, deadline),
-    effects: effects.map((effect) => ({
+    alarms: sortAlarms(alarms).map((alarm) => redactInput(alarm, redactionOf(history))),
+    messages: messages.map((each) => redactInput(each, redactionOf(history, node.machines.get(each.machine)?.history))),
+    effects: listEffects(node, machine, tag).map((effect) => ({
       ...effect,
-      stack: stackOf(tag, effect),
       isRunning: effect.claim !== undefined && effect.result === undefined && now < effect.at,
       ...(effect.result?.transition !== undefined && {
         error: `the handler has finished, but transition ${JSON.stringify(effect.result.transition)} cannot run yet`,
       }),
     })),
   };
+}
+
+/** The effects of an instance as readers see them: with the user's names, and without redacted values. */
+export function listEffects({ machines }: MachineContext, machine: string, tag: Tag): readonly ListedEffect[] {
+  const { effects = [] } = tag;
+  const [names, options] = [listedNamesOf(effects), redactionOf(machines.get(machine)?.history)];
+  return effects.map((effect, index) => {
+    const [error, stack] = [effect.error, stackOf(tag, effect)].map(
+      (text) => text && redactText(text, [effect.input, effect.meta], options),
+    );
+    return { ...redactInput(effect, options), name: names[index] ?? effect.name, stack, ...(error && { error }) };
+  });
 }

@@ -10,6 +10,7 @@ import type { MachineContext } from "../transitions/context.ts";
 import { prepareCall } from "../transitions/internal-call.ts";
 import { outdatedRetryMs, pausedRetryMs, untriedRetryMs } from "../transitions/retry-delays.ts";
 import { type PendingMessage, parseActiveWork } from "../transitions/tag.ts";
+import { reportRejection } from "../transitions/transition-error.ts";
 import type { TransitionResult } from "../transitions/transition-result.ts";
 import { type DeliveryResult, type Delivery, type Obstacle, type Rejected, applyMessages } from "./apply.ts";
 import { type Route, type Routes, nextDeliveryOf, receiverOf } from "./routes.ts";
@@ -283,8 +284,7 @@ export class BatchDelivery {
   #reportRejections(all: readonly Rejected[]): [PendingMessage, FailureCause][] {
     return all.map(({ message, ran }) => {
       const { machine, id, transition } = message;
-      // A transition that had to be killed has already been logged.
-      if (!("isFinal" in ran)) this.#node.failureLog.report({ machine, id, transition }, ran);
+      reportRejection(this.#node, { machine, id, transition }, ran);
       return [message, causeOfRejection(ran)];
     });
   }

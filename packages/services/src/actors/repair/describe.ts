@@ -1,8 +1,11 @@
-import type { InstanceHistory } from "@quorate/machine";
+import type { HistoryCrash, InstanceHistory } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { ServiceError } from "../../base/error.ts";
 import { readRegister } from "../../kv/kv.ts";
+import { decodeCrashes } from "../history/crash-record.ts";
 import { decodeHistory } from "../history/format.ts";
+import { redactionOf } from "../history/redact.ts";
+import { withChartNames } from "../history/xstate.ts";
 import { migratedPayload, registerOfInstance, requireMachine } from "../instances/execute.ts";
 import { type PendingWork, pendingWorkOf } from "../instances/pending-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -50,15 +53,26 @@ export async function readHistory(
   deadline: number,
 ): Promise<InstanceHistory> {
   const machine = requireMachine(node, name);
-  const current = await readRegister(node, registerOfInstance(machine, id), deadline);
+  const register = registerOfInstance(machine, id);
+  const isRecording = historyOptionsOf(machine, node) !== undefined;
+  const [current, crashed] = await Promise.all([
+    readRegister(node, register, deadline),
+    isRecording ? node.crashLog.read(node, name, id, deadline) : undefined,
+  ]);
   const nameOfUser = (user: string): string => node.access.userIndex.ofId(user)?.name ?? `deleted user ${user}`;
-  return {
-    machine: name,
-    id,
-    status: statusOf(current),
-    isRecording: historyOptionsOf(machine, node) !== undefined,
-    ...decodeHistory(parseTag(current?.tag).history, storedStateOf(current)?.state, nameOfUser),
-  };
+  const options = { ...redactionOf(machine.history), nameOfUser };
+  const { labels, ...decoded } = decodeHistory(parseTag(current?.tag).history, storedStateOf(current)?.state, options);
+  const history = { machine: name, id, status: statusOf(current), isRecording, ...decoded };
+  const crashes = decodeCrashes(crashed, options).filter((crash) => belongsTo(crash, history));
+  return withChartNames(crashes.length === 0 ? history : { ...history, crashes }, machine.transitions, labels);
+}
+
+/** False for the crash of an instance that has been deleted since. */
+function belongsTo({ wasAbsent, after, atMs }: HistoryCrash, { status, entries }: InstanceHistory): boolean {
+  if (wasAbsent) return true;
+  if (status === "absent" || after > (entries.at(-1)?.sequence ?? 0)) return false;
+  const [first] = entries;
+  return first?.isCreated !== true || first.atMs <= atMs;
 }
 
 function statusOf(current: Current | undefined): InstanceHistory["status"] {

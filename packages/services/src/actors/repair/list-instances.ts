@@ -4,10 +4,11 @@ import { invalidArgument } from "../../base/error.ts";
 import { instanceOf, instancePrefix, machinePrefix } from "../../base/instance-register.ts";
 import { checkText, quoteForMessage, readRegister } from "../../kv/kv.ts";
 import { type Page, checkPageLimit, maxKey } from "../../kv/list.ts";
-import { rootCauseOf, stackOf } from "../effects/stacks.ts";
+import { rootCauseOf } from "../effects/stacks.ts";
 import { failureIdBytesMax, failurePrefix, parseFailureRegister } from "../failures/failure-id.ts";
 import { listFailures } from "../failures/list.ts";
 import { requireMachine } from "../instances/execute.ts";
+import { listEffects } from "../instances/pending-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { type Tag, heldSince, parseTag } from "../transitions/tag.ts";
 import {
@@ -65,17 +66,25 @@ export async function listInstances(
   }
   const confirmed = await mapConcurrently(candidates.slice(0, count), concurrentReads, async (register) => {
     const tag = parseTag((await readRegister(node, register, deadline))?.tag);
-    return hasCondition(tag, condition) ? [{ ...instanceOf(register), ...detailsOf(tag, condition) }] : [];
+    return hasCondition(tag, condition)
+      ? [{ ...instanceOf(register), ...detailsOf(node, register, tag, condition) }]
+      : [];
   });
   const next = candidates.length > count ? candidates[count - 1]?.slice(machinePrefix.length) : undefined;
   return { entries: confirmed.flat(), next };
 }
 
-function detailsOf(tag: Tag, condition: IndexedCondition): Partial<ListedInstance> {
-  const effect = condition === "retrying" ? retryingEffectOf(tag) : undefined;
+function detailsOf(
+  node: MachineContext,
+  register: string,
+  tag: Tag,
+  condition: IndexedCondition,
+): Partial<ListedInstance> {
+  const retrying = condition === "retrying" ? retryingEffectOf(tag) : undefined;
+  const effect = retrying && listEffects(node, instanceOf(register).machine, tag).find(({ id }) => id === retrying.id);
   if (effect === undefined) return { atMs: heldSince(tag) };
   const { name, error, claim, at } = effect;
-  return { effect: name, error, cause: rootCauseOf(stackOf(tag, effect)), atMs: claim === undefined ? at : undefined };
+  return { effect: name, error, cause: rootCauseOf(effect.stack), atMs: claim === undefined ? at : undefined };
 }
 
 async function listFailed(node: MachineContext, query: InstanceQuery, deadline: number): Promise<Page<ListedInstance>> {

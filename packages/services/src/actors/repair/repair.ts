@@ -10,6 +10,7 @@ import { checkSize, checkText, quoteForMessage } from "../../kv/kv.ts";
 import { cancellation, remainingBackoffMs, withResult } from "../effects/attempts.ts";
 import type { EffectContext } from "../effects/context.ts";
 import { expireAttempts } from "../effects/results.ts";
+import { findEffectByName, listedNamesOf } from "../history/xstate.ts";
 import { parseJson, registerOfInstance, requireMachine } from "../instances/execute.ts";
 import { repairStepOf } from "../transitions/job.ts";
 import { tagWithHistory } from "../transitions/record-history.ts";
@@ -128,11 +129,12 @@ async function repairEffect(
 ): Promise<RepairResult> {
   checkText("effect", request.effect, keyBytesMax);
   return await repair(node, request, action, deadline, ({ effects = [], ...others }, now) => {
-    const effect =
-      effects.find(({ id }) => id === request.effect) ?? effects.find(({ name }) => name === request.effect);
+    const effect = effects.find(({ id }) => id === request.effect) ?? findEffectByName(effects, request.effect);
     if (effect === undefined) {
       const problem = `${describe(request)} has no pending effect ${quoteForMessage(request.effect)}`;
-      const names = effects.slice(0, quotedNamesMax).map(({ name }) => quoteForMessage(name));
+      const names = listedNamesOf(effects)
+        .slice(0, quotedNamesMax)
+        .map((name) => quoteForMessage(name));
       const advice =
         names.length > 0 ? `its effects include ${names.join(", ")}` : "if it has failed, see `quorate failures list`";
       return new ServiceError("NAME_NOT_FOUND", `${problem}; ${advice}`);

@@ -5,6 +5,7 @@ import { keyBytesMax } from "../../base/context.ts";
 import { clusterSupports } from "../../base/features.ts";
 import { randomId } from "../../base/random.ts";
 import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
+import { withCrash } from "./crash-log.ts";
 import { finalResultOf, finishedRejection, rejectFinalResult } from "./final-result.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
 import { type MachineFacts, type Step, authorOf, hasStepCaller, operationIdOf } from "./job.ts";
@@ -64,7 +65,7 @@ export function toDecision(
   const result = returned.kind === "applied" ? selectWork(returned, current, writer) : returned;
   const decision = decide(result, payload ?? payloadToRecord(result, current, writer), current, writer);
   if (decision.kind !== "write") return decision;
-  const tag = tagWithHistory(current, decision, writer, result as Applied);
+  const tag = tagWithHistory(current, decision, writer, result as Applied, returned as Applied);
   return tag === decision.tag ? decision : { ...decision, tag };
 }
 
@@ -87,7 +88,7 @@ function decide(
   if (finalResultOf(current) !== undefined && conflictsWithResult(result)) {
     return { kind: "keep", output: finishedRejection };
   }
-  if (result.kind === "rejected") return { kind: "keep", output: result };
+  if (result.kind === "rejected") return { kind: "keep", output: withCrash(result, current, writer) };
   const output = { kind: "applied", output: result.output } as const;
   if (payload === undefined && result.isDeleted !== true) {
     const isAbsent = current?.tag !== undefined && isStateless(current);

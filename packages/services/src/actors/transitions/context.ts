@@ -4,6 +4,7 @@ import type { KvContext } from "../../kv/kv.ts";
 import type { AuthContext } from "../../auth/context.ts";
 import type { Machines } from "./hosted-machine.ts";
 import type { MachineCode } from "./machine-code.ts";
+import type { CrashLog } from "./crash-log.ts";
 import type { FailureLog } from "./failure-log.ts";
 
 /** The dependencies of everything that runs transitions. */
@@ -16,6 +17,7 @@ export interface MachineContext extends KvContext, AuthContext {
   readonly recordsHistory?: boolean | undefined;
   readonly tracing?: Tracing | undefined;
   readonly failureLog: FailureLog;
+  readonly crashLog: CrashLog;
   readonly workCounters: WorkCounters;
   /** The instances whose due alarms could not fire at the last attempt. */
   readonly alarms: { isWaiting(register: string): boolean; setWaiting(register: string, isWaiting: boolean): void };

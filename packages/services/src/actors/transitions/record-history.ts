@@ -1,10 +1,13 @@
-import type { HistoryOptions, TransitionWork } from "@quorate/machine";
+import type { HistoryEntry, HistoryOptions, HistoryWork, TransitionRun } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { clusterSupports } from "../../base/features.ts";
+import { type StoredCall, redactCall } from "../history/call.ts";
 import { computeDelta } from "../history/delta.ts";
-import { type NewEntry, appendEntry, withoutStates } from "../history/format.ts";
-import { erasesSecret, redactJson } from "../history/redact.ts";
+import { digestResult } from "../history/digests.ts";
+import { type Details, type NewEntry, appendEntry, withoutStates } from "../history/format.ts";
+import { erasesSecret } from "../history/redact.ts";
 import { summarizeWork } from "../history/work.ts";
+import { labelOf } from "../history/xstate.ts";
 import { finalResultOf } from "./final-result.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
 import type { MachineFacts, Step } from "./job.ts";
@@ -14,12 +17,14 @@ import { isStateless, parseMachineVersion } from "./tag.ts";
 // Adds a history entry to the write of an instance (R40). It runs after all checks, and cannot reject the write.
 
 type Stored = Pick<Current, "payload" | "tag">;
+type Applied = Extract<TransitionRun, { readonly kind: "applied" }>;
 
 /** A change of an instance. A repair is described as a step without input. */
-interface RecordedChange {
+export interface RecordedChange {
   readonly machine: Pick<MachineFacts, "fingerprint" | "history">;
   readonly host: TransitionHost | undefined;
   readonly step: Step;
+  readonly failure?: HistoryEntry["failure"];
 }
 
 const workItemsMax = 16;
@@ -37,21 +42,25 @@ export function historyOptionsOf(
 
 /**
  * Returns the tag of `next` with the history of `current` and an entry for the change. If the change is not recorded,
- * the history is dropped, because it would no longer lead to the state.
+ * the history is dropped, because it would no longer lead to the state. `started` is what remains of the `returned`
+ * result after `ifPending`.
  */
 export function tagWithHistory(
   current: Stored | undefined,
   next: Stored,
-  { machine, host, step }: RecordedChange,
-  started: TransitionWork = {},
+  change: RecordedChange,
+  started?: Applied,
+  returned?: Applied,
 ): string | undefined {
+  const { machine, host, step } = change;
   const options = historyOptionsOf(machine, host);
   const after = options && storedStateOf(next);
   if (options === undefined || after === undefined) return withHistory(next.tag, undefined);
   const before = storedStateOf(current);
-  const [transition, given, now, seed, by, effect, , alarm, , caller] = step;
-  const [input, meta] = [redactJson(given ?? undefined, options), redactJson(effect?.meta, options)];
-  const work = summarizeWork(started);
+  const [transition, given, now, seed, , effect] = step;
+  const { input, ...call } = redactCall(callOf(step), options);
+  const work = summarizeWork(started ?? {});
+  const isUnchanged = before?.state === after.state && before.version === after.version && !started?.isDeleted;
   const forgets = before !== undefined && erasesSecret(before.state, after.state, options);
   const entry: NewEntry = {
     atMs: now ?? 0,
@@ -62,22 +71,53 @@ export function tagWithHistory(
     input: input ?? null,
     undo: before === undefined || forgets ? null : computeDelta(after.state, before.state),
     details: {
-      cause: caller?.cause,
-      source: caller?.source,
-      by: by ?? undefined,
-      omitted: input === (given ?? undefined) && meta === effect?.meta ? undefined : "redacted",
+      ...call,
       previousVersion: before?.version === after.version ? undefined : before?.version,
-      effect: effect ? { ...effect, meta } : undefined,
-      alarm: alarm ?? undefined,
       work:
         work.length === 0 ? undefined : work.slice(0, workItemsMax).map((each) => [each.kind, each.name, each.target]),
       moreWork: work.length > workItemsMax ? work.length - workItemsMax : undefined,
       isCreated: before === undefined || undefined,
-      isDeleted: started.isDeleted,
+      isDeleted: started?.isDeleted,
+      ...(recordsDetails(host) && {
+        digests: returned && digestResult(returned, [given ?? undefined, before?.state, effect?.meta], options),
+        failure: change.failure,
+        isIdle: (isUnchanged && isBackgroundNoop(transition, call, work)) || undefined,
+        labels: labelsOf(started),
+      }),
     },
   };
   const history = historyOf(current?.tag);
   return withHistory(next.tag, appendEntry(forgets ? withoutStates(history) : history, entry, options));
+}
+
+/** Whether the format level allows digests, failures, repeat counts and crash records. */
+export function recordsDetails(host: TransitionHost | undefined): boolean {
+  return host !== undefined && clusterSupports(host, "historyDetails");
+}
+
+export function callOf([, input, , , by, effect, , alarm, , caller]: Step): StoredCall {
+  return {
+    ...caller,
+    input: input ?? undefined,
+    by: by ?? undefined,
+    effect: effect ?? undefined,
+    alarm: alarm ?? undefined,
+  };
+}
+
+/** Whether no user requested a step, and it started nothing but the next run of its own alarm. */
+function isBackgroundNoop(transition: string, { cause, source }: StoredCall, work: readonly HistoryWork[]): boolean {
+  if (cause === "repair") return transition === "failure";
+  if (cause !== "alarm") return cause !== undefined && work.length === 0;
+  return work.every(({ kind, name, target }) => kind === "alarm" && name === source && target === transition);
+}
+
+function labelsOf(started: Applied | undefined): Details["labels"] {
+  const labels = Object.entries(started?.effects ?? {}).flatMap(([name, effect]) => {
+    const label = effect === null ? name : labelOf({ ...effect, name });
+    return label === name || label === effect?.type ? [] : [[name, label] as const];
+  });
+  return labels.length === 0 ? undefined : labels;
 }
 
 /** The state or the final state in a register, as JSON, and the version of the machine that wrote it. */

@@ -2,6 +2,7 @@ import type { Rejection } from "@quorate/machine";
 import { ServiceError } from "../../base/error.ts";
 import { quoteForMessage } from "../../kv/kv.ts";
 import type { MachineContext } from "./context.ts";
+import { redactedRejection } from "./crash-log.ts";
 import { type TransitionSite, formatTransitionFailure } from "./failure-log.ts";
 import type { Full, Outdated, RunnerRejection } from "./transition-result.ts";
 
@@ -22,8 +23,7 @@ export function toTransitionError(
   }
   if ("isUnavailable" in rejection) return new ServiceError("NOT_READY", `${rejection.message}; use another node`);
   if ("isLate" in rejection && rejection.isLate) return runnerBusyError();
-  // A transition that had to be killed has already been logged.
-  if (!("isFinal" in rejection)) node.failureLog.report(site, rejection);
+  reportRejection(node, site, rejection);
   const { message, code, details, isMistake } = rejection;
   if (isMistake === true) return new ServiceError("TRANSITION_FAILED", formatTransitionFailure(site, message));
   const metadata = {
@@ -31,6 +31,13 @@ export function toTransitionError(
     ...(details === undefined ? {} : { details: JSON.stringify(details) }),
   };
   return new ServiceError("REJECTED_BY_TRANSITION", message, metadata);
+}
+
+/** Logs a transition that failed, and records it for the history. */
+export function reportRejection(node: MachineContext, site: TransitionSite, rejection: Rejection): void {
+  // A transition that had to be killed has already been logged.
+  if (!("isFinal" in rejection)) node.failureLog.report(site, redactedRejection(rejection));
+  node.crashLog.record(node, site, rejection);
 }
 
 /** The error for a transition that timed out in the queue of the runner. */

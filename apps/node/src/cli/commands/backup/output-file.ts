@@ -95,14 +95,16 @@ export async function writeOutput<Result>(
 async function writeToSink(sink: Sink, bytes: Uint8Array): Promise<void> {
   // Node.js ignores a short write when standard output is a file, for example on a full disk.
   if (statOfSink(sink)?.isFile() === true) return writeFileSync(descriptorOf(sink) as number, bytes);
-  if (!(sink instanceof Writable)) return void sink.write(bytes);
+  const { raw = sink } = sink;
+  if (sink.isTTY === true || !(raw instanceof Writable)) return void sink.write(bytes);
   await new Promise<void>((resolve, reject) => {
-    sink.write(bytes, (error) => (error ? reject(error) : resolve()));
+    raw.write(bytes, (error) => (error ? reject(error) : resolve()));
   });
 }
 
 function descriptorOf(sink: Sink): number | undefined {
-  return "fd" in sink && typeof sink.fd === "number" ? sink.fd : undefined;
+  const { raw = sink } = sink;
+  return "fd" in raw && typeof raw.fd === "number" ? raw.fd : undefined;
 }
 
 function statOfSink(sink: Sink): Stats | undefined {

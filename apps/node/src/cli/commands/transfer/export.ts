@@ -90,7 +90,9 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
         // Progress would garble lines that go to the same terminal.
         if (output !== "-" || shell.stdout.isTTY !== true) line.show(count, undefined);
       }
-      await target.write(Buffer.from(count === 0 && output === "-" && isPipe(shell.stdout) ? emptyExport : batch));
+      await target.write(
+        Buffer.from(count === 0 && output === "-" && isPipe(shell.stdout.raw ?? shell.stdout) ? emptyExport : batch),
+      );
     });
     return count;
   } catch (error) {
