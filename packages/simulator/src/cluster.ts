@@ -218,6 +218,8 @@ export class Cluster {
       owner,
       stream: stream.fork(`disk ${owner.name}`),
       syncMs: plan.syncMs,
+      // The next process must then rebuild the index (R46).
+      ignoresIndex: stream.fork(`index ${owner.name}`).chance(plan.earlier),
       faults: () => this.#faults,
       onFault: (kind) => this.#onDiskFault(node, kind),
       die: (why) => this.#killProcess(node, owner, why),
@@ -229,6 +231,7 @@ export class Cluster {
     const protocol = node.isEarlier ? leastPeerProtocol : newestPeerProtocol;
     const clock = time.clockFor(owner, clockOffsetOf(owner));
     const { opened, ...ports } = guestOf?.(node.name, clock) ?? {};
+    node.disk.indexer = "attention" in ports ? ports.attention?.indexer : undefined;
     const replica = await openReplica({
       node: node.name,
       address: node.address,
@@ -400,6 +403,7 @@ export function limitsOf(plan: CompletePlan): ReplicaLimits {
     frameBytesMax: plan.largeKeys > 0 ? 524_288 : 1_048_576,
     pageBytesMax: 65_536,
     pageEntriesMax: pageEntries,
+    windowEntriesMax: pageEntries,
     // A simulated register takes slightly less than 1 KiB.
     cachedRegistersBytesMax: plan.cachedRegisters * 1024,
     cachedPromisesBytesMax: plan.cachedPromises * 1024,
