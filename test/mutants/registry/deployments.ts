@@ -155,7 +155,7 @@ export const deployments: readonly Mutant[] = [
     rule: "R42",
     breaks: "a voter that has missed a deployment runs its old code while it loads",
     rewrites: [
-      { file: "packages/services/src/deployment/follower.ts", from: "if (this.#hasReadFailed)", to: "if (false)" },
+      { file: "packages/services/src/deployment/follower.ts", from: "if (this.#failedReads > 0)", to: "if (false)" },
     ],
     killer: byTest(selection, "returns from a partition"),
   },

@@ -5,7 +5,7 @@ import type { MachineCode, MachineSource } from "../actors/transitions/machine-c
 import type { Access } from "../auth/access.ts";
 import { system } from "../auth/caller.ts";
 import type { BaseContext } from "../base/context.ts";
-import { requestDeadline } from "../base/deadline.ts";
+import { phaseLatencyMs, requestDeadline } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
 import type { LocalRole } from "../cluster/directory/local-role.ts";
 import type { DeploymentCondition } from "../cluster/health/condition.ts";
@@ -15,6 +15,8 @@ import { type Deployments, decodeDeployments, hashOfBundle, readStored, shortHas
 /** A write may never reach the local store, and a standby has none, so the list is also read periodically. */
 const pollMs = 1_000;
 const readRetryMs = 200;
+const readPhases = 8;
+const shortReadsMax = 10;
 const loadRetryMsMax = 30_000;
 /** A node that was cut off for longer may have missed a deployment, and its old code could fail overdue work. */
 const unconfirmedMsMax = 60_000;
@@ -53,7 +55,8 @@ export class DeploymentFollower {
   #isRunning = false;
   #isOutdated = false;
   #wasStored = false;
-  #hasReadFailed = false;
+  /** The number of consecutive reads that have failed. */
+  #failedReads = 0;
 
   /** Without `options`, no node of the cluster is expected to deploy, so only a local write of the list starts the reads. */
   constructor(node: FollowerContext, options?: DeploymentOptions) {
@@ -147,13 +150,13 @@ export class DeploymentFollower {
     [this.#isRunning, this.#isOutdated] = [true, false];
     try {
       if (!this.#isExempt()) await this.#converge();
-      this.#hasReadFailed = false;
+      this.#failedReads = 0;
     } catch (error) {
       this.#node.log.debug({ err: error }, "failed to read the deployed code");
-      this.#hasReadFailed = true;
+      this.#failedReads++;
     }
     this.#isRunning = false;
-    const delayMs = this.#hasReadFailed ? readRetryMs : pollMs;
+    const delayMs = this.#failedReads > 0 ? readRetryMs : pollMs;
     if (this.#isOutdated || this.#needsPolling()) this.#schedule(this.#isOutdated ? 0 : delayMs);
     else this.#confirmedAt = Number.POSITIVE_INFINITY;
   }
@@ -169,7 +172,7 @@ export class DeploymentFollower {
     if (this.#failure?.hash === hash && clock.now() < this.#failure.retryAt) return;
     if (this.#options.sourceOf === undefined) return this.#recordFailure(hash, notAllowedError([this.#node.name]));
     // The node was cut off, so the deployment has not waited for it, and callers may already rely on the new code.
-    if (this.#hasReadFailed) this.#withholdUntilRead();
+    if (this.#failedReads > 0) this.#withholdUntilRead();
     await code.whileReplacing(async () => {
       try {
         const [bundle] = await Promise.all([hash === "" ? undefined : this.#read(hash), access.refreshIfStale()]);
@@ -184,10 +187,20 @@ export class DeploymentFollower {
   }
 
   async #readSelected(): Promise<string> {
-    this.deployments = decodeDeployments(await this.#read(""));
+    this.deployments = decodeDeployments(await this.#read("", this.#listDeadline()));
     this.#confirmedAt = this.#node.clock.now();
     this.#node.code.isDeployed = this.deployments.length > 0;
     return this.deployments[0]?.hash ?? "";
+  }
+
+  /**
+   * A shutdown waits for the read, so it ends early without a quorum. An occasional one gets the whole request timeout,
+   * in case the quorum is only slow.
+   */
+  #listDeadline(): number {
+    const node = this.#node;
+    if (node.role.relays || this.#failedReads % shortReadsMax === shortReadsMax - 1) return requestDeadline(node);
+    return Math.min(requestDeadline(node), node.clock.now() + pollMs + readPhases * phaseLatencyMs(node));
   }
 
   #recordFailure(hash: string, error: unknown): void {
@@ -200,9 +213,8 @@ export class DeploymentFollower {
     code.withhold(problem);
   }
 
-  async #read(hash: string): Promise<Uint8Array> {
+  async #read(hash: string, deadline: number = requestDeadline(this.#node)): Promise<Uint8Array> {
     const { role, relay } = this.#node;
-    const deadline = requestDeadline(this.#node);
     if (!role.relays) return await readStored(this.#node, hash, deadline);
     // A voter of an older release does not know the call, and its cluster has no deployments.
     if (role.view !== undefined && !supports(role.view, "deployedCode")) return new Uint8Array();

@@ -271,6 +271,15 @@ describe("R42: a node", () => {
     },
   );
 
+  it("does not delay its shutdown by a request timeout after it has lost its quorum", async () => {
+    const { cluster } = await start({ disabled: "c" });
+    for (const name of ["a", "b"]) await cluster.stop(name);
+    await cluster.sleep(1_500);
+    const [node, startedAt] = [cluster.node("c"), cluster.now()];
+    await node.replica().drain(requestDeadline(node));
+    expect(cluster.now() - startedAt).toBeLessThan(2_000);
+  });
+
   it("is not ready while it cannot run the code, unless no voter can", async () => {
     const { cluster, deploy, hosts, isServing } = await start();
     const probe = async (name: string) => {
