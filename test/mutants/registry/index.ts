@@ -33,6 +33,7 @@ import { listing } from "./listing.ts";
 import { lockFallback } from "./lock-fallback.ts";
 import { tickets } from "./tickets.ts";
 import { lockFreeReads } from "./lock-free-reads.ts";
+import { localIndex } from "./local-index.ts";
 import { locks } from "./locks.ts";
 import { machines } from "./machines.ts";
 import { messages } from "./messages.ts";
@@ -113,6 +114,7 @@ export const mutants: readonly Mutant[] = [
   ...time,
   ...locks,
   ...ttl,
+  ...localIndex,
   ...batchedExpiry,
   ...archive,
   ...rescue,

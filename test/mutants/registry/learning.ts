@@ -99,8 +99,8 @@ export const learning: readonly Mutant[] = [
     rewrites: [
       {
         file: host,
-        from: "    pending.applyToCache();\n    for",
-        to: "    pending.applyToCache();\n    pending.runDurableCallbacks();\n    for",
+        from: "    pending.applyToCache();\n    batchIndexer",
+        to: "    pending.applyToCache();\n    pending.runDurableCallbacks();\n    batchIndexer",
       },
       { file: host, from: "(R22).\n    pending.runDurableCallbacks();\n", to: "(R22).\n" },
     ],

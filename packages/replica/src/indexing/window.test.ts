@@ -91,7 +91,7 @@ describe.each([1, 2, 5])("a window of %i entries", (entriesMax) => {
     const attempts = Array.from({ length: 50 }, () => 0);
     const { clock, window, held } = openWindow(entriesMax, 100, (entry) => {
       if (entry.order >= attempts.length) return;
-      attempts[entry.order]!++;
+      attempts[entry.order] = (attempts[entry.order] ?? 0) + 1;
       window.postpone(entry, 1);
     });
     await clock.advance(500);

@@ -1,0 +1,125 @@
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
+
+const replica = "packages/replica/src";
+
+/** Mutants of the index of pending work, and of lists that skip tombstones. */
+export const localIndex: readonly Mutant[] = [
+  {
+    name: "index-trusted-after-older-release",
+    rule: "R46",
+    breaks: "the index is used although a release without it has written to the store",
+    rewrites: [{ file: `${replica}/indexing/state.ts`, from: " && wasLastOpenedWithIndex(head)", to: "" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "is rebuilt after a process without an index"),
+  },
+  {
+    name: "index-trusted-without-records",
+    rule: "R46",
+    breaks: "the index is used although its records were not copied",
+    rewrites: [{ file: `${replica}/indexing/state.ts`, from: " && (await hasRecords(store, stored))", to: "" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "is rebuilt on a copy"),
+  },
+  {
+    name: "index-build-misses-writes",
+    rule: "R46",
+    breaks: "a build indexes a register that was replaced while its page was read",
+    rewrites: [{ file: `${replica}/indexing/build.ts`, from: "[...entries, ...newer]", to: "entries" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "includes the writes that a page"),
+  },
+  {
+    name: "index-build-position-not-saved",
+    rule: "R46",
+    breaks: "entries are written without the position of the build",
+    rewrites: [{ file: `${replica}/indexing/stored-index.ts`, from: "this.#savedBuild !== this.#build", to: "false" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "killed after any batch"),
+  },
+  {
+    name: "index-built-on-full-disk",
+    rule: "R46",
+    breaks: "a build writes to a disk without space",
+    rewrites: [{ file: `${replica}/indexing/build.ts`, from: 'store.room?.() === "none"', to: "false" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "while the disk has no space"),
+  },
+  {
+    name: "index-keeps-old-entries",
+    rule: "R46",
+    breaks: "a write leaves the entries of the replaced register on disk",
+    rewrites: [
+      {
+        file: `${replica}/indexing/stored-index.ts`,
+        from: "index: [...draft.records]",
+        to: "index: [...draft.records].filter(([, value]) => value !== undefined)",
+      },
+    ],
+    killer: bySimulator(1),
+  },
+  {
+    name: "countdown-ignores-renewal",
+    rule: "R46",
+    breaks: "a renewal does not restart a countdown",
+    rewrites: [
+      { file: `${replica}/indexing/draft.ts`, from: "countdown?.renewal === old?.renewal", to: "!countdown === !old" },
+    ],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "restarts a countdown only"),
+  },
+  {
+    name: "window-misses-changes",
+    rule: "R46",
+    breaks: "a window ignores the changes during a read",
+    rewrites: [{ file: `${replica}/indexing/window.ts`, from: "this.#main.missed?.set(position, change);", to: "" }],
+    killer: byTest(`${replica}/indexing/window.test.ts`, "holds the first entries"),
+  },
+  {
+    name: "window-forgets-postponed",
+    rule: "R46",
+    breaks: "a postponed entry that leaves the window never returns",
+    rewrites: [{ file: `${replica}/indexing/window.ts`, from: "lowerOf(known.from, from)", to: "from" }],
+    killer: byTest(`${replica}/indexing/window.test.ts`, "loses no entry"),
+  },
+  {
+    name: "queue-head-passes-new-entry",
+    rule: "R46",
+    breaks: "reads skip an entry that was added during an earlier read",
+    rewrites: [
+      {
+        file: `${replica}/indexing/range-reader.ts`,
+        from: "head.lowestAdded &&= lowerOf(head.lowestAdded, position);",
+        to: "",
+      },
+    ],
+    killer: byTest(`${replica}/indexing/window.test.ts`, "a read starts behind"),
+  },
+  {
+    name: "tombstones-skipped-without-quorum",
+    rule: "R21",
+    breaks: "a list skips tombstones that only one store confirmed",
+    rewrites: [{ file: `${replica}/list/deleted-runs.ts`, from: "if (isQuorum(quorum, matching)) ", to: "" }],
+    killer: byTest(`${replica}/list/deleted-runs.test.ts`, "finds a key that was recreated"),
+  },
+  {
+    name: "tombstone-checksum-outlives-write",
+    rule: "R21",
+    breaks: "a store confirms tombstones although one was overwritten",
+    rewrites: [{ file: `${replica}/cache/ranges/range-cache.ts`, from: "this.deleted.written(key);", to: "" }],
+    killer: byTest(`${replica}/list/deleted-runs.test.ts`, "finds a key that was recreated"),
+  },
+  {
+    name: "tombstone-checksum-misses-write",
+    rule: "R21",
+    breaks: "a store caches the checksum of a page that changed while it was read",
+    rewrites: [
+      {
+        file: `${replica}/cache/ranges/deleted-pages.ts`,
+        from: "for (const key of written) this.#invalidate(key);",
+        to: "",
+      },
+    ],
+    killer: byTest(`${replica}/cache/ranges/deleted-pages.test.ts`, "a page of tombstones is cached"),
+  },
+  {
+    name: "tombstones-always-scanned",
+    rule: "R21",
+    breaks: "every list reads all tombstones again",
+    rewrites: [{ file: `${replica}/list/deleted-runs.ts`, from: "at - first >= keysMin", to: "false" }],
+    killer: byTest(`${replica}/list/deleted-runs.test.ts`, "does not read them again"),
+  },
+];
