@@ -24,7 +24,7 @@ let client: Client;
 let token: string;
 
 beforeAll(async () => {
-  const files = ["../../examples/shop/src/shop.ts", "support/door-machine.ts"];
+  const files = ["../../examples/shop/src/shop.ts", "support/door-machine.ts", "support/crashing-machine.ts"];
   const flags = files.flatMap((file) => ["--machines", join(import.meta.dirname, file)]);
   cluster = await createCluster({ flags: [] });
   await cluster.form({ name: "n1", flags });
@@ -99,6 +99,12 @@ it("the console ends all backoffs with one button, and does not show the card", 
   await once(payments, "listening");
   await press(page, "Retrying", "End all backoffs");
   await expectText(page, "Retrying", "Queued 2 effects for a retry. No effect is retrying.");
+});
+
+it("the timeline shows a transition that threw an error in the sandbox", async () => {
+  await expect(client.machine("till", "1").execute("round")).rejects.toThrow("toFixed");
+  const page = await open("#console/instance?machine=till&id=1");
+  await expectText(page, "Timeline", /round call Not applied .* user ada Threw an error: toFixed/);
 });
 
 it("the console shows a backlog with its limit, pauses and resumes, and cancels an effect after confirmation", async () => {
