@@ -7,7 +7,8 @@ import type { ErrorReason } from "../../packages/services/src/base/error.ts";
 
 /** Reasons that a node returns on every interface. */
 export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
-  NO_QUORUM: "No majority responds. Retry, and check `endpoint status`",
+  NO_QUORUM:
+    "No majority responds: retry, and check `endpoint status`. With the metadata `cause: contention`, the call instead timed out behind others on the same keys",
   OUTCOME_UNKNOWN: "The write may have been applied, or may be applied later. See [when a retry is safe](#outcomes)",
   NOT_READY:
     "The node cannot serve the call: for example, it is starting, its disk hangs, or it has not loaded the deployed code. The client tries another",

@@ -1,3 +1,4 @@
+import { unknownOutcomeAdvice } from "@quorate/primitives";
 import type { SessionFailure } from "@quorate/protos/contract";
 import type { Json } from "@quorate/machine";
 import { QuorateError, type MachineRefusal, type Outcome } from "./error.ts";
@@ -116,10 +117,6 @@ function parseJsonOrText(text: string): Json {
   }
 }
 
-/** A read cannot make a retry safe, because the write can be applied after the read (R16). */
-export const unknownOutcomeAdvice =
-  "the outcome is unknown: a retry can apply the write twice unless both attempts carry the same idempotency key or expected revision";
-
 /** Whether the error came from the node, as opposed to a broken connection. */
 export function isFromServer(error: SessionFailure): boolean {
   return error.reason !== "" || !transientCodes.has(error.code);
@@ -139,7 +136,7 @@ function classifyTransportFailure(error: SessionFailure, kind: OperationKind, ur
     ? error.code === status.UNIMPLEMENTED
       ? "; the node may run an older release that must be updated"
       : ""
-    : `; the request may have been sent, so ${unknownOutcomeAdvice}`;
+    : `; the request may have been sent, so the outcome is unknown: ${unknownOutcomeAdvice}`;
   return {
     error: new QuorateError(`${error.message} (${shown}from ${url}${advice})`, {
       reason,

@@ -1,5 +1,5 @@
 import type { MachineRefusal, QuorateError } from "@quorate/client";
-import { messageOf } from "@quorate/primitives";
+import { messageOf, unknownOutcomeAdvice } from "@quorate/primitives";
 import type { BackupError } from "../backup/format/backup-error.ts";
 import type { WriteOut } from "./arguments.ts";
 import { isTlsErrorMessage, isQuorateError } from "../diagnostics/client-errors.ts";
@@ -202,9 +202,11 @@ function suggestNextStep(
   if (exitCode === ExitCode.outcomeUnknown) {
     return /^(member|reconfig)/.test(context.command)
       ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry"
-      : "the write may still be applied; a retry can apply it twice unless both attempts carry the same idempotency key or expected revision";
+      : unknownOutcomeAdvice;
   }
   if ("paused" in metadata) return "run `quorate instances resume MACHINE ID`, then retry";
+  if (metadata["cause"] === "contention")
+    return "nothing was changed; retry, or use these keys from fewer callers at once";
   if (reason === "EPOCH_MISMATCH" && context.command === "reconfig abort") {
     return "there is no membership change to abort; `quorate member list` shows the current members";
   }

@@ -1,4 +1,4 @@
-import { backoffMs, withJitter } from "@quorate/primitives";
+import { backoffMs, unknownOutcomeAdvice, withJitter } from "@quorate/primitives";
 import type { SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult } from "../connection/method.ts";
@@ -8,7 +8,6 @@ import {
   type OperationKind,
   classifyFailure,
   isMachineMissing,
-  unknownOutcomeAdvice,
 } from "../classify-failure.ts";
 import { parseMembers } from "../input/url.ts";
 import { connectMs, backoffMsMax, backoffMsMin, readAttemptMs, silenceMs, writeReserveMs } from "../limits.ts";
@@ -111,7 +110,7 @@ export async function runWithFailover<Response>(
       }
       if (last.kind === "over") throw last.error;
       if (hasTimedOut(last, platform.now() - attemptedAt)) timeouts++;
-      rejection = pickBestError(rejection, last);
+      rejection = pickBestError(rejection, last, deadline - attemptedAt);
       // A connection attempt that was interrupted by the deadline does not show that any endpoint is reachable.
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
       if (last.kind !== "refused") continue;
@@ -150,8 +149,11 @@ function hasTimedOut({ kind }: AttemptOutcome<unknown>, tookMs: number): boolean
 function pickBestError(
   before: FailureClassification | undefined,
   last: AttemptOutcome<unknown>,
+  availableMs: number,
 ): FailureClassification | undefined {
   const classification = last.kind === "refused" ? last.classification : undefined;
+  // An attempt that had little time can end before it meets the contention, and does not show that the quorum is lost.
+  if (before?.error.metadata["cause"] === "contention" && availableMs < readAttemptMs) return before;
   // The error of a node that has the state machine says more than that of a node that lacks it.
   if (before?.fromServer === true && classification !== undefined && isMachineMissing(classification.error))
     return before;
@@ -311,7 +313,7 @@ export async function sleepWithBackoff(
 }
 
 function writeTimeoutError(timeoutMs: number, endpoint: Endpoint): QuorateError {
-  const message = `${endpoint.url} did not respond within ${timeoutMs} ms; ${unknownOutcomeAdvice}`;
+  const message = `${endpoint.url} did not respond within ${timeoutMs} ms; the outcome is unknown: ${unknownOutcomeAdvice}`;
   return createError("DEADLINE", message, {
     outcome: "unknown",
     retryable: false,

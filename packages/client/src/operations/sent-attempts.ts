@@ -52,7 +52,7 @@ export class SentAttempts {
     // A node that failed with a retryable error could not look up the idempotency key, so an earlier call with that key
     // may have been applied.
     if (!this.isInDoubt && !(this.isSent && error.retryable)) return error;
-    const message = `the outcome of the ${name} is unknown: it was sent, and its last attempt ended with ${error.reason}; it is safe to retry`;
+    const message = `the outcome of the ${name} is unknown: it was sent, and its last attempt ended with ${error.reason}; it is safe to retry, with the same idempotency key if it had one`;
     const { reason, retryable, code, metadata } = machineReasons.has(error.reason)
       ? { reason: "OUTCOME_UNKNOWN", retryable: true, code: status.UNKNOWN, metadata: {} }
       : error;

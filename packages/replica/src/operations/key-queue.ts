@@ -3,7 +3,7 @@ import type { ReceivedBatch } from "./received-batch.ts";
 import type { Bounded } from "./bounded-change.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
 import type { Command } from "../api/command.ts";
-import { OperationError, notAppliedError } from "../api/error.ts";
+import type { OperationError } from "../api/error.ts";
 import type { ForwardedOutput } from "../api/frame.ts";
 import type { Ticket } from "./ticket.ts";
 import type { InDoubtState, TransactionStep } from "./operation.ts";
@@ -136,17 +136,6 @@ export function hasUnknownOutcome({ doubt }: Operation): boolean {
  */
 export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {
   return doubt === undefined ? "not-applied" : "unknown";
-}
-
-/** Returns the error for an abandoned operation. It states the outcome, and whether a retry is safe. */
-export function abandonedError(operation: Operation, why: string): OperationError {
-  return outcomeOf(operation) === "unknown"
-    ? new OperationError(
-        "OUTCOME_UNKNOWN",
-        "unknown",
-        `${why}; a retry can apply the write twice unless both attempts carry the same idempotency key or expected revision`,
-      )
-    : notAppliedError("NO_QUORUM", `${why}; it is safe to try again`);
 }
 
 /** Whether any operation or batch is waiting for a round. */

@@ -57,6 +57,8 @@ const late = { kind: "late" } as const;
  * Nothing is retransmitted, and the ballot of a phase without a verdict is never reused (R15).
  */
 export class Rounds {
+  /** When a phase last waited a whole round time for a quorum, in vain. */
+  timedOutAtMs: number = Number.NEGATIVE_INFINITY;
   readonly #exchange: Pick<Exchange, "request">;
   readonly #clock: Clock;
   readonly #ballots: Ballots;
@@ -218,6 +220,8 @@ export class Rounds {
         if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#reportSlowPhase(ended, body);
         // Background work that makes way for an operation must not release that operation's keys.
         if (lacksQuorum(verdict) && !ended.isInterrupted) this.#tickets?.onNoQuorum(body);
+        if (verdict.kind === "late" && body.kind !== "collect" && ended.tookMs >= this.#timeouts.roundMs)
+          this.timedOutAtMs = this.#clock.now();
         resolve(verdict);
       });
       if (this.#delays?.isDetailed === true) phase.responseTimesMs = [];

@@ -16,7 +16,6 @@ import {
   type ForwardingCodec,
   addOpenForward,
   closeOpenForwards,
-  abandonedError,
   hasWork,
   isClaimed,
   outcomeOf,
@@ -26,6 +25,8 @@ import {
   removeRoundOperations,
   resetConflicts,
 } from "../operations/key-queue.ts";
+import { timeoutError } from "../operations/errors.ts";
+import { hasQuorumContact } from "./quorum-contact.ts";
 import { type OperationCounter, KeyRounds } from "./key-rounds.ts";
 import { isAdmitted } from "./admission.ts";
 import { type Claim, claimKeys } from "./claims.ts";
@@ -39,7 +40,7 @@ import type { Dependencies } from "../membership/dependencies.ts";
 export interface ProposerOptions extends Dependencies {
   readonly promises: PromiseCache;
   readonly forwarder: Forwarder;
-  readonly placement: Pick<NodePlacement, "recordWrite">;
+  readonly placement: Pick<NodePlacement, "recordWrite" | "isContended">;
   /** Whether the members' latest reports leave no quorum with disk space for new data. */
   readonly lacksSpace?: () => boolean;
   /** Called when another proposer's higher ballot has preempted a round, or its ticket delays one. */
@@ -239,6 +240,13 @@ export class Proposer {
     return sleep(clock, backoffDelayMs(limits, random, failures, end, rounds.latencyMs));
   }
 
+  /** Whether competing operations explain a timeout on these keys, rather than the lack of a quorum. */
+  isContended(keys: readonly string[]): boolean {
+    const { placement, tickets } = this.#options;
+    const hasCompetitor = tickets.isBlocked(keys) || keys.some((key) => placement.isContended(key));
+    return hasCompetitor && hasQuorumContact(this.#options);
+  }
+
   /** Stops accepting forwarded operations. */
   close(): void {
     this.#isClosed = true;
@@ -433,7 +441,7 @@ export class Proposer {
     const now = this.#options.clock.now();
     for (const queue of this.#queues.values()) {
       const expired = removeOperations(queue, ({ deadline }) => deadline <= now);
-      for (const operation of expired) this.#settlement.settle(operation, this.#timeoutError(operation));
+      for (const operation of expired) this.#settlement.settle(operation, this.#timeoutError(queue.key, operation));
     }
     if (this.pending > 0) this.#sweepTimer.start(sweepMs);
   }
@@ -442,8 +450,8 @@ export class Proposer {
    * Returns the error for an expired operation. It mentions completely full disks, because even a delete needs some
    * space.
    */
-  #timeoutError(operation: Operation): OperationError {
-    const error = abandonedError(operation, "no quorum answered in time");
+  #timeoutError(key: string, operation: Operation): OperationError {
+    const error = timeoutError(outcomeOf(operation), this.isContended([key]));
     if (operation.kind === "read" || this.#options.lacksSpace?.() !== true) return error;
     const detail = `the members' disks are completely full: ${error.message}`;
     // NOSPACE implies not-applied, so use it only if that is certain.

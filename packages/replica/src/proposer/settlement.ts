@@ -1,7 +1,8 @@
 import type { ReceivedBatch } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
-import { type KeyQueue, type Operation, abandonedError } from "../operations/key-queue.ts";
+import { abandonedError } from "../operations/errors.ts";
+import { type KeyQueue, type Operation, outcomeOf } from "../operations/key-queue.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 
 /** Completes each operation and forwarded batch in the proposer's queues exactly once, and counts the pending ones. */
@@ -45,7 +46,7 @@ export class Settlement {
 
   /** Fails an operation. The caller must ensure that no later round carries it. */
   abandon(operation: Operation, why: string): void {
-    this.settle(operation, abandonedError(operation, why));
+    this.settle(operation, abandonedError(outcomeOf(operation), why));
   }
 
   /** Counts the operations of a new forwarded batch. */

@@ -1,5 +1,6 @@
-import { OperationError, notAppliedError } from "../api/error.ts";
+import { OperationError } from "../api/error.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
+import { abandonedError, contentionMetadata, timeoutError } from "../operations/errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 import type { OnKey } from "./lock-resolver.ts";
 import type { PendingTransaction } from "./pending-transaction.ts";
@@ -54,14 +55,14 @@ export function isOutcomeUnknown(error: unknown): boolean {
 
 /** Converts an unknown outcome to not-applied, for a step that has no visible effect. */
 export function asNotApplied(error: unknown): unknown {
-  return isOutcomeUnknown(error) ? noQuorumError() : error;
+  if (!isOutcomeUnknown(error)) return error;
+  return timeoutError("not-applied", (error as OperationError).metadata["cause"] === contentionMetadata.cause);
 }
 
 export function noQuorumError(): OperationError {
-  return notAppliedError("NO_QUORUM", "no quorum answered in time; it is safe to try again");
+  return timeoutError("not-applied", false);
 }
 
 export function outcomeUnknownError(why: string): OperationError {
-  const detail = `${why}; the transaction may have been applied or may be applied later, so a retry can apply it twice unless both attempts carry the same idempotency key or expect the same revision of a key that they write`;
-  return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
+  return abandonedError("unknown", why);
 }

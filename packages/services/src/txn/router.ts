@@ -1,3 +1,4 @@
+import { unknownOutcomeAdvice } from "@quorate/primitives";
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { OperationError, type PeerChannel, placementTuning } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
@@ -256,7 +257,6 @@ function noQuorumError(): ServiceError {
 }
 
 function outcomeUnknownError(): ServiceError {
-  const detail =
-    "the node that coordinates this transaction did not respond; a retry can apply it twice unless both attempts carry the same idempotency key or expect the same revision of a key that they write";
+  const detail = `the node that coordinates this transaction did not respond; ${unknownOutcomeAdvice}`;
   return new ServiceError("OUTCOME_UNKNOWN", detail, {}, "unknown");
 }

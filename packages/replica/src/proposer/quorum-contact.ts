@@ -1,0 +1,22 @@
+import { isQuorum } from "@quorate/synod";
+import { placementTuning } from "../api/placement-tuning.ts";
+import type { Dependencies } from "../membership/dependencies.ts";
+
+const { refreshMs, timeoutFactor, slowFactor } = placementTuning;
+
+export type QuorumContactOptions = Pick<
+  Dependencies,
+  "self" | "clock" | "peers" | "rounds" | "roundMs" | "currentConfiguration"
+>;
+
+/** Whether a quorum appears to be working. It only selects the explanation of a timeout. */
+export function hasQuorumContact(options: QuorumContactOptions): boolean {
+  const { self, clock, peers, rounds, roundMs, currentConfiguration } = options;
+  // Members that cannot receive or sync still send frames.
+  if (clock.now() - rounds.timedOutAtMs < slowFactor * roundMs) return false;
+  const { members, quorum } = currentConfiguration.dataQuorumContext();
+  const sinceMs = clock.now() - Math.max(refreshMs, timeoutFactor * rounds.latencyMs);
+  const stores = members.map(({ store }) => store);
+  const active = stores.filter((store) => store === self || (peers.lastFrameAtMs(store) ?? sinceMs) > sinceMs);
+  return isQuorum(quorum, active);
+}
