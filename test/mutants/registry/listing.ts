@@ -72,7 +72,14 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "a snapshot uses a single pass, which does not read its keys atomically",
     rewrites: [{ file: snapshots, from: "second.sum === sent && ", to: "" }],
-    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "retries until two consecutive scans agree"),
+    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "validates a multi-page snapshot"),
+  },
+  {
+    name: "snapshot-omits-unread-key",
+    rule: "R21",
+    breaks: "a snapshot takes a key that both scans left unread for absent",
+    rewrites: [{ file: snapshots, from: ", ...before.unread, ...after.unread", to: "" }],
+    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "on which the stores disagree"),
   },
   {
     name: "tombstones-not-compared",

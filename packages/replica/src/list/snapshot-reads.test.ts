@@ -13,6 +13,8 @@ interface Row {
   readonly key: string;
   readonly revision?: number;
   readonly isDeleted?: boolean;
+  /** Whether the stores disagree, so that the key needs an individual read. */
+  readonly needsRead?: boolean;
 }
 
 /**
@@ -29,12 +31,19 @@ function createFixture(states: readonly (readonly Row[])[], locked?: readonly Ro
     const isShown = revision !== undefined;
     return { key, current: isShown && !isDeleted ? current : undefined, tombstone: isShown ? content : undefined };
   };
-  const list = async (query: ListQuery, _deadline: number, onKey?: (held: ListedKey) => void): Promise<Listing> => {
+  const list = async (
+    query: ListQuery,
+    _deadline: number,
+    onKey?: (held: ListedKey) => void,
+    shouldRead?: (key: string) => boolean,
+  ): Promise<Listing> => {
     const state = states[Math.min(queries.length, states.length - 1)] ?? [];
     if (queries.length > 0) between.shift()?.();
     queries.push(query);
     const rows = state.filter(({ key }) => key >= query.from && (query.end === undefined || key < query.end));
-    const some = rows.slice(0, query.entriesMax).map(toListedKey);
+    const some = rows
+      .slice(0, query.entriesMax)
+      .map((row) => toListedKey(row.needsRead && shouldRead?.(row.key) === false ? { key: row.key } : row));
     for (const held of some) onKey?.(held);
     const entries = some.flatMap(({ key, current }) => (current === undefined ? [] : [{ key, current }]));
     return { entries, next: rows.length > some.length ? some.at(-1)?.key : undefined };
@@ -98,8 +107,7 @@ describe("snapshot read of a range (R21)", () => {
       withTombstone(5),
     ]);
     await snapshots.list(query, 9);
-    // Three attempts, and the first scan for a transaction that this replica does not support.
-    expect(queries).toHaveLength(7);
+    expect(queries).toHaveLength(6);
   });
 
   it("retries if the local store accepted a tombstone meanwhile, since a key may have been created and collected", async () => {
@@ -182,7 +190,7 @@ describe("snapshot read of frequently written keys (R21)", () => {
 
   it("also locks a key that was created during the transaction", async () => {
     const { snapshots, locks } = createFixture(
-      statesWithBusyKey((scan) => (scan < 5 ? [] : [m])),
+      statesWithBusyKey((scan) => (scan < 2 ? [] : [m])),
       [a, m],
     );
     expect(formatEntries((await snapshots.list({ ...query, reverse: true }, 9)).entries)).toEqual(["m r7", "a r100"]);
@@ -194,10 +202,26 @@ describe("snapshot read of frequently written keys (R21)", () => {
       statesWithBusyKey(() => []),
       [a],
     );
-    between.push(...Array.from({ length: 4 }, () => () => {}), () => void (times.deletions = 1));
+    between.push(
+      () => {},
+      () => void (times.deletions = 1),
+    );
     await snapshots.list(query, 9);
     // The deletion happens during a scan, and so invalidates the transactions before and after that scan.
     expect(locks).toEqual([["a"], ["a"], ["a"]]);
+  });
+
+  it("reads the keys on which the stores disagree in one transaction", async () => {
+    const { snapshots, locks } = createFixture([[{ key: "a", revision: 1, needsRead: true }, m]], [a]);
+    expect(formatEntries((await snapshots.list(query, 9)).entries)).toEqual(["a r100", "m r7"]);
+    expect(formatEntries(await snapshots.readKeys(["a"], 1e6, 9))).toEqual(["a r100"]);
+    expect(locks).toEqual([["a"], ["a"]]);
+  });
+
+  it.each([2, 1_000])("omits no key that the local store lacks from a page of up to %i keys", async (entriesMax) => {
+    const rows = Array.from({ length: 200 }, (_, index) => ({ key: `i${1000 + index}`, revision: 1, needsRead: true }));
+    const { entries } = await createFixture([rows], []).snapshots.list({ ...query, entriesMax }, 9);
+    expect(entries).toHaveLength(Math.min(entriesMax, rows.length));
   });
 
   it("locks only the keys that change in a large range", async () => {

@@ -1,21 +1,20 @@
-import { type OperationError, notAppliedError } from "../api/error.ts";
-import type { KeyRange, ListQuery, ListedEntry, SnapshotPart, SnapshotQuery } from "../api/listing.ts";
-import type { Clock } from "../api/ports.ts";
+import { OperationError, notAppliedError } from "../api/error.ts";
+import type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "../api/listing.ts";
 import type { Contents } from "../api/transaction.ts";
 import { revisionOf } from "../encoding/envelope.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { keyAfter } from "../encoding/ranges.ts";
 import { addToChecksum, emptySum, hashKeyAndRevision } from "../encoding/checksum.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Deletions } from "../cache/ranges/deletions.ts";
+import { timeoutError } from "../operations/errors.ts";
+import { type QuorumContactOptions, hasQuorumContact } from "../proposer/quorum-contact.ts";
 import type { Lister } from "./lister.ts";
 import { type SnapshotToken, parseSnapshotToken, formatSnapshotToken } from "./snapshot-token.ts";
 import { PageBuilder, type ListedKey } from "./page.ts";
 
-export interface SnapshotReadsOptions {
+export interface SnapshotReadsOptions extends QuorumContactOptions {
   readonly lister: Pick<Lister, "list">;
   readonly deletions: Pick<Deletions, "count" | "mayHaveDeletedIn">;
-  readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext" | "role">;
   /** Reads sorted keys in a read-only transaction. Resolves with undefined if the format level has no transactions. */
   readonly readLocked: (
     keys: readonly string[],
@@ -23,7 +22,6 @@ export interface SnapshotReadsOptions {
     shouldYield?: () => boolean,
   ) => Promise<Contents | undefined>;
   readonly process: string;
-  readonly clock: Clock;
 }
 
 /** The maximum number of attempts at a snapshot whose keys keep changing. */
@@ -35,10 +33,11 @@ const unlockedAttempts = 2;
 /** The maximum number of keys that a snapshot of a range locks. */
 const lockedMax = 128;
 
-/** A scan of a range that fits one page. */
-interface Scan {
+/** A scan of the first page of a range. */
+interface Scan extends Listing {
   readonly token: SnapshotToken;
-  readonly entries: readonly ListedEntry[];
+  /** The keys whose values the scan alone could not establish, usually because they are being written. */
+  readonly unread: ReadonlySet<string>;
   /** A hash of each key's revision, including tombstones. */
   readonly hashes: ReadonlyMap<string, number>;
 }
@@ -69,6 +68,24 @@ export class SnapshotReads {
 
   /** Returns one part of an atomic snapshot of a key range. Implements `Replica.snapshot`. */
   async list({ before, ...query }: SnapshotQuery, deadline: number): Promise<SnapshotPart> {
+    if (before !== undefined) return await this.#listInPasses(query, before, deadline);
+    const quick = await this.#scan(query, deadline, lockedMax);
+    // A transaction cannot replace the reads of a store that lags far behind, nor those of a page that is not the last.
+    const needsReads = quick.unread.size >= (quick.next === undefined ? lockedMax : 1);
+    const first = needsReads ? await this.#scan(query, deadline, 0) : quick;
+    const { token, entries, next, hashes } = first;
+    if (next !== undefined) {
+      const sent = [...hashes.values()].reduce((sum, hash) => addToChecksum(sum, hash), emptySum);
+      return { entries, next, mark: formatSnapshotToken({ ...token, sent }) };
+    }
+    const page = await this.#confirmPage(query, first, needsReads ? 0 : lockedMax, deadline);
+    return page === undefined
+      ? await this.#listInPasses(query, undefined, deadline)
+      : { entries: page, next, mark: undefined };
+  }
+
+  /** Lists a range of any size without a transaction. Either pass may span several calls. */
+  async #listInPasses(query: ListQuery, before: SnapshotQuery["before"], deadline: number): Promise<SnapshotPart> {
     const { clock } = this.#options;
     const range = { from: query.from, end: query.end };
     const partialResultAtMs = (clock.now() + deadline) / 2;
@@ -97,12 +114,7 @@ export class SnapshotReads {
       if (second.sum === sent && this.#hasNoHiddenChanges(token, [range]))
         return { entries, next: undefined, mark: undefined };
       // Parts that have already been returned cannot be retracted, so the caller must restart.
-      if (before !== undefined) throw rangeChangedError();
-      const isLate = clock.now() > partialResultAtMs;
-      const locked =
-        attempt === unlockedAttempts || isLate ? await this.#listInTransaction(query, deadline) : undefined;
-      if (locked !== undefined) return { entries: locked, next: undefined, mark: undefined };
-      if (attempt === attemptsMax || clock.now() > partialResultAtMs) throw rangeChangedError();
+      if (before !== undefined || attempt === attemptsMax || clock.now() > partialResultAtMs) throw rangeChangedError();
     }
   }
 
@@ -117,9 +129,14 @@ export class SnapshotReads {
     const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
     for (let attempt = 1; ; attempt++) {
       const token = this.#createToken();
-      const first = await this.#readEachKey(ranges, { bytesMax, keysOnly: false }, deadline);
-      const second = await this.#readEachKey(ranges, { bytesMax, keysOnly: true }, deadline);
-      if (first.sum === second.sum && this.#hasNoHiddenChanges(token, ranges)) return first.entries;
+      // Individual reads would each wait for a turn (R39), so they are used only if there are no transactions.
+      let isComplete = true;
+      const shouldRead = attempt > unlockedAttempts ? undefined : () => (isComplete = false);
+      const first = await this.#readEachKey(ranges, { bytesMax, keysOnly: false }, deadline, shouldRead);
+      const second = isComplete
+        ? await this.#readEachKey(ranges, { bytesMax, keysOnly: true }, deadline, shouldRead)
+        : undefined;
+      if (first.sum === second?.sum && this.#hasNoHiddenChanges(token, ranges)) return first.entries;
       if (shouldYield?.() === true) throw rangeChangedError();
       const isLate = this.#options.clock.now() > partialResultAtMs;
       const isLocking = attempt >= unlockedAttempts || isLate;
@@ -132,37 +149,58 @@ export class SnapshotReads {
   }
 
   /**
-   * Reads the frequently written keys of a range in a read-only transaction. The transaction cannot lock keys that do
-   * not exist yet, so a scan before it and a scan after it must agree on all other keys. Resolves with undefined if
-   * they never do, or if the range needs more than one page.
+   * Turns the scan of a range that fits one page into a snapshot. Busy keys are read in a read-only transaction, which
+   * needs one turn for all of them (R39). It cannot lock keys that do not exist yet, so a scan before it and a scan after
+   * it must agree on all other keys. Resolves with undefined if the range is not suitable for that.
    */
-  async #listInTransaction(query: ListQuery, deadline: number): Promise<readonly ListedEntry[] | undefined> {
+  async #confirmPage(
+    query: ListQuery,
+    first: Scan,
+    unreadMax: number,
+    deadline: number,
+  ): Promise<readonly ListedEntry[] | undefined> {
     const { readLocked, clock } = this.#options;
     const partialResultAtMs = (clock.now() + deadline) / 2;
-    let before = await this.#scanSinglePage(query, deadline);
-    const busy = new Set(before !== undefined && before.hashes.size <= lockedMax ? before.hashes.keys() : []);
-    for (let attempt = 1; before !== undefined && busy.size <= lockedMax; attempt++) {
+    const busy = new Set<string>();
+    let before = first;
+    for (let attempt = 1; busy.size <= lockedMax; attempt++) {
       const locked = [...busy].toSorted(compareKeys);
-      const contents = await readLocked(locked, deadline);
-      const after = contents && (await this.#scanSinglePage(query, deadline));
-      if (contents === undefined || after === undefined) return undefined;
+      const contents = locked.length === 0 ? new Map() : await readLocked(locked, deadline);
+      if (contents === undefined) return undefined;
+      const after = await this.#scan(query, deadline, unreadMax).catch((error: unknown) => {
+        const isTimeout = error instanceof OperationError && error.reason === "NO_QUORUM";
+        throw isTimeout && busy.size + before.unread.size > 0
+          ? timeoutError("not-applied", hasQuorumContact(this.#options))
+          : error;
+      });
+      if (after.next !== undefined) return undefined;
       const unlocked = before.entries.filter(({ key }) => !busy.has(key));
-      for (const key of changedKeys(before, after)) busy.add(key);
+      const changed = changedKeys(before, after);
+      for (const key of [...changed, ...before.unread, ...after.unread]) busy.add(key);
       const isValid =
         busy.size === locked.length && this.#hasNoHiddenChanges(before.token, rangesExcluding(query, locked));
-      if (isValid) return toSinglePage(query, [...unlocked, ...entriesOf(locked, contents)]);
-      if (attempt === attemptsMax || clock.now() > partialResultAtMs) return undefined;
+      if (isValid)
+        return locked.length === 0 ? unlocked : toSinglePage(query, [...unlocked, ...entriesOf(locked, contents)]);
+      if (attempt === attemptsMax || (attempt > 1 && clock.now() > partialResultAtMs)) throw rangeChangedError();
+      // The next writes may change other keys, and each would cost another attempt.
+      const isSmall = new Set([...busy, ...after.hashes.keys()]).size <= lockedMax;
+      if (changed.length > 0 && isSmall) for (const key of after.hashes.keys()) busy.add(key);
       before = after;
     }
     return undefined;
   }
 
-  async #scanSinglePage(query: ListQuery, deadline: number): Promise<Scan | undefined> {
+  /** Scans one page, and leaves up to `unreadMax` keys unread, because each read would wait for its own turn. */
+  async #scan(query: ListQuery, deadline: number, unreadMax: number): Promise<Scan> {
     const token = this.#createToken();
-    const hashes = new Map<string, number>();
-    const onKey = (listed: ListedKey): void => void hashes.set(listed.key, this.#hashListedKey(listed));
-    const { entries, next } = await this.#options.lister.list(query, deadline, onKey);
-    return next === undefined ? { token, entries, hashes } : undefined;
+    const [hashes, unread] = [new Map<string, number>(), new Set<string>()];
+    const onKey = (listed: ListedKey): void =>
+      void hashes.set(listed.key, unread.has(listed.key) ? emptySum : this.#hashListedKey(listed));
+    const shouldRead = (key: string): boolean => {
+      if (unread.size < unreadMax) unread.add(key);
+      return !unread.has(key);
+    };
+    return { ...(await this.#options.lister.list(query, deadline, onKey, shouldRead)), token, hashes, unread };
   }
 
   #createToken(): SnapshotToken {
@@ -190,10 +228,11 @@ export class SnapshotReads {
     query: ListQuery,
     before: number,
     deadline: number,
+    shouldRead?: () => boolean,
   ): Promise<{ readonly entries: readonly ListedEntry[]; readonly next: string | undefined; readonly sum: number }> {
     let sum = before;
     const onKey = (listed: ListedKey): void => void (sum = addToChecksum(sum, this.#hashListedKey(listed)));
-    const { entries, next } = await this.#options.lister.list(query, deadline, onKey);
+    const { entries, next } = await this.#options.lister.list(query, deadline, onKey, shouldRead);
     return { entries, next, sum };
   }
 
@@ -224,6 +263,7 @@ export class SnapshotReads {
     ranges: readonly KeyRange[],
     { bytesMax, keysOnly }: { readonly bytesMax: number; readonly keysOnly: boolean },
     deadline: number,
+    shouldRead: (() => boolean) | undefined,
   ): Promise<{ readonly entries: readonly ListedEntry[]; readonly sum: number }> {
     const entries: ListedEntry[] = [];
     let [sum, bytes] = [emptySum, 0];
@@ -231,7 +271,7 @@ export class SnapshotReads {
       const batch = ranges.slice(index, index + concurrentKeysMax);
       const limits = { entriesMax: 1, bytesMax: Number.POSITIVE_INFINITY, keysOnly };
       const parts = await Promise.all(
-        batch.map((range) => this.#listWithChecksum({ ...range, ...limits }, 0, deadline)),
+        batch.map((range) => this.#listWithChecksum({ ...range, ...limits }, 0, deadline, shouldRead)),
       );
       for (const page of parts) {
         sum = addToChecksum(sum, page.sum);

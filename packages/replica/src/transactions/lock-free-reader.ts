@@ -94,10 +94,11 @@ export class LockFreeReader {
   /**
    * Returns the contents if two consecutive reads agree: a key that has the same revision at two times also has it in
    * between. Cached revisions serve as the first result. An absent key may have existed in between, so only one can be
-   * checked, by reading it between two reads of the others. Further reads of busy keys would each wait for a turn (R39),
+   * checked, by reading it between two reads of the others. Reads of busy keys would each wait for a turn (R39),
    * whereas a transaction needs only one.
    */
   async #readTwice(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
+    if (keys.length > 1 && this.#options.isContended(keys)) return undefined;
     const cachedRevisions = keys.map((key) => this.#revisions.get(key));
     const before = await this.#readEach(keys, deadline);
     const isConfirmed = (key: string, index: number) => before.get(key)?.revision === (cachedRevisions[index] ?? "");
