@@ -26,7 +26,10 @@ export interface Entry {
 
 /** The result of a write. */
 export interface Written {
-  /** An opaque identifier of this write. Empty if the write had an idempotency key. */
+  /**
+   * An opaque identifier of this write. Empty if the write had an idempotency key. Until a cluster is upgraded, it can also be
+   * empty for a put with a lease during which a node failed.
+   */
   readonly revision: string;
   /** The number of writes since the key was created. */
   readonly version: number;

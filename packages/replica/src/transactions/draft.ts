@@ -46,6 +46,11 @@ export class Draft {
     return payload && { payload, revision: revisionOf(position), version, tag };
   }
 
+  /** Returns the revision that the next write of a locked key gets. */
+  nextRevisionOf(key: string): string {
+    return revisionOf(this.#nextPositionOf(key));
+  }
+
   /** Returns the last write to a key, with the revision and version that it must be stored with. */
   writeOf(key: string): Write | undefined {
     const write = this.#writes.get(key);
@@ -69,14 +74,19 @@ export class Draft {
     for (const [key, payload] of resolution.writes) {
       const locked = this.#locked.get(key) as Locked;
       const before = this.#writes.get(key);
-      const { ballot, index } = before?.position ?? locked.position;
       this.#writes.set(key, {
         // Copy the payload, because the caller may reuse its array before the round runs.
         payload: payload && copyOf(payload),
         tag: payload && resolution.tags?.get(key),
-        position: { ballot, index: index + 1 },
+        position: this.#nextPositionOf(key),
         version: payload === undefined ? 0 : ((before ?? locked.current)?.version ?? 0) + 1,
       });
     }
+  }
+
+  #nextPositionOf(key: string): Position {
+    const [before, locked] = [this.#writes.get(key), this.#locked.get(key) as Locked];
+    const { ballot, index } = before?.position ?? locked.position;
+    return { ballot, index: index + 1 };
   }
 }

@@ -72,7 +72,7 @@ export class Evaluation {
       }
       transaction.stage = "evaluating";
       const startedAtMs = clock.now();
-      const run = transaction.run(this.draft.contentsOf(transaction.keys));
+      const run = this.#start(transaction);
       while (run.verdict === undefined && !transaction.isDone() && !this.#isOverdue()) await this.#waitForProgress(run);
       if (transaction.isDone()) continue;
       if (run.verdict === undefined) this.#detachSlowRun(transaction, run, startedAtMs);
@@ -96,13 +96,20 @@ export class Evaluation {
     for (const result of this.results.filter((each) => this.#isOutdated(each))) {
       const { transaction } = result;
       if (transaction.isDone() || this.#isOverdue()) continue;
-      const run = transaction.run(this.draft.contentsOf(transaction.keys));
+      const run = this.#start(transaction);
       while (run.verdict === undefined && !transaction.isDone() && !this.#isOverdue()) await this.#waitForProgress(run);
       // The first result remains valid at its position if the second is late or does not fit.
       if (run.verdict === undefined || transaction.isDone() || !this.#tryAddResult(transaction, run, run.verdict))
         continue;
       this.results.splice(this.results.indexOf(result), 1);
     }
+  }
+
+  #start(transaction: PendingTransaction): TransformRun {
+    const { draft } = this;
+    // Otherwise the commit record stores no revisions, and the stored ones differ from those of the draft.
+    const nextRevisionOf = this.#group.isChaining ? (key: string) => draft.nextRevisionOf(key) : undefined;
+    return transaction.run(draft.contentsOf(transaction.keys), nextRevisionOf);
   }
 
   #isOutdated({ transaction, verdict, isWriting, after }: EvaluationResult): boolean {

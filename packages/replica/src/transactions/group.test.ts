@@ -54,6 +54,18 @@ describe.each([
 ])("a group commit of conflicting transactions with %s", (_, firstLevel) => {
   const start = (options: TestClusterOptions = {}) => startAt({ ...options, firstLevel });
 
+  it("tells a transform the revision of its write, even if it was too slow for its first group", async () => {
+    const { cluster, n1, transact } = await start();
+    let runs = 0;
+    const slow = transact(["a", "b"], async (contents, nextRevisionOf) => {
+      const output = nextRevisionOf?.("a");
+      if (runs++ === 0) await cluster.clock.sleep(2 * evaluationMs);
+      return { ...appendToAll("1")(contents), output };
+    });
+    const [revision] = await Promise.all([slow, transact(["a", "b"], readOnly)]);
+    expect(await n1.replica.read("a", cluster.now() + 5_000)).toMatchObject({ revision });
+  });
+
   it("commits conflicting transactions with one write, in arrival order", async () => {
     const { append, texts: readTexts, commits: commitCount } = await start();
     const outputs = await Promise.all([append("ab", "1"), append("bc", "2"), append("ac", "3")]);

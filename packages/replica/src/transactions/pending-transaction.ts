@@ -28,6 +28,8 @@ export interface TransactionRequest {
   readonly reject: (error: unknown) => void;
 }
 
+type NextRevisionOf = Parameters<Transform<unknown>>[1];
+
 /** One run of a transform. */
 export class TransformRun {
   readonly input: Contents;
@@ -35,16 +37,24 @@ export class TransformRun {
   verdict: TransformOutcome | undefined;
   /** Called when an asynchronous transform ends. */
   onEnd: (() => void) | undefined;
+  /** Whether the transform asked for the revisions of its writes, which are valid only in this group commit. */
+  usesRevisions = false;
 
-  constructor(transform: Transform<unknown>, input: Contents) {
+  constructor(transform: Transform<unknown>, input: Contents, nextRevisionOf?: NextRevisionOf) {
     this.input = input;
     // Each run gets its own copies, because a transform may modify a payload in place.
     const contents = new Map<string, Current | undefined>();
     for (const [key, current] of input) contents.set(key, current && copyCurrent(current));
     const onResolved = (resolution: Resolution<unknown>) => this.#end({ kind: "resolved", resolution });
     const onError = (error: unknown) => this.#end({ kind: "threw", error });
+    const useRevision: NextRevisionOf =
+      nextRevisionOf &&
+      ((key) => {
+        this.usesRevisions = true;
+        return nextRevisionOf(key);
+      });
     try {
-      const result = transform(contents);
+      const result = transform(contents, useRevision);
       if ("then" in result) void Promise.resolve(result).then(onResolved, onError);
       else onResolved(result);
     } catch (error) {
@@ -107,11 +117,12 @@ export class PendingTransaction {
   }
 
   /** Runs the transform, or reuses `lateRun` if that had exactly this input (R15). */
-  run(input: Contents): TransformRun {
+  run(input: Contents, nextRevisionOf?: NextRevisionOf): TransformRun {
     const late = this.lateRun;
     this.lateRun = undefined;
-    if (late !== undefined && this.keys.every((key) => isSameInput(late.input.get(key), input.get(key)))) return late;
-    return new TransformRun(this.#request.transform, input);
+    if (late?.usesRevisions === false && this.keys.every((key) => isSameInput(late.input.get(key), input.get(key))))
+      return late;
+    return new TransformRun(this.#request.transform, input, nextRevisionOf);
   }
 
   /** Returns the output to the caller, unless the transaction has ended. */

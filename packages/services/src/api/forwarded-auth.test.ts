@@ -1,5 +1,6 @@
 import { defineMachine } from "@quorate/machine";
-import type { TxnStep } from "@quorate/protos/codecs";
+import type { Txn, TxnStep } from "@quorate/protos/codecs";
+import type { Intent } from "@quorate/replica";
 import { expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { noCredentials, toStoredToken } from "../auth/caller.ts";
@@ -46,15 +47,23 @@ async function setUp(hasOtherCode = false) {
   for (const change of changes) await clock.run(updateUsers(sender, change, operator, clock.now() + 5_000));
   await clock.run(clock.sleep(1_500));
   vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(coordinator.replica().status().store);
-  const send = (node: RequestContext, user: string, success: readonly TxnStep[], idempotencyKey?: string) => {
+  const send = (
+    node: RequestContext,
+    user: string,
+    success: readonly TxnStep[],
+    idempotencyKey?: string,
+    parts?: Partial<Txn<TxnStep>>,
+  ) => {
     const pipeline = new Pipeline(node);
     const context = pipeline.contextFor(txn, {
       credentials: () => ({ ...noCredentials, authorization: `Bearer ${user}` }),
     });
     const call = { name: "Txn", deadline: clock.now() + 5_000, idempotencyKey, isClosed: () => false };
-    return clock.run(pipeline.invoke(context, txn, { compare: [], success, failure: [], preview: false }, call));
+    return clock.run(
+      pipeline.invoke(context, txn, { compare: [], success, failure: [], preview: false, ...parts }, call),
+    );
   };
-  return { clock, sender, other, send, ranThere: vi.spyOn(coordinator.replica(), "transact") };
+  return { clock, coordinator, sender, other, send, ranThere: vi.spyOn(coordinator.replica(), "transact") };
 }
 
 it("a transaction of an unauthorized or unauthenticated caller is not forwarded", async () => {
@@ -87,4 +96,26 @@ it("a transition runs locally if the coordinator has a different version of the 
   const { sender, send, ranThere } = await setUp(true);
   expect(await send(sender, "bob", [put, start])).toMatchObject({ succeeded: true });
   expect(ranThere).not.toHaveBeenCalled();
+});
+
+it.each([
+  ["read", ["kv/a"]],
+  ["write", ["kv/a", "kv/b"]],
+] as const)("a retry with %s permission on a key that it only reads declares an intent on %j", async (right, keys) => {
+  const { clock, coordinator, sender, send } = await setUp();
+  const changes: readonly UsersChange[] = [
+    { kind: "addRole", role: "r" },
+    { kind: "grant", role: "r", grant: { right: "read", on: "kv/", isPrefix: true } },
+    { kind: "grant", role: "r", grant: { right: "write", on: "kv/a", isPrefix: false } },
+    { kind: "grant", role: "r", grant: { right, on: "kv/b", isPrefix: false } },
+    { kind: "giveRole", user: "eve", role: "r" },
+  ];
+  for (const change of changes) await clock.run(updateUsers(sender, change, operator, clock.now() + 5_000));
+  const declare = vi.fn<Intent["declare"]>();
+  vi.spyOn(coordinator.replica().intents!, "create").mockReturnValue({ declare, withdraw: () => {} });
+  const compare = ["a", "b"].map(
+    (key) => ({ key, machine: "", id: "", result: "EQUAL", target: { kind: "absent" } }) as const,
+  );
+  await send(sender, "eve", [put], undefined, { compare, retry: { id: "r", ageMs: 0, reserveMs: 50 } });
+  expect(declare.mock.calls.map(([declared]) => declared)).toEqual([keys]);
 });

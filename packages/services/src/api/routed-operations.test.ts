@@ -73,17 +73,23 @@ describe("a put with a contended lease", () => {
     await expect(clock.run(attach(sender, "a", { condition }))).rejects.toMatchObject({ reason: "KEY_EXISTS" });
   });
 
-  it.each([
-    ["relay", { value: { version: 1 } }],
-    ["relayed", { reason: { outcome: "unknown", message: "the key was written, but its revision is unknown" } }],
-  ])("is applied once if the %s message arrives too late", async (kind, outcome) => {
-    const { cluster, clock, sender } = await setUp("time/lease/");
-    const late: (() => void)[] = [];
-    cluster.route = ({ messages }, deliver) =>
-      messages.some(({ body }) => body.kind === kind) ? void late.push(deliver) : deliver();
-    expect(await clock.run(Promise.allSettled([attach(sender, "a")]))).toMatchObject([outcome]);
-    for (const deliver of late.splice(0)) deliver();
-    expect(await clock.run(clock.sleep(500).then(() => get(sender, "a")))).toMatchObject({ version: 1 });
+  it.each(["relay", "relayed"])(
+    "is applied once, and returns its revision, if the %s message arrives too late",
+    async (kind) => {
+      const { cluster, clock, sender } = await setUp("time/lease/");
+      const late: (() => void)[] = [];
+      cluster.route = ({ messages }, deliver) =>
+        messages.some(({ body }) => body.kind === kind) ? void late.push(deliver) : deliver();
+      const { revision } = await clock.run(attach(sender, "a"));
+      for (const deliver of late.splice(0)) deliver();
+      expect(await clock.run(clock.sleep(500).then(() => get(sender, "a")))).toMatchObject({ revision, version: 1 });
+    },
+  );
+
+  it("is forwarded in a full batch, although the revisions enlarge the recorded result", async () => {
+    const { clock, sender } = await setUp("time/lease/");
+    await clock.run(Promise.all(Array.from({ length: 101 }, (_, index) => attach(sender, `k${index}`))));
+    expect(sender.router.forwarded).toBe(2);
   });
 
   it("is declined by a coordinator that ignores the lease fields, as release 0.4.0 does", async () => {

@@ -8,7 +8,7 @@ import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { type Plan, type TxnContext, leaseRegistersOf, registersOf, validateTransaction } from "../txn/plan.ts";
 import { type ForwardingHeader, decodeRequest, encodeResult, forwardingStatus } from "../txn/forwarding-messages.ts";
 import { type Slot, recordInSlot } from "../txn/forwarding-session.ts";
-import { type Recorder, runLocally, type TxnOutcome, type TxnResult } from "../txn/txn.ts";
+import { type Recorder, runLocally, type TxnOutcome } from "../txn/txn.ts";
 import { isFinalError, withRecorder } from "./record.ts";
 
 /**
@@ -55,13 +55,20 @@ export async function runForwardedTxn(
 async function runAndEncode(
   node: TxnContext,
   plan: Plan,
-  { slot, record, leases }: ForwardingHeader,
+  { slot, record, leases, mayReserveReads, ageMs = 0 }: ForwardingHeader,
   deadline: number,
 ): Promise<Buffer | number> {
+  const isBatch = leases?.needsRevisions === true;
   // A transaction is forwarded only once.
-  const routed = { ...plan, shouldYield: () => false };
-  const execute = leases?.needsRevisions === true ? runWithRevisions : runLocally;
-  const run = (inner?: Recorder) => execute(node, routed, slot && createSessionRecorder(slot, inner), deadline);
+  const routed = {
+    ...plan,
+    shouldYield: () => false,
+    needsRevisions: isBatch || plan.needsRevisions,
+    mayReserveReads,
+    receivedAtMs: node.clock.now() - ageMs,
+  };
+  const run = (inner?: Recorder) =>
+    runLocally(node, routed, slot && createSessionRecorder(slot, inner, isBatch), deadline);
   // Only nodes that support idempotency records forward transactions, even if this node has not adopted that level yet.
   const level = Math.max(featureLevels.idempotencyRecords, node.replica().status().configuration?.level ?? 1);
   const options = { level, checkLimit: () => checkCountdownLimit(node) };
@@ -77,28 +84,13 @@ async function runAndEncode(
   }
 }
 
-/** Runs a batch of puts, and adds the revisions to their results. A revision that is unknown stays empty. */
-async function runWithRevisions(
-  node: TxnContext,
-  plan: Plan,
-  recorder: Recorder | undefined,
-  deadline: number,
-): Promise<TxnResult> {
-  const pending = new Map(plan.success.map(({ register }) => [register, Promise.withResolvers<string | undefined>()]));
-  const onKey: Plan["onKey"] = (register, after) => pending.get(register)?.resolve(after?.revision);
-  const result = await runLocally(node, { ...plan, onKey }, recorder, deadline);
-  if (!result.succeeded) return result;
-  const revisions = await Promise.all([...pending.values()].map(({ promise }) => promise));
-  return { ...result, results: result.results.map((each, at) => each && { ...each, revision: revisions[at] ?? "" }) };
-}
-
 /** Stores the result in the sender's session, and in the idempotency record if the request has a key. */
-function createSessionRecorder(slot: Slot, inner: Recorder | undefined): Recorder {
+function createSessionRecorder(slot: Slot, inner: Recorder | undefined, isBatch: boolean): Recorder {
   return {
     registers: [...(inner?.registers ?? []), slot.register],
     recordsOnlyWrites: inner === undefined,
     around: (transform) =>
-      recordInSlot(slot, inner?.around(transform) ?? transform, encodeIfSuccessful, resultNotStorableError),
+      recordInSlot(slot, inner?.around(transform) ?? transform, encodeIfSuccessful, resultNotStorableError, isBatch),
   };
 }
 

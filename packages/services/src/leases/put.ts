@@ -52,12 +52,6 @@ export interface PutBatch {
 /** Like `runHere`, but on any node. It is injected because transactions are built on leases. */
 type RouteBatch = (batch: PutBatch) => Promise<readonly PendingPut[]>;
 
-/** The revision and version of a key after the transaction. */
-interface Stored {
-  readonly revision: string | undefined;
-  readonly version: number;
-}
-
 /** The puts that wait for the running batch of their lease, by replica and lease id. */
 const queuesByReplica = new WeakMap<Replica, Map<string, PendingPut[]>>();
 
@@ -167,36 +161,30 @@ async function writeLocally(
   { lease, puts, registers, deadline }: PutBatch,
   shouldYield: (() => boolean) | undefined,
 ): Promise<readonly PendingPut[]> {
-  const stored = new Map(registers.map((key) => [key, Promise.withResolvers<Stored | undefined>()]));
+  // Below format level 4, a revision stays unknown if another node completes the transaction.
+  const revisions = new Map(registers.map((key) => [key, Promise.withResolvers<string>()]));
   const outcomes = await node.replica().transact(
     registers,
     (contents) => resolveBatch(lease, puts, contents),
     deadline,
     undefined,
-    (key, after) => stored.get(key)?.resolve(after),
+    (key, after) => revisions.get(key)?.resolve(after?.revision ?? ""),
     shouldYield,
   );
   const full: PendingPut[] = [];
   for (const [put, outcome] of outcomes) {
     if (outcome === "full") full.push(put);
     else if (outcome instanceof ServiceError) put.reject(outcome);
-    else void stored.get(put.register)?.promise.then((after) => settlePut(put, outcome.created, after));
+    else void revisions.get(put.register)?.promise.then((revision) => put.resolve({ ...outcome, revision }));
   }
   return full;
-}
-
-/** Reports the result of a put that was written. */
-export function settlePut({ resolve, reject }: PendingPut, created: boolean, after: Stored | undefined): void {
-  if (after?.revision !== undefined) return resolve({ revision: after.revision, version: after.version, created });
-  // The response to the round that wrote the key was lost, or another node completed the transaction.
-  reject(new ServiceError("OUTCOME_UNKNOWN", "the key was written, but its revision is unknown", {}, "unknown"));
 }
 
 function latestDeadline(puts: readonly PendingPut[]): number {
   return Math.max(...puts.map(({ deadline }) => deadline));
 }
 
-type Outcome = { readonly created: boolean } | ServiceError | "full";
+type Outcome = Omit<WriteResult, "revision"> | ServiceError | "full";
 
 /** The writes of a batch, and the outcome of each put. As in a transaction, the condition is checked before the lease. */
 function resolveBatch(
@@ -214,7 +202,7 @@ function resolveBatch(
       condition?.holds(current?.revision) === false
         ? conditionFailedError(describeKey(key), condition, current?.revision)
         : leases.attach(context, lease, register);
-    outcomes.set(put, rejection ?? { created: current === undefined });
+    outcomes.set(put, rejection ?? { created: current === undefined, version: (current?.version ?? 0) + 1 });
     if (rejection !== undefined) continue;
     writes.set(register, value);
     tags.set(register, lease.id);

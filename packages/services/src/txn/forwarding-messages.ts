@@ -37,6 +37,10 @@ export interface ForwardingHeader {
   readonly record?: RecordName | undefined;
   /** The code fingerprint of each machine in the transaction, by name (R30). */
   readonly machines: readonly (readonly [name: string, fingerprint: string])[];
+  /** How long ago the sender received the request. */
+  readonly ageMs?: number | undefined;
+  /** See `Plan.mayReserveReads`. */
+  readonly mayReserveReads?: boolean | undefined;
   /** Present if the transaction attaches keys to leases, whose owners the coordinator must check. */
   readonly leases?:
     | {

@@ -21,6 +21,9 @@ const tag = ttlTag(sessionTtlMs);
  */
 const resultBytesMax = 1024;
 
+/** The revisions of a batch of puts may exceed that limit, while the whole session stays within this one. */
+const sessionWithBatchBytesMax = 32 * 1024;
+
 /** The position of one forwarded transaction in a session. */
 export interface Slot {
   readonly register: string;
@@ -49,16 +52,18 @@ export function recordInSlot<Output>(
   transform: Transform<Output>,
   resultOf: (output: Output) => Buffer | undefined,
   declined: Output,
+  isBatch = false,
 ): Transform<Output> {
-  return async (contents): Promise<Resolution<Output>> => {
+  return async (contents, nextRevisionOf): Promise<Resolution<Output>> => {
     const session = decodeSession(contents.get(slot.register));
     if (session === undefined || !isSlotOpen(session, slot)) return { writes: new Map(), output: declined };
-    const resolution = await transform(contents);
+    const resolution = await transform(contents, nextRevisionOf);
     const { writes, tags, output } = resolution;
     const result = writes.size === 0 ? undefined : resultOf(output);
     if (result === undefined) return resolution;
-    if (result.length > resultBytesMax) return { writes: new Map(), output: declined };
     const payload = encodeWithSlotResult(session, slot, result.toString("base64"));
+    const fits = result.length <= resultBytesMax || (isBatch && payload.length <= sessionWithBatchBytesMax);
+    if (!fits) return { writes: new Map(), output: declined };
     return { writes: new Map(writes).set(slot.register, payload), tags: new Map(tags).set(slot.register, tag), output };
   };
 }

@@ -1,7 +1,7 @@
 import type { Txn, TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { type Moment, decodeState } from "@quorate/machine";
 import { getOrInsert } from "@quorate/primitives";
-import type { Current, Replica } from "@quorate/replica";
+import type { Current } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../actors/transitions/job.ts";
 import { awaitDecision } from "../actors/transitions/preview.ts";
@@ -49,8 +49,12 @@ export interface Plan {
    * `Replica.transact`.
    */
   readonly shouldYield?: (() => boolean) | undefined;
-  /** Receives the new revision and version of each register. See `Replica.transact`. */
-  readonly onKey?: Parameters<Replica["transact"]>[4];
+  /** Whether the results of `success`, which must be puts of different keys, include their revisions. */
+  readonly needsRevisions?: boolean | undefined;
+  /** Whether the caller may write every compared register, so that a retry may delay all their writers. */
+  readonly mayReserveReads?: boolean | undefined;
+  /** When the first node received the request, on this node's clock. Default: when it starts to run. */
+  readonly receivedAtMs?: number | undefined;
   /** The original request, if the plan corresponds to it exactly. Only then can another node run it. */
   readonly txn?: Txn<TxnStep>;
   readonly compare: readonly Comparison[];
@@ -113,7 +117,13 @@ export async function validateTransaction(node: TxnContext, txn: Txn<TxnStep>, d
   const planOperations = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
     Promise.all(steps.map((step) => planOperation(node, step, deadline, txn.preview)));
   const [success, failure] = await Promise.all([planOperations(txn.success), planOperations(txn.failure)]);
-  return { txn, compare, success, failure };
+  return { txn, compare, success, failure, needsRevisions: isRetriedPut(txn) };
+}
+
+/** Whether a transaction takes the place of a compare-and-set, whose caller expects the new revision. */
+function isRetriedPut({ retry, preview, success }: Txn<TxnStep>): boolean {
+  const kind = success.length === 1 ? success[0]?.kind : undefined;
+  return retry !== undefined && !preview && (kind === "put" || kind === "expiringPut");
 }
 
 /** The registers of the keys and instances that a transaction names. */

@@ -99,3 +99,39 @@ it("a retry declares an intent only on the registers that it both compares and w
   );
   expect(declared).toEqual([["both"], []]);
 });
+
+it("a first attempt that was delayed at another node does not wait for retries that began after it", async () => {
+  const { clock, reservations, attempt } = setUp();
+  await clock.run(clock.sleep(100));
+  await clock.run(attempt("young", { ageMs: 10, reserveMs: 500 }, { conflicts: true }));
+  const footprint = { compared: ["k"], written: ["k"], receivedAtMs: 0 };
+  expect(
+    await clock.run(
+      reservations.run(
+        footprint,
+        undefined,
+        5_000,
+        async () => clock.now(),
+        () => false,
+      ),
+    ),
+  ).toBe(101);
+});
+
+it("a first attempt stops waiting for older retries as soon as one of them has made it stale", async () => {
+  const { clock, reservations, attempt } = setUp();
+  await clock.run(attempt("second", { ageMs: 10, reserveMs: 500 }, { conflicts: true }));
+  await clock.run(attempt("first", { ageMs: 90, reserveMs: 50 }, { conflicts: true }));
+  const footprint = { compared: ["k"], written: ["k"], isStale: async () => reservations.size < 2 };
+  expect(
+    await clock.run(
+      reservations.run(
+        footprint,
+        undefined,
+        5_000,
+        async () => clock.now(),
+        () => false,
+      ),
+    ),
+  ).toBe(52);
+});

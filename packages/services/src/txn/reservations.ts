@@ -5,10 +5,16 @@ import { type Clock, type Intent, type Intents, placementTuning } from "@quorate
 /** Identifies the attempts of one read-modify-write. */
 export type Retry = NonNullable<Txn<TxnStep>["retry"]>;
 
-/** The registers of a transaction, as far as they affect the order of transactions. */
+/** The properties of a transaction that affect its order among others. */
 export interface Footprint {
   readonly compared: readonly string[];
   readonly written: readonly string[];
+  /** Whether a retry also declares its intent on the compared registers that it does not write. */
+  readonly mayReserveReads?: boolean;
+  /** When the cluster received the attempt, which may have waited at another node since then. Default: now. */
+  readonly receivedAtMs?: number | undefined;
+  /** Estimates whether a comparison fails, so that the attempt will write nothing. */
+  readonly isStale?: (() => Promise<boolean>) | undefined;
 }
 
 interface Reservation {
@@ -16,7 +22,7 @@ interface Reservation {
   /** When the first attempt began. */
   readonly beganAtMs: number;
   registers: readonly string[];
-  /** Announces the registers that it both compares and writes to all nodes. */
+  /** Announces the registers to all nodes. */
   intent?: Intent | undefined;
   /** Stops the expiry timer, which runs only between attempts. */
   cancelExpiry: () => void;
@@ -67,7 +73,7 @@ export class Reservations {
    * will follow.
    */
   async run<Result>(
-    { compared, written }: Footprint,
+    { compared, written, mayReserveReads = false, receivedAtMs = this.#clock.now(), isStale }: Footprint,
     retry: Retry | undefined,
     deadline: number,
     attempt: () => Promise<Result>,
@@ -75,17 +81,25 @@ export class Reservations {
     phaseMs = 0,
   ): Promise<Result> {
     const nowMs = this.#clock.now();
-    const own = retry && this.#reserve(retry, compared, nowMs);
+    const own = retry && this.#reserve(retry, compared, receivedAtMs);
     const untilMs = nowMs + delayLimitMs(phaseMs, deadline - nowMs);
     // A forwarded retry also needs a round trip between this node and its sender.
     const retryMs = Math.min(windowMsMin, retry?.reserveMs ?? 0) + slowFactor * phaseMs;
-    const declareIntent = () => own && this.#declare(own, written, retryMs + transactionPhases * phaseMs);
+    const writable = mayReserveReads ? compared : written;
+    const declareIntent = () => own && this.#declare(own, writable, retryMs + transactionPhases * phaseMs);
     let keepMs = 0;
     try {
-      if (own === undefined) await this.#intents()?.waitFor(written, untilMs - nowMs);
+      // Without a reservation, a stale attempt would wait for its turn only to lose it. Its retry keeps its place.
+      if (
+        own === undefined &&
+        isStale !== undefined &&
+        (await this.#becomesStale(written, receivedAtMs, untilMs, isStale))
+      )
+        return await attempt();
+      if (own === undefined) await this.#intents()?.waitFor(written, untilMs - this.#clock.now());
       else declareIntent();
       for (;;) {
-        const older = this.#findYoungestBlocker(own?.beganAtMs ?? nowMs, written);
+        const older = this.#findYoungestBlocker(own?.beganAtMs ?? receivedAtMs, written);
         if (older === undefined || !(await this.#waitForRelease(older, untilMs))) break;
         declareIntent();
       }
@@ -105,19 +119,44 @@ export class Reservations {
     for (const reservation of this.#byId.values()) this.#release(reservation);
   }
 
-  #reserve({ id, ageMs }: Retry, registers: readonly string[], nowMs: number): Reservation | undefined {
+  /** Waits for the older reservations one at a time, but only until an attempt is stale. */
+  async #becomesStale(
+    written: readonly string[],
+    beganAtMs: number,
+    untilMs: number,
+    isStale: () => Promise<boolean>,
+  ): Promise<boolean> {
+    const findOlder = () =>
+      written
+        .map((register) => this.#byRegister.get(register)?.[0])
+        .find((oldest) => oldest !== undefined && oldest.beganAtMs < beganAtMs);
+    while (findOlder() !== undefined) {
+      if (await isStale()) return true;
+      const older = findOlder();
+      if (older !== undefined && !(await this.#waitForRelease(older, untilMs))) break;
+    }
+    return false;
+  }
+
+  #reserve({ id, ageMs }: Retry, registers: readonly string[], receivedAtMs: number): Reservation | undefined {
     const known = this.#byId.get(id);
     if (known === undefined && this.#byId.size >= reservationsMax) return undefined;
-    const own = known ?? { id, beganAtMs: nowMs - ageMs, registers: [], cancelExpiry: () => {}, waiters: new Set() };
+    const own = known ?? {
+      id,
+      beganAtMs: receivedAtMs - ageMs,
+      registers: [],
+      cancelExpiry: () => {},
+      waiters: new Set(),
+    };
     own.cancelExpiry();
     this.#byId.set(id, own);
     this.#indexByRegister(own, [...new Set(registers)]);
     return own;
   }
 
-  #declare(reservation: Reservation, written: readonly string[], ttlMs: number): void {
+  #declare(reservation: Reservation, writable: readonly string[], ttlMs: number): void {
     // The permission to read a key must not be enough to delay its writers on all nodes.
-    const registers = reservation.registers.filter((register) => written.includes(register));
+    const registers = reservation.registers.filter((register) => writable.includes(register));
     if (registers.length === 0 || this.#byId.get(reservation.id) !== reservation) return;
     (reservation.intent ??= this.#intents()?.create())?.declare(registers, ttlMs);
   }

@@ -62,7 +62,11 @@ export async function runPlan(
   const leaseRegisters = leaseRegistersOf(plan);
   const registers = [...registersOf(plan), ...leaseRegisters];
   const mayWrite = !isReadOnly(plan, recorder);
-  const runHere = (shouldYield?: () => boolean) => runLocally(node, { ...plan, shouldYield }, recorder, deadline);
+  const receivedAtMs = node.clock.now();
+  const mayReserveReads =
+    txn?.retry && plan.compare.every(({ register }) => node.caller.rights?.allows("write", register) === true);
+  const runHere = (shouldYield?: () => boolean) =>
+    runLocally(node, { ...plan, shouldYield, mayReserveReads, receivedAtMs }, recorder, deadline);
   if (txn === undefined)
     return await (mayWrite ? node.router.runAt(node, undefined, registers, deadline, () => runHere()) : runHere());
   const leases = leaseRegisters.length > 0 ? { isAdministrator: !isRestricted(node) } : undefined;
@@ -72,7 +76,16 @@ export async function runPlan(
   const forward = (coordinator: StoreId) => {
     const machines = machineFingerprintsOf(node, txn);
     const trace = machines.length > 0 ? node.tracing?.current?.() : undefined;
-    const header = { actor: node.caller.actor, record: recorder?.record, machines, trace, leases };
+    const ageMs = Math.round(node.clock.now() - receivedAtMs);
+    const header = {
+      actor: node.caller.actor,
+      record: recorder?.record,
+      machines,
+      trace,
+      leases,
+      mayReserveReads,
+      ageMs,
+    };
     return node.router.send(node, coordinator, { txn, header, registers, mayWrite }, deadline);
   };
   return await node.router.route(node, { registers, mayWrite, followsOwner, runHere, forward }, deadline);
@@ -96,13 +109,31 @@ export async function runLocally(
   if (retry === undefined && node.reservations.isEmpty) return unwrapResult(await runAfterAlarms());
   const compared = plan.compare.map(({ register }) => register);
   const changed = readsOnly ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
-  const footprint = { compared, written: changed.map(({ register }) => register) };
+  const written = changed.map(({ register }) => register);
+  const mayReserveReads = plan.mayReserveReads === true && written.length > 0;
+  const canFailEarly = compared.length > 0 && !plan.failure.some(({ mayChange }) => mayChange);
+  const isStale = canFailEarly ? () => appearsStale(node, plan, deadline) : undefined;
+  const footprint = { compared, written, mayReserveReads, receivedAtMs: plan.receivedAtMs, isStale };
   // A read-only request never reserves keys for its retry, so that read permission is not enough to delay writers.
   const hasConflicted = (outcome: TxnOutcome) =>
     changed.length > 0 && typeof outcome !== "function" && !outcome.succeeded;
   return unwrapResult(
     await node.reservations.run(footprint, retry, deadline, runAfterAlarms, hasConflicted, phaseLatencyMs(node)),
   );
+}
+
+/** Whether a comparison fails on this node's copy of the registers. It sends no message, so the result is only a hint. */
+async function appearsStale(node: TxnContext, { compare }: Plan, deadline: number): Promise<boolean> {
+  let isStale = false;
+  await node.replica().readWithoutLocks?.(
+    compare.map(({ register }) => register),
+    deadline,
+    (estimate) => {
+      isStale = !allComparisonsHold(compare, estimate);
+      return false;
+    },
+  );
+  return isStale;
 }
 
 function operationsOf({ success, failure }: Plan): readonly Operation[] {
@@ -158,19 +189,32 @@ async function runAttempt(
   try {
     const snapshot = await readWithoutLocks(node, plan, readsOnly, registers, deadline, recorder);
     if (snapshot !== undefined) return (await evaluatePlan(plan, snapshot, dueBy)).output;
-    const transform = async (contents: Contents): Promise<Resolution<TxnOutcome>> => {
+    const transform: Transform<TxnOutcome> = async (contents, nextRevisionOf) => {
       const resolution = await evaluatePlan(plan, contents, dueBy);
-      return readsOnly ? { writes: new Map(), output: resolution.output, prefersLatest: true } : resolution;
+      if (readsOnly) return { writes: new Map(), output: resolution.output, prefersLatest: true };
+      if (plan.needsRevisions !== true || nextRevisionOf === undefined) return resolution;
+      // The revisions are part of the recorded result, so that a sender that gets no response still learns them.
+      return { ...resolution, output: withRevisions(plan, resolution.output, nextRevisionOf) };
     };
     const keys = recorder === undefined ? registers : [...registers, ...recorder.registers];
     const recorded = recorder?.around(transform) ?? transform;
+    // A transaction on one register learns its revision only from the commit.
+    let revision = "";
+    const onPrimary = (applied: { readonly revision: string | undefined }) => void (revision = applied.revision ?? "");
     const commit = (each: Transform<TxnOutcome>) =>
-      replica.transact(keys, each, deadline, undefined, plan.onKey, plan.shouldYield);
+      replica.transact(keys, each, deadline, onPrimary, undefined, plan.shouldYield);
     const hasInstances = namedRegisters.some((register) => register.startsWith(machinePrefix));
-    return await (hasInstances ? sheddingDiagnostics(recorded, commit) : commit(recorded));
+    const outcome = await (hasInstances ? sheddingDiagnostics(recorded, commit) : commit(recorded));
+    return plan.needsRevisions === true && keys.length === 1 ? withRevisions(plan, outcome, () => revision) : outcome;
   } finally {
     if (isLarge) node.answering.give(bytes);
   }
+}
+
+function withRevisions({ success }: Plan, outcome: TxnOutcome, revisionOf: (register: string) => string): TxnOutcome {
+  if (typeof outcome === "function" || !outcome.succeeded) return outcome;
+  const revisions = success.map(({ register }) => revisionOf(register));
+  return { ...outcome, results: outcome.results.map((each, at) => each && { ...each, revision: revisions[at] ?? "" }) };
 }
 
 /**

@@ -3,7 +3,7 @@ import type { StoreId } from "@quorate/synod";
 import type { WriteResult } from "../kv/kv.ts";
 import { isFinalError } from "../idempotency/record.ts";
 import { isRestricted } from "../leases/permissions.ts";
-import { type PendingPut, type PutBatch, settlePut } from "../leases/put.ts";
+import type { PendingPut, PutBatch } from "../leases/put.ts";
 import type { TxnContext } from "../txn/plan.ts";
 
 /**
@@ -37,8 +37,8 @@ async function forwardPuts(node: TxnContext, coordinator: StoreId, batch: PutBat
   if (result?.succeeded !== true) return false;
   for (const [at, put] of puts.entries()) {
     const { revision, version, created } = result.results[at] as WriteResult;
-    // A result that was recovered from the session has no revision, because it is stored before one is assigned.
-    settlePut(put, created, revision === "" ? undefined : { revision, version });
+    // The revision is empty if the response of a coordinator of release 0.5.0 was lost, because it records none.
+    put.resolve({ revision, version, created });
   }
   return true;
 }
