@@ -88,15 +88,31 @@ export const relay: readonly Mutant[] = [
     breaks: "a transaction function that keeps conflicting reserves nothing, and starves",
     rewrites: [
       {
-        file: "packages/client/src/transactions/transaction.ts",
-        from: "if (runs++ === 1)",
-        to: "if (runs++ === -1)",
+        file: "packages/client/src/transactions/retry.ts",
+        from: "sender.beginRetry();",
+        to: "",
       },
     ],
     killer: byTest(
       "test/simulation/contention.test.ts",
       "a slow transaction on all keys commits while fast transactions keep writing them",
     ),
+  },
+  {
+    name: "reader-delays-writers",
+    rule: "R39",
+    breaks: "read permission on a key is enough to delay its writers on all nodes",
+    rewrites: [{ file: `${services}/txn/txn.ts`, from: 'allows("write", register)', to: 'allows("read", register)' }],
+    killer: byTest(authTest, "a retry with read permission"),
+  },
+  {
+    name: "revision-of-earlier-group",
+    rule: "R23",
+    breaks: "a transaction records the revisions of a group commit that it has left",
+    rewrites: [
+      { file: "packages/replica/src/transactions/pending-transaction.ts", from: "this.usesRevisions = true;", to: "" },
+    ],
+    killer: byTest("packages/replica/src/transactions/group.test.ts", "tells a transform the revision of its write"),
   },
   {
     name: "lease-put-relayed-to-older-node",

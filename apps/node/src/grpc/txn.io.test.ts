@@ -29,9 +29,10 @@ async function connectOverGrpc(replica: MemoryReplica): Promise<{ readonly targe
   return { target, client };
 }
 
-function connectInProcess(replica: MemoryReplica): { readonly client: Client } {
+async function connectInProcess(replica: MemoryReplica): Promise<{ readonly client: Client }> {
   const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
-  const connection = connectLocally(createLocalNode(node, "http://127.0.0.1:1"), hangMs);
+  const url = `http://127.0.0.1:${(await startGrpcServer(node)).port}`;
+  const connection = connectLocally(createLocalNode(node, url), hangMs);
   onTestFinished(() => connection.close());
   return connection;
 }

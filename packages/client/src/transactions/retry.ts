@@ -1,11 +1,14 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { QuorateError, createError } from "../error.ts";
+import { unknownOutcomeAdvice } from "@quorate/primitives";
+import type { Txn, TxnStep } from "@quorate/protos/contract";
+import { QuorateError, createError, withMessage } from "../error.ts";
 import { significant } from "../input/options.ts";
 import { invalidArgument, requireOptionsWith } from "../input/validate.ts";
 import { deadlineMarginMs } from "../operations/operation.ts";
-import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
+import type { CallOptions, Operator, ResponseTo, Runner } from "../operations/runner.ts";
 import { sleep, waitWithTimeout } from "../wait.ts";
 import type { OnceOptions } from "../operations/idempotency.ts";
+import { PrioritySender } from "./priority.ts";
 
 /**
  * The maximum backoff before a transaction function is retried. The backoff is at most the duration of the last run and
@@ -30,6 +33,8 @@ export interface RunContext {
   runCallback<Result>(callback: () => Result | Promise<Result>): Promise<PromiseSettledResult<Awaited<Result>>>;
   /** Runs an operation with the remaining time as its timeout. */
   runOperation<Result>(operate: (options: CallOptions) => Promise<Result>): Promise<Result>;
+  /** Runs a transaction as such an operation. In a retry, it has priority over newer writes of the keys that it compares. */
+  readonly sendTxn: (parts: Partial<Txn<TxnStep>>) => Promise<ResponseTo<Txn<TxnStep>>>;
 }
 
 /** Runs `runOnce` until it completes without a conflict. Any error ends the loop, in particular an unknown outcome. */
@@ -38,6 +43,65 @@ export async function retryOnConflict<Result>(
   options: CallOptions,
   runOnce: (attempt: RunContext) => Promise<RunResult<Result>>,
 ): Promise<Result> {
+  checkCall(name, operator, options);
+  return await runner.runCancellable(name, options, async (timeoutMs, stop, interruption) => {
+    const { platform } = runner;
+    const deadline = platform.now() + timeoutMs;
+    // A commit that starts just before the deadline rarely succeeds, and would turn a not-applied outcome into an
+    // unknown one.
+    const startBy = deadline - deadlineMarginMs({ kind: "write", startMs: timeoutMs });
+    let conflicts = 0;
+    let requests = 0;
+    const timeoutError = (): QuorateError => transactionTimeoutError(name, timeoutMs, conflicts, requests > 0);
+    const sender = new PrioritySender(platform, operator, name);
+    const attempt: RunContext = {
+      sendTxn: (parts) => attempt.runOperation((callOptions) => sender.send(parts, callOptions)),
+      async runCallback(act) {
+        const mark = { operator, isOver: false };
+        const acting = currentRun.run(mark, async () => act());
+        const waited = await waitWithTimeout(platform, Promise.allSettled([acting]), startBy - platform.now(), stop);
+        mark.isOver = true;
+        if (waited.kind === "value") return waited.value[0];
+        throw waited.kind === "stopped" ? interruption("not-applied") : timeoutError();
+      },
+      async runOperation(operate) {
+        const leftMs = Math.max(1, deadline - platform.now());
+        requests++;
+        try {
+          return await operate({ timeoutMs: leftMs, signal: stop });
+        } catch (error) {
+          if (!(error instanceof QuorateError)) throw error;
+          // The inner operation cannot tell whether the caller's signal or client.close() cancelled it.
+          if (error.reason === "CANCELLED" && error.outcome !== "applied") throw interruption(error.outcome);
+          // If conflicts used up most of the time, the timeout of the last request says nothing about the cluster.
+          const isStarved = conflicts > 0 && leftMs < timeoutMs / 2 && error.reason === "NO_QUORUM";
+          throw isStarved && error.outcome === "not-applied"
+            ? withCauseOf(error, timeoutError())
+            : withFunctionAdvice(error);
+        } finally {
+          requests--;
+        }
+      },
+    };
+    try {
+      for (;;) {
+        const beganAt = platform.now();
+        const ended = await runOnce(attempt);
+        if (ended.kind === "done") return ended.result;
+        const most = Math.min(backoffMsMax, (platform.now() - beganAt) / ++conflicts);
+        if (ended.isRefreshed !== true)
+          await sleep(platform, Math.min(platform.random() * most, startBy - platform.now()), stop);
+        if (stop.aborted) throw interruption("not-applied");
+        if (platform.now() >= startBy) throw timeoutError();
+        sender.beginRetry();
+      }
+    } finally {
+      sender.release();
+    }
+  });
+}
+
+function checkCall(name: string, operator: Operator, options: CallOptions): void {
   if ((options as OnceOptions | null)?.idempotencyKey !== undefined) {
     throw invalidArgument(
       `${name}() does not support idempotencyKey, because its callback runs in the client; use txn() instead`,
@@ -50,49 +114,20 @@ export async function retryOnConflict<Result>(
       `${name} cannot be called inside a transaction or update function, which may run more than once; use the function's argument instead`,
     );
   }
-  return await runner.runCancellable(name, options, async (timeoutMs, stop, interruption) => {
-    const { platform } = runner;
-    const deadline = platform.now() + timeoutMs;
-    // A commit that starts just before the deadline rarely succeeds, and would turn a not-applied outcome into an
-    // unknown one.
-    const startBy = deadline - deadlineMarginMs({ kind: "write", startMs: timeoutMs });
-    let conflicts = 0;
-    let requests = 0;
-    const timeoutError = (): QuorateError => transactionTimeoutError(name, timeoutMs, conflicts, requests > 0);
-    const attempt: RunContext = {
-      async runCallback(act) {
-        const mark = { operator, isOver: false };
-        const acting = currentRun.run(mark, async () => act());
-        const waited = await waitWithTimeout(platform, Promise.allSettled([acting]), startBy - platform.now(), stop);
-        mark.isOver = true;
-        if (waited.kind === "value") return waited.value[0];
-        throw waited.kind === "stopped" ? interruption("not-applied") : timeoutError();
-      },
-      async runOperation(operate) {
-        requests++;
-        try {
-          return await operate({ timeoutMs: Math.max(1, deadline - platform.now()), signal: stop });
-        } catch (error) {
-          // The inner operation cannot tell whether the caller's signal or client.close() cancelled it.
-          const isStopped =
-            error instanceof QuorateError && error.reason === "CANCELLED" && error.outcome !== "applied";
-          throw isStopped ? interruption(error.outcome) : error;
-        } finally {
-          requests--;
-        }
-      },
-    };
-    for (;;) {
-      const beganAt = platform.now();
-      const ended = await runOnce(attempt);
-      if (ended.kind === "done") return ended.result;
-      const most = Math.min(backoffMsMax, (platform.now() - beganAt) / ++conflicts);
-      if (ended.isRefreshed !== true)
-        await sleep(platform, Math.min(platform.random() * most, startBy - platform.now()), stop);
-      if (stop.aborted) throw interruption("not-applied");
-      if (platform.now() >= startBy) throw timeoutError();
-    }
-  });
+}
+
+/** Replaces the advice after an unknown outcome, because a function takes neither an idempotency key nor a revision. */
+function withFunctionAdvice(error: QuorateError): QuorateError {
+  if (!error.message.includes(unknownOutcomeAdvice)) return error;
+  const advice =
+    "the commit may have been applied or may be applied later, so a retry can apply it twice unless the function stores an ID of the request, and changes nothing if it finds that ID";
+  return withMessage(error, error.message.replace(unknownOutcomeAdvice, advice));
+}
+
+/** Keeps the reason code of an error, and takes the message and metadata of another. */
+function withCauseOf(error: QuorateError, { message, metadata }: QuorateError): QuorateError {
+  const { reason, outcome, retryable, code } = error;
+  return new QuorateError(message, { reason, outcome, retryable, code, metadata, cause: error });
 }
 
 /**
@@ -105,5 +140,6 @@ function transactionTimeoutError(name: string, timeoutMs: number, conflicts: num
     conflicts === 0
       ? `${isWaiting ? "it was waiting for a response from the cluster" : "its function did not return"}; nothing was applied`
       : `${attempts} conflicted with concurrent writes; nothing was applied. Shorten the function, read fewer busy keys or increase timeoutMs`;
-  return createError("DEADLINE", `the ${name} timed out after ${timeoutMs} ms: ${why}`);
+  const metadata = conflicts === 0 ? {} : { cause: "contention", conflicts: String(conflicts) };
+  return createError("DEADLINE", `the ${name} timed out after ${timeoutMs} ms: ${why}`, { metadata });
 }

@@ -1,6 +1,6 @@
 import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } from "@quorate/machine";
 import type { TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
-import { type QuorateError, createError } from "../error.ts";
+import { type Outcome, type QuorateError, createError } from "../error.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { type Significant, significant } from "../input/options.ts";
 import { invalidArgument, rejectBareTtl, requireOnly, requireText, requireValue } from "../input/validate.ts";
@@ -297,7 +297,8 @@ function readChangedError(): QuorateError {
   return createError("REVISION_MISMATCH", message, { retryable: true });
 }
 
-function mismatchedResponseError(): QuorateError {
+/** The error for a response that lacks the expected results. */
+export function mismatchedResponseError(outcome: Outcome = "not-applied"): QuorateError {
   const message = "internal error: the node's response does not match the operations of the transaction";
-  return createError("INTERNAL", message);
+  return createError("INTERNAL", message, { outcome });
 }

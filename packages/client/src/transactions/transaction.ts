@@ -3,18 +3,14 @@ import { QuorateError, isTransient } from "../error.ts";
 import { invalidArgument, typeName } from "../input/validate.ts";
 import type { ResponseTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
-import { type RunContext, type RunResult, retryOnConflict } from "./retry.ts";
+import { type RunContext, retryOnConflict } from "./retry.ts";
 import { type ReadCache, TransactionRun, type Transaction } from "./run.ts";
-import { operationKindOf } from "./txn.ts";
 
-type SendTxn = (txn: Partial<Txn<TxnStep>>) => Promise<ResponseTo<Txn<TxnStep>>>;
+type SendTxn = RunContext["sendTxn"];
 
 type Validation = Pick<ResponseTo<Txn<TxnStep>>, "succeeded" | "results">;
 
 const valid: Validation = { succeeded: true, results: [] };
-
-/** The minimum allowance for the round trip between two attempts. */
-const roundTripMsMin = 50;
 
 /**
  * Runs a function as an atomic transaction. The function runs again if a value that it read has changed, even if it
@@ -29,31 +25,8 @@ export async function runTransaction<Result>(
   if (typeof act !== "function")
     throw invalidArgument(`transaction requires a function such as async (tx) => { … }, got ${typeName(act)}`);
   let cache: ReadCache = new Map();
-  const beganAt = runner.platform.now();
-  let [runs, id] = [0, ""];
-  // The duration of the fastest request so far, as an estimate of the round trip to the node.
-  let fastestMs: number | undefined;
-  /** The last request, if it caused the node to reserve the transaction's keys. */
-  let reserving: Txn<TxnStep> | undefined;
-  const runOnce = async (attempt: RunContext): Promise<RunResult<Result>> => {
-    // After a conflict, the node reserves the transaction's keys, so that older transactions commit first.
-    if (runs++ === 1) id = runner.platform.uuid();
-    const runBeganAt = runner.platform.now();
-    const send: SendTxn = async (parts) => {
-      let txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [], failure: [], preview: false, ...parts };
-      if (id !== "" && txn.compare.length > 0) {
-        const roundTripMs = Math.max(roundTripMsMin, 2 * (fastestMs ?? 0));
-        const reserveMs = Math.ceil(roundTripMs + 2 * (runner.platform.now() - runBeganAt));
-        txn = { ...txn, retry: { id, ageMs: Math.ceil(runner.platform.now() - beganAt), reserveMs } };
-      }
-      const sentAt = runner.platform.now();
-      const response = await attempt.runOperation((callOptions) =>
-        operator.operate("transaction", operationKindOf(txn), txn, callOptions),
-      );
-      if (txn.retry !== undefined) reserving = response.succeeded || txn.preview ? undefined : txn;
-      fastestMs = Math.min(fastestMs ?? Number.POSITIVE_INFINITY, runner.platform.now() - sentAt);
-      return response;
-    };
+  return await retryOnConflict({ runner, operator, name: "transaction" }, options, async (attempt) => {
+    const send = attempt.sendTxn;
     const run = new TransactionRun(async (success) => (await send({ success, preview: true })).results, cache);
     cache = new Map();
     const ended = await runAndCommit(run, send, attempt, act);
@@ -62,23 +35,7 @@ export async function runTransaction<Result>(
     // Single-key commits can be proposed by different nodes, so only a backoff keeps their ballots from preempting each
     // other.
     return { kind: "changed", isRefreshed: cache.size > 1 };
-  };
-  try {
-    return await retryOnConflict({ runner, operator, name: "transaction" }, options, runOnce);
-  } finally {
-    if (reserving !== undefined) releaseReservation(operator, reserving);
-  }
-}
-
-/**
- * Releases the reservation of a transaction that ended without a commit, by repeating its comparisons without the writes.
- * The caller does not wait, and errors are ignored, because a reservation also expires.
- */
-function releaseReservation(operator: Operator, reserving: Txn<TxnStep>): void {
-  const txn = { ...reserving, success: [], failure: [] };
-  operator
-    .operate("transaction", operationKindOf(txn), txn, { timeoutMs: reserving.retry?.reserveMs })
-    .catch(() => undefined);
+  });
 }
 
 /**

@@ -2,22 +2,41 @@ import type { Json } from "@quorate/machine";
 import { QuorateError } from "../error.ts";
 import { encodeInput } from "../input/json.ts";
 import { significant } from "../input/options.ts";
-import { invalidArgument, requireOptionsWith, typeName } from "../input/validate.ts";
+import { invalidArgument, requireOptionsWith, requireValue, typeName } from "../input/validate.ts";
 import { type Life, parseExpiry } from "../leases/leases.ts";
 import { type Entry, KeyValue, type Written } from "../kv.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
-import { retryOnConflict } from "./retry.ts";
+import { hasFormatLevel } from "./format-level.ts";
+import { type RunContext, retryOnConflict } from "./retry.ts";
+import { mismatchedResponseError } from "./run.ts";
 
 /** A JSON object: the default value type of `update`. */
 export interface JsonObject {
   readonly [name: string]: Json;
 }
 
+/** The format level from which every node returns the revision of a put in a retried transaction. */
+const priorityLevel = 7;
+
+/** The write of one run, and the entry that it must replace. */
+interface Replacement {
+  readonly key: string;
+  readonly entry: Entry | undefined;
+  readonly text: string;
+  readonly life: Life;
+}
+
+/** The result of a commit. After a conflict, it has the key's new entry if the node returned it. */
+interface Commit {
+  readonly written?: Written;
+  readonly reread?: { readonly entry: Entry | undefined };
+}
+
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /**
  * Atomically updates the JSON value of a key. The function runs again if the key has changed meanwhile, even if it
- * threw.
+ * threw. The first run commits with a compare-and-set, which is cheaper; retries commit as transactions, with priority.
  */
 export async function update<Value>(
   runner: Runner,
@@ -34,30 +53,65 @@ export async function update<Value>(
   parseExpiry(options);
   const { ttlMs, lease, ...call } = options;
   const kv = new KeyValue(operator);
+  let reread: Commit["reread"];
+  let hasConflicted = false;
   return await retryOnConflict({ runner, operator, name: "update" }, call, async (attempt) => {
-    const entry = await attempt.runOperation((callOptions) => kv.get(key, callOptions));
+    const hasPriority = () => hasConflicted && hasFormatLevel(runner, priorityLevel);
+    const read = () => attempt.runOperation((callOptions) => kv.get(key, callOptions));
+    // An unknown level is fetched while the key is read.
+    hasPriority();
+    const entry = reread === undefined ? await read() : reread.entry;
     const old = entry && parseJsonValue(key, entry);
     const acted = await attempt.runCallback(() => act(old as Value | undefined));
     if (acted.status === "rejected") {
-      const current = await attempt.runOperation((callOptions) => kv.get(key, callOptions));
-      if (current?.revision !== entry?.revision) return { kind: "changed" };
-      throw acted.reason;
+      // As in a transaction, an error on a value that a validation returned is final, so writers cannot starve the call.
+      if (reread !== undefined) throw acted.reason;
+      reread = { entry: await read() };
+      if (reread.entry?.revision === entry?.revision) throw acted.reason;
+      return { kind: "changed", isRefreshed: true };
     }
     const { value } = acted;
     const text = encodeInput(value);
     if (text === "")
       throw invalidArgument("the update function must return a value, got undefined; return the old value to keep it");
-    const expected = entry === undefined ? ({ absent: true } as const) : { revision: entry.revision };
-    try {
-      const written = await attempt.runOperation((callOptions) =>
-        kv.compareAndSet(key, expected, text, { ...callOptions, ttlMs, lease }),
-      );
-      return { kind: "done", result: { value, ...written } };
-    } catch (error) {
-      if (error instanceof QuorateError && conflictReasons.has(error.reason)) return { kind: "changed" };
-      throw error;
-    }
+    const replacement = { key, entry, text, life: { ttlMs, lease } };
+    const commit = await (hasPriority()
+      ? commitWithPriority(attempt, replacement)
+      : compareAndSet(attempt, kv, replacement));
+    [reread, hasConflicted] = [commit.reread, true];
+    return commit.written === undefined ? { kind: "changed" } : { kind: "done", result: { value, ...commit.written } };
   });
+}
+
+async function compareAndSet(
+  attempt: RunContext,
+  kv: KeyValue,
+  { key, entry, text, life }: Replacement,
+): Promise<Commit> {
+  const expected = entry === undefined ? ({ absent: true } as const) : { revision: entry.revision };
+  try {
+    return {
+      written: await attempt.runOperation((options) => kv.compareAndSet(key, expected, text, { ...options, ...life })),
+    };
+  } catch (error) {
+    if (error instanceof QuorateError && conflictReasons.has(error.reason)) return {};
+    throw error;
+  }
+}
+
+async function commitWithPriority(attempt: RunContext, { key, entry, text, life }: Replacement): Promise<Commit> {
+  const [put, expiry] = [{ key, value: requireValue(text) }, parseExpiry(life)];
+  const target =
+    entry === undefined ? ({ kind: "absent" } as const) : ({ kind: "revision", revision: entry.revision } as const);
+  const { results } = await attempt.sendTxn({
+    compare: [{ key, machine: "", id: "", result: "EQUAL", target }],
+    success: [expiry === undefined ? { kind: "put", ...put } : { kind: "expiringPut", ...put, expiry }],
+    failure: [{ kind: "get", key }],
+  });
+  const [result] = results;
+  if (result?.kind === "put") return { written: { revision: result.revision, version: result.version } };
+  if (result?.kind !== "get") throw mismatchedResponseError("unknown");
+  return { reread: { entry: result.value && { ...result, value: result.value } } };
 }
 
 const conflictReasons: ReadonlySet<string> = new Set(["REVISION_MISMATCH", "KEY_EXISTS"]);
