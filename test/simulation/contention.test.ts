@@ -1,78 +1,7 @@
 // @isolated: replaces globals
 import type { Client } from "@quorate/client";
-import { Simulation, type Stream } from "@quorate/simulator/services";
-import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
 import { describe, expect, it } from "vitest";
-import { ClientProcess } from "./context.ts";
-import { VirtualGlobals, runInProcess } from "./globals.ts";
-import { Nodes, urlOf } from "./nodes.ts";
-import { generatePlan } from "./plan.ts";
-
-/** One call that a caller repeats in a loop. */
-type Work = (client: Client, stream: Stream, sleep: (ms: number) => Promise<void>) => Promise<unknown>;
-
-const noFaults = { loss: 0, duplicate: 0, thrifty: 0, writeDeath: 0, broadcastDeath: 0, eio: 0, fullDisk: 0 };
-
-const likeProduction = {
-  nodes: 3,
-  delayMs: 2,
-  syncMs: 1,
-  roundMs: 1_000,
-  watchMs: 1_000,
-  repairMs: 5_000,
-  settleMs: 5_000,
-  cachedRegisters: 1_000,
-  cachedPromises: 1_000,
-};
-
-/** Runs each caller in a loop on one of three healthy nodes. Returns the sorted latencies of each caller. */
-async function measureLatencies(
-  callers: readonly Work[],
-  forMs: number,
-  { seed = 5, roundTripMs = 0, isSlowFromStart = false } = {},
-): Promise<readonly (readonly number[])[]> {
-  const plan = { ...generatePlan(5), delayMs: 1, lateResponses: 0, sandboxMs: 0, requestTimeoutMs: 5_000 };
-  const simulation: Simulation = new Simulation(seed, {
-    plan: { ...plan.cluster, ...(roundTripMs > 0 && likeProduction), changes: 0, forwarding: true, faults: noFaults },
-    guestOf: (name, clock) => nodes.start(name, clock, network, (replica) => replica),
-    addressOf: urlOf,
-    ...(isSlowFromStart && { latencyOf: () => roundTripMs / 2 }),
-    settle: drainMicrotasks,
-  });
-  const { time, stream, cluster } = simulation;
-  const nodes = new Nodes(simulation, plan, () => {});
-  const network: ClientNetwork = new ClientNetwork(simulation, plan, (url) => nodes.serverAt(url), runInProcess);
-  const latencies = callers.map((): number[] => []);
-  await new Promise(setImmediate);
-  const globals = new VirtualGlobals(time, stream.fork("globals"));
-  try {
-    await simulation.bootstrap();
-    await simulation.run("workload", 60_000, async () => {
-      await time.sleep(2_000);
-      for (const from of isSlowFromStart ? [] : cluster.nodes) {
-        for (const to of cluster.nodes) cluster.network.slow(from.address, to.address, roundTripMs / 2);
-      }
-      const processes = cluster.nodes.map(({ name }) => new ClientProcess(`at ${name}`, network, [urlOf(name)]));
-      const untilMs = time.nowMs + forMs;
-      const runCaller = async (work: Work, index: number, { client }: ClientProcess): Promise<void> => {
-        for (let beganAtMs = time.nowMs; beganAtMs < untilMs; beganAtMs = time.nowMs) {
-          await work(client, stream, (ms) => time.sleep(ms));
-          latencies[index]?.push(time.nowMs - beganAtMs);
-        }
-      };
-      await Promise.all(
-        callers.map((work, index) => {
-          const process = processes.at(index % processes.length)!;
-          return process.spawn(() => runCaller(work, index, process));
-        }),
-      );
-    });
-  } finally {
-    globals.restore();
-  }
-  expect(simulation.watch.violation).toBeUndefined();
-  return latencies.map((each) => each.toSorted((a, b) => a - b));
-}
+import { type Work, measureLatencies } from "./healthy-cluster.ts";
 
 const keysOf = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `k${index}`);
 
@@ -158,6 +87,7 @@ it("a slow transaction whose deadline passes before its turn reports its conflic
     reason: "DEADLINE",
     outcome: "not-applied",
     message: expect.stringMatching(/\d attempts conflicted with concurrent writes/),
+    metadata: { cause: "contention" },
   });
 });
 
@@ -198,4 +128,10 @@ describe.each([80, 300])("12 callers on 10 keys with round trips of %i ms", (rou
       expect(roundTrips, `seed ${seed}`).toBeLessThan(40);
     }
   });
+});
+
+it("a transfer that lost time at its own node is not overtaken by younger retries at the coordinator", async () => {
+  const callers = [...repeat(9, transfer), ...repeat(3, snapshot)];
+  const latencies = await measureLatencies(callers, 40 * 80, { seed: 65, roundTripMs: 80, isSlowFromStart: true });
+  expect(Math.max(...latencies.flat()) / 80).toBeLessThan(40);
 });

@@ -22,7 +22,7 @@ export interface Context {
 }
 
 /** The default timeout of a call. It allows the client to retry on another node. */
-const longTimeoutMs = 3_000;
+export const longTimeoutMs = 3_000;
 
 /** A simulated program that uses the real client. */
 export class ClientProcess extends Owner {
