@@ -30,6 +30,7 @@ const slowModelFiles = [
   "packages/xstate/src/oldest.test.ts",
   "apps/visualizer/src/search/explore.test.ts",
   "tools/reference/api.test.ts",
+  "test/simulation/{calls,progress}.test.ts",
 ];
 
 /** In-memory tests that take too long for `npm test`. */

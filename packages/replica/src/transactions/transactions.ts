@@ -5,8 +5,9 @@ import { type OperationError, notAppliedError } from "../api/error.ts";
 import type { Transform } from "../api/transaction.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import { memberOutdatedError } from "../operations/bounded-change.ts";
+import { contentionMetadata, timeoutError } from "../operations/errors.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { inDoubtTimeoutMs, noQuorumError, outcomeUnknownError } from "./commit-attempt.ts";
+import { inDoubtTimeoutMs, noQuorumError } from "./commit-attempt.ts";
 import { Group, type GroupOptions } from "./group.ts";
 import { LockFreeReader, type LockFreeReaderOptions } from "./lock-free-reader.ts";
 import { PendingTransaction } from "./pending-transaction.ts";
@@ -25,7 +26,7 @@ export interface TransactionsOptions
     Omit<RecordSweepOptions, "proposer">,
     Pick<LockFreeReaderOptions, "read">,
     ResolutionBounds {
-  readonly proposer: ProposalAttemptOptions["proposer"] & Pick<Proposer, "cancel" | "checkOverload">;
+  readonly proposer: ProposalAttemptOptions["proposer"] & Pick<Proposer, "cancel" | "checkOverload" | "isContended">;
   readonly delays?: Delays | undefined;
   /** Called when a transaction has lost a ballot on a key, or encountered another node's transaction on it. */
   readonly onContention?: (key: string) => void;
@@ -264,8 +265,9 @@ export class Transactions {
   #timeoutError({ stage, keys }: PendingTransaction): OperationError {
     if (stage === "queued") return contendedError(keys);
     if (stage === "evaluating") return transformTimeoutError();
-    if (stage === "committing") return outcomeUnknownError("no quorum answered in time");
-    if (this.#options.bounds.hasSpace()) return noQuorumError();
+    const isContended = this.#options.proposer.isContended(keys);
+    if (stage === "committing") return timeoutError("unknown", isContended);
+    if (this.#options.bounds.hasSpace()) return timeoutError("not-applied", isContended);
     return notAppliedError("NOSPACE", `the members' disks are full: ${noQuorumError().message}`);
   }
 }
@@ -274,7 +276,7 @@ function contendedError(keys: readonly string[]): OperationError {
   const shown = keys.slice(0, 3).map((key) => JSON.stringify(key));
   const names = keys.length > shown.length ? [...shown, "…"] : shown;
   const detail = `the transaction kept conflicting with other transactions on ${names.join(", ")}; it is safe to try again`;
-  return notAppliedError("OVERLOADED", detail);
+  return notAppliedError("OVERLOADED", detail, contentionMetadata);
 }
 
 function transformTimeoutError(): OperationError {
