@@ -9,7 +9,7 @@ export function createLockingTransactions(
 ): Transactions {
   // Without a configuration the format level is the lowest, so the parts that propose several keys are never used.
   const options = {
-    proposer: { ...proposer, checkOverload: () => undefined },
+    proposer: { ...proposer, checkOverload: () => undefined, isContended: () => false },
     currentConfiguration: { configuration: undefined },
     host: { records: { unfinishedKeyCount: 0 } },
     index: { openWindow: () => ({ close: () => {} }), count: () => 0 },
