@@ -12,7 +12,7 @@ export const lockFreeReads: readonly Mutant[] = [
     name: "reserved-keys-read-twice",
     rule: "R39",
     breaks: "an atomic read of contended keys waits for three turns",
-    rewrites: [{ file, from: "this.#options.isContended(keys)", to: "false" }],
+    rewrites: [{ file, from: "if (this.#options.isContended(keys))", to: "if (false)" }],
     killer: byTest(tests, "does not read keys again that another node has reserved"),
   },
   {

@@ -172,7 +172,7 @@ describe.each([
 
 describe("client.update", () => {
   it("updates a JSON value, and retries after a concurrent write", async () => {
-    const { client } = connectInProcess(new MemoryReplica());
+    const { client } = await connectInProcess(new MemoryReplica());
     await expect(client.update("config", (old) => ({ ...old, beta: true }))).resolves.toMatchObject({
       value: { beta: true },
     });
@@ -189,7 +189,7 @@ describe("client.update", () => {
   });
 
   it("rejects a value that is not JSON, and a function that returns undefined", async () => {
-    const { client } = connectInProcess(new MemoryReplica());
+    const { client } = await connectInProcess(new MemoryReplica());
     await client.put("a", "plain text");
     await expect(client.update("a", (old) => old ?? {})).rejects.toThrow("not valid JSON");
     await expect(client.update("b", (() => undefined) as never)).rejects.toThrow("got undefined");

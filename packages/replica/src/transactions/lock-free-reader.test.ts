@@ -59,9 +59,17 @@ describe("an atomic read of several keys without locks", () => {
   it("does not read keys again that another node has reserved", async () => {
     const { read } = await start();
     const reads = vi.spyOn(Reader.prototype, "read");
-    vi.spyOn(Tickets.prototype, "isBlocked").mockReturnValue(true);
+    vi.spyOn(Tickets.prototype, "isBlocked").mockImplementation(() => reads.mock.calls.length > 0);
     expect(await read("ab")).toBeUndefined();
     expect(reads).toHaveBeenCalledTimes(2);
+  });
+
+  it("leaves keys that are already reserved to a transaction, which needs only one turn", async () => {
+    const { read } = await start();
+    const reads = vi.spyOn(Reader.prototype, "read");
+    vi.spyOn(Tickets.prototype, "isBlocked").mockReturnValue(true);
+    expect(await read("ab")).toBeUndefined();
+    expect(reads).not.toHaveBeenCalled();
   });
 
   it("sends no message if isWanted rejects the local copies", async () => {
