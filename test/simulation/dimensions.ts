@@ -48,6 +48,8 @@ export interface Dimensions {
   readonly sizes?: Sizes | undefined;
   readonly distance?: Distance | undefined;
   readonly deployment?: Deployment | undefined;
+  /** How many watch streams and waiting calls a node admits in its first seconds. */
+  readonly callsMax?: number | undefined;
 }
 
 export function randomPlanVariations(seed: number): Dimensions {
@@ -59,15 +61,17 @@ export function randomPlanVariations(seed: number): Dimensions {
     sizes: maybeGenerate("sizes and counts", 0.04, randomSizes),
     distance: maybeGenerate("distance", 0.03, randomNetworkLatency),
     deployment: maybeGenerate("deployment", 0.06, randomDeployment),
+    callsMax: maybeGenerate("call memory", 0.08, (stream) => stream.between(1, 3)),
   };
 }
 
-/** Overrides for the replica simulator's plan: the memory for promises (M13), and power cuts during transactions. */
+/** Overrides for the replica simulator's plan: the memory for promises (M13) and watches, and power cuts. */
 export function randomReplicaConditions(seed: number): Readonly<Record<string, number>> {
   const stream = streamOf(seed).fork("replica conditions");
   return {
     ...(stream.chance(0.4) && { volatilePromiseBytes: stream.pick([0, 1000, 200]) }),
     ...(stream.chance(0.1) && { powerCuts: 0.02 }),
+    watchBytes: stream.fork("watch memory").pick([0, 0, 0, 0, 0, 0, 14_000, 28_000]),
   };
 }
 

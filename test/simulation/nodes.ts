@@ -16,6 +16,7 @@ import { payloadLimits } from "@quorate/services/values";
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
 import type { ClientNetwork, Server } from "@quorate/testing/internal";
 import { sleep } from "@quorate/primitives";
+import { callBytes } from "../../packages/services/src/base/heap-budget.ts";
 import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
@@ -107,6 +108,7 @@ export class Nodes {
       connect: (url) => network.transportOf(process, () => this.#count("standby call")).connect(url),
     });
     if (layout !== undefined) services.access.pass = `the token of the node ${name}`;
+    if (this.#plan.callsMax !== undefined) limitCallsAtFirst(services, this.#plan.callsMax);
     const ageLogs = this.#ageLogs;
     services.leaseExpiry.ages.resume(ageLogs.get(name) ?? "", {
       append: async (lines) => void ageLogs.set(name, [ageLogs.get(name), ...lines].join("")),
@@ -181,6 +183,8 @@ export class Nodes {
       if (!process.alive) continue;
       const { inFlight, watchers, reservations, relay } = services;
       if (relay.pending > 0) return `${process.name} is relaying ${relay.pending} calls`;
+      const callMemory = services.heap.calls.usage.bytes + services.heap.sessions.usage.bytes;
+      if (callMemory !== 0) return `${process.name} counts ${callMemory} bytes for calls`;
       if (reservations.size > 0) return `${process.name} has ${reservations.size} reservations`;
       if (inFlight.count > 0) return `${process.name} has ${inFlight.count} requests in flight`;
       if (watchers.streams > 0 || watchers.watches !== 0)
@@ -236,4 +240,11 @@ function serveRestLock({ services, pipeline }: RpcServer, events: CallEvents): C
     pause: () => {},
     resume: () => {},
   };
+}
+
+/** The limit ends, because a watch stream that holds the only slot would keep the other workloads from finishing. */
+function limitCallsAtFirst({ heap: { calls }, clock }: Services, callsMax: number): void {
+  const { bytesMax } = calls.usage;
+  calls.resize(callsMax * callBytes);
+  clock.after(3_000, () => calls.resize(bytesMax));
 }

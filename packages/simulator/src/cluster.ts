@@ -232,6 +232,9 @@ export class Cluster {
     const clock = time.clockFor(owner, clockOffsetOf(owner));
     const { opened, ...ports } = guestOf?.(node.name, clock) ?? {};
     node.disk.indexer = "attention" in ports ? ports.attention?.indexer : undefined;
+    let isOpen = false;
+    // The caches are sized when the replica opens, so they stay tiny after the faults end.
+    const watchBytesMax = (): number => (isOpen && this.#faults === noFaults ? 1e9 : plan.watchBytes);
     const replica = await openReplica({
       node: node.name,
       address: node.address,
@@ -254,7 +257,9 @@ export class Cluster {
         return new Promise(() => {});
       },
       ...ports,
+      ...(plan.watchBytes > 0 && { watchBytesMax }),
     });
+    isOpen = true;
     opened?.(replica);
     return replica;
   }

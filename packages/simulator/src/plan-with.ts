@@ -24,7 +24,7 @@ function numberAtLeast(min: number): Range {
 const ranges: readonly (Range & { readonly fields: readonly string[] })[] = [
   { ...integerAtLeast(0), fields: ["variant", "counters", "operations", "watches", "transfers", "cuts", "drills"] },
   { ...integerAtLeast(0), fields: ["largeKeys", "cachedRegisters", "cachedPromises", "changes", "administrators"] },
-  { ...integerAtLeast(0), fields: ["volatilePromiseBytes"] },
+  { ...integerAtLeast(0), fields: ["volatilePromiseBytes", "watchBytes"] },
   { ...integerAtLeast(1), fields: ["nodes", "keys", "clients", "retainedLinks", "pageEntries"] },
   { ...probability, fields: ["affinity", "earlier", "lists", "upgrades", "witnessChanges", "aborts", "powerCuts"] },
   // Retrying with no delay would loop forever without advancing virtual time.
@@ -79,6 +79,7 @@ const fieldsAddedLater: ReadonlySet<string> = new Set([
   "largeKeys",
   "timeScale",
   "volatilePromiseBytes",
+  "watchBytes",
   "addressMistakes",
   "powerCuts",
   "messageFaults",
@@ -104,6 +105,7 @@ export function validatePlan(generated: CompletePlan, plan: Plan): CompletePlan 
     isolation: false,
     largeKeys: 0,
     timeScale: 1,
+    watchBytes: 0,
     addressMistakes: false,
     powerCuts: 0,
     messageFaults: false,

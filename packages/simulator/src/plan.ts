@@ -153,6 +153,8 @@ export interface Plan {
    * by default.
    */
   readonly volatilePromiseBytes?: number;
+  /** The memory for the watches of a node while faults are injected, in bytes. With 0, it is not reduced. */
+  readonly watchBytes?: number;
   /** The probability that all nodes lose power shortly after a step of a transaction. */
   readonly powerCuts?: number;
   /** Whether links drop, delay or duplicate all messages of one kind for a while. */
@@ -233,6 +235,7 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     largeKeys: 0,
     timeScale: 1,
     volatilePromiseBytes: defaultVolatilePromiseBytes,
+    watchBytes: 0,
     powerCuts: 0,
     messageFaults: false,
     contention: false,

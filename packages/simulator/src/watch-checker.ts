@@ -81,7 +81,7 @@ export class WatchChecker {
     if (after === undefined) this.#state.clear();
     this.#completeRead = beginRead();
     try {
-      const openWatch = (replica: Replica) => Promise.resolve().then(() => replica.watch({ ...range, after }));
+      const openWatch = (replica: Replica) => Promise.resolve().then(() => this.#open(replica, { ...range, after }));
       const watch = await cluster.call(node, openWatch);
       for (let remaining = stream.between(1, 60); remaining > 0; remaining--) {
         const events = await cluster.call(node, () => watch.next());
@@ -97,9 +97,23 @@ export class WatchChecker {
       }
       watch.close();
     } catch (error) {
+      if (error instanceof OperationError && error.reason === "OVERLOADED")
+        this.#options.watch.reach("a watch exceeded the memory limit");
       const isInternalError = error instanceof OperationError && error.reason === "INTERNAL";
       if (isInternalError) this.#options.watch.reportViolation("watches end as the rules say", "R22", error.message);
     }
+  }
+
+  #open(replica: Replica, query: Parameters<Replica["watch"]>[0]): ReplicaWatch {
+    const opened = replica.watch(query);
+    const { bytes = 0, bytesMax = 0 } = replica.status().watchMemory ?? {};
+    if (bytes > bytesMax)
+      this.#options.watch.reportViolation(
+        "a new watch fits into the memory limit",
+        "R22",
+        `${bytes} of ${bytesMax} bytes`,
+      );
+    return opened;
   }
 
   /** Checks that no key keeps a revision from before a proposal whose write to another key was received (R32, M8). */

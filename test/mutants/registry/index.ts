@@ -6,6 +6,7 @@ import { autopilot } from "./autopilot.ts";
 import { ballots } from "./ballots.ts";
 import { batchedExpiry } from "./batched-expiry.ts";
 import { busyReads } from "./busy-reads.ts";
+import { budgets } from "./budgets.ts";
 import { changeHealth } from "./change-health.ts";
 import { chosenValues } from "./chosen-values.ts";
 import { clientFaults } from "./client-faults.ts";
@@ -76,6 +77,7 @@ export const mutants: readonly Mutant[] = [
   ...configurations,
   ...copies,
   ...newcomers,
+  ...budgets,
   ...changeHealth,
   ...levels,
   ...trustedBallots,

@@ -7,6 +7,7 @@ const reportedElsewhere: ReadonlySet<string> = new Set(["disk-full", "suspended"
 const checkNames: Readonly<Record<string, string>> = {
   "disk-stalled": "disk",
   "disk-slow": "disk",
+  "memory-low": "memory",
   "sandbox-failed": "sandbox",
   partitioned: "peers",
   "code-differs": "machines",
@@ -19,7 +20,8 @@ export function diagnoseHealth(statuses: readonly NodeStatus[]): readonly Findin
   for (const { kind, member, message, advice } of statuses.flatMap(({ health }) => health?.problems ?? [])) {
     if (reportedElsewhere.has(kind)) continue;
     const [about, check] = [member || "cluster", checkNames[kind] ?? kind];
-    findings.set(`${check} ${member || message}`, { urgency: "must", about, check, found: message, todo: advice });
+    const urgency = kind === "memory-low" ? "note" : "must";
+    findings.set(`${check} ${member || message}`, { urgency, about, check, found: message, todo: advice });
   }
   return [...findings.values()];
 }

@@ -5,6 +5,7 @@ import {
   type handleUnaryCall,
   status,
 } from "@grpc/grpc-js";
+import { messageOf } from "@quorate/primitives";
 import { WireReader, WireWriter, overBytes } from "@quorate/protos/contract";
 import { quoteForMessage } from "@quorate/services/internal";
 import { MultiMap } from "@quorate/primitives";
@@ -41,7 +42,8 @@ export class Health {
     this.#watchers = new MultiMap();
   }
 
-  addTo(server: Pick<Server, "addService">): void {
+  /** `openCall` counts a stream until the function that it returns is called, and throws if there are too many. */
+  addTo(server: Pick<Server, "addService">, openCall: () => () => void = () => () => {}): void {
     const Check: handleUnaryCall<Buffer, Buffer> = ({ request }, respond) => {
       const service = parseServiceName(request);
       if (service === undefined) return respond(malformed);
@@ -52,6 +54,11 @@ export class Health {
     const Watch: handleServerStreamingCall<Buffer, Buffer> = (call) => {
       const service = parseServiceName(call.request);
       if (service === undefined) return void call.emit("error", malformed);
+      try {
+        call.once("cancelled", openCall());
+      } catch (error) {
+        return void call.emit("error", { code: status.RESOURCE_EXHAUSTED, details: messageOf(error) });
+      }
       this.#watchers.add(service, call);
       call.on("cancelled", () => this.#watchers.delete(service, call));
       call.write(encodeStatus(this.#statuses.get(service) ?? "SERVICE_UNKNOWN"));

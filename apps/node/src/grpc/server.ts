@@ -77,7 +77,7 @@ export function createGrpcServer(
     server.addService(peer.definition, peer.implementation);
     const peerCheck = verified === "nothing" ? undefined : verified;
     addMethods(server, rpc, peerCheck);
-    health.addTo(server);
+    health.addTo(server, () => node.heap.openCall(true));
     addReflection(server, createStreamAuthorizer(rpc, { permission: () => anyUser }, peerCheck));
     return server;
   };

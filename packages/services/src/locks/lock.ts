@@ -2,6 +2,7 @@ import { type Change, OperationError } from "@quorate/replica";
 import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission } from "../auth/context.ts";
 import { requestDeadline } from "../base/deadline.ts";
+import type { HeapBudget } from "../base/heap-budget.ts";
 import { ServiceError, invalidArgument, withUnknownOutcome } from "../base/error.ts";
 import { clusterSupports } from "../base/features.ts";
 import { checkText } from "../kv/kv.ts";
@@ -24,6 +25,7 @@ import { registerBytesMax } from "../leases/register-limit.ts";
 /** The dependencies of locks. */
 export interface LockContext extends LeaseContext {
   readonly lockWaiters: LockWaiters;
+  readonly heap: Pick<HeapBudget, "checkLock">;
 }
 
 const nameBytesMax = 512;
@@ -173,6 +175,7 @@ async function recordLockPermission(node: LockContext, id: string, name: string)
 async function joinQueue(node: LockContext, claim: Claim, keepsPlace: boolean): Promise<QueuePosition> {
   const { register, lease, by, value, request } = claim;
   const { grant, strict } = claim.granted;
+  node.heap.checkLock(register);
   // The remaining 5% of the register is reserved for the page index and for claims on existing entries.
   const bytesMax = Math.floor(0.95 * registerBytesMax(node));
   const entry = { lease, by, value, request, grant, strict, keepsPlace, bytesMax };

@@ -68,6 +68,7 @@ const situations = [
   "keys were listed",
   "all keys were watched",
   "one key was watched",
+  "a watch exceeded the memory limit",
   "a watcher asked how far it is",
   "a transaction was applied",
   "several transactions shared a group",

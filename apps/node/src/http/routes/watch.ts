@@ -62,6 +62,7 @@ export const watchRoute: Route = defineRoute({
     let watch: Subscription | undefined;
     try {
       const request = parseWatchTarget(query);
+      onceClosed(reply, context.heap.openCall());
       // A browser that reconnects sends its last position, which is newer than the one in the URL.
       const after = (headers["last-event-id"] as string | undefined) || (query.after ?? "");
       watch = startAuthorizedWatch(context, { ...request, keysOnly: query["keys-only"] ?? false, after });
@@ -103,12 +104,24 @@ function sendEvents(
     unregister();
     watch.close();
   };
-  // A client that has already disconnected emits no further close event.
-  if (reply.raw.destroyed) end();
-  else reply.raw.once("close", end);
+  onceClosed(reply, end);
   // Stops nginx from buffering the events.
   reply.header("x-accel-buffering", "no").type(eventStream);
   void reply.send(Readable.from(streamEvents(node, watch, first, nameField)));
+}
+
+/** A pipelined response that has not started emits no close event, so the socket is observed too. */
+function onceClosed({ raw, request }: FastifyReply, listener: () => void): void {
+  const { socket } = request.raw;
+  if (raw.destroyed || socket.destroyed) return listener();
+  let isOpen = true;
+  const close = (): void => {
+    socket.off("close", close);
+    if (isOpen) listener();
+    isOpen = false;
+  };
+  raw.once("close", close);
+  socket.once("close", close);
 }
 
 /** Yields the text of the event stream. The watch is polled only as fast as the client reads. */

@@ -183,6 +183,16 @@ export class RpcServer {
 
   /** Serves a streaming call. The transport ends the stream when the promise settles. */
   async stream(method: Method, request: unknown, rpc: RpcCall): Promise<void> {
+    const { heap } = this.services;
+    const release = method.path === definitions.Watch.Watch.path ? heap.openCall() : heap.openSession();
+    try {
+      await this.#serveStream(method, request, rpc);
+    } finally {
+      release();
+    }
+  }
+
+  async #serveStream(method: Method, request: unknown, rpc: RpcCall): Promise<void> {
     const { path } = method;
     const error = validateRequest(this.services, method, request, rpc);
     const operation = method.operation as StreamOperation<unknown, unknown, unknown>;

@@ -229,10 +229,11 @@ export class Autopilot {
     return decodeState((await replica.read(autopilotRegister, deadline))?.payload, replica.status().cluster);
   }
 
-  async #probeCluster({ settings }: AutopilotState): Promise<void> {
+  async #probeCluster({ settings, leaving }: AutopilotState): Promise<void> {
     const timeoutMs = surveyIntervalMs(settings.replaceAfterMs);
     const standbys = selectStandbysToProbe(this.#listCandidates(), this.#rejectedAtMs);
-    const options = { timeoutMs, standbys };
+    const intervalMs = this.#leaving !== undefined || leaving.length > 0 ? leavingIntervalMs : timeoutMs;
+    const options = { timeoutMs, standbys, ageMsMax: intervalMs / 2 };
     const [reports, slow] = await Promise.all([runSurvey(this.#node, options), findSlowStandbys(this.#node, options)]);
     this.#slowStandbys = slow;
     this.#surveyedAtMs = this.#node.clock.now();

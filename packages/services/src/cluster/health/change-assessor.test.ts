@@ -1,6 +1,6 @@
 import type { NodeId, Progress } from "@quorate/membership";
 import type { ReconfigureRequest } from "@quorate/replica";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
 import { previewChange } from "../change-preview.ts";
 import { currentMembership } from "../header.ts";
@@ -87,6 +87,21 @@ describe("a membership change", () => {
     inject(cluster, faults);
     await change(cluster, target);
     expect(membersAt(cluster, "b")).toBe(target);
+  });
+
+  it("allows for the time to connect over a slow network", async () => {
+    const cluster = await setUp("abc", "d");
+    vi.spyOn(cluster.node("a").replica().relay!, "phaseMs", "get").mockReturnValue(300);
+    for (const name of "abc") {
+      const { replica, clock } = cluster.node(name);
+      const probe = replica().probe!.bind(replica());
+      replica().probe = async (address, deadline) => {
+        await cluster.sleep(1_200);
+        return clock.now() < deadline ? await probe(address, deadline) : undefined;
+      };
+    }
+    await change(cluster, "abcd");
+    expect(membersAt(cluster, "a")).toBe("abcd");
   });
 
   it("can be forced", async () => {

@@ -1,11 +1,21 @@
 import type { ChangeAssessment, Member, ProposedChange } from "@quorate/membership";
 import { withTimeout } from "@quorate/primitives";
-import type { ChangeAssessor } from "@quorate/replica";
+import { type ChangeAssessor, defaultReplicaLimits } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
+import { phaseLatencyMs } from "../../base/deadline.ts";
 import { type ChangeSurvey, areFaultless, judgeChange, keepsAllStores } from "./change-rule.ts";
 import type { ConditionContext } from "./condition.ts";
-import { readyMsMax } from "./readiness.ts";
-import { type MemberReport, type SurveyRequest, askForReport, makeOwnReport, serveCandidateSurvey } from "./survey.ts";
+import {
+  type MemberReport,
+  type SurveyRequest,
+  askForReport,
+  makeOwnReport,
+  probeMsMax,
+  serveCandidateSurvey,
+} from "./survey.ts";
+
+/** A probe may first have to connect: TCP, TLS, HTTP/2 and the peer handshake each take a round trip. */
+const probePhases = 6;
 
 /** Creates the assessor that surveys the nodes of every membership change that this node coordinates (R31). */
 export function createChangeAssessor(node: ConditionContext): ChangeAssessor {
@@ -41,8 +51,10 @@ async function surveyNodes(
   blank: readonly Member[],
 ): Promise<ChangeSurvey> {
   const disconnected = node.host.unreached();
+  const neededMs = Math.ceil(probePhases * phaseLatencyMs(node));
+  const timeoutMs = Math.min(probeMsMax, Math.max(defaultReplicaLimits.roundMs, neededMs));
   const requestFor = (targets: readonly Member[]): SurveyRequest => ({
-    timeoutMs: readyMsMax,
+    timeoutMs,
     condition: "fresh",
     targets: targets.map(({ store, address }) => ({
       store,
@@ -54,14 +66,14 @@ async function surveyNodes(
   const pendingOwn = makeOwnReport(node, requestFor(nodes));
   const collect = async (member: Member): Promise<MemberReport | "declined" | undefined> => {
     if (member.store === node.replica().status().store) return await pendingOwn;
-    const ask = () => askForReport(node, member, requestFor(blank.includes(member) ? blank : nodes), 2 * readyMsMax);
+    const ask = () => askForReport(node, member, requestFor(blank.includes(member) ? blank : nodes), 2 * timeoutMs);
     const pending = ask();
     if ((await pendingOwn)?.reached.get(member.store) === true) {
       // A current release declines too, if it has just restarted or the network has reordered the request.
       return (await pending) === "declined" ? await ask() : await pending;
     }
     // If the disk or an outdated address is why the probe failed, the report arrives at about the same time.
-    const late = await withTimeout(node.clock, readyMsMax / 4, pending);
+    const late = await withTimeout(node.clock, timeoutMs / 4, pending);
     return late === "declined" ? undefined : late;
   };
   const [own, results] = await Promise.all([pendingOwn, Promise.all(nodes.map(collect))]);

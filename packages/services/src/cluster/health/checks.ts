@@ -1,6 +1,8 @@
 import { ServiceError } from "../../base/error.ts";
+import type { HeapBudget } from "../../base/heap-budget.ts";
 import { type ClusterContext, currentMembership } from "../header.ts";
 import { type ConditionContext, conditionOf } from "./condition.ts";
+import { findMemoryProblems } from "./memory-problems.ts";
 import { type Health, assessHealth } from "./model.ts";
 import { type ReadinessContext, checkReady, readyMsMax } from "./readiness.ts";
 import type { Surveyor } from "./surveyor.ts";
@@ -8,20 +10,23 @@ import type { Surveyor } from "./surveyor.ts";
 /** The sources of the health model. */
 export interface HealthContext extends ClusterContext, ConditionContext {
   readonly surveyor: Surveyor;
+  readonly heap: HeapBudget;
 }
 
 type CheckContext = HealthContext & ReadinessContext & { readonly health: { readonly stopped: boolean } };
 
 /** Returns the health as of the latest survey, without I/O. */
 export function currentHealth(node: HealthContext): Health {
-  return assessHealth({
+  const status = node.replica().status();
+  const health = assessHealth({
     name: node.name,
-    status: node.replica().status(),
+    status,
     members: currentMembership(node).members,
     condition: conditionOf(node),
     disconnected: node.host.unreached(),
     reports: node.surveyor.reports,
   });
+  return { ...health, problems: [...health.problems, ...findMemoryProblems(status, node.heap.usages)] };
 }
 
 /**

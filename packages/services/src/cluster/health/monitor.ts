@@ -16,12 +16,17 @@ export function monitorHealth(node: HealthContext, stop: AbortSignal): void {
   if (stop.aborted) return;
   const { clock, log, surveyor } = node;
   const logChanges = createProblemLog(log);
+  let delayMs = intervalMs;
   const run = async (): Promise<void> => {
-    await surveyor.update(node).catch((error: unknown) => log.debug({ err: error }, "health survey failed"));
+    await surveyor
+      .update(node, delayMs / 2)
+      .catch((error: unknown) => log.debug({ err: error }, "health survey failed"));
     if (stop.aborted) return;
     const { problems } = currentHealth(node);
     logChanges(problems.filter(({ kind }) => !loggedElsewhere.includes(kind)));
-    cancel = clock.after(problems.length > 0 ? degradedIntervalMs : intervalMs, () => void run());
+    // A node knows its own memory without a survey.
+    delayMs = problems.some(({ kind }) => kind !== "memory-low") ? degradedIntervalMs : intervalMs;
+    cancel = clock.after(delayMs, () => void run());
   };
   let cancel = clock.after(intervalMs, () => void run());
   stop.addEventListener("abort", () => cancel(), { once: true });

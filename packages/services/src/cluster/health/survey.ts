@@ -7,7 +7,7 @@ import { peerProtocol } from "../../base/peer-protocols.ts";
 import { type ConditionContext, type NodeCondition, conditionOf } from "./condition.ts";
 
 // A survey is one round of health probes: it asks every member to probe the members and some standbys. The probing
-// members (observers) keep no state, so a witness can be one. A probe passes through the acceptor's queue, so a node
+// members (observers) store nothing, so a witness can be one. A probe passes through the acceptor's queue, so a node
 // whose disk hangs does not respond to it, but still serves the survey.
 
 /** A member's report. Releases up to 0.4.0 send no condition. */
@@ -20,6 +20,11 @@ export interface SurveyOptions {
   readonly standbys?: readonly Candidate[];
   /** Asks each member for its condition: as last measured, or after a new durable write. */
   readonly condition?: "latest" | "fresh";
+  /**
+   * Lets observers reuse responses up to this age, and probes in flight. Periodic surveys set it to half of their
+   * interval. Releases up to 0.5.0 ignore it, and always probe.
+   */
+  readonly ageMsMax?: number;
 }
 
 /** What an observer is asked to check. */
@@ -46,6 +51,9 @@ export async function serveSurvey(node: ConditionContext, request: Uint8Array): 
   return encodeJson(await probeAll(node, decodeJson<SurveyRequest>(request.subarray(1))));
 }
 
+/** The longest timeout of the probes that assess a membership change. */
+export const probeMsMax: number = 3 * defaultReplicaLimits.roundMs;
+
 /** The largest member list that a request may name. */
 const candidateTargetsMax = 64;
 
@@ -53,10 +61,7 @@ const candidateTargetsMax = 64;
 export async function serveCandidateSurvey(node: ConditionContext, encoded: Uint8Array): Promise<Uint8Array> {
   if (!isSurvey(encoded)) throw new Error("a node that is not a member serves only surveys");
   const request = decodeJson<SurveyRequest>(encoded.subarray(1));
-  const [targets, timeoutMs] = [
-    request.targets.slice(0, candidateTargetsMax),
-    Math.min(request.timeoutMs, defaultReplicaLimits.roundMs),
-  ];
+  const [targets, timeoutMs] = [request.targets.slice(0, candidateTargetsMax), Math.min(request.timeoutMs, probeMsMax)];
   // Nothing else writes to a blank store.
   if (request.condition !== "fresh") void node.diskCheck.update(node.replica());
   const response = await probeAll(node, { ...request, targets, timeoutMs });
@@ -113,7 +118,8 @@ export async function runSurvey(
   ];
   const request = { ...options, targets };
   const encoded = encodeTagged(peerProtocol.survey, request);
-  const deadline = node.clock.now() + 2 * options.timeoutMs;
+  const probedAt = node.clock.now() + options.timeoutMs;
+  const deadline = probedAt + options.timeoutMs;
   const own = probeAll(node, request);
   const requestReport = async ({ store, address }: Member, index: number): Promise<SurveyResponse> => {
     if (store === self) return await own;
@@ -121,7 +127,9 @@ export async function runSurvey(
     // Waiting for a member that failed this node's probe would double the duration. If its disk is the cause, its
     // condition arrives at about the same time.
     const mayExplain = options.condition !== undefined && !node.host.unreached().includes(address);
-    const grace = () => (mayExplain && pending ? withTimeout(node.clock, options.timeoutMs / 4, pending) : undefined);
+    // A shared probe can time out sooner than those of the member.
+    const graceMs = () => options.timeoutMs / 4 + (options.ageMsMax ? Math.max(0, probedAt - node.clock.now()) : 0);
+    const grace = () => (mayExplain && pending ? withTimeout(node.clock, graceMs(), pending) : undefined);
     const response = await Promise.race([
       pending,
       own.then((ownReport) => (ownReport?.reached[index] ? pending : grace())),
@@ -139,13 +147,13 @@ function toReport(observer: StoreId, { targets }: SurveyRequest, response: Surve
 }
 
 async function probeAll(node: ConditionContext, request: SurveyRequest): Promise<SurveyResponse> {
-  const { timeoutMs, targets, condition } = request;
+  const { timeoutMs, targets, condition, ageMsMax = 0 } = request;
   const replica = node.replica();
   const { store: self, process = "", room = "ample" } = replica.status();
   const full = room === "ample" ? [] : [self];
   const deadline = node.clock.now() + timeoutMs;
-  // The caller of a health check should not wait for a member that is known to be down.
-  const disconnected = condition === undefined ? [] : node.host.unreached();
+  const disconnected = node.host.unreached();
+  let hasStalled = false;
   const reached = await Promise.all(
     targets.map(async ({ store, address, isStandby, isAwaited }) => {
       if (store === self) {
@@ -154,16 +162,19 @@ async function probeAll(node: ConditionContext, request: SurveyRequest): Promise
         else if (condition === undefined && node.diskCheck.fault !== undefined) void node.diskCheck.update(replica);
         return node.diskCheck.fault === undefined;
       }
-      // The probe is sent in any case, because it opens the connection.
-      const response = await replica.probe?.(
-        address,
-        !isAwaited && disconnected.includes(address) ? node.clock.now() : deadline,
-      );
+      // The caller of a health check should not wait for a member that is known to be down. The probe is sent in any
+      // case, because it opens the connection.
+      const isSkipped = condition !== undefined && !isAwaited && disconnected.includes(address);
+      const response = await (isSkipped
+        ? node.probes.probe(address, 0, 0)
+        : node.probes.probe(address, timeoutMs, ageMsMax));
+      hasStalled ||= response === "stalled";
+      if (response === "stalled") return false;
       if (response?.store === store && response.isFull) full.push(store);
       // Only a node whose store is empty can be promoted (G4).
       return response?.store === store && (!isStandby || response.stage === "blank");
     }),
   );
-  if (node.clock.now() > deadline + timeoutMs / 2) return null;
+  if (hasStalled || node.clock.now() > deadline + timeoutMs / 2) return null;
   return { process, reached, full, condition: condition && conditionOf(node) };
 }

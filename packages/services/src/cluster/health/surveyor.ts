@@ -1,7 +1,7 @@
 import { sleep } from "@quorate/primitives";
 import type { ConditionContext } from "./condition.ts";
 import { readyMsMax } from "./readiness.ts";
-import { type MemberReport, runSurvey } from "./survey.ts";
+import { type MemberReport, type SurveyOptions, runSurvey } from "./survey.ts";
 
 /** Health checks need no credentials, so the syncs that they cause are limited to one per member in this time. */
 const spacingMs = 50;
@@ -15,9 +15,9 @@ export class Surveyor {
   #fresh: Promise<boolean> | undefined;
 
   /** Checks this node's disk, and asks the members for their latest conditions. */
-  async update(node: ConditionContext): Promise<void> {
+  async update(node: ConditionContext, ageMsMax = 0): Promise<void> {
     await node.diskCheck.update(node.replica());
-    await this.#run(node, "latest");
+    await this.#run(node, { condition: "latest", ageMsMax });
   }
 
   /**
@@ -29,7 +29,7 @@ export class Surveyor {
       const waitMs = this.#freshAt + spacingMs - node.clock.now();
       if (waitMs > 0) await sleep(node.clock, waitMs);
       this.#freshAt = node.clock.now();
-      return await this.#run(node, "fresh");
+      return await this.#run(node, { condition: "fresh" });
     };
     this.#fresh ??= run().finally(() => {
       this.#fresh = undefined;
@@ -37,11 +37,11 @@ export class Surveyor {
     return this.#fresh;
   }
 
-  async #run(node: ConditionContext, condition: "latest" | "fresh"): Promise<boolean> {
+  async #run(node: ConditionContext, options: Omit<SurveyOptions, "timeoutMs">): Promise<boolean> {
     const startedAt = node.clock.now();
     const { stage, store } = node.replica().status();
     const isMember = stage.kind === "member";
-    const reports = isMember ? await runSurvey(node, { timeoutMs: readyMsMax, condition }) : [];
+    const reports = isMember ? await runSurvey(node, { timeoutMs: readyMsMax, ...options }) : [];
     if (isMember && !reports.some(({ observer }) => observer === store)) return false;
     if (startedAt >= this.#reportsFrom) [this.reports, this.#reportsFrom] = [reports, startedAt];
     return true;

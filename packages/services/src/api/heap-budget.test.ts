@@ -1,0 +1,74 @@
+import { operateMethod, services } from "@quorate/protos/codecs";
+import { expect, it, onTestFinished } from "vitest";
+import { callBytes } from "../base/heap-budget.ts";
+import { currentHealth } from "../cluster/health/checks.ts";
+import { grantLease } from "../leases/lease.ts";
+import { acquireLock, releaseLock } from "../locks/lock.ts";
+import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { holder } from "./operations/locks.ts";
+import { inProcessConnection } from "./rpc/in-process.ts";
+import { RpcServer } from "./rpc/server.ts";
+
+const overloaded = { reason: "OVERLOADED", outcome: "not-applied" };
+
+/** By default, the node has memory for ten waiting calls and five sessions. */
+async function setUp(ttlBytesMax = 20 * callBytes) {
+  const cluster = await VirtualCluster.of(["a"], { optionsOf: () => ({ ttlBytesMax }) });
+  const node = cluster.node("a");
+  const warnings = () =>
+    currentHealth(node)
+      .problems.filter(({ unhealthy }) => !unhealthy)
+      .map(({ message }) => message)
+      .join();
+  return { cluster, node, server: new RpcServer(node), warnings };
+}
+
+it("warns of waiting calls before it rejects them, keeps a reserve for workers, and takes their memory from watches", async () => {
+  const { node, server, warnings } = await setUp();
+  const watchBytesMax = () => node.replica().status().watchMemory!.bytesMax;
+  const ample = watchBytesMax();
+  const wait = (name = "wait") =>
+    server.pipeline.invoke(
+      node,
+      holder,
+      { name: "l", otherThan: 0, waitMs: 500 },
+      { name, deadline: Infinity, isClosed: () => false },
+    );
+  const waits = Array.from({ length: 8 }, () => wait());
+  expect(warnings()).toContain("waiting calls use 80%");
+  waits.push(wait(), wait(), wait(services.Effect.Poll.path));
+  await expect(wait()).rejects.toMatchObject(overloaded);
+  expect(watchBytesMax()).toBeLessThan(ample / 2);
+  await Promise.all(waits);
+  expect([warnings(), watchBytesMax()]).toEqual(["", ample]);
+});
+
+it("limits watch streams and sessions separately, and frees them with their connection", async () => {
+  const { cluster, node, server } = await setUp();
+  const connection = inProcessConnection(server);
+  onTestFinished(() => connection.destroy());
+  for (const [path, limit] of [
+    [services.Watch.Watch.path, 10],
+    [operateMethod.path, 5],
+  ] as const) {
+    const endings: unknown[] = [];
+    for (let count = 0; count <= limit; count++)
+      connection.call(path, undefined, { message: () => {}, ended: (ending) => endings.push(ending) });
+    await cluster.sleep(100);
+    expect(endings).toMatchObject([overloaded]);
+  }
+  connection.destroy();
+  await cluster.sleep(100);
+  expect(node.heap.usages.filter(({ bytes }) => bytes !== 0)).toEqual([]);
+});
+
+it("limits the held locks, but rejects neither a repeated acquisition nor a release", async () => {
+  const { node, warnings } = await setUp(4_000);
+  await grantLease(node, { id: "one", ttlMs: 60_000 }, Infinity);
+  const acquire = (name: string) => acquireLock(node, { name, lease: "one", by: "", value: "" }, 0);
+  for (const name of "abca") await acquire(name);
+  await expect(acquire("d")).rejects.toMatchObject(overloaded);
+  expect(warnings()).toContain("held locks");
+  await releaseLock(node, { name: "a", lease: "one", by: "" });
+  await expect(acquire("d")).resolves.toMatchObject({ ahead: 0 });
+});

@@ -1,0 +1,81 @@
+import { type Mutant, byTest } from "../mutant.ts";
+
+/** Mutants of the limits on memory and on health probes. */
+export const budgets: readonly Mutant[] = [
+  {
+    name: "watch-growth-unlimited",
+    rule: "R22",
+    breaks: "an established watch grows beyond the memory limit",
+    rewrites: [{ file: "packages/replica/src/watch/watch-budget.ts", from: "this.enforce();", to: "return;" }],
+    killer: byTest("packages/replica/src/watch/watch-budget.test.ts", "ends the largest watch"),
+  },
+  {
+    name: "new-watch-evicts-established",
+    rule: "R22",
+    breaks: "a new watch displaces an established one",
+    rewrites: [{ file: "packages/replica/src/watch/watch-budget.ts", from: 'usage.state !== "starting"', to: "true" }],
+    killer: byTest("packages/replica/src/watch/watch-budget.test.ts", "rejects a new watch"),
+  },
+  {
+    name: "watch-batches-unpaced",
+    rule: "R22",
+    breaks: "all watchers build their batches at once",
+    rewrites: [{ file: "packages/replica/src/watch/delivery-pacer.ts", from: "this.#bytes += bytes;", to: "" }],
+    killer: byTest("packages/replica/src/watch/watch-budget.test.ts", "separate event loop iterations"),
+  },
+  {
+    name: "waiting-calls-unlimited",
+    rule: "R28",
+    breaks: "any number of calls may wait",
+    rewrites: [
+      {
+        file: "packages/services/src/api/pipeline.ts",
+        from: "if (operation.blocks) release",
+        to: "if (false) release",
+      },
+    ],
+    killer: byTest("packages/services/src/api/heap-budget.test.ts", "warns of waiting calls"),
+  },
+  {
+    name: "held-locks-unlimited",
+    rule: "R28",
+    breaks: "one lease may hold any number of locks",
+    rewrites: [{ file: "packages/services/src/locks/lock.ts", from: "node.heap.checkLock(register);", to: "" }],
+    killer: byTest("packages/services/src/api/heap-budget.test.ts", "limits the held locks"),
+  },
+  {
+    name: "probes-not-shared",
+    rule: "R38",
+    breaks: "every survey makes every member probe every other",
+    rewrites: [
+      {
+        file: "packages/services/src/cluster/health/survey.ts",
+        from: "address, timeoutMs, ageMsMax)",
+        to: "address, timeoutMs, 0)",
+      },
+    ],
+    killer: byTest("packages/services/src/cluster/health/shared-probes.test.ts", "seven idle members"),
+  },
+  {
+    name: "probe-timeout-reused",
+    rule: "G6",
+    breaks: "a past timeout is reported as current silence",
+    rewrites: [
+      { file: "packages/services/src/cluster/health/shared-probes.ts", from: "result && { sentAtMs", to: "{ sentAtMs" },
+    ],
+    killer: byTest("packages/services/src/cluster/health/shared-probes.test.ts", "reuses neither a timeout"),
+  },
+  {
+    name: "assessment-timeout-fixed",
+    rule: "R31",
+    breaks: "the probes of a membership change time out on a slow network",
+    rewrites: [
+      {
+        file: "packages/services/src/cluster/health/change-assessor.ts",
+        from: "probePhases = 6",
+        to: "probePhases = 0",
+      },
+    ],
+    killer: byTest("packages/services/src/cluster/health/change-assessor.test.ts", "allows for the time to connect"),
+  },
+];
