@@ -53,9 +53,12 @@ export class RangeIndex<Value> {
 
   #updateMaxEnds(start: number): void {
     let maxEnd = start === 0 ? "" : this.#wide[start - 1]?.maxEnd;
-    for (const entry of this.#wide.slice(start)) {
+    for (let index = start; index < this.#wide.length; index++) {
+      const entry = this.#wide[index] as Entry<Value>;
       const { end } = entry.range;
       if (maxEnd !== undefined && (end === undefined || compareKeys(end, maxEnd) > 0)) maxEnd = end;
+      // The later entries depend only on this one. Visiting them would make closing many watches quadratic.
+      if (index > start && entry.maxEnd === maxEnd) return;
       entry.maxEnd = maxEnd;
     }
   }
