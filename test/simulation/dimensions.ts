@@ -71,7 +71,7 @@ export function randomReplicaConditions(seed: number): Readonly<Record<string, n
   return {
     ...(stream.chance(0.4) && { volatilePromiseBytes: stream.pick([0, 1000, 200]) }),
     ...(stream.chance(0.1) && { powerCuts: 0.02 }),
-    watchBytes: stream.fork("watch memory").pick([0, 0, 0, 0, 0, 0, 14_000, 28_000]),
+    watchBytes: stream.fork("watch bytes").pick([0, 0, 0, 0, 0, 0, 14_000, 28_000]),
   };
 }
 

@@ -73,7 +73,7 @@ const recoveryMsMax = 30_000;
 export function planOfSeed(seed: number): CompletePlan {
   const stream = streamOf(seed);
   // 14,000 bytes hold one watch of a few keys, and 28,000 bytes hold two.
-  const watchBytes = stream.fork("watch memory").pick([0, 0, 0, 0, 14_000, 28_000]);
+  const watchBytes = stream.fork("tight watch memory").pick([0, 0, 0, 0, 14_000, 28_000]);
   const plan = { ...votersOnlyPlanOf(seed), watchBytes, addressMistakes: stream.fork("addresses").chance(0.2) };
   const layout = seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan;
   const extreme = addExtremeConditions(layout, stream.fork("extremes"));
