@@ -5,7 +5,7 @@ import { withClient, withCluster } from "./support/cluster-fixture.ts";
 
 const env = { NODE_OPTIONS: "--import=data:text/javascript,process.constrainedMemory=()=>128*2**20" };
 
-it("a node with 128 MiB serves a watch of 35,000 keys, ends it when the prefix has doubled, and tells doctor", async () => {
+it("a node with 128 MiB serves a watch of 15,000 keys, ends it when the prefix outgrows it, and tells doctor", async () => {
   await withCluster({ names: ["n1"], flags: [], env }, async (cluster) => {
     const { grpcUrl } = cluster.node("n1").info;
     await withClient({ endpoints: [grpcUrl], timeoutMs: hangMs }, async (client) => {
@@ -16,10 +16,10 @@ it("a node with 128 MiB serves a watch of 35,000 keys, ends it when the prefix h
         };
         await Promise.all(Array.from({ length: 200 }, write));
       };
-      await fillTo(35_000);
+      await fillTo(15_000);
       const [large, small] = [client.follow({ prefix: "k/" }), client.follow({ prefix: "k/6999" })];
       await large.ready;
-      expect(large.size).toBe(35_000);
+      expect(large.size).toBe(15_000);
       await fillTo(70_000);
       expect(await large.closed).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
       await eventually(() => expect(small.size).toBe(11));

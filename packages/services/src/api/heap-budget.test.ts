@@ -38,7 +38,7 @@ it("warns of waiting calls before it rejects them, keeps a reserve for workers, 
   expect(warnings()).toContain("waiting calls use 80%");
   waits.push(wait(), wait(), wait(services.Effect.Poll.path));
   await expect(wait()).rejects.toMatchObject(overloaded);
-  expect(watchBytesMax()).toBeLessThan(ample / 2);
+  expect(watchBytesMax()).toBeLessThan(ample);
   await Promise.all(waits);
   expect([warnings(), watchBytesMax()]).toEqual(["", ample]);
 });

@@ -23,7 +23,10 @@ export interface StoredState {
 export const callBytes = 12_000;
 
 /** The shares of the budget. Watches yield to all other uses, down to their minimum, because they can be evicted. */
-const shares = { calls: 1 / 2, sessions: 1 / 4, locks: 1 / 4, watchesMax: 4 / 5, watchesMin: 1 / 5 };
+const shares = { calls: 1 / 2, sessions: 1 / 4, locks: 1 / 4, watchesMax: 4 / 5, watchesSmall: 1 / 4, watchesMin: 1 / 5 };
+
+/** The heap of an idle node. It is half of the smallest heap, where watches therefore get only `watchesSmall`. */
+const programBytes = 26_000_000;
 
 /** Divides the heap among the state that grows with clients and outlasts a request timeout. */
 export class HeapBudget {
@@ -47,7 +50,8 @@ export class HeapBudget {
   readonly watchBytesMax = (): number => {
     const others =
       this.#stored.leaseBytes() + this.#stored.heldLocks.bytes + this.calls.usage.bytes + this.sessions.usage.bytes;
-    return Math.max(shares.watchesMin * this.#bytesMax, shares.watchesMax * this.#bytesMax - others);
+    const spare = Math.max(shares.watchesSmall * this.#bytesMax, this.#bytesMax - programBytes);
+    return Math.max(shares.watchesMin * this.#bytesMax, Math.min(shares.watchesMax * this.#bytesMax, spare) - others);
   };
 
   /** Every use except watches, which the replica reports. */
