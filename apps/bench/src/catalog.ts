@@ -1,4 +1,5 @@
 import { actorSuite } from "./actors/suite.ts";
+import { growthSizes, growthSuite } from "./growth/suite.ts";
 import { changeSuite } from "./scenarios/change.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
 import { faultsSuite } from "./scenarios/faults.ts";
@@ -33,6 +34,7 @@ export function listSuites({
     idleSuite(100_000),
     ...[100_000, 1_000_000, 10_000_000].map(scaleSuite),
     ...[10_000, 1_000_000].map(changeSuite),
+    ...growthSizes.map(growthSuite),
   ];
   return [
     ...(hasGateway ? [gatewaySuite] : []),

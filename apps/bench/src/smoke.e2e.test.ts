@@ -8,6 +8,7 @@ import { buildStockClient, goRequirement, runStockLoad } from "./generators/stoc
 import { withTimestamp } from "./generators/timestamps.ts";
 import { totalBalance } from "./generators/transfer.ts";
 import { startWatchers } from "./generators/watchers.ts";
+import { growthSuite } from "./growth/suite.ts";
 import { readMachineFacts } from "./report/machine-facts.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
 import { historySuite, retryingSuite } from "./scenarios/instances.ts";
@@ -53,6 +54,15 @@ it.for([
     const { metrics, errors } = await deployment.measure(cell, run);
     expect(errors).toEqual({});
     expect(metrics[metric]).toBeGreaterThan(0);
+  }
+});
+
+it("every growth step runs with correct results", async () => {
+  const suite = growthSuite(200);
+  const deployment = await suite.deploy(contextFor("current"));
+  for (const cell of suite.cells) {
+    const { metrics } = await deployment.measure(cell, run);
+    expect(metrics[cell.step === "restart" ? "resumeMs" : "heapMiB"], cell.id).toBeGreaterThan(0);
   }
 });
 

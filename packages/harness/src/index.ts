@@ -33,3 +33,4 @@ export {
   runCommand,
   spawnProcess,
 } from "./process.ts";
+export { createMemoryProbe, type MemoryProbe, readDirectoryMiB } from "./resources.ts";

@@ -24,14 +24,14 @@ export function parseReplicationWork(text: string, system: StoreCluster["system"
 }
 
 /** The sum of a metric over all nodes and labels. Throws if no node reports it. */
-export async function scrapeMetricTotal(cluster: StoreCluster, metric: string): Promise<number> {
+export async function scrapeMetricTotal(cluster: Pick<StoreCluster, "nodes">, metric: string): Promise<number> {
   const text = await scrapeMetrics(cluster);
   if (!text.includes(`# TYPE ${metric} `)) throw new Error(`the nodes do not report ${metric}`);
   return sumSeries(text, `${metric}(?:\\{.*\\})?`);
 }
 
 /** The concatenated metrics of all nodes. */
-export async function scrapeMetrics({ nodes }: StoreCluster): Promise<string> {
+export async function scrapeMetrics({ nodes }: Pick<StoreCluster, "nodes">): Promise<string> {
   const pages = nodes.map(async ({ metricsUrl }) => {
     const response = await fetch(metricsUrl, { signal: AbortSignal.timeout(SCRAPE_MS) });
     if (!response.ok) throw new Error(`${metricsUrl} returned status ${response.status}`);

@@ -27,6 +27,11 @@ export function totalCpuSeconds(pids: readonly number[]): number {
   return sum(stats.flatMap((fields) => fields.slice(11, 15).map(Number))) / TICKS_PER_SECOND;
 }
 
+/** The bytes that these processes have sent to the disk. */
+export function totalWrittenBytes(pids: readonly number[]): number {
+  return sum(readWithChildren(pids, "io").map((counters) => Number(/^write_bytes: (\d+)/m.exec(counters)?.[1])));
+}
+
 /** Children count, because quorate runs transitions in child processes of the nodes. */
 function readWithChildren(pids: readonly number[], file: string): readonly string[] {
   const read = (path: string): string => readFileSync(`/proc/${path}`, "latin1");

@@ -1,4 +1,6 @@
 import { actorSuite } from "../actors/suite.ts";
+import { limitMiB } from "../growth/sized-cluster.ts";
+import { growthSizes, growthSuite } from "../growth/suite.ts";
 import { messageSuites } from "../scenarios/messages.ts";
 import { nearestRoundTripMs, regions } from "../scenarios/wide-area.ts";
 
@@ -45,6 +47,21 @@ const throughputOverEtcd = {
   "txn/2": 0.5,
 };
 
+/** A step is judged by those of these metrics that it reports. */
+const growthGoals = growthSizes
+  .flatMap((size) => growthSuite(size).cells)
+  .flatMap(({ id: cell, step }): Goal[] => [
+    { cell, variant: "whole", metric: "peakAnonymousMiB", max: limitMiB },
+    { cell, variant: "whole", metric: "afterReadyMs", max: 2_000 },
+    ...["nodeMicros", "resumeMs", ...(step === "idle" ? ["heapMiB"] : [])].map((metric) => ({
+      cell,
+      variant: "whole",
+      metric,
+      over: { variant: "tenth" },
+      max: 2,
+    })),
+  ]);
+
 /** The report shows the goals whose figures were measured. */
 export const goals: readonly Goal[] = [
   ...Object.entries(throughputOverEtcd).map(([cell, min]) => ({ cell, over: etcd, min })),
@@ -78,6 +95,7 @@ export const goals: readonly Goal[] = [
   { cell: "locks/handover", variant: "1000 waiters", metric: "handoverCpuMs", over: { variant: "50 waiters" }, max: 2 },
   { cell: "scale/10000000", variant: "large", over: { variant: "baseline" }, min: 0.8 },
   { cell: "scale/10000000", variant: "large", metric: "largestMiB", over: { variant: "baseline" }, max: 1.5 },
+  ...growthGoals,
   { cell: "members", variant: "9 members", over: { variant: "3 members" }, min: 0.3 },
   { cell: "witness", variant: "witness", over: { variant: "3 voters" }, min: 1 },
   { cell: "repair", metric: "catchUpMs", max: 10_000 },
