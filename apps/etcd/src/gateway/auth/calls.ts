@@ -19,11 +19,11 @@ export function authCalls(
   const hash = async (request: UserChangePasswordRequest, context: CallContext | undefined): Promise<string> => {
     await access.requireRoot(context);
     if (request.hashedPassword !== "") throw new EtcdError(3, "hashedPassword is not supported; send the password");
-    return await passwords.hash(request.password);
+    return await passwords.hash(request.password, context?.signal);
   };
   return {
     ...readCalls(replica, access),
-    async authenticate({ name, password }) {
+    async authenticate({ name, password }, context) {
       await replica.sync();
       const { store } = replica;
       // Clients that have a user name continue without a token after this error.
@@ -32,7 +32,7 @@ export function authCalls(
       const [user, token] = [store.auth.users.get(name), access.tokens.issue(store, name)];
       if (user?.noPassword)
         throw new EtcdError(2, "auth: authentication failed, password was given for no password user");
-      if (!(await passwords.verify(password, user?.passwordHash ?? ""))) throw etcdError("authFailed");
+      if (!(await passwords.verify(password, user?.passwordHash ?? "", context?.signal))) throw etcdError("authFailed");
       return { header: replica.header(), token };
     },
     authEnable: (_, context) => change({ tokenKey: newTokenKey() }, context),

@@ -1,54 +1,49 @@
 import { createHmac, randomBytes, scrypt } from "node:crypto";
-import { BoundedMap, Semaphore } from "@quorate/primitives";
+import { BoundedMap } from "@quorate/primitives";
 import { isSameSecret } from "../../log/secrets.ts";
-import { etcdError } from "../../wire/errors.ts";
+import { HashQueue } from "./hash-queue.ts";
 
 // A stored format: `scrypt1$SALT$KEY`. Other parameters need another name.
 const scheme = "scrypt1";
 const parameters = { N: 2 ** 15, r: 8, p: 1, maxmem: 64 * 2 ** 20 };
-const waitingMax = 64;
+const hmacBlockBytes = 64;
 const verifiedMax = 16_384;
 
 /** Hashes and verifies passwords in the thread pool. */
 export class Passwords {
-  /** One at a time, because an embedded node's disk writes need the other threads. */
-  readonly #turns = new Semaphore(1);
-  /** Pending and successful checks. Go clients authenticate for each stream, and a fleet reconnects all at once. */
-  readonly #checks = new BoundedMap<string, Promise<boolean>>(verifiedMax);
+  readonly #queue = new HashQueue();
+  /** Successful checks. Go clients authenticate for each stream, and a fleet reconnects all at once. */
+  readonly #verified = new BoundedMap<string, true>(verifiedMax);
   readonly #checkKey = randomBytes(32);
-  #waiting = 0;
 
-  hash(password: string): Promise<string> {
-    return this.#derive(password, randomBytes(16).toString("base64url"));
+  hash(password: string, signal?: AbortSignal): Promise<string> {
+    const salt = randomBytes(16).toString("base64url");
+    return this.#queue.run(salt, () => derive(password, salt), signal);
   }
 
   /** An empty hash matches no password, but takes as long, so that the time does not reveal which users exist. */
-  verify(password: string, hash: string): Promise<boolean> {
+  async verify(password: string, hash: string, signal?: AbortSignal): Promise<boolean> {
     const id = createHmac("sha256", this.#checkKey).update(`${hash}\n${password}`).digest("base64");
-    let check = this.#checks.get(id);
-    if (check === undefined) {
-      check = this.#derive(password, hash.split("$")[1] ?? "").then((derived) => isSameSecret(derived, hash));
-      this.#checks.set(id, check);
-      const forget = (): boolean => this.#checks.delete(id);
-      check.then((isValid) => isValid || forget(), forget);
-    }
-    return check;
-  }
-
-  async #derive(password: string, salt: string): Promise<string> {
-    if (this.#waiting >= waitingMax) throw etcdError("tooManyRequests");
-    this.#waiting++;
-    try {
-      const key = await this.#turns.run(() => deriveKey(password, salt));
-      return [scheme, salt, key.toString("base64url")].join("$");
-    } finally {
-      this.#waiting--;
-    }
+    const check = async (): Promise<string> => {
+      const derived = await derive(password, hash.split("$")[1] ?? "");
+      // The result is kept even if the caller has timed out, so that its retry succeeds.
+      if (isSameSecret(derived, hash)) this.#verified.set(id, true);
+      return derived;
+    };
+    return this.#verified.has(id) || isSameSecret(await this.#queue.run(id, check, signal), hash);
   }
 }
 
-function deriveKey(password: string, salt: string): Promise<Buffer> {
+function derive(password: string, salt: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    scrypt(password, salt, 32, parameters, (error, key) => (error ? reject(error) : resolve(key)));
+    scrypt(encodePassword(password), salt, 32, parameters, (error, key) =>
+      error ? reject(error) : resolve([scheme, salt, key.toString("base64url")].join("$")),
+    );
   });
+}
+
+/** scrypt pads a short password with zeros, so trailing NULs count only if a byte follows. 0xff never occurs in UTF-8. */
+function encodePassword(password: string): Buffer {
+  const bytes = Buffer.from(password);
+  return bytes.at(-1) === 0 && bytes.length <= hmacBlockBytes ? Buffer.concat([bytes, Buffer.of(0xff)]) : bytes;
 }
