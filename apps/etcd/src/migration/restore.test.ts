@@ -46,3 +46,16 @@ it.each([
     expect(origins).toEqual(restores.map(() => ({ checksum: "abc", revision: header.revision, isUnchanged: true })));
   },
 );
+
+it("does not take over a restore whose rounds take 6 s", async () => {
+  const cluster = new TestCluster();
+  // A write waits for the round in flight, and commits with the next one.
+  cluster.writeDelayMs = () => 12_000 - (performance.now() % 6_000);
+  const report = vi.fn<(message: string) => void>();
+  const restoreAt = (name: string) =>
+    restoreSnapshot(file, { client: cluster.createClient(name), namespace: "test", report, warn: report });
+  const first = restoreAt("a");
+  while (report.mock.calls.length === 0) await vi.advanceTimersByTimeAsync(1_000);
+  await settle(Promise.all([first, restoreAt("b")]));
+  expect(report.mock.calls).toEqual([[expect.stringContaining("restoring")]]);
+});

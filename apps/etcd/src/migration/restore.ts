@@ -24,8 +24,9 @@ const failedPrecondition = 9;
 const pollIntervalMs = 100;
 const attemptsMax = 5;
 const heartbeatIntervalMs = 1_000;
-/** A restore that shows neither progress nor a heartbeat for this long is replaced. */
+/** A restore that shows neither progress nor a heartbeat for this long, and for this many rounds, is replaced. */
 const stallMs = 5_000;
+const stallRounds = 8;
 
 const heartbeatKey = (namespace: string): string => `etcd/${namespace}/restore/heartbeat`;
 
@@ -60,8 +61,14 @@ async function waitForOtherRestore(
   patienceMs: number,
 ): Promise<void> {
   const { client, namespace, signal } = options;
+  const isRestoring = (): boolean => log.machine.migration?.startsWith(sourcePrefix) === true;
+  if (!isRestoring()) return;
+  // Progress and heartbeats are writes, which can be much slower than this process's reads.
+  const startedAt = timers.now();
+  await client.put(`etcd/${namespace}/restore/probe`, "", { signal });
+  const timeoutMs = Math.max(patienceMs, stallRounds * (timers.now() - startedAt));
   let [seen, changedAt] = ["", timers.now()];
-  while (log.machine.migration?.startsWith(sourcePrefix) && timers.now() - changedAt < patienceMs) {
+  while (isRestoring() && timers.now() - changedAt < timeoutMs) {
     await sleep(timers, pollIntervalMs);
     const heartbeat = await client.get(heartbeatKey(namespace), { signal });
     await log.sync();
