@@ -19,8 +19,8 @@ if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
 async function loadForNode(): Promise<unknown> {
   const { listenForSignals } = await import("./start/signals.ts");
   listenForSignals();
-  const { setYoungGenerationGrowth, configureHeapSize } = await import("./start/memory/heap.ts");
-  await configureHeapSize();
+  const { setYoungGenerationGrowth, configureHeap, nodeHeapProfile } = await import("./start/memory/heap.ts");
+  await configureHeap(nodeHeapProfile);
   setYoungGenerationGrowth(false);
   const { requireBundle } = await import("./load-bundle.ts");
   return requireBundle(`${import.meta.dirname}/cli/server.cjs`);

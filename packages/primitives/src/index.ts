@@ -2,6 +2,7 @@ export { backoffMs, withJitter } from "./backoff.ts";
 export { BoundedMap } from "./bounded-map.ts";
 export { type Timers, sleep, waitForCallback, withDeadline, withTimeout } from "./deadline.ts";
 export { createDeferred } from "./deferred.ts";
+export { durationMs } from "./duration.ts";
 export { brandError, messageOf, toError, unknownOutcomeAdvice } from "./errors.ts";
 export { escapeControls, escapeLines } from "./escape.ts";
 export { getOrInsert } from "./get-or-insert.ts";

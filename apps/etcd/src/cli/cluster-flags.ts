@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import { type Client, connect } from "@quorate/client";
+import { resolveToken } from "@quorate/node/internal";
 import { messageOf } from "@quorate/primitives";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { UsageError, parseBoolean } from "./flag-values.ts";
@@ -13,7 +13,7 @@ export interface ClusterFlags {
   readonly cert?: string;
   readonly key?: string;
   readonly insecureSkipTlsVerify?: boolean;
-  readonly token?: string;
+  readonly token?: string | undefined;
   readonly tokenFile?: string;
 }
 
@@ -39,7 +39,7 @@ export function addClusterFlags(command: Command): Command {
 }
 
 /** Creates a client, which connects on first use. Throws a {@link UsageError} if a flag or its file is invalid. */
-export function connectCluster(flags: ClusterFlags): Client {
+export async function connectCluster(flags: ClusterFlags): Promise<Client> {
   // An empty environment variable counts as unset.
   const [ca, cert, key] = [flags.cacert, flags.cert, flags.key].map((file) => file || undefined);
   const insecureSkipVerify = flags.insecureSkipTlsVerify;
@@ -49,17 +49,24 @@ export function connectCluster(flags: ClusterFlags): Client {
     .map((url) => url.trim());
   try {
     const discovery = flags.discovery && !/^(false|0)$/.test(process.env["QUORATE_DISCOVERY"] ?? "");
-    return connect({ endpoints, discovery, tls, token: readToken(flags)?.trim() });
+    return connect({ endpoints, discovery, tls, token: await readToken(flags, process.env) });
   } catch (error) {
     throw new UsageError(`invalid settings for the quorate cluster: ${messageOf(error)}`, { cause: error });
   }
 }
 
-export function readToken({ token, tokenFile }: ClusterFlags): string | undefined {
-  const read = (file: string | undefined): string | undefined => file && readFileSync(file === "-" ? 0 : file, "utf8");
-  return (
-    token ?? read(tokenFile) ?? (process.env["QUORATE_TOKEN"] || read(process.env["QUORATE_TOKEN_FILE"] || undefined))
-  );
+/** Reads the token for the quorate cluster, as the `quorate` command does. Throws a {@link UsageError}. */
+export async function readToken(flags: ClusterFlags, env: NodeJS.ProcessEnv): Promise<string | undefined> {
+  try {
+    // Deployments mount an empty secret until authentication is enabled.
+    return await resolveToken(
+      (name) => flags[name as "token" | "tokenFile"],
+      { env, stdin: process.stdin },
+      { allowsEmpty: true },
+    );
+  } catch (cause) {
+    throw new UsageError(messageOf(cause), { cause });
+  }
 }
 
 function parseNamespace(text: string): string {

@@ -1,6 +1,8 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { messageOf } from "@quorate/primitives";
-import { parse } from "yaml";
+import { parseAllDocuments } from "yaml";
+import { isSecuritySetting } from "./etcd-flags.ts";
 import { UsageError } from "./flag-values.ts";
 
 /** A value for a flag, and where it came from. */
@@ -8,7 +10,11 @@ export interface Setting {
   readonly name: string;
   readonly value: string;
   readonly origin: string;
+  /** Whether the file has a mapping under this name. */
+  readonly isSection?: boolean;
 }
+
+type Mapping = Readonly<Record<string, unknown>>;
 
 const sections = new Map<string, (key: string) => string>([
   ["client-transport-security", (key) => key.replace(/^allowed-/, "client-cert-$&").replace(/^crl-/, "client-$&")],
@@ -16,34 +22,83 @@ const sections = new Map<string, (key: string) => string>([
   ["socket-options", (key) => `socket-${key}`],
 ]);
 
-/** Reads etcd's YAML or JSON configuration file as flags. Throws a {@link UsageError}. */
+const integerKey = /(-bytes|-ops|-ttl|-cost|notify-interval)$/;
+// The schema keeps scalars as they are written, so a name such as 007 stays intact. A repeated key has its last value.
+const yamlOptions = { schema: "failsafe", customTags: ["null" as const], merge: true, uniqueKeys: false };
+
+/** Reads etcd's YAML or JSON configuration file as flags. Later ones take precedence. Throws a {@link UsageError}. */
 export function readConfigFile(file: string): readonly Setting[] {
   try {
-    // This schema keeps scalars as they are written, so a name such as 007 stays intact.
-    const options = { schema: "failsafe", customTags: ["null" as const], merge: true, logLevel: "error" as const };
-    return entriesOf(parse(readFileSync(file, "utf8"), options), "the file").flatMap(([key, value]) => {
-      const nameOf = sections.get(key);
-      if (nameOf === undefined) return { name: key, value: textOf(key, value), origin: `${key} in ${file}` };
-      return entriesOf(value, key).map(([inner, item]) => ({
-        name: nameOf(inner),
-        value: textOf(inner, item),
-        origin: `${key}.${inner} in ${file}`,
-      }));
-    });
+    const [first, ...others] = parseAllDocuments(decode(readFileSync(file)), { ...yamlOptions, logLevel: "error" });
+    if (first?.errors[0] !== undefined) throw first.errors[0];
+    if (others.some((document) => hasSecuritySetting(document.toJS())))
+      throw new Error('only the first YAML document is read, but a later one has security settings; remove the "---"');
+    const mapping = toMapping(first?.toJS(), "the file");
+    requireSameDataDirectory(mapping);
+    return entriesOf(mapping).flatMap(([key, value]) => settingsOf(key, value, file));
   } catch (cause) {
     throw new UsageError(`cannot read --config-file ${file}: ${messageOf(cause)}`, { cause });
   }
 }
 
-function entriesOf(value: unknown, name: string): readonly [string, unknown][] {
-  if (typeof value !== "object" || Array.isArray(value)) throw new Error(`${name} must be a mapping of settings`);
-  return Object.entries(value ?? {});
+function decode(bytes: Buffer): string {
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)];
+  return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
+}
+
+function settingsOf(name: string, value: unknown, file: string): readonly Setting[] {
+  const [nameOf, origin] = [sections.get(name), `${name} in ${file}`];
+  if (nameOf !== undefined) {
+    return entriesOf(toMapping(value, name)).map(([key, item]) => ({
+      name: nameOf(key),
+      value: textOf(key, item),
+      origin: `${name}.${key} in ${file}`,
+    }));
+  }
+  if (![value].flat().some(isMapping)) return [{ name, value: textOf(name, value), origin }];
+  if (hasSecuritySetting(value))
+    throw new Error(`${name} is an unknown section with security settings; correct or remove it`);
+  return [{ name, value: "{…}", origin, isSection: true }];
+}
+
+/** As in etcd, keys ignore case, and of several spellings the one that sorts last wins. */
+function entriesOf(mapping: Mapping): readonly (readonly [string, unknown])[] {
+  return Object.keys(mapping)
+    .toSorted()
+    .map((key) => [key.toLowerCase(), mapping[key]]);
+}
+
+function isMapping(value: unknown): value is Mapping {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function toMapping(value: unknown, name: string): Mapping {
+  if (isMapping(value)) return value;
+  if (!value) return {};
+  throw new Error(`${name} must be a mapping of settings`);
+}
+
+function hasSecuritySetting(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  return Object.entries(value).some(([key, item]) => isSecuritySetting(key.toLowerCase()) || hasSecuritySetting(item));
 }
 
 function textOf(key: string, value: unknown): string {
   if (Array.isArray(value)) return value.map((item) => textOf(key, item)).join();
   if (value === null) return "";
   if (typeof value !== "string") throw new Error(`${key} must be a value or a list, got a mapping`);
+  // Helm writes large integers as 1.073741824e+09.
+  const number = integerKey.test(key) && /\d/.test(value) ? Number(value.replaceAll("_", "")) : Number.NaN;
+  if (!Number.isInteger(number)) return value;
   // The file has durations in nanoseconds.
-  return key.endsWith("notify-interval") && /^\d+$/.test(value) ? `${value}ns` : value;
+  return key.endsWith("notify-interval") ? `${number}ns` : String(number);
+}
+
+/** Release 0.5.0 ignored keys with capital letters. Its members must not start with an empty directory. */
+function requireSameDataDirectory(mapping: Mapping): void {
+  const directoryOf = ({ name = null, "data-dir": directory = null }: Mapping): string =>
+    textOf("data-dir", directory) || `${textOf("name", name) || "default"}.etcd`;
+  const [former, current] = [directoryOf(mapping), directoryOf(Object.fromEntries(entriesOf(mapping)))];
+  if (existsSync(join(former, "node")) && !existsSync(join(current, "node")))
+    throw new Error(`it selects ${current}, but the member's data is in ${former}; add "data-dir: ${former}"`);
 }

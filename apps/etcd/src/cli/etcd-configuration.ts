@@ -37,6 +37,8 @@ export function selectsMember(args: readonly string[], environment: NodeJS.Proce
     return true;
   if (has("endpoints") || environment["QUORATE_ENDPOINTS"]) return false;
   if (environment["ETCD_CONFIG_FILE"]) return true;
+  // A gateway accepts neither Go's syntax for flags nor an advertised wildcard. Both are common in commands for etcd.
+  if (/^-[a-z]{2}|--advertise-client-urls[= ]\S*\/\/(0\.0\.0\.0|\[::\]):/.test(args.join(" "))) return true;
   // Release 0.4.0 ignored these variables, so they must not change the meaning of a gateway's flags.
   return args.length === 0 && ["DATA_DIR", "INITIAL_CLUSTER"].some((name) => environment[`ETCD_${name}`]);
 }
@@ -57,6 +59,8 @@ export async function readEtcdConfiguration(
   for (const setting of await mergeSources(options, args, environment, warn)) {
     const { name, value, origin } = setting;
     const [option, foreign] = [options.get(name), foreignFlags.get(name)];
+    if (setting.isSection && (option ?? foreign) !== undefined)
+      throw new UsageError(`${origin} must be a value or a list, got a mapping`);
     if (value === "" || foreign?.satisfied.includes(value)) continue;
     if (option !== undefined)
       values[option.attributeName()] = parseValue(setting, (text) => option.parseArg?.(text, undefined) ?? text);

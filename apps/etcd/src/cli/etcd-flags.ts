@@ -59,7 +59,7 @@ const groups: readonly (readonly [ForeignFlag["treatment"], reason: string, flag
   ["refuse", "list the members in --initial-cluster", "discovery discovery-srv discovery-srv-name"],
   ["refuse", "connect the clients to the members", "proxy=off"],
   ["refuse", "create a certificate with `quorate cert`, and pass --cert-file and --key-file", "auto-tls?=false"],
-  ["refuse", "--peer-auto-tls creates a new certificate at every start", "self-signed-cert-validity=1"],
+  ["warn", "--peer-auto-tls creates a new certificate at every start", "self-signed-cert-validity=1"],
   [
     "refuse",
     "use one --peer-cert-file that allows serverAuth and clientAuth",
@@ -85,7 +85,7 @@ export const foreignFlags: ReadonlyMap<string, ForeignFlag> = new Map(
 
 /** Whether ignoring a setting of this name could weaken security. It also matches names that etcd does not have. */
 export function isSecuritySetting(name: string): boolean {
-  // Ignoring this one leaves a check enabled.
-  if (name === "peer-skip-client-san-verification") return false;
+  // Ignoring the first leaves a check enabled. The second applies only to certificates that nobody verifies.
+  if (name === "peer-skip-client-san-verification" || name === "self-signed-cert-validity") return false;
   return /cert|tls|auth|cipher|crl|crypt|security|allowed|cors|whitelist|grpc-gateway|-san-|(key|ca)-file/.test(name);
 }

@@ -18,22 +18,13 @@ export function rejectIf(isInvalid: boolean, message: string): void {
 
 /** Accepts the spellings of Go and of YAML 1.1. */
 export function parseBoolean(text: string): boolean {
-  if (/^(true|t|1|yes|on)$/i.test(text)) return true;
-  if (/^(false|f|0|no|off)$/i.test(text)) return false;
+  if (/^(true|t|1|y|yes|on)$/i.test(text)) return true;
+  if (/^(false|f|0|n|no|off)$/i.test(text)) return false;
   throw new InvalidArgumentError("It must be true or false.");
 }
 
 export function parseList(text: string): readonly string[] {
   return text.split(",").flatMap((item) => item.trim() || []);
-}
-
-const unitsMs: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-
-/** Converts a duration such as `1h30m` to milliseconds. Returns NaN for other text. */
-export function durationMs(text: string): number {
-  const part = /(\d+(?:\.\d+)?)(ns|us|ms|s|m|h)/g;
-  if (text === "" || text.replaceAll(part, "") !== "") return Number.NaN;
-  return [...text.matchAll(part)].reduce((sum, [, count, unit = ""]) => sum + Number(count) * (unitsMs[unit] ?? 0), 0);
 }
 
 /** Parses a comma-separated list of URLs that have a port and no path. */

@@ -18,7 +18,9 @@ export async function isFormerGateway(args: readonly string[], environment: Node
   if (args.length > 0 || ETCD_WITNESS || securityVariablesOf(environment).length > 0) return false;
   if (hasMember(ETCD_DATA_DIR || `${ETCD_NAME || "default"}.etcd`)) return false;
   // A gateway can have replaced an etcd at this address, and its node may be down or still starting.
-  if (!ETCD_LISTEN_CLIENT_URLS || gatewayAddress.test(ETCD_LISTEN_CLIENT_URLS)) return true;
+  const hasGatewayAddress = !ETCD_LISTEN_CLIENT_URLS || gatewayAddress.test(ETCD_LISTEN_CLIENT_URLS);
+  // Release 0.4.0 could not run in a systemd unit that waits for a notification.
+  if (hasGatewayAddress && !environment["NOTIFY_SOCKET"]) return true;
   const socket = connect(defaultEndpoint);
   try {
     await once(socket, "connect", { signal: AbortSignal.timeout(timeoutMs) });

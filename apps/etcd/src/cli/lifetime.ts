@@ -1,7 +1,10 @@
+import { execFile } from "node:child_process";
 import { setMaxListeners } from "node:events";
-import { escapeLines } from "@quorate/primitives";
-import { type Logger, pino } from "pino";
+import { createLogger } from "@quorate/node/internal";
+import type { Logger } from "pino";
 import { type ServeFlags, logLevelOf } from "./serve-flags.ts";
+
+const notifyTimeoutMs = 10_000;
 
 /** The log of a server process, and the request to stop it: SIGTERM, SIGINT or a call of `stop`. */
 export class Lifetime {
@@ -15,10 +18,20 @@ export class Lifetime {
   constructor(flags: ServeFlags) {
     // A closed pipe or a full disk must not end the process.
     for (const output of [process.stdout, process.stderr]) output.on("error", () => undefined);
-    const options = { level: logLevelOf(flags), base: { name: flags.name }, timestamp: pino.stdTimeFunctions.isoTime };
-    this.log = pino(options, { write: (line: string) => void process.stderr.write(escapeLines(line)) });
+    this.log = createLogger(flags.name, logLevelOf(flags), "json", "name");
     setMaxListeners(0, this.signal);
     for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => this.stop());
+  }
+
+  /** Prints the line that scripts wait for, and notifies systemd, because most units for etcd have `Type=notify`. */
+  announceReady(details: string): void {
+    process.stdout.write(`quorate-etcd is ready ${details}\n`);
+    if (!process.env["NOTIFY_SOCKET"]) return;
+    // Node.js has no Unix datagram sockets. Only root's helper can send the message on behalf of this process.
+    if (process.getuid?.() !== 0) this.log.info("notifying systemd; a unit with Type=notify needs NotifyAccess=all");
+    execFile("systemd-notify", ["--ready"], { timeout: notifyTimeoutMs }, (error) => {
+      if (error) this.log.warn(`cannot notify systemd; set Type=exec in the unit: ${error.message}`);
+    });
   }
 
   readonly stop = (error?: Error): void => {

@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { selectsMember } from "./etcd-configuration.ts";
 import { foreignFlags, isSecuritySetting } from "./etcd-flags.ts";
 import { readMemberFlags } from "./member-flags.ts";
+import { forwardingUrlOf } from "./member-urls.ts";
 import { nodeSettingsOf } from "./node-settings.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
@@ -17,7 +18,7 @@ async function read(line: string, environment: NodeJS.ProcessEnv = {}) {
   return { flags, node: nodeSettingsOf(flags, warn), warnings: warnings.join("\n") };
 }
 
-function configFile(text: string): string {
+function configFile(text: string | Buffer): string {
   writeFileSync(join(folder, "etcd.yml"), text);
   return `--config-file=${join(folder, "etcd.yml")}`;
 }
@@ -30,6 +31,9 @@ it.each([
   [["--name=a"], { ETCD_DATA_DIR: "x" }, false],
   [[], { ETCD_NAME: "x" }, false],
   [["snapshot", "restore", "--data-dir=x"], {}, false],
+  [["-name", "a"], {}, true],
+  [["--advertise-client-urls", "http://0.0.0.0:1"], {}, true],
+  [["--advertise-client-urls=http://0.0.0.0:1"], { QUORATE_ENDPOINTS: "x" }, false],
   [["--help"], { ETCD_DATA_DIR: "x" }, false],
 ])("%j with %j runs a member: %s", (args, environment, expected) => {
   expect(selectsMember(args, environment)).toBe(expected);
@@ -93,7 +97,10 @@ it.each([
   ["name: [", "cannot read --config-file"],
   ["ETCD_NAME=a", "must be a mapping"],
   ["client-transport-security: { trusted: a }", "unknown security setting"],
-  ["client-transport-securty: { cert-file: a }", "got a mapping"],
+  ["client-transport-securty: { cert-file: a }", "unknown section with security settings"],
+  ["data-dir: { path: a }", "got a mapping"],
+  ["name: a\n---\nclient-transport-security: { cert-file: a }", "only the first YAML document"],
+  ["max-txn-ops: 1.5", "must be an integer"],
   ["peer-transport-security: { allowed-hostname: a }", "is not supported"],
   ["max-txn-ops: many", /max-txn-ops in .* "many"/],
 ])("rejects the file %s", async (text, cause) => {
@@ -108,7 +115,7 @@ it.each([
   ["--form", "--force-new-cluster"],
   ["--peer-trusted-ca-file=a", "requires an https:// URL"],
   ["--listen-peer-urls=https://localhost:1 --peer-auto-tls --peer-client-cert-auth", "require --peer-trusted-ca-file"],
-  ["--listen-peer-urls=http://0.0.0.0:1", "other members can reach"],
+  ["--initial-cluster=default=http://0.0.0.0:1,b=http://b.invalid:1", "other members can reach"],
   ["--initial-cluster=a=http://localhost:1", "must include default=http://localhost:2380"],
   ["--initial-cluster-state=old", "new, existing"],
   ["--initial-cluster-state=existing", "requires the other members"],
@@ -138,4 +145,66 @@ it("starts with the variables of an image and of Kubernetes services, whatever t
   const environment = Object.fromEntries(names.split(" ").map((name) => [`ETCD_${name}`, "1"]));
   for (const line of ["--name=a", configFile("name: a")])
     expect((await read(line, environment)).warnings).toMatch(/^ignoring ETCD_VERSION: .*$/);
+});
+
+it.each([
+  ["quota-backend-bytes: 1.073741824e+09", { quotaBackendBytes: 2 ** 30 }],
+  [
+    "max-txn-ops: 1_000\nmax-request-bytes: 0x1000\nname: 1e3",
+    { maxTxnOps: 1_000, maxRequestBytes: 4_096, name: "1e3" },
+  ],
+  ["name: a\nname: b", { name: "b" }],
+  ["name: a\n---\n", { name: "a" }],
+  ["name: a\n---\nname: b", { name: "a" }],
+  ["name: a\nlabels: { team: [{ b: c }] }", { name: "a" }],
+  ["name: a\nself-signed-cert-validity: 10", { name: "a" }],
+  ["Data-Dir: d\nname: a\nNAME: b", { dataDir: "d", name: "a" }],
+  ["Client-Transport-Security: { Client-Cert-Auth: y }", { clientCertAuth: true }],
+  ["# comment\rname: a\rdata-dir: d\r", { name: "a", dataDir: "d" }],
+  [Buffer.from("\uFEFFname: a", "utf16le"), { name: "a" }],
+])("reads the file %j as etcd does", async (text, expected) => {
+  expect((await read(configFile(text))).flags).toMatchObject(expected);
+});
+
+it("does not abandon the directory that release 0.5.0 used in place of a capitalized key", async () => {
+  const name = join(folder, "former");
+  mkdirSync(`${name}.etcd/node`, { recursive: true });
+  const text = `name: ${name}\nData-Dir: ${folder}/intended\n`;
+  await expect(read(configFile(text))).rejects.toThrow(`add "data-dir: ${name}.etcd"`);
+  expect((await read(configFile(`${text}data-dir: ${name}.etcd`))).flags.dataDir).toBe(`${name}.etcd`);
+});
+
+it.each([
+  "--listen-peer-urls=http://0.0.0.0:80",
+  "--listen-peer-urls=http://[::]:80",
+  "--initial-advertise-peer-urls=http://0.0.0.0:80 --initial-cluster=default=http://0.0.0.0:80",
+])("advertises a loopback address for %s", async (line) => {
+  expect((await read(line)).node).toMatchObject({ url: "http://127.0.0.1:80", initial: { others: [] } });
+});
+
+it("keeps the stored URL of a member that has peers, if its flags give only a wildcard", async () => {
+  const directory = join(folder, "stored");
+  mkdirSync(directory);
+  const stored = { address: "http://a.invalid:1", others: ["http://b.invalid:1"] };
+  writeFileSync(join(directory, "quorate-member.json"), JSON.stringify(stored));
+  expect((await read(`--data-dir=${directory} --listen-peer-urls=http://0.0.0.0:1`)).node.url).toBe(stored.address);
+});
+
+it("forwards writes to the peer's host if its client URL is a wildcard", () => {
+  expect(forwardingUrlOf(["http://localhost:1", "https://[::]:2"], "http://a.invalid:3")).toBe("https://a.invalid:2");
+});
+
+it.each(["n".repeat(100), "host:2380", "_", "节点"])(
+  "derives distinct node names from %s, on which the members agree",
+  async (stem) => {
+    const cluster = `--initial-cluster=${stem}1=http://localhost:1,${stem}2=http://localhost:2`;
+    const [first, second] = [await read(`--name=${stem}1 ${cluster}`), await read(`--name=${stem}2 ${cluster}`)];
+    expect(first.node.name).toMatch(/^[a-z\d][\w.-]{0,63}$/);
+    expect(second.node.initial?.others).toEqual([{ name: first.node.name, url: first.node.url }]);
+  },
+);
+
+it("treats an empty token file as no token", async () => {
+  writeFileSync(join(folder, "token"), "\n");
+  expect((await read(`--token-file=${folder}/token`)).node.token).toBeUndefined();
 });

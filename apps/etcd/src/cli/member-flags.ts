@@ -1,6 +1,8 @@
+import { durationMs } from "@quorate/primitives";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { readToken } from "./cluster-flags.ts";
 import { readEtcdConfiguration } from "./etcd-configuration.ts";
-import { durationMs, integerBetween, parseBoolean, parseList, parseUrls } from "./flag-values.ts";
+import { integerBetween, parseBoolean, parseList, parseUrls } from "./flag-values.ts";
 import { type ServeFlags, addServeFlags, isLoopback, quotaBytesMax, requestBytesMax } from "./serve-flags.ts";
 
 /** The flags of a member: a gateway with its own node. */
@@ -96,7 +98,7 @@ export async function readMemberFlags(
     if (url.startsWith("http:") && !isLoopback(url) && given.insecure !== true)
       warn(`${url} has no TLS; use it only on a trusted network`);
   }
-  return flags;
+  return { ...flags, token: await readToken(flags, environment) };
 }
 
 function parseFailoverTimeout(text: string): number {

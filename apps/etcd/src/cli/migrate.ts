@@ -41,7 +41,7 @@ export function migrateCommand(): Command {
 async function migrate(flags: MigrateFlags): Promise<void> {
   const { namespace, skipAuth: skipsAuth } = flags;
   const passwords = passwordsOf(flags);
-  const client = connectCluster(flags);
+  const client = await connectCluster(flags);
   let connection: Connection | undefined;
   try {
     if (skipsAuth) warn("users and roles are not copied; restrict access to the gateways with client certificates");

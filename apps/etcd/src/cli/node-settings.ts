@@ -1,29 +1,26 @@
-import { messageOf } from "@quorate/primitives";
 import { inspectDataDirectory } from "../member/data-directory.ts";
-import { type NodeSettings, type Peer, normalizePeerUrl, witnessZone } from "../member/settings.ts";
+import { type NodeSettings, type Peer, nodeNameOf, normalizePeerUrl, witnessZone } from "../member/settings.ts";
 import { parseTlsPolicy } from "../server/tls-policy.ts";
-import { readToken } from "./cluster-flags.ts";
-import { UsageError, parseList, rejectIf } from "./flag-values.ts";
+import { rejectIf } from "./flag-values.ts";
 import type { MemberFlags } from "./member-flags.ts";
-import { isLoopback, logLevelOf } from "./serve-flags.ts";
-
-const defaultUrl = "http://localhost:2380";
+import { advertisedUrlOf, defaultPeerUrl, externalUrlOf, initialPeersOf } from "./member-urls.ts";
+import { isLoopback, isWildcard, logLevelOf } from "./serve-flags.ts";
 
 /** Derives the settings of a member's node. Throws if the flags conflict, or the data directory is etcd's. */
 export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => void): NodeSettings {
-  const { name, namespace, zone, listenPeerUrls = [defaultUrl], witness: isWitness = false } = flags;
+  const { namespace, zone, listenPeerUrls = [defaultPeerUrl], witness: isWitness = false } = flags;
   const { directory, hasStore, hasCluster } = inspectDataDirectory(flags.dataDir);
-  rejectIf(
-    !/^[a-z\d][\w.-]{0,63}$/i.test(name),
-    `--name must be 1 to 64 letters, digits, ".", "_" or "-", starting with a letter or digit, got "${name}"`,
-  );
+  const name = nodeNameOf(flags.name);
+  if (name !== flags.name) warn(`--name is not a valid node name, so the quorate command shows this member as ${name}`);
   rejectIf(
     zone !== undefined && isWitness !== (zone === witnessZone),
     `--zone must be "${witnessZone}" on the witness and on no other member, got "${zone}"`,
   );
-  const peers = parseList(flags.initialCluster ?? "").map(parsePeer);
+  const peers = initialPeersOf(flags);
   const url = advertisedUrlOf(flags);
   const listenUrl = listenPeerUrls.find((each) => normalizePeerUrl(each) === url) ?? externalUrlOf(flags);
+  if (isWildcard(listenUrl) && isLoopback(url))
+    warn(`advertising ${url}; set --initial-advertise-peer-urls before you add a member on another host`);
   if (listenPeerUrls.length > 1) warn(`a member has one peer URL; listening only on ${listenUrl}`);
   if (flags.trustedCaFile !== undefined && flags.peerTrustedCaFile === undefined && !isLoopback(listenUrl))
     warn(`clients need a certificate, but any caller of ${listenUrl} can act as a peer; set --peer-trusted-ca-file`);
@@ -41,33 +38,10 @@ export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => vo
     zone,
     initial: hasCluster || restartsAlone ? undefined : initialClusterOf(flags, url, peers),
     tls: peerTlsOf(flags, listenUrl),
-    token: tokenOf(flags),
+    token: flags.token,
     failoverTimeoutMs: flags.failoverTimeout,
     logLevel: logLevelOf(flags),
   };
-}
-
-/** The URL at which the other members reach this one. Throws a {@link UsageError} if there is none. */
-export function advertisedUrlOf(flags: MemberFlags): string {
-  const listed = parseList(flags.initialCluster ?? "")
-    .map(parsePeer)
-    .find(({ name }) => name === flags.name);
-  const given = flags.initialAdvertisePeerUrls ?? listed?.url ?? externalUrlOf(flags);
-  const url = normalizePeerUrl(given);
-  if (url !== undefined) return url;
-  throw new UsageError(`--initial-advertise-peer-urls must be one URL that other members can reach, got ${given}`);
-}
-
-function externalUrlOf({ listenPeerUrls = [] }: MemberFlags): string {
-  return listenPeerUrls.find((url) => !isLoopback(url)) ?? listenPeerUrls[0] ?? defaultUrl;
-}
-
-/** `etcdctl member add` prints other unstarted members without a name. */
-function parsePeer(text: string): Peer {
-  const [, name = "", given = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];
-  const url = normalizePeerUrl(given);
-  if (url === undefined) throw new UsageError(`--initial-cluster must list NAME=http(s)://HOST:PORT, got "${text}"`);
-  return { name, url };
 }
 
 function initialClusterOf(flags: MemberFlags, url: string, peers: readonly Peer[]): NodeSettings["initial"] {
@@ -75,7 +49,7 @@ function initialClusterOf(flags: MemberFlags, url: string, peers: readonly Peer[
   const others = peers.filter((peer) => peer.url !== url);
   const isUnique = (field: keyof Peer): boolean => new Set(peers.map((peer) => peer[field])).size === peers.length;
   rejectIf(
-    peers.length > 0 && !peers.some((peer) => peer.name === name && peer.url === url),
+    peers.length > 0 && !peers.some((peer) => peer.name === nodeNameOf(name) && peer.url === url),
     `--initial-cluster must include ${name}=${url} (--name and --initial-advertise-peer-urls), got ${initialCluster}`,
   );
   rejectIf(
@@ -141,12 +115,4 @@ function peerAdmissionOf(flags: MemberFlags): NonNullable<NodeSettings["tls"]>["
     peerSkipClientSanVerification: skips,
   } = flags;
   return { crlFile, clientCrlFile, clientCaFile, ...(skips !== undefined && { addressCheck: skips ? "off" : "all" }) };
-}
-
-function tokenOf(flags: MemberFlags): string | undefined {
-  try {
-    return readToken(flags)?.trim();
-  } catch (cause) {
-    throw new UsageError(`cannot read --token-file: ${messageOf(cause)}`, { cause });
-  }
 }

@@ -1,8 +1,13 @@
 // @isolated: replaces modules
+import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { runProgram } from "./program.ts";
 import { type ServeFlags, compactionOf } from "./serve-flags.ts";
 
+vi.mock("@quorate/node/internal", async (original) => ({
+  ...(await original<object>()),
+  createLogger: () => pino(process.stderr),
+}));
 vi.mock("../gateway/gateway.ts", () => ({ openGateway: () => Promise.reject(new Error("the flags were accepted")) }));
 vi.mock("../server/listener.ts", () => ({
   Listener: class {

@@ -1,4 +1,5 @@
 import { TlsError } from "@quorate/client/tls";
+import { flushLog } from "@quorate/node/internal";
 import { escapeLines, messageOf } from "@quorate/primitives";
 import { StartRefusal } from "../member/settings.ts";
 import { selectsMember } from "./etcd-configuration.ts";
@@ -14,6 +15,8 @@ export async function runProgram(args: readonly string[]): Promise<number> {
     await (await import("./run-member.ts")).runMember(args);
     return 0;
   } catch (error) {
+    // The error must be the last output.
+    await flushLog();
     process.stderr.write(escapeLines(`error: ${messageOf(error)}\n`));
     return [UsageError, TlsError, StartRefusal].some((type) => error instanceof type) ? 2 : 1;
   }

@@ -87,7 +87,7 @@ function checkSettings({ name = "default", initialCluster, initialAdvertisePeerU
 async function restoreIntoCluster(path: string, flags: RestoreFlags): Promise<void> {
   const { endpoints, namespace } = flags;
   if (!endpoints) throw new UsageError("set --data-dir to restore a new member, or --endpoints for a running cluster");
-  const client = connectCluster(flags);
+  const client = await connectCluster(flags);
   try {
     const file = await verifySnapshot(path);
     await checkCluster(client);

@@ -1,3 +1,4 @@
+import { limitWorkerMemory, processMemoryBytes } from "@quorate/node/memory";
 import { toError } from "@quorate/primitives";
 import { NodeThread } from "../member/node-thread.ts";
 import type { NodeLog } from "../member/open-node.ts";
@@ -6,7 +7,8 @@ import { discardStaged, readStagedSettings } from "../snapshot/staging.ts";
 import { rejectIf } from "./flag-values.ts";
 import { Lifetime } from "./lifetime.ts";
 import { type MemberFlags, readMemberFlags } from "./member-flags.ts";
-import { advertisedUrlOf, nodeSettingsOf } from "./node-settings.ts";
+import { advertisedUrlOf, forwardingUrlOf } from "./member-urls.ts";
+import { nodeSettingsOf } from "./node-settings.ts";
 import { memberCertificateFilesOf } from "./serve-flags.ts";
 
 /** Runs a member until SIGTERM, SIGINT or its removal. Rejects if it cannot start or continue. */
@@ -22,8 +24,8 @@ export async function runMember(args: readonly string[]): Promise<void> {
   const settings = nodeSettingsOf(flags, warn);
   // The staged settings are deleted after the load, so later starts depend on the flags alone.
   rejectIf(
-    settings.name !== given.name || settings.url !== advertisedUrlOf(given),
-    `the snapshot was restored for another member; start with --name ${settings.name} --initial-advertise-peer-urls ${settings.url}`,
+    flags.name !== given.name || settings.url !== advertisedUrlOf(given),
+    `the snapshot was restored for another member; start with --name ${flags.name} --initial-advertise-peer-urls ${settings.url}`,
   );
   const lifetime = new Lifetime(flags);
   for (const warning of warnings) lifetime.log.warn(warning);
@@ -38,17 +40,26 @@ export async function runMember(args: readonly string[]): Promise<void> {
 async function runVoter(flags: MemberFlags, settings: NodeSettings, lifetime: Lifetime): Promise<void> {
   const { runGateway } = await import("./serve.ts");
   const { restoreAtStart } = await import("../migration/first-start.ts");
-  const [{ dataDir, name: nodeName, namespace }, { signal, log }] = [flags, lifetime];
+  const { divideMemory } = await import("./memory-budget.ts");
+  const [{ dataDir, name: nodeName, namespace }, { signal, log }] = [settings, lifetime];
+  const budget = divideMemory(processMemoryBytes(), "member");
+  limitWorkerMemory(budget.nodeBytes);
   const quotaBytes = flags.quotaBackendBytes || undefined;
   let thread: NodeThread | undefined;
   // The node starts only after the gateway has its certificates and ports, so that a mistake there changes nothing.
-  await runGateway(flags, memberCertificateFilesOf(flags), lifetime, async () => {
+  await runGateway(flags, memberCertificateFilesOf(flags), budget, lifetime, async () => {
     const node = (thread = new NodeThread(settings, nodeLogOf(lifetime), lifetime.stop));
     const memberId = await Promise.race([node.ready, lifetime.stopped.then(() => undefined)]);
     signal.throwIfAborted();
     const { client, membership } = node;
     await restoreAtStart({ dataDir, nodeName, client, namespace, quotaBytes, signal, log });
-    return { client, membership, memberId, nodeMetrics: () => node.metrics() };
+    return {
+      client,
+      membership,
+      memberId,
+      nodeMetrics: () => node.metrics(),
+      forwardingUrlOf: (urls) => forwardingUrlOf(urls, settings.url),
+    };
   }).catch((error: unknown) => lifetime.stop(toError(error)));
   lifetime.stop(await thread?.close());
   if (lifetime.failure !== undefined) throw lifetime.failure;
@@ -64,7 +75,7 @@ async function runWitness(flags: MemberFlags, settings: NodeSettings, lifetime: 
     {
       onReady({ url }) {
         discardStaged(flags.dataDir).catch((error: unknown) => lifetime.log.warn(toError(error).message));
-        process.stdout.write(`quorate-etcd is ready as a witness at ${url}\n`);
+        lifetime.announceReady(`as a witness at ${url}`);
       },
       onRemoved: lifetime.stop,
     },

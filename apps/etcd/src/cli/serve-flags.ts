@@ -2,11 +2,12 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { lacksUsage } from "@quorate/client/tls";
+import { durationMs } from "@quorate/primitives";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Compaction, Loss } from "../gateway/api.ts";
 import type { CertificateFiles } from "../server/certificates.ts";
 import { type ClusterFlags, addClusterFlags } from "./cluster-flags.ts";
-import { UsageError, durationMs, integerBetween, parseBoolean, parseList, parseUrls, rejectIf } from "./flag-values.ts";
+import { UsageError, integerBetween, parseBoolean, parseList, parseUrls, rejectIf } from "./flag-values.ts";
 
 /** The flags of a gateway. */
 export interface ServeFlags extends ClusterFlags {
@@ -103,7 +104,7 @@ function addTuningFlags(command: Command): Command {
   return command
     .option(
       "--quota-backend-bytes <bytes>",
-      "quota, up to 4 GiB (default, or if 0: 2 GiB)",
+      "quota, up to 4 GiB (default, or if 0: 2 GiB, or what fits in memory)",
       integerBetween(0, quotaBytesMax),
     )
     .option(
@@ -142,6 +143,10 @@ export function isLoopback(url: string): boolean {
   return loopbackHost.test(new URL(url).hostname);
 }
 
+export function isWildcard(url: string): boolean {
+  return ["0.0.0.0", "[::]"].includes(URL.parse(url)?.hostname ?? "");
+}
+
 function parseInterval(text: string): number {
   const intervalMs = durationMs(text);
   // As in etcd, zero selects the default.
@@ -170,8 +175,7 @@ export function ignoredVariablesOf(environment: NodeJS.ProcessEnv): readonly str
 /** Throws a {@link UsageError} unless others can connect to the advertised URLs. */
 export function checkAdvertisedUrls({ listenClientUrls, advertiseClientUrls }: ServeFlags): void {
   for (const url of advertiseClientUrls ?? listenClientUrls) {
-    const { hostname: host, port } = new URL(url);
-    if (host === "0.0.0.0" || host === "[::]" || (port === "0" && advertiseClientUrls !== undefined)) {
+    if (isWildcard(url) || (new URL(url).port === "0" && advertiseClientUrls !== undefined)) {
       throw new UsageError(`cannot advertise ${url}; set --advertise-client-urls to an address that others can reach`);
     }
   }

@@ -1,7 +1,8 @@
 import { getHeapStatistics } from "node:v8";
-import { BoundedMap, messageOf } from "@quorate/primitives";
+import { MetricRegistry, encodeGatewayReport } from "@quorate/node/internal";
+import { ampleMemoryBytes, checkHeapSettings, collectUnusedBuffers, processMemoryBytes } from "@quorate/node/memory";
 import type { Logger } from "pino";
-import { Counter, Registry, collectDefaultMetrics } from "prom-client";
+import { collectDefaultMetrics } from "prom-client";
 import type { Gateway, GatewayOptions } from "../gateway/api.ts";
 import { openGateway } from "../gateway/gateway.ts";
 import { RecoveryRefusal } from "../gateway/recovery.ts";
@@ -12,7 +13,10 @@ import { PeerTunnels } from "../server/peers.ts";
 import { Server } from "../server/server.ts";
 import { parseTlsPolicy } from "../server/tls-policy.ts";
 import { connectCluster } from "./cluster-flags.ts";
+import { gatewayHeapProfile } from "./heap.ts";
 import { Lifetime } from "./lifetime.ts";
+import { type MemoryBudget, divideMemory, findMemoryShortage } from "./memory-budget.ts";
+import { TaskFailures, findResourceProblems } from "./problems.ts";
 import {
   type GatewayCertificateFiles,
   type ServeFlags,
@@ -20,41 +24,49 @@ import {
   checkAdvertisedUrls,
   compactionOf,
   ignoredVariablesOf,
-  isLoopback,
 } from "./serve-flags.ts";
 
 /** Slightly longer than the timeout of a request. */
 const shutdownGraceMs = 8_000;
-const warningIntervalMs = 5_000;
 
 /** The cluster behind a gateway. */
 interface Backend extends Pick<GatewayOptions, "client" | "membership" | "memberId"> {
   readonly nodeMetrics?: () => Promise<string>;
+  /** Selects the URL to which other gateways forward writes. By default, it is the first client URL. */
+  readonly forwardingUrlOf?: (clientUrls: readonly string[]) => string;
 }
 
 /** Runs a standalone gateway until SIGTERM or SIGINT. Rejects if it cannot start or continue. */
 export async function serve(flags: ServeFlags): Promise<void> {
   const [ignored, files] = [ignoredVariablesOf(process.env), certificateFilesOf(flags)];
-  const [client, lifetime] = [connectCluster(flags), new Lifetime(flags)];
+  checkAdvertisedUrls(flags);
+  const budget = divideMemory(processMemoryBytes(), "standalone");
+  const [client, lifetime] = [await connectCluster(flags), new Lifetime(flags)];
   if (ignored.length > 0)
     lifetime.log.warn(
       `ignoring ${ignored.join(", ")}; use flags instead of ETCD_* variables, or pass --data-dir to run a member`,
     );
   lifetime.log.info({ endpoints: client.endpoints }, "running as a standalone gateway");
-  await runGateway(flags, files, lifetime, () => Promise.resolve({ client })).finally(() => client.close());
+  await runGateway(flags, files, budget, lifetime, () => Promise.resolve({ client })).finally(() => client.close());
 }
 
 /** Listens, opens the backend, and serves until the lifetime ends. */
 export async function runGateway(
   flags: ServeFlags,
   files: GatewayCertificateFiles,
+  budget: MemoryBudget,
   lifetime: Lifetime,
   openBackend: () => Promise<Backend>,
 ): Promise<void> {
   const { namespace, maxRequestBytes } = flags;
   const { log, signal } = lifetime;
-  checkAdvertisedUrls(flags);
-  const [settings, tlsPolicy, registry] = [gatewaySettingsOf(flags), parseTlsPolicy(flags), new Registry()];
+  const [settings, tlsPolicy, registry] = [
+    gatewaySettingsOf(flags, budget),
+    parseTlsPolicy(flags),
+    new MetricRegistry(),
+  ];
+  const failures = new TaskFailures(log, registry);
+  watchMemory(budget, log);
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 100 });
   const plaintextUrl = flags.listenClientUrls.find((url) => url.startsWith("http:"));
   if (files.server.cert !== undefined && plaintextUrl !== undefined)
@@ -63,7 +75,7 @@ export async function runGateway(
   let gateway: Gateway | undefined;
   const tls = { certificates: loadCertificates(files.server, log), tlsPolicy, trustsCommonNames: flags.clientCertAuth };
   const nodeMetrics = async (): Promise<string> => (await backend?.nodeMetrics?.()) ?? "";
-  const server = new Server({ ...tls, maxRequestBytes, registry, nodeMetrics, log });
+  const server = new Server({ ...tls, maxRequestBytes, registry, nodeMetrics, log, limits: budget });
   const peers = new PeerTunnels(loadCertificates(files.peer, log), plaintextUrl === undefined, tlsPolicy);
   try {
     const urls = await listenInOrder(server.clients, flags.listenClientUrls);
@@ -75,21 +87,24 @@ export async function runGateway(
       ...settings,
       ...backend,
       clientUrls,
-      // etcd's configurations often list a loopback URL first. The ID of a standalone gateway depends on its first.
-      peerUrl: (backend.membership && clientUrls.find((url) => !isLoopback(url))) ?? (clientUrls[0] as string),
+      peerUrl: backend.forwardingUrlOf?.(clientUrls) ?? (clientUrls[0] as string),
       transport: peers.send,
       isCongested: () => server.buffers.isCongested,
       isBuildingResponse: () => server.isBuildingResponse,
-      onError: createErrorReporter(log, registry),
+      onError: (task, error) => failures.record(task, error),
+      async report() {
+        const problems = [...(await findResourceProblems(gateway, budget)), ...failures.problems];
+        return encodeGatewayReport({ name: flags.name, wallMs: Date.now(), problems });
+      },
       onAlarm: (cause) =>
         cause === undefined ? log.info("alarm NOSPACE cleared") : log.warn(`alarm NOSPACE raised: ${cause}`),
       onRecovery: (message) => log.warn(message),
       onFatal: lifetime.stop,
       signal,
     });
-    checkHeapLimit(gateway.metrics.quotaBytes, log);
+    checkQuota(budget, gateway.metrics.quotaBytes, log);
     server.serve(gateway);
-    process.stdout.write(`quorate-etcd is ready at ${urls.join(",")}\n`);
+    lifetime.announceReady(`at ${urls.join(",")}`);
     await lifetime.stopped;
     log.info("shutting down");
   } catch (error) {
@@ -102,7 +117,7 @@ export async function runGateway(
   if (lifetime.failure !== undefined) throw lifetime.failure;
 }
 
-function gatewaySettingsOf(flags: ServeFlags) {
+function gatewaySettingsOf(flags: ServeFlags, budget: MemoryBudget) {
   const { name, namespace, maxRequestBytes, maxTxnOps, authTokenTtl } = flags;
   return {
     name,
@@ -112,6 +127,8 @@ function gatewaySettingsOf(flags: ServeFlags) {
     acceptedLosses: flags.unsafeAcceptLoss,
     leavesOnStop: flags.leaveOnStop,
     quotaBytes: flags.quotaBackendBytes || undefined,
+    capacityBytes: budget.capacityBytes,
+    queuedBytes: budget.queuedBytes,
     compaction: compactionOf(flags),
     progressIntervalMs: flags.watchProgressNotifyInterval ?? flags.experimentalWatchProgressNotifyInterval,
     tokenTtlMs: authTokenTtl ? authTokenTtl * 1_000 : undefined,
@@ -124,25 +141,19 @@ async function listenInOrder(listener: Listener, urls: readonly string[]): Promi
   return bound;
 }
 
-function checkHeapLimit(quotaBytes: number, log: Logger): void {
-  if (getHeapStatistics().heap_size_limit >= quotaBytes) return;
-  const setting = `NODE_OPTIONS=--max-old-space-size=${Math.ceil(quotaBytes / 2 ** 20)}`;
-  log.warn(`the quota exceeds the heap limit; lower --quota-backend-bytes, or add memory and set ${setting}`);
+/** Schedules garbage collection if memory is small, and warns if it is too small. */
+function watchMemory(budget: MemoryBudget, log: Logger): void {
+  if (budget.totalBytes < ampleMemoryBytes) collectUnusedBuffers(budget.totalBytes / 2);
+  for (const warning of [checkHeapSettings(gatewayHeapProfile), findMemoryShortage(budget, 0)])
+    if (warning !== undefined) log.warn(warning);
 }
 
-/** Counts every failure but logs only some, because tasks are retried several times a second. */
-function createErrorReporter(log: Logger, registry: Registry): GatewayOptions["onError"] {
-  const failures = new Counter({
-    name: "quorate_etcd_background_failures_total",
-    help: "Failed attempts of background tasks.",
-    labelNames: ["task"],
-    registers: [registry],
-  });
-  const quietUntil = new BoundedMap<string, number>(64);
-  return (task, error) => {
-    failures.inc({ task });
-    if (performance.now() < (quietUntil.get(task) ?? 0)) return;
-    quietUntil.set(task, performance.now() + warningIntervalMs);
-    log.warn({ task }, messageOf(error));
-  };
+function checkQuota({ capacityBytes }: MemoryBudget, quotaBytes: number, log: Logger): void {
+  log.info({ quotaBytes }, "loaded the namespace");
+  if (capacityBytes < quotaBytes) {
+    log.warn(`the quota does not fit in memory; add memory, or set --quota-backend-bytes to at most ${capacityBytes}`);
+  } else if (getHeapStatistics().heap_size_limit < quotaBytes) {
+    const setting = `NODE_OPTIONS=--max-old-space-size=${Math.ceil(quotaBytes / 2 ** 20)}`;
+    log.warn(`the quota exceeds the heap limit; lower --quota-backend-bytes, or set ${setting}`);
+  }
 }

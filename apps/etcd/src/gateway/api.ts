@@ -55,10 +55,16 @@ export interface GatewayOptions {
   readonly acceptedLosses?: readonly Loss[] | undefined;
   /** Cancels opening, which otherwise waits until the cluster is available. */
   readonly signal?: AbortSignal | undefined;
-  /** Defaults to 2 GiB. */
+  /** The data that fits in memory. */
+  readonly capacityBytes?: number | undefined;
+  /** Defaults to 2 GiB, or to `capacityBytes` if that is less. */
   readonly quotaBytes?: number | undefined;
   /** The limit of a write, and the size of a watch fragment. Defaults to 1.5 MiB. */
   readonly maxRequestBytes?: number | undefined;
+  /** Limits the writes that wait for the log. */
+  readonly queuedBytes?: number | undefined;
+  /** Returns the encoded report for `quorate doctor`, which is stored with each registration. */
+  readonly report?: (() => Promise<Uint8Array>) | undefined;
   /** Defaults to 128. */
   readonly maxTxnOps?: number | undefined;
   /** By default, history is limited by its size. */

@@ -33,6 +33,7 @@ interface Registration {
 export class Members {
   readonly membership: Membership | undefined;
   readonly #client: GatewayOptions["client"];
+  readonly #report: GatewayOptions["report"];
   readonly #prefix: string;
   readonly #key: string;
   readonly #self: Member;
@@ -50,6 +51,7 @@ export class Members {
     this.#timeoutMs = options.timeoutMs ?? 7_000;
     this.membership = membership;
     this.#client = client;
+    this.#report = options.report;
     this.#leavesOnStop = leavesOnStop;
     this.#self = { id: memberId ?? idOf(peerUrl), name, peerUrls: [peerUrl], clientUrls, isLearner: false };
     this.#own = { id: this.#self.id, url: peerUrl, processHash: idOf(processId) };
@@ -81,18 +83,22 @@ export class Members {
   /** The members, as last read. */
   get known(): readonly Member[] {
     const listed = new Map([this.#self, ...this.#others].map((gateway) => [gateway.id, gateway]));
-    for (const node of this.#nodes) listed.set(node.id, { ...node, clientUrls: listed.get(node.id)?.clientUrls ?? [] });
+    for (const node of this.#nodes) {
+      // A node has a shortened name if its member's name is not a valid node name.
+      const { name = node.name, clientUrls = [] } = listed.get(node.id) ?? {};
+      listed.set(node.id, { ...node, name, clientUrls });
+    }
     return [...listed.values()].toSorted((a, b) => Number(a.id - b.id));
   }
 
   /** Writes even if the key exists, so that an idle gateway notices full disks. */
   async register(signal: AbortSignal | undefined): Promise<void> {
     const options = { signal, ...(this.#leavesOnStop && { ttlMs: registrationTtlMs }) };
-    await this.#client.put(
-      this.#key,
-      codec.encode({ header: { revision: formatMax, memberId: this.#own.processHash }, members: [this.#self] }),
-      options,
-    );
+    const list = codec.encode({
+      header: { revision: formatMax, memberId: this.#own.processHash },
+      members: [this.#self],
+    });
+    await this.#client.put(this.#key, this.#report ? Buffer.concat([await this.#report(), list]) : list, options);
     await this.#refresh(signal);
   }
 

@@ -70,6 +70,7 @@ async function tryOpen(options: GatewayOptions, observer: Observer): Promise<Sto
     createMachine: () => new Store(),
     isUrgent: isLeaseRenewal,
     timeoutMs,
+    queuedBytes: options.queuedBytes,
     signal,
     sizes,
   });

@@ -14,6 +14,8 @@ export type StoreLog = ReplicatedLog<Store, Result>;
 /** The log has no terms, and Patroni rejects a term that goes back. */
 export const raftTerm = 2;
 const unavailable = 14;
+/** Deletions are exempt from the quota, so a full namespace can exceed it slightly. */
+const quotaExcessRatio = 1.05;
 
 /** This gateway's replica of the store, with etcd's headers and errors. */
 export class Replica {
@@ -28,7 +30,7 @@ export class Replica {
 
   constructor(log: StoreLog, options: GatewayOptions) {
     this.#log = log;
-    this.quotaBytes = options.quotaBytes ?? defaultQuotaBytes;
+    this.quotaBytes = options.quotaBytes ?? defaultQuotaOf(log.machine, options);
     this.maxRequestBytes = options.maxRequestBytes ?? 1.5 * 2 ** 20;
     this.memberId = options.memberId ?? idOf(options.peerUrl);
     this.#clusterId = idOf(`${log.machine.clusterId}/${options.namespace}`);
@@ -81,6 +83,15 @@ export class Replica {
     if (error instanceof LogError) this.observeFailure(error.cause);
     return throwEtcdError(error);
   };
+}
+
+/** A namespace that already exceeds the capacity, as after an upgrade or a restore, stays writable. */
+function defaultQuotaOf(store: Store, { capacityBytes = defaultQuotaBytes, compaction }: GatewayOptions): number {
+  // Only the default compaction gives up history to make room.
+  const neededBytes = store.sizeBytes - (compaction === undefined ? store.historyBytes : 0);
+  return neededBytes > capacityBytes * quotaExcessRatio
+    ? defaultQuotaBytes
+    : Math.min(capacityBytes, defaultQuotaBytes);
 }
 
 /** Converts the error of a direct call to the cluster. */

@@ -61,6 +61,8 @@ export interface LogOptions<Machine> {
   readonly onError: (task: "follow" | "forward" | "checkpoint", error: unknown) => void;
   /** The timeout of `submit` and `sync`. */
   readonly timeoutMs: number;
+  /** Limits the commands that wait for an entry. Defaults to 256 MiB. */
+  readonly queuedBytes?: number | undefined;
   /** Cancels opening. */
   readonly signal?: AbortSignal | undefined;
   readonly sizes?: LogSizes | undefined;

@@ -4,7 +4,7 @@ import { toLogError } from "./storage.ts";
 import { timers } from "./timing.ts";
 
 const queuedCommandsMax = 65_536;
-const queuedBytesMax = 256 * 2 ** 20;
+const defaultQueuedBytes = 256 * 2 ** 20;
 const forwardedBatchesMax = 256;
 
 /** A batch that is in none of the applied entries (E2). */
@@ -35,6 +35,7 @@ export class Lane<Result> {
   readonly #idPrefix: string;
   readonly #timeoutMs: number;
   readonly #entryBytes: number;
+  readonly #bytesMax: number;
   /** This gateway's unanswered commands in order, with the proposal of those that have one. */
   readonly #submissions = new Map<Submission<Result>, Proposal | undefined>();
   readonly #forwarded = new Map<string, ForwardedProposal>();
@@ -42,7 +43,8 @@ export class Lane<Result> {
   #bytes = 0;
   #batches = 0;
 
-  constructor(idPrefix: string, timeoutMs: number, entryBytes: number) {
+  constructor(idPrefix: string, timeoutMs: number, entryBytes: number, bytesMax: number = defaultQueuedBytes) {
+    this.#bytesMax = bytesMax;
     this.#idPrefix = idPrefix;
     this.#timeoutMs = timeoutMs;
     this.#entryBytes = entryBytes;
@@ -58,7 +60,7 @@ export class Lane<Result> {
 
   submit(command: Uint8Array): Promise<Result> {
     return new Promise((resolve, reject) => {
-      if (this.#submissions.size >= queuedCommandsMax || this.#bytes + command.length > queuedBytesMax) {
+      if (this.#submissions.size >= queuedCommandsMax || this.#bytes >= this.#bytesMax) {
         this.failedCommands++;
         throw new LogError("overloaded", "not-applied", "too many writes are waiting for the log");
       }
@@ -178,9 +180,9 @@ export class Proposals<Result> {
   readonly ordinary: Lane<Result>;
   readonly #lanes: readonly Lane<Result>[];
 
-  constructor(gatewayId: string, timeoutMs: number, entryBytes: number) {
+  constructor(gatewayId: string, timeoutMs: number, entryBytes: number, queuedBytes?: number) {
     this.urgent = new Lane(`${gatewayId}u`, timeoutMs, entryBytes);
-    this.ordinary = new Lane(gatewayId, timeoutMs, entryBytes);
+    this.ordinary = new Lane(gatewayId, timeoutMs, entryBytes, queuedBytes);
     this.#lanes = [this.urgent, this.ordinary];
   }
 

@@ -58,7 +58,12 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     this.#options = options;
     const self = (this.#self = { id: randomId(), url });
     const storage = new Storage(client, prefix, sizes, this.#closing.signal);
-    const proposals = (this.#proposals = new Proposals<Result>(self.id, timeoutMs, sizes.segmentBytes));
+    const proposals = (this.#proposals = new Proposals<Result>(
+      self.id,
+      timeoutMs,
+      sizes.segmentBytes,
+      options.queuedBytes,
+    ));
     const recent = { entries: sizes.ringSize, bytes: 6 * sizes.segmentBytes };
     const state = (this.#state = new LocalState<Machine, Result>(createMachine(), recent, {
       isLocal: (batchId) => proposals.isOwn(batchId),

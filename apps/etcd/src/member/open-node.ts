@@ -114,7 +114,7 @@ async function findVoters(context: NodeContext, others: readonly Peer[]): Promis
     const answers = await Promise.allSettled(urls.map((url) => client.status(url, { signal: context.signal })));
     if (answers.some((answer) => answer.status === "fulfilled" && answer.value.stage === "member")) {
       await requireListed(client, context);
-      // The list no longer matters, because the node only has to learn of its cluster.
+      // The cluster has already formed and will send its configuration, so the witness need not be filtered out.
       return others;
     }
     const zones = answers.map((answer) => {
@@ -145,8 +145,8 @@ function waitForAdmission(context: NodeContext, urls: readonly string[]): Promis
     if (seat?.hasJoined && seat.node?.name !== name) throw lostDataRefusal(settings);
     // The node itself checks that it has that member's store.
     if (seat?.hasJoined) return isWitness ? "witness" : "voter";
-    const obstacle = findObstacle(cluster, settings);
-    if (obstacle !== undefined) throw new Error(`${obstacle}; waiting for \`etcdctl member remove\``);
+    const conflict = findJoinConflict(cluster, settings);
+    if (conflict !== undefined) throw new Error(`${conflict}; waiting for \`etcdctl member remove\``);
     if (seat === undefined) await requireFormed(client, urls, signal);
     if (isWitness) return "witness";
     return seat?.admission?.isLearner === true || !hasRoomForVoter(cluster) ? "standby" : "voter";
@@ -175,7 +175,7 @@ function isAdmitted({ seats, revision }: RosterView, { url, initial }: NodeSetti
   return seats.some(({ peerUrl }) => peerUrl === url) || (initial?.state === "new" && revision === undefined);
 }
 
-function findObstacle({ members }: Members, { name, isWitness }: NodeSettings): string | undefined {
+function findJoinConflict({ members }: Members, { name, isWitness }: NodeSettings): string | undefined {
   if (members.some((member) => member.name === name)) return `another member is named ${name}`;
   if (!isWitness) return undefined;
   if (members.some(({ role }) => role === "witness")) return "the cluster already has a witness";

@@ -7,7 +7,7 @@ export interface Admission {
   readonly id: string;
   readonly peerUrl: string;
   readonly isLearner: boolean;
-  /** Set once the node has joined. The admission then only keeps its ID, which survives a new URL or store. */
+  /** The node's name, set once it has joined. From then on, the admission only maps that name to the member's ID. */
   readonly name?: string;
   /** The name of the node that runs as this learner, by which it finds its admission from a new URL. */
   readonly learnerName?: string;

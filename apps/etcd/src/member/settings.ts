@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import type { OpenOptions } from "@quorate/node";
 
 /** Identifies the witness of a new cluster. A node reports its role only once it is a member, but its zone from the start. */
@@ -34,6 +35,13 @@ export interface NodeSettings extends Peer {
 
 /** A member cannot start until the operator intervenes. The process exits with code 2. */
 export class StartRefusal extends Error {}
+
+/** Derives a valid node name from a member's name, which can be any text. The result is stored, so it must not change. */
+export function nodeNameOf(name: string): string {
+  if (/^[a-z\d][\w.-]{0,63}$/i.test(name)) return name;
+  const stem = name.replaceAll(/[^\w.-]+/g, "-").replace(/^[_.-]+/, "");
+  return `${stem.slice(0, 51) || "member"}-${hash("sha256", name).slice(0, 12)}`;
+}
 
 /** Returns the spelling under which a peer URL is stored, or undefined if the URL is invalid. */
 export function normalizePeerUrl(text: string): string | undefined {

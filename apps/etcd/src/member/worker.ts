@@ -1,5 +1,6 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { Entry } from "@quorate/client";
+import { ampleMemoryBytes, collectUnusedBuffers, processMemoryBytes } from "@quorate/node/memory";
 import { createMembership } from "./membership.ts";
 import type { NodeLog } from "./open-node.ts";
 import { runNode } from "./run-node.ts";
@@ -38,6 +39,9 @@ port.on("message", (message: ToNode) => {
     (error: unknown) => send({ kind: "result", id, error: cloneError(error) }),
   );
 });
+
+// Each of the two threads may keep half of the garbage.
+if (processMemoryBytes() < ampleMemoryBytes) collectUnusedBuffers(processMemoryBytes() / 2);
 
 await runNode(
   { settings: workerData as NodeSettings, log, signal: stopping.signal },

@@ -1,4 +1,5 @@
-import { Counter, Histogram, type Registry, exponentialBuckets } from "prom-client";
+import type { MetricRegistry } from "@quorate/node/internal";
+import { Histogram, exponentialBuckets } from "prom-client";
 import type { Rpc } from "./rpcs.ts";
 
 const codeNames = `OK Canceled Unknown InvalidArgument DeadlineExceeded NotFound AlreadyExists PermissionDenied
@@ -22,11 +23,9 @@ export interface MethodMetrics {
 /** The metrics of calls, including those of the JSON API, under etcd's names. */
 export class CallMetrics {
   readonly #methods = new Map<Rpc, MethodMetrics>();
-  readonly #registry: Registry;
   readonly #durations: Histogram;
 
-  constructor(registry: Registry) {
-    this.#registry = registry;
+  constructor(registry: MetricRegistry) {
     this.#durations = new Histogram({
       name: "grpc_server_handling_seconds",
       help: "The duration of unary calls.",
@@ -34,21 +33,27 @@ export class CallMetrics {
       buckets: exponentialBuckets(0.001, 2, 14),
       registers: [registry],
     });
-    this.#register("grpc_server_started_total", "Started calls.", labelNames, (counter, { labels, started }) =>
-      counter.inc(labels, started),
+    const methods = () => [...this.#methods.values()];
+    const total = (field: "receivedBytes" | "sentBytes") => () => methods().reduce((sum, each) => sum + each[field], 0);
+    const started = () => methods().map((each) => [each.labels, each.started] as const);
+    const completed = () =>
+      methods().flatMap(({ labels, handled }) =>
+        handled.map((count, code) => [{ grpc_code: codeNames[code] ?? "Unknown", ...labels }, count] as const),
+      );
+    registry.addScrapedCounter("grpc_server_started_total", "Started calls.", started, labelNames);
+    registry.addScrapedCounter("grpc_server_handled_total", "Completed calls.", completed, [
+      "grpc_code",
+      ...labelNames,
+    ]);
+    registry.addScrapedCounter(
+      "etcd_network_client_grpc_received_bytes_total",
+      "The size of requests.",
+      total("receivedBytes"),
     );
-    this.#register(
-      "grpc_server_handled_total",
-      "Completed calls.",
-      ["grpc_code", ...labelNames],
-      (counter, { labels, handled }) =>
-        handled.forEach((count, code) => counter.inc({ grpc_code: codeNames[code] ?? "Unknown", ...labels }, count)),
-    );
-    this.#register("etcd_network_client_grpc_received_bytes_total", "The size of requests.", [], (counter, method) =>
-      counter.inc(method.receivedBytes),
-    );
-    this.#register("etcd_network_client_grpc_sent_bytes_total", "The size of responses.", [], (counter, method) =>
-      counter.inc(method.sentBytes),
+    registry.addScrapedCounter(
+      "etcd_network_client_grpc_sent_bytes_total",
+      "The size of responses.",
+      total("sentBytes"),
     );
   }
 
@@ -62,18 +67,5 @@ export class CallMetrics {
     const metrics = { labels, durations, handled: codeNames.map(() => 0), started: 0, receivedBytes: 0, sentBytes: 0 };
     this.#methods.set(rpc, metrics);
     return metrics;
-  }
-
-  #register(
-    name: string,
-    help: string,
-    labels: readonly string[],
-    add: (counter: Counter, method: MethodMetrics) => void,
-  ): void {
-    const collect = (): void => {
-      counter.reset();
-      for (const method of this.#methods.values()) add(counter, method);
-    };
-    const counter = new Counter({ name, help, labelNames: labels, registers: [this.#registry], collect });
   }
 }

@@ -1,5 +1,6 @@
+import type { MetricRegistry } from "@quorate/node/internal";
 import { withTimeout } from "@quorate/primitives";
-import { Counter, Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
 import type { Gateway, GatewayMetrics } from "../gateway/api.ts";
 import { timers } from "../log/timing.ts";
 
@@ -31,18 +32,11 @@ const [nodeSyncs, etcdSyncs] = ["quorate_disk_batch_fsync_duration_seconds", "et
 const nodeTimeoutMs = 2_000;
 
 /** Registers the metrics of the gateway's state, under etcd's names where it has an equivalent. */
-export function observeGateway(registry: Registry, gateway: Gateway): void {
+export function observeGateway(registry: MetricRegistry, gateway: Gateway): void {
   for (const [name, field, help] of gauges) {
-    const collect = (): void => gauge.set(Number(field === "hasLeader" ? gateway.hasLeader : gateway.metrics[field]));
-    const gauge = new Gauge({ name, help, registers: [registry], collect });
+    registry.addGauge(name, help, () => Number(field === "hasLeader" ? gateway.hasLeader : gateway.metrics[field]));
   }
-  for (const [name, field, help] of counters) {
-    const collect = (): void => {
-      counter.reset();
-      counter.inc(gateway.metrics[field]);
-    };
-    const counter = new Counter({ name, help, registers: [registry], collect });
-  }
+  for (const [name, field, help] of counters) registry.addScrapedCounter(name, help, () => gateway.metrics[field]);
 }
 
 /** Returns the Prometheus text of the node in this process. */

@@ -6,7 +6,7 @@ import { networkInterfaces } from "node:os";
 import { buffer, text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { pino } from "pino";
-import { Registry } from "prom-client";
+import { MetricRegistry } from "@quorate/node/internal";
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Calls, Gateway, HealthCheck } from "../gateway/api.ts";
@@ -64,7 +64,7 @@ async function start(limits?: CallLimits) {
   const server = new Server({
     certificates: () => ({}),
     maxRequestBytes: 1_024,
-    registry: new Registry(),
+    registry: new MetricRegistry(),
     log,
     limits,
     nodeMetrics: async () => "process_open_fds 9\nquorate_disk_batch_fsync_duration_seconds_count 7\n",

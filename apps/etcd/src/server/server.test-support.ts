@@ -1,5 +1,5 @@
 import { pino } from "pino";
-import { Registry } from "prom-client";
+import { MetricRegistry } from "@quorate/node/internal";
 import { onTestFinished } from "vitest";
 import type { Gateway } from "../gateway/api.ts";
 import { type CertificateFiles, loadCertificates } from "./certificates.ts";
@@ -13,7 +13,7 @@ export async function serveForTest(
 ): Promise<string> {
   const log = pino({ level: "silent" });
   const certificates = files ? loadCertificates(files, log) : () => ({});
-  const server = new Server({ certificates, maxRequestBytes: 1_024, registry: new Registry(), log, ...options });
+  const server = new Server({ certificates, maxRequestBytes: 1_024, registry: new MetricRegistry(), log, ...options });
   onTestFinished(() => server.close(0));
   server.serve(gateway);
   return await server.clients.listen(`${files ? "https" : "http"}://127.0.0.1:0`);

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
+import type { MetricRegistry } from "@quorate/node/internal";
 import { withTimeout } from "@quorate/primitives";
 import type { Logger } from "pino";
-import type { Registry } from "prom-client";
 import type { Gateway } from "../gateway/api.ts";
 import { timers } from "../log/timing.ts";
 import { EtcdError } from "../wire/errors.ts";
@@ -26,7 +26,7 @@ export interface ServerOptions {
   /** Whether the common name of a client's certificate identifies a user, as with etcd's `--client-cert-auth`. */
   readonly trustsCommonNames?: boolean | undefined;
   readonly maxRequestBytes: number;
-  readonly registry: Registry;
+  readonly registry: MetricRegistry;
   readonly nodeMetrics?: NodeMetrics | undefined;
   readonly log: Logger;
   readonly limits?: CallLimits | undefined;

@@ -58,7 +58,7 @@ function commit({ state: { auth }, write }: Context, edits: readonly Edit[]): vo
     sizeOfAccount(user ?? role) - sizeOfAccount(user ? auth.users.get(user.name) : role && auth.roles.get(role.name));
   requireRoom(edits.reduce((sum, edit) => sum + growthOf(edit), auth.sizeBytes));
   const revision = auth.revision + 1;
-  // The last record keeps the revision after a sweep has dropped the others.
+  // Every change also writes the settings record, which preserves the auth revision after a sweep drops deleted accounts.
   for (const edit of [...edits, { settings: auth.settings }]) write({ auth: { revision, ...edit } });
 }
 

@@ -15,14 +15,22 @@ let stderr: LogWriter | undefined;
  * Creates a logger on stderr; stdout is reserved for the ready line. A full or closed stderr neither blocks nor ends
  * the process.
  */
-export function createLogger(name: string, level: LogLevel, format: LogFormat): ProcessLogger {
+export function createLogger(
+  name: string,
+  level: LogLevel,
+  format: LogFormat,
+  nameField: string = "node",
+): ProcessLogger {
   const lines = (stderr ??= openStderr((lost) =>
     log.warn(`dropped ${lost} log lines because stderr was not writable`),
   ));
   const target: DestinationStream = {
     write: (line) => lines.write(escapeLines(format === "json" ? line : formatConsoleLine(line))),
   };
-  const log = pino({ level, base: { node: name }, timestamp: () => `,"time":"${new Date().toISOString()}"` }, target);
+  const log = pino(
+    { level, base: { [nameField]: name }, timestamp: () => `,"time":"${new Date().toISOString()}"` },
+    target,
+  );
   return log;
 }
 

@@ -1,9 +1,24 @@
 import { totalmem } from "node:os";
 import { dirname, join } from "node:path";
+import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
 import { tryReadFile } from "./try.ts";
 
-/** The memory that this process may use: its lowest cgroup limit, or else the machine's memory. */
+const workerLimitKey = "quorate.workerMemoryBytes";
+
+/** The memory from which a node derives its budgets: that of the process, or the share of its worker thread. */
 export function memoryLimitBytes(): number {
+  return (
+    (isMainThread ? undefined : (getEnvironmentData(workerLimitKey) as number | undefined)) ?? processMemoryBytes()
+  );
+}
+
+/** Sets the {@link memoryLimitBytes} of the worker threads that start after this call. */
+export function limitWorkerMemory(bytes: number): void {
+  setEnvironmentData(workerLimitKey, bytes);
+}
+
+/** The memory that this process may use: its lowest cgroup limit, or else the machine's memory. */
+export function processMemoryBytes(): number {
   const limit = process.constrainedMemory();
   // Without a limit, systems report 0 or more than the total.
   return Math.min(limit > 0 ? limit : totalmem(), totalmem(), cgroupMemoryLimit("/"));

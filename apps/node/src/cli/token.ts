@@ -25,15 +25,18 @@ export function tokenOptions(): readonly Option[] {
 export async function resolveToken(
   flag: (name: string) => string | undefined,
   { env, stdin }: Pick<Shell, "env" | "stdin">,
+  { allowsEmpty = false }: { readonly allowsEmpty?: boolean } = {},
 ): Promise<string | undefined> {
   const [token, file] = [flag("token"), flag("tokenFile")];
   if (token !== undefined && file !== undefined)
     throw new InvalidInput("--token and --token-file cannot be used together", "pass only one of them");
-  if (token !== undefined) return validateToken(token, "--token");
-  if (file !== undefined) return validateToken(await readToken(file, stdin), file);
+  const validate = (text: string, source: string) =>
+    allowsEmpty && text.trim() === "" ? undefined : validateToken(text, source);
+  if (token !== undefined) return validate(token, "--token");
+  if (file !== undefined) return validate(await readToken(file, stdin), file);
   const [given, path] = [env["QUORATE_TOKEN"], env["QUORATE_TOKEN_FILE"]];
-  if (given !== undefined && given !== "") return validateToken(given, "QUORATE_TOKEN");
-  return path === undefined || path === "" ? undefined : validateToken(await readToken(path, stdin), path);
+  if (given !== undefined && given !== "") return validate(given, "QUORATE_TOKEN");
+  return path === undefined || path === "" ? undefined : validate(await readToken(path, stdin), path);
 }
 
 async function readToken(file: string, stdin: Shell["stdin"]): Promise<string> {

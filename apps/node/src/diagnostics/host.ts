@@ -6,7 +6,7 @@ import { messageOf, withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { fileDescriptorLimit } from "../net/descriptors.ts";
 import { minimumMemoryBytes } from "../base/memory-budget.ts";
-import { memoryLimitBytes } from "../base/memory-limit.ts";
+import { processMemoryBytes } from "../base/memory-limit.ts";
 import { tryOrUndefined, tryReadFile } from "../base/try.ts";
 
 /** Makes concurrent callers share one measurement. */
@@ -63,7 +63,7 @@ function describeHost({ directory, valueBytesMax, hasMachines }: ResourceSetting
     filesOpen: tryOrUndefined(() => readdirSync("/proc/self/fd").length) ?? 0,
     filesMax: Number.isFinite(filesMax) ? filesMax : 0,
     memoryBytes: anonymousMemoryBytes(),
-    memoryBytesMax: memoryLimitBytes(),
+    memoryBytesMax: processMemoryBytes(),
     memoryBytesNeeded: minimumMemoryBytes(valueBytesMax, hasMachines),
   };
 }

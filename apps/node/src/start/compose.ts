@@ -39,6 +39,7 @@ import { createRequestDecoder } from "../http/proxied-requests.ts";
 import { allRoutes } from "../http/routes/all.ts";
 import { announceDeparture } from "./standby/depart.ts";
 import { ShutdownController } from "./shutdown-controller.ts";
+import { memoryLimitBytes } from "../base/memory-limit.ts";
 import type { Host } from "./host.ts";
 import { listDamagedStores } from "./recovery/recovery.ts";
 import { needsSandbox, nodeMemoryBudget, byteBudgets, connectionLimits, transportLimits } from "./settings/limits.ts";
@@ -152,7 +153,7 @@ function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" 
     requestTimeoutMs,
     reconfigTimeoutMs,
     valueBytesMax,
-    ttlBytesMax: Math.floor(getHeapStatistics().heap_size_limit / 2),
+    ttlBytesMax: Math.floor(Math.min(getHeapStatistics().heap_size_limit, memoryLimitBytes()) / 2),
     version: packageVersion(),
     random: systemRandom,
     budgets: byteBudgets(nodeMemoryBudget(options)),

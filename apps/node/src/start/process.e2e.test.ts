@@ -97,7 +97,7 @@ describe("a single-node cluster", () => {
       startNamedNode("n2", ["--form"], { NODE_OPTIONS: "--max-semi-space-size=8" }),
     ];
     await Promise.all([wide.ready(), chosen.ready()]);
-    expect(await readCommandLine(wide)).toContain(" --max-semi-space-size=32 --no-allocation-site-pretenuring ");
+    expect(await readCommandLine(wide)).toContain(" --max-semi-space-size=32 ");
     expect(await readCommandLine(chosen)).not.toContain("--max-semi-space-size");
   });
 

@@ -8,6 +8,7 @@ describe("durations", () => {
     ["5s", 5_000],
     ["1.5m", 90_000],
     ["1h", 3_600_000],
+    ["1h30m", 5_400_000],
     [" 10s ", 10_000],
     ["0.5s", 500],
   ])("parses %s as %d milliseconds", (text, expected) => {
@@ -28,7 +29,7 @@ describe("durations", () => {
     "0.1ms",
     "999h",
     "NaNs",
-    "1s2s",
+    "1h30",
     "5constructor",
   ])("rejects %j with an error that quotes the value", (text) => {
     expect(() => parseDurationMs(text)).toThrow(UnitError);

@@ -1,3 +1,4 @@
+import { durationMs as toMilliseconds } from "@quorate/primitives";
 import { brandError } from "@quorate/protos/calls";
 
 /** An invalid duration or size. The message contains the value and the accepted format. */
@@ -12,18 +13,17 @@ export class UnitError extends Error {
   }
 }
 
-const MILLISECONDS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 const BYTES: Readonly<Record<string, number>> = { "": 1, B: 1, KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 };
 
 /** The maximum delay of a Node.js timer, about 24.8 days, and therefore the maximum duration. */
 const DURATION_MAX_MS = 2 ** 31 - 1;
 
-/** Parses `250ms`, `10s`, `1.5m` or `1h` into whole milliseconds, at least 1. Throws {@link UnitError}. */
+/** Parses `250ms`, `10s`, `1.5m` or `1h30m` into whole milliseconds, at least 1. Throws {@link UnitError}. */
 export function parseDurationMs(text: string): number {
-  const scaled = parseWithUnit(text, MILLISECONDS);
-  if (scaled === undefined || scaled < 1 || scaled > DURATION_MAX_MS) {
+  const scaled = Math.round(toMilliseconds(text.trim()));
+  if (Number.isNaN(scaled) || scaled < 1 || scaled > DURATION_MAX_MS) {
     // An option may have a lower maximum of its own, so this one is named only when it is the cause.
-    const limit = scaled !== undefined && scaled > DURATION_MAX_MS ? "; the maximum is 596h" : "";
+    const limit = scaled > DURATION_MAX_MS ? "; the maximum is 596h" : "";
     throw new UnitError(
       `"${text}" is not a duration: use a positive number with a unit (ms, s, m, h), such as 30s${limit}`,
     );
@@ -33,8 +33,9 @@ export function parseDurationMs(text: string): number {
 
 /** Parses `512`, `64KiB` or `1MiB` into bytes, at least 1. Throws {@link UnitError}. */
 export function parseSizeBytes(text: string): number {
-  const scaled = parseWithUnit(text, BYTES);
-  if (scaled === undefined || scaled < 1 || !Number.isSafeInteger(scaled)) {
+  const [, digits, unit = ""] = /^(\d{1,15}(?:\.\d{1,6})?)(B|[KMG]iB)?$/.exec(text.trim()) ?? [];
+  const scaled = Math.round(Number(digits) * (BYTES[unit] ?? 1));
+  if (scaled < 1 || !Number.isSafeInteger(scaled)) {
     throw new UnitError(`"${text}" is not a size: use a number and a unit (B, KiB, MiB, GiB), such as 64KiB or 1MiB`);
   }
   return scaled;
@@ -56,12 +57,4 @@ export function formatSizeBytes(sizeBytes: number): string {
     if (sizeBytes >= factor && sizeBytes % factor === 0) return `${sizeBytes / factor}${unit}`;
   }
   return `${sizeBytes}B`;
-}
-
-function parseWithUnit(text: string, units: Readonly<Record<string, number>>): number | undefined {
-  const match = /^(\d{1,15}(?:\.\d{1,6})?)([A-Za-z]*)$/.exec(text.trim());
-  if (match === null) return undefined;
-  const [, digits = "", unit = ""] = match;
-  if (!Object.hasOwn(units, unit)) return undefined;
-  return Math.round(Number(digits) * (units[unit] ?? 1));
 }

@@ -31,7 +31,7 @@ export async function readContents(gateway: Connection): Promise<Contents> {
 }
 
 async function* download(gateway: Connection): AsyncGenerator<Uint8Array> {
-  // Only unary calls log in.
+  // The connection logs in only for a unary call, so this call obtains the token that the snapshot stream needs.
   await gateway.call(methods.authStatus, {});
   for await (const { blob } of gateway.stream(methods.snapshot, {})) yield blob;
 }

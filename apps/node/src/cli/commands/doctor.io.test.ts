@@ -43,6 +43,7 @@ const answers: CliRunOptions["answers"] = {
   examine: fakeExamine,
   status: { ...status, collection: { waiting: 0, blockedBy: [], collected: 0 } },
   health: "serving",
+  listKeys: [],
 };
 
 describe("quorate doctor", () => {

@@ -4,6 +4,7 @@ import { getOrInsert } from "@quorate/primitives";
 import { diagnoseBootstrap } from "../../diagnostics/bootstrap-findings.ts";
 import type { ClusterReport, NodeReport } from "../../diagnostics/cluster-findings.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
+import { diagnoseGateways } from "../../diagnostics/gateway-findings.ts";
 import { surveyCluster } from "../../diagnostics/survey.ts";
 import { diagnoseWork } from "../../diagnostics/work-findings.ts";
 import { optionsByFlagName, toCommanderOption } from "./start.ts";
@@ -81,9 +82,11 @@ async function examineCluster(
     const unformed = findBootstrapProblems();
     if (unformed.length > 0) return unformed;
     const findings = diagnoseCluster(report, localName);
-    if (!report.answers.some(({ answer }) => answer.isServing && answer.status.machines.length > 0)) return findings;
-    const passed = findings.filter(({ urgency }) => urgency === "ok");
-    return [...findings.filter(({ urgency }) => urgency !== "ok"), ...(await diagnoseWork(client, options)), ...passed];
+    const serving = report.answers.filter(({ answer }) => answer.isServing);
+    const hasMachines = serving.some(({ answer }) => answer.status.machines.length > 0);
+    const gateways = serving.length > 0 && localName === undefined ? await diagnoseGateways(client, options) : [];
+    const all = [...findings, ...gateways, ...(hasMachines ? await diagnoseWork(client, options) : [])];
+    return ["must", "note", "ok"].flatMap((rank) => all.filter(({ urgency }) => urgency === rank));
   } catch (error) {
     // An authentication failure is not a problem of the cluster, so it is reported as in any other command.
     if (!isQuorateError(error) || authFailures.has(error.reason)) throw error;

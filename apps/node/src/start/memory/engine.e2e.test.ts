@@ -15,20 +15,6 @@ async function evaluate(script: string): Promise<number> {
   return Number.parseFloat(stdout);
 }
 
-it("a release shrinks the heap after a burst", async () => {
-  const remaining = await evaluate(`
-    import { controlHeap } from ${urlOf("idle-release.ts")};
-    const heap = controlHeap();
-    heap.setShrinking(false);
-    globalThis.burst = Array.from({ length: 2e6 }, (_, index) => ({ index }));
-    burst.length = 0;
-    const before = heap.size().committedBytes;
-    heap.release();
-    process.stdout.write(String(heap.size().committedBytes / before));
-  `);
-  expect(remaining).toBeLessThan(0.25);
-});
-
 it("a minor collection frees a request whose listeners are isolated", async () => {
   const retainedBytes = await evaluate(`
     import { EventEmitter } from "node:events";

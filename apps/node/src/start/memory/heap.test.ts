@@ -1,6 +1,8 @@
 // @isolated: replaces globals
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { heapFlags, configureHeapSize } from "./heap.ts";
+import { configureHeap, heapFlags, nodeHeapProfile } from "./heap.ts";
+
+vi.mock("./inherited-descriptors.ts", () => ({ hasInheritedDescriptors: () => false }));
 
 const execve = vi.fn<NonNullable<typeof process.execve>>();
 const mebibyte = 1024 ** 2;
@@ -17,25 +19,23 @@ afterEach(() => {
 /** Replaces the global `process` with one that has these overrides. */
 function stubProcess(overrides: Readonly<Record<string, unknown>>): void {
   const constrainedMemory = (): number => 8_192 * mebibyte;
-  const own = Object.getOwnPropertyDescriptors({ execve, constrainedMemory, ...overrides });
+  const own = Object.getOwnPropertyDescriptors({ channel: undefined, execve, constrainedMemory, ...overrides });
   vi.stubGlobal("process", Object.create(process, own));
 }
 
 describe("heapFlags", () => {
-  const collector = ["--no-allocation-site-pretenuring", "--retain-maps-for-n-gc=1000"];
-
   it.each([
-    [128, ["--max-semi-space-size=4", ...collector, "--max-old-space-size=51"]],
-    [512, ["--max-semi-space-size=16", ...collector, "--max-old-space-size=204"]],
-    [1_500, ["--max-semi-space-size=32", ...collector, "--max-old-space-size=750"]],
-    [65_536, ["--max-semi-space-size=32", ...collector, "--heap-growing-percent=100", "--initial-old-space-size=96"]],
+    [128, ["--max-semi-space-size=4", "--max-old-space-size=51"]],
+    [512, ["--max-semi-space-size=16", "--max-old-space-size=204"]],
+    [1_500, ["--max-semi-space-size=32", "--max-old-space-size=750"]],
+    [65_536, ["--max-semi-space-size=32", "--initial-old-space-size=96"]],
   ])("sizes the heap for %i MiB of memory", (mebibytes, flags) => {
     expect(heapFlags(mebibytes * mebibyte, "")).toEqual(flags);
   });
 
   it.each([
     ["--max-semi-space-size=8", ["--max-old-space-size=204"]],
-    ["--max_old_space_size=300", ["--max-semi-space-size=16", ...collector]],
+    ["--max_old_space_size=300", ["--max-semi-space-size=16"]],
     ["--max-semi-space-size=8 --max-heap-size=300", []],
   ])("does not override the user's %s", (userFlags, flags) => {
     expect(heapFlags(512 * mebibyte, userFlags)).toEqual(flags);
@@ -49,10 +49,10 @@ describe("heapFlags", () => {
   );
 });
 
-describe("configureHeapSize", () => {
+describe("configureHeap", () => {
   it("re-executes the process with the heap flags before its own flags", async () => {
     stubProcess({ execArgv: ["--inspect"], argv: ["node", "main.js", "start"] });
-    await configureHeapSize();
+    await configureHeap(nodeHeapProfile);
     const flags = [...heapFlags(8_192 * mebibyte, ""), "--inspect"];
     const { execPath, env } = process;
     expect(execve.mock.calls).toEqual([[execPath, [execPath, ...flags, "main.js", "start"], env]]);
@@ -62,10 +62,10 @@ describe("configureHeapSize", () => {
     "does not re-execute a process that already has %s",
     async (flag) => {
       stubProcess({ execArgv: [flag] });
-      await configureHeapSize();
+      await configureHeap(nodeHeapProfile);
       stubProcess({ execArgv: [] });
       vi.stubEnv("NODE_OPTIONS", flag);
-      await configureHeapSize();
+      await configureHeap(nodeHeapProfile);
       expect(execve).not.toHaveBeenCalled();
     },
   );
@@ -77,19 +77,21 @@ describe("configureHeapSize", () => {
       execArgv: ["--max-semi-space-size=8", "--max-old-space-size=204"],
       constrainedMemory: () => 512 * mebibyte,
     });
-    await configureHeapSize();
-    await configureHeapSize();
+    await configureHeap(nodeHeapProfile);
+    await configureHeap(nodeHeapProfile);
     expect(execve.mock.calls).toEqual([
       [process.execPath, expect.anything(), expect.objectContaining({ MALLOC_MMAP_THRESHOLD_: "131072" })],
     ]);
   });
 
   it.each([
+    ["with an IPC channel", { channel: {} }],
+    ["if an argument names a descriptor", { argv: ["node", "main.js", "--config-file=/dev/fd/9"] }],
     ["on Windows", { platform: "win32" }],
     ["without the child process permission", { permission: { has: (scope: string) => scope !== "child" } }],
   ])("does not re-execute the process %s", async (_, overrides) => {
     stubProcess(overrides);
-    await configureHeapSize();
+    await configureHeap(nodeHeapProfile);
     expect(execve).not.toHaveBeenCalled();
   });
 });

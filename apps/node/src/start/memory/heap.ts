@@ -1,18 +1,17 @@
 import { setFlagsFromString } from "node:v8";
-import { allocatorSettings } from "./allocator.ts";
 import { computeMemoryBudget } from "../../base/memory-budget.ts";
-import { memoryLimitBytes } from "../../base/memory-limit.ts";
-import { replaceProcess } from "./replace-process.ts";
+import { processMemoryBytes } from "../../base/memory-limit.ts";
+import { allocatorSettings } from "./allocator.ts";
+import { hasInheritedDescriptors } from "./inherited-descriptors.ts";
+import { canReplaceProcess, replaceProcess } from "./replace-process.ts";
 
 const mebibyte = 1024 * 1024;
 /** With less total memory than this, memory outside the heap takes a larger share. */
 const smallMebibytes = 1024;
-/** With at least this much memory, the heap may grow to `oldMebibytesMin` between full collections. */
+/** With at least this much memory, a node's heap may grow to `oldMebibytesMin` between full collections. */
 const mediumMebibytes = 2048;
 const oldMebibytesMin = 96;
-/**
- * With more total memory than this, V8's default limit for the old generation leaves enough memory outside the heap.
- */
+/** With at least this much memory, V8's default limit for the old generation leaves enough memory outside the heap. */
 const largeMebibytes = 4096;
 
 const collectorFlags = [
@@ -23,18 +22,51 @@ const collectorFlags = [
   "--retain-maps-for-n-gc=1000",
 ];
 
+/** The settings of V8 that differ between the programs. They apply to every thread. */
+export interface HeapProfile {
+  readonly semiSpaceMebibytes: number;
+  readonly initialOldMebibytes?: number | undefined;
+  /** Flags that V8 also accepts after startup. */
+  readonly collectorFlags: readonly string[];
+}
+
+type ProfileOf = (memoryBytes: number) => HeapProfile;
+
+/** The profile of `quorate start`, whose heap is small and mostly short-lived. */
+export function nodeHeapProfile(memory: number): HeapProfile {
+  return {
+    semiSpaceMebibytes: computeMemoryBudget(memory, false).young / mebibyte,
+    // New buffers count toward the old generation's limit. By default that is so close to a node's small heap that
+    // every value of 1 MB causes a full collection, which doubles its CPU time.
+    initialOldMebibytes: memory >= mediumMebibytes * mebibyte ? oldMebibytesMin : undefined,
+    // The heap may double between full collections. On a large host, V8 would let it quadruple.
+    collectorFlags: memory >= largeMebibytes * mebibyte ? ["--heap-growing-percent=100"] : [],
+  };
+}
+
 /**
- * Re-executes this process (same PID, arguments and descriptors) with heap and allocator settings for its memory,
- * because V8 accepts these flags only at startup. Settings from the command line or NODE_OPTIONS take precedence. Does
- * nothing on Windows or under `--permission`.
+ * Configures V8 and the allocator for the memory of this process. Call it first: sizes are read only at startup, so it
+ * re-executes the process with the same PID and arguments, unless that would close an inherited descriptor. Flags on
+ * the command line and in NODE_OPTIONS take precedence.
  */
-export async function configureHeapSize(): Promise<void> {
-  const memory = memoryLimitBytes();
-  const flags = heapFlags(memory, `${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`);
-  const settings = allocatorSettings(memory, process.env);
-  if ((flags.length === 0 && Object.keys(settings).length === 0) || !canReplaceProcess()) return;
-  Object.assign(process.env, settings);
-  await replaceProcess([...flags, ...process.execArgv, ...process.argv.slice(1)]);
+export async function configureHeap(profileOf: ProfileOf): Promise<void> {
+  const { flags, variables } = findMissingSettings(profileOf);
+  if (flags.length + Object.keys(variables).length > 0 && canReplaceProcess() && !hasInheritedDescriptors()) {
+    Object.assign(process.env, variables);
+    await replaceProcess([...flags, ...process.execArgv, ...process.argv.slice(1)]);
+  }
+  for (const flag of [...collectorFlags, ...profileOf(processMemoryBytes()).collectorFlags]) {
+    if (!givenFlags().includes(flag.replaceAll(/^--(no-)?|=.*/g, ""))) setFlagsFromString(flag);
+  }
+}
+
+/** Returns a warning if memory is small and {@link configureHeap} could not apply the sizes. */
+export function checkHeapSettings(profileOf: ProfileOf): string | undefined {
+  const { flags, variables } = findMissingSettings(profileOf);
+  const settings = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
+  if (flags.length > 0) settings.push(`NODE_OPTIONS="${[process.env["NODE_OPTIONS"], ...flags].join(" ").trim()}"`);
+  if (settings.length === 0 || processMemoryBytes() >= smallMebibytes * mebibyte) return undefined;
+  return `this process cannot re-execute itself to size its heap, and may exceed its memory limit; set ${settings.join(" ")}`;
 }
 
 /**
@@ -45,29 +77,26 @@ export function setYoungGenerationGrowth(grows: boolean): void {
   setFlagsFromString(`--semi-space-growth-factor=${grows ? 2 : 1}`);
 }
 
-/** The V8 flags for this much memory that `userFlags` does not set already. */
-export function heapFlags(memory: number, userFlags: string): string[] {
+/** The flags for the heap sizes that `userFlags` does not set already. */
+export function heapFlags(memory: number, userFlags: string, profileOf: ProfileOf = nodeHeapProfile): string[] {
+  const { semiSpaceMebibytes, initialOldMebibytes } = profileOf(memory);
   const mebibytes = Math.floor(memory / mebibyte);
   const flags: string[] = [];
-  if (!/--max[-_]semi[-_]space[-_]size/.test(userFlags)) {
-    const { young } = computeMemoryBudget(memory, false);
-    flags.push(`--max-semi-space-size=${young / mebibyte}`, ...collectorFlags);
-    // The heap may double between full collections. On a large host, V8 would let it quadruple.
-    if (mebibytes >= largeMebibytes) flags.push("--heap-growing-percent=100");
-  }
+  if (!/--max[-_]semi[-_]space[-_]size/.test(userFlags)) flags.push(`--max-semi-space-size=${semiSpaceMebibytes}`);
   if (mebibytes < largeMebibytes && !/--max[-_](old[-_]space|heap)[-_]size/.test(userFlags)) {
     flags.push(`--max-old-space-size=${Math.floor(mebibytes * (mebibytes < smallMebibytes ? 0.4 : 0.5))}`);
   }
-  if (mebibytes >= mediumMebibytes && !/--(max|initial)[-_](semi[-_]space|old[-_]space|heap)[-_]size/.test(userFlags)) {
-    // New buffers count toward the old generation's limit. By default that is so close to a node's small heap that
-    // every value of 1 MB causes a full collection, which doubles its CPU time.
-    flags.push(`--initial-old-space-size=${oldMebibytesMin}`);
+  if (initialOldMebibytes && !/--(max|initial)[-_](semi[-_]space|old[-_]space|heap)[-_]size/.test(userFlags)) {
+    flags.push(`--initial-old-space-size=${initialOldMebibytes}`);
   }
   return flags;
 }
 
-/** Where `execve` is unsupported, the function exists but throws. */
-function canReplaceProcess(): boolean {
-  const isAllowed = process.permission === undefined || process.permission.has("child");
-  return process.platform !== "win32" && isAllowed;
+function findMissingSettings(profileOf: ProfileOf) {
+  const memory = processMemoryBytes();
+  return { flags: heapFlags(memory, givenFlags(), profileOf), variables: allocatorSettings(memory, process.env) };
+}
+
+function givenFlags(): string {
+  return [...process.execArgv, process.env["NODE_OPTIONS"]].join(" ").replaceAll("_", "-");
 }

@@ -6,7 +6,7 @@ const mebibyte = 1024 ** 2;
 const busy = `
   import { setTimeout as sleep } from "node:timers/promises";
   import { collectUnusedBuffers } from ${JSON.stringify(new URL("unused.ts", import.meta.url).href)};
-  collectUnusedBuffers(${8 * mebibyte});
+  collectUnusedBuffers(${128 * mebibyte});
   const before = process.memoryUsage().arrayBuffers;
   const used = [];
   let most = 0;

@@ -1,50 +1,42 @@
-import { getHeapStatistics } from "node:v8";
-import { type Collect, exposeGc } from "./collect.ts";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { ampleMemoryBytes, computeMemoryBudget } from "../../base/memory-budget.ts";
 
-/** The polling interval. It is short, so that little data arrives between checks. */
-const pollMs = 20;
-
-/**
- * Triggers garbage collection when unused buffers exceed about `bytesMax`. V8 sees them as a few small objects and
- * collects late: after a burst of large values they reach half the heap limit.
- */
-export function collectUnusedBuffers(bytesMax: number): void {
-  const collect = exposeGc();
-  const bufferBytes = (): number => process.memoryUsage().arrayBuffers;
-  let used = bufferBytes();
-  let hasRunMinorGc = false;
-  const poll = (): void => {
-    const now = bufferBytes();
-    used = Math.min(used, now);
-    const isTooMuch = now - used > bytesMax;
-    // Usually a minor collection, which is cheap, frees them all.
-    if (isTooMuch) collect({ type: hasRunMinorGc ? "major" : "minor" });
-    if (isTooMuch && hasRunMinorGc) used = bufferBytes();
-    hasRunMinorGc = isTooMuch && !hasRunMinorGc;
-  };
-  setInterval(poll, pollMs).unref();
-}
+/** Runs a garbage collection synchronously. */
+type Collect = (options: { readonly type: "minor" | "major" }) => void;
 
 /** Well below the 64 MiB of new buffers at which V8 starts a full collection. */
 const youngBytesMax = 16 * 1024 * 1024;
-const youngPollMs = 50;
 
 /**
- * Triggers a minor garbage collection when new buffers accumulate. The copies of large values die young, but take
- * so little heap that V8 would free them with a full collection every few values, which costs more than writing them.
+ * Triggers garbage collection when this thread accumulates buffers. The copies of large values take so little heap
+ * that V8 frees them late, and with a full collection. A minor one is cheap and usually frees them all. If `memory` is
+ * small, a full collection follows for those that survive.
  */
-export function startYoungBufferCollection(
+export function collectUnusedBuffers(
+  memory: number,
   collect: Collect = exposeGc(),
   bufferBytes: () => number = () => getHeapStatistics().external_memory,
 ): void {
+  const isSmall = memory < ampleMemoryBytes;
+  const bytesMax = isSmall ? computeMemoryBudget(memory, false).unused : youngBytesMax;
   let baseline = bufferBytes();
+  let needsMajor = false;
   const poll = (): void => {
     const now = bufferBytes();
     baseline = Math.min(baseline, now);
-    if (now - baseline <= youngBytesMax) return;
-    collect({ type: "minor" });
+    const isExceeded = now - baseline > bytesMax;
+    if (isExceeded) collect({ type: needsMajor ? "major" : "minor" });
+    needsMajor = isExceeded && isSmall && !needsMajor;
     // Buffers are released in the background, so the next poll lowers the baseline to the amount that survived.
-    baseline = now;
+    if (isExceeded && !needsMajor) baseline = now;
   };
-  setInterval(poll, youngPollMs).unref();
+  // The interval is short, so that little data arrives between checks.
+  setInterval(poll, isSmall ? 20 : 50).unref();
+}
+
+/** The flag stays set, because it is shared with other threads that may be about to use it. */
+function exposeGc(): Collect {
+  setFlagsFromString("--expose-gc");
+  return runInNewContext("gc") as Collect;
 }

@@ -1,0 +1,78 @@
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { planMember, quorate, resolveCliScript, resolveGatewayScript, spawnMember } from "@quorate/harness";
+import { eventually } from "@quorate/harness/wait";
+import { expect, it, onTestFinished } from "vitest";
+import { connectTo } from "./support/connection.ts";
+import { endWithTest, startProcess, temporaryDirectory } from "./support/server-process.ts";
+
+const mebibyte = 2 ** 20;
+const plan = (name = "m1") => planMember(temporaryDirectory(), name);
+const preload = (code: string): string => `--import=data:text/javascript,${encodeURIComponent(code)}`;
+const limitedTo = (mebibytes: number) => ({
+  env: { NODE_OPTIONS: preload(`process.constrainedMemory = () => ${mebibytes * mebibyte}`) },
+});
+
+it.each([
+  ["a flag", "--token-file /dev/fd/9", {}],
+  ["the configuration file", "", { "token-file": "/dev/fd/9" }],
+])("reads an inherited descriptor that %s names", async (_, flag, settings) => {
+  const [{ dataDir, url, peerUrl }, file] = [await plan(), join(temporaryDirectory(), "etcd.json")];
+  writeFileSync(
+    file,
+    JSON.stringify({ ...settings, "data-dir": dataDir, "listen-client-urls": url, "listen-peer-urls": peerUrl }),
+  );
+  const script = `exec "$0" "$1" --config-file "$2" ${flag} 9< <(echo token)`;
+  const member = startProcess("bash", ["-c", script, process.execPath, resolveGatewayScript(), file], limitedTo(512));
+  await member.waitFor(/is ready/);
+  expect(member.stderr()).toMatch(/cannot re-execute.*--max-old-space-size=204/);
+});
+
+it("a forked node keeps its IPC channel", async () => {
+  const { dataDir, url, peerUrl } = await plan();
+  const args = ["start", "--form", `--data-dir=${dataDir}`, `--listen-url=${peerUrl}`, `--listen-http-url=${url}`];
+  const execArgv = [preload('process.on("message", (message) => process.send(message))')];
+  const child = fork(resolveCliScript(), args, { execArgv, silent: true });
+  const exited = once(child, "exit");
+  onTestFinished(async () => {
+    child.kill("SIGKILL");
+    await exited;
+  });
+  await once(child.stdout!, "data");
+  expect(child.connected).toBe(true);
+  child.send("ping");
+  expect((await once(child, "message"))[0]).toBe("ping");
+});
+
+it("notifies systemd, and lists a long name in full", async () => {
+  const [folder, name] = [temporaryDirectory(), "n".repeat(100)];
+  writeFileSync(join(folder, "systemd-notify"), '#!/bin/sh\n: >"$NOTIFY_SOCKET$1"', { mode: 0o755 });
+  const env = { PATH: folder, NOTIFY_SOCKET: join(folder, "socket") };
+  const { url } = await endWithTest(spawnMember(await plan(name), [], { env })).ready();
+  await eventually("the notification", () => existsSync(`${env.NOTIFY_SOCKET}--ready`));
+  expect((await connectTo(url).call("memberList", {})).members).toMatchObject([{ name }]);
+});
+
+it("the log and doctor report a member that has too little memory", async () => {
+  const member = await endWithTest(spawnMember(await plan(), [], limitedTo(192))).ready();
+  const shortage = "has 192 MiB of memory but needs at least";
+  expect(member.stderr()).toContain(shortage);
+  expect(member.stderr()).not.toContain("cannot re-execute");
+  const { code, stdout } = await quorate(["doctor", `--endpoints=${member.peerUrl}`]);
+  expect({ code, stdout }).toEqual({ code: 5, stdout: expect.stringContaining(shortage) });
+});
+
+it("a member with the minimum of memory refuses writes before it exceeds its limit", async () => {
+  const member = await endWithTest(spawnMember(await plan(), [], limitedTo(384))).ready();
+  const connection = connectTo(member.url);
+  const fill = async (prefix: string): Promise<void> => {
+    for (let index = 0; index < 500; index++)
+      await connection.call("put", { key: Buffer.from(prefix + index), value: Buffer.alloc(100_000) });
+  };
+  const results = await Promise.all(["a", "b", "c", "d"].map((prefix) => fill(prefix).catch(String)));
+  expect(results).toEqual(results.map(() => expect.stringContaining("space exceeded")));
+  const [, peakKibibytes] = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${member.child.pid}/status`, "utf8")) ?? [];
+  expect(Number(peakKibibytes) / 1_024).toBeLessThan(384);
+});
