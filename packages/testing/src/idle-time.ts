@@ -107,6 +107,7 @@ export class IdleTime {
     for (const node of nodes) {
       if (node.running === undefined) continue;
       for (const atMs of dueTimes(node, time.wallMs)) yield atMs - time.wallMs;
+      yield* node.running.services.ttlExpiry.nextLeftMs();
       for (const [register, { atMs, ttlMs }] of node.running.services.leaseExpiry.ages.entries()) {
         if (!renewedRegisters.has(register)) yield atMs + ttlMs - time.elapsedMs;
       }

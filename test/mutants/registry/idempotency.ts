@@ -88,13 +88,6 @@ export const idempotency: readonly Mutant[] = [
     ),
   },
   {
-    name: "records-unbounded",
-    rule: "R24",
-    breaks: "idempotency records ignore the memory limit of countdowns",
-    rewrites: [{ file: record, from: "      checkLimit();\n", to: "" }],
-    killer: byTest("packages/services/src/leases/countdown-limit.test.ts", "rejects a new idempotency key"),
-  },
-  {
     name: "expiry-drops-condition",
     rule: "R24",
     breaks: "a put with a TTL or lease ignores its condition",

@@ -85,6 +85,11 @@ function hasStalledDisk({ member, health }: NodeStatus): boolean {
   return health?.problems.some((each) => each.kind === "disk-stalled" && each.member === member) === true;
 }
 
+/** The readiness check tests the index last, so such a node has reached a quorum. */
+function waitsOnlyForIndex({ health }: NodeStatus): boolean {
+  return health?.notReady?.message.includes("is indexing") === true;
+}
+
 function isStandby({ status }: NodeReport): boolean {
   return status.role === "standby";
 }
@@ -233,7 +238,7 @@ function checkNode(report: NodeReport, newest: NodeReport, reports: readonly Nod
       "stop the node, and pass a current member in --endpoints",
     );
   else if (isServing) findings.ok("quorum", "the node can reach a quorum");
-  else if (!hasStalledDisk(status)) {
+  else if (!hasStalledDisk(status) && !waitsOnlyForIndex(status)) {
     findings.fail(
       "quorum",
       "the node cannot reach a quorum, or is shutting down",

@@ -30,7 +30,7 @@ describe("an operation with an idempotency key", () => {
     expect(first).toMatchObject({ kind: "execute", outputJson: "1", version: 1 });
     expect([await add("one"), (await add("two")).outputJson, await add("one")]).toEqual([first, "2", first]);
     expect(Buffer.from(replica.registers.get("machine/counter/a")?.payload ?? []).toString()).toBe("2");
-    expect(node.leaseExpiry.leases).toBe(2);
+    expect(node.ttlExpiry.size).toBe(2);
   });
 
   it("stays rejected on a retry, even if it would now succeed", async () => {
@@ -69,7 +69,7 @@ describe("an operation with an idempotency key", () => {
     await add("one");
     await add("two");
     await expect(add("three")).rejects.toHaveProperty("metadata", { code: "FULL" });
-    expect(node.leaseExpiry.leases).toBe(2);
+    expect(node.ttlExpiry.size).toBe(2);
   });
 
   it("is rejected if the key is empty or was used for a different operation", async () => {

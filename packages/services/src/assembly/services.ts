@@ -28,6 +28,7 @@ import { DeadlineTimer } from "../base/deadline-timer.ts";
 import { ServiceError, type ErrorReason } from "../base/error.ts";
 import { InFlight } from "../base/in-flight.ts";
 import { machinePrefix } from "../base/instance-register.ts";
+import { type IndexSource, localIndex } from "../base/local-index.ts";
 import type { Tracing } from "../base/tracing.ts";
 import { WorkCounters } from "../base/work-counters.ts";
 import { createChangeAssessor } from "../cluster/health/change-assessor.ts";
@@ -46,17 +47,15 @@ import { serveAnnouncement } from "../actors/effects/announcements.ts";
 import { createEffectTasks } from "../actors/effects/background.ts";
 import { EffectIndex } from "../actors/effects/effect-index.ts";
 import { limiterCommands } from "../actors/effects/limiter.ts";
-import { ConditionIndex } from "../actors/repair/condition-index.ts";
-import { failurePrefix } from "../actors/failures/failure-id.ts";
 import { FailureIndex } from "../actors/failures/failure-index.ts";
 import { runForwardedTxn } from "../idempotency/coordinator.ts";
 import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../locks/commands.ts";
-import { leasePrefix, timePrefix } from "../leases/content.ts";
-import { describeTtlExcess } from "../leases/countdown-limit.ts";
+import { isTrackedInMemory, leasePrefix, timePrefix } from "../leases/content.ts";
 import { createExpiredDeleter } from "../leases/delete-expired.ts";
 import { createExpiryRanker } from "../leases/expiry-rank.ts";
 import { LeaseExpiry } from "../leases/expiry.ts";
+import { TtlExpiry } from "../leases/ttl-expiry.ts";
 import { rankOf } from "../leases/lease.ts";
 import { listLocksOfLease } from "../locks/list.ts";
 import { type LockFollowers, notifyLockFollowers } from "../locks/lock-events.ts";
@@ -68,7 +67,6 @@ import { MessageDispatcher } from "../actors/messages/dispatcher.ts";
 import type { Connect } from "../cluster/standby/port.ts";
 import { VoterProxy } from "../cluster/standby/voter-proxy.ts";
 import { transitionCommands } from "../actors/transitions/commands.ts";
-import { asExpiringKey } from "../actors/transitions/final-result.ts";
 import { CrashLog } from "../actors/transitions/crash-log.ts";
 import { FailureLog } from "../actors/transitions/failure-log.ts";
 import type { Machines, TransitionHost } from "../actors/transitions/hosted-machine.ts";
@@ -81,6 +79,7 @@ import { DelayedWrites } from "../writes/delayed-writes.ts";
 import { Router } from "../txn/router.ts";
 import type { WatchContext } from "../watch/watch.ts";
 import { Watchers } from "../watch/watchers.ts";
+import { indexer, isClusterRegister } from "./indexer.ts";
 
 /** The arguments of {@link createServices}. */
 export interface ServicesOptions {
@@ -122,7 +121,7 @@ export interface ServicesOptions {
   readonly reconfigTimeoutMs?: number;
   /** The maximum size of a value. Default: 1 MiB. */
   readonly valueBytesMax?: number;
-  /** No further key gets a TTL while the expiry timers of keys and leases use this much memory. Default: 1 GiB. */
+  /** The memory for the expiry timers of leases. Default: 1 GiB. */
   readonly ttlBytesMax?: number;
   /** The memory for large values in requests and in responses. Default: 64 MiB and 1,000 waiting requests each. */
   readonly budgets?: Readonly<Record<"arriving" | "answering", ConstructorParameters<typeof ByteBudget>[1]>>;
@@ -141,7 +140,6 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly autopilot: Autopilot;
   readonly deployment: DeploymentFollower;
   readonly failureIndex: FailureIndex;
-  readonly conditions: ConditionIndex;
   readonly messages: MessageDispatcher;
   readonly inFlight: InFlight;
   readonly heap: HeapBudget;
@@ -197,10 +195,18 @@ export function createServices(options: ServicesOptions): Services {
     host,
   };
   const autopilot = new Autopilot({ ...local, role, directory, machines });
-  const [failureIndex, messages] = [new FailureIndex(leaseExpiry), new MessageDispatcher(clock)];
+  const index: IndexSource = () => attached?.index;
+  const [failureIndex, messages] = [new FailureIndex(index), new MessageDispatcher(clock)];
   const workCounters = new WorkCounters();
   const effects = new EffectIndex({ clock, random, machines, workCounters, leaseExpiry });
-  const followers = { failureIndex, leaseExpiry, alarms, messages, effects, conditions: new ConditionIndex() };
+  const followers = {
+    failureIndex,
+    leaseExpiry,
+    alarms,
+    messages,
+    effects,
+    ttlExpiry: new TtlExpiry(base, index, leaseExpiry),
+  };
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const locks = {
     lockWaiters: new LockWaiters(clock, hasLease),
@@ -208,8 +214,8 @@ export function createServices(options: ServicesOptions): Services {
   };
   const onHealth = withMachineReadiness(code, () => services, options.onHealth);
   const health = createReadinessMonitor({ ...local, access, role }, { watchers, effects, ...locks }, onHealth);
-  const limits = { valueBytesMax, ttlBytesMax, describeTtlExcess: () => describeTtlExcess(services, ttlBytesMax) };
   const stored = { leaseBytes: () => leaseExpiry.ages.bytes, heldLocks: locks.lockMaintenance.held };
+  const limits = { valueBytesMax, ttlBytesMax };
   const services: Services = {
     ...local,
     ...membership,
@@ -266,6 +272,7 @@ function stopAll(services: Services): void {
   services.relay.stop();
   services.autopilot.stop();
   services.leaseExpiry.stop();
+  services.ttlExpiry.stop();
   services.lockWaiters.stop();
   services.lockMaintenance.stop();
   services.alarms.stop();
@@ -376,32 +383,17 @@ function peerHandlerOf(request: Uint8Array): PeerHandler {
 
 type Followers = Pick<
   Services,
-  | "access"
-  | "autopilot"
-  | "deployment"
-  | "directory"
-  | "failureIndex"
-  | "leaseExpiry"
-  | "alarms"
-  | "messages"
-  | "effects"
-  | "conditions"
+  "access" | "autopilot" | "deployment" | "directory" | "leaseExpiry" | "messages" | "effects" | "ttlExpiry"
 >;
 
 /** Creates the subscription that routes writes of the local store to the services that track them. */
 function createWriteSubscription(followers: Followers, locks: LockFollowers, log: Logger): WriteSubscription {
-  const { access, autopilot, directory, failureIndex, leaseExpiry, alarms, messages, effects, conditions } = followers;
+  const { access, autopilot, directory, leaseExpiry, ttlExpiry, messages, effects } = followers;
   return {
     prefix: timePrefix,
-    key: accessRegister,
     taggedPrefix: machinePrefix,
-    selects: (key, isTagged) =>
-      isTagged ||
-      key === directoryRegister ||
-      key === autopilotRegister ||
-      key === deploymentsRegister ||
-      leaseExpiry.tracks(key) ||
-      key.startsWith(failurePrefix),
+    selects: isClusterRegister,
+    indexer: { ...indexer, countdowns: ttlExpiry.countdowns },
     stored: (key, current, isOwn) => {
       if (key === accessRegister) access.stored(current);
       else if (key === directoryRegister) directory.stored(current?.version ?? 0);
@@ -409,17 +401,17 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
       else if (key === deploymentsRegister) followers.deployment.stored();
       else if (key.startsWith(machinePrefix)) {
         try {
-          for (const follower of [alarms, messages, effects, conditions]) follower.stored(key, current, isOwn);
-          leaseExpiry.stored(key, asExpiringKey(current));
+          for (const follower of [messages, effects]) follower.stored(key, current, isOwn);
         } catch (error) {
           // Release 0.2.0 stored restored instance metadata without validating it. Throwing would stop every voter, at
           // every start.
           log.error({ err: error, register: key }, "ignored the pending work of an instance with malformed metadata");
         }
-      } else if (key.startsWith(failurePrefix)) failureIndex.stored(key, current);
-      else leaseExpiry.stored(key, current);
-      notifyLockFollowers(locks, key, current);
-      effects.storedLease(key, current);
+      } else if (isTrackedInMemory(key)) {
+        leaseExpiry.stored(key, current);
+        notifyLockFollowers(locks, key, current);
+        effects.storedLease(key, current);
+      }
     },
   };
 }
@@ -430,15 +422,17 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
  */
 function startSchedulers(node: RequestContext): void {
   node.code.onActivated = () => resumeAfterReload(node);
-  node.leaseExpiry.begin({
-    rankOf: createExpiryRanker(node),
-    end: createExpiredDeleter(node),
-  });
+  const index = localIndex(node);
+  const expiry = { rankOf: createExpiryRanker(node), end: createExpiredDeleter(node) };
+  node.leaseExpiry.begin(expiry);
+  node.ttlExpiry.begin(index, expiry);
   node.lockMaintenance.begin(node);
   node.messages.begin(node, () => rankOf(node, "messages"));
   node.effects.begin(createEffectTasks(node));
   node.alarms.begin({
-    rankOf: (register) => rankOf(node, register),
+    index,
+    // Without code, as just after a start, the node could only postpone the overdue alarms, which loses their order.
+    rankOf: (register) => (node.machines.size === 0 ? undefined : rankOf(node, register)),
     time: () => node.replica().time?.(),
     fire: (register, alarm) => fireAlarm(node, register, alarm),
   });

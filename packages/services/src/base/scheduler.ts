@@ -1,4 +1,4 @@
-import { getOrInsert } from "@quorate/primitives";
+import { Timer, getOrInsert } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import { Heap, type HeapItem } from "./heap.ts";
 
@@ -22,7 +22,7 @@ const lagHalfLifeMs = 2_000;
 const lagPollMs = 1_000;
 
 /** The retry delay after a failure, such as a lost quorum. */
-const retryMs = 1_000;
+export const failureRetryMs = 1_000;
 
 /** No task starts for this long after one has failed, so that an outage does not turn a backlog into a busy loop. */
 const failurePauseMs = 200;
@@ -44,8 +44,8 @@ const tickMs = 200;
 const punctualTicksMs = [tickMs, 40, 8];
 const latenessMax = 0.005;
 
-/** The maximum delay of a Node.js timer. */
-const timerMsMax = 2 ** 31 - 1;
+/** Node.js fires a timer at once if its delay exceeds 2^31 - 1. */
+const timerMsMax = 2 ** 30;
 
 interface ScheduledTask extends HeapItem {
   readonly register: string;
@@ -67,6 +67,7 @@ type Queue = Heap<ScheduledTask>;
 export class Scheduler {
   readonly #clock: Clock;
   readonly #rankMs: number;
+  readonly #timer: Timer;
   readonly #tasks = new Map<string, ScheduledTask>();
   /** The tasks that are not due yet, by due time. */
   readonly #pending: Queue = new Heap();
@@ -84,14 +85,13 @@ export class Scheduler {
   #pausedUntil = 0;
   /** While this node is not a member, pending tasks are not examined before this time. */
   #unrankedUntil = 0;
-  #wakesAtMs = Number.POSITIVE_INFINITY;
-  #cancelTimer = (): void => {};
   #isStopped = false;
 
   /** Each member waits `rankMs` longer than the one ranked before it. */
   constructor(clock: Clock, rankMs = 400) {
     this.#clock = clock;
     this.#rankMs = rankMs;
+    this.#timer = new Timer(clock, () => this.#advance());
   }
 
   get size(): number {
@@ -104,11 +104,17 @@ export class Scheduler {
 
   stop(): void {
     this.#isStopped = true;
-    this.#cancelTimer();
+    this.#timer.stop();
+  }
+
+  /** Asks for the rank of the due tasks again, if this node had none. */
+  rankNow(): void {
+    this.#unrankedUntil = 0;
+    this.#wakeAt(this.#pending.first?.priority ?? Number.POSITIVE_INFINITY);
   }
 
   /** Starts no task for the given duration. */
-  pause(ms: number): void {
+  #pause(ms: number): void {
     this.#pausedUntil = Math.max(this.#pausedUntil, this.#clock.now() + ms);
     this.#wakeAt(this.#pausedUntil);
   }
@@ -162,17 +168,18 @@ export class Scheduler {
 
   /** Ensures that the timer fires no later than `atMs`. */
   #wakeAt(atMs: number): void {
-    if (atMs >= this.#wakesAtMs || this.#isStopped) return;
-    this.#cancelTimer();
-    this.#wakesAtMs = atMs;
-    this.#cancelTimer = this.#clock.after(Math.min(Math.max(0, atMs - this.#clock.now()), timerMsMax), () => {
-      this.#wakesAtMs = Number.POSITIVE_INFINITY;
-      const now = this.#clock.now();
-      this.#wakeAt(this.#rankDueTasks(now));
-      for (const [rank, queue] of this.#awaitingTakeover) this.#wakeAt(this.#takeOverLateTasks(rank, queue, now));
-      if (now < this.#pausedUntil) this.#wakeAt(this.#pausedUntil);
-      this.#startReadyTasks();
-    });
+    if (Number.isFinite(atMs)) this.#timer.fireBy(Math.min(atMs, this.#clock.now() + timerMsMax));
+  }
+
+  #advance(): void {
+    const now = this.#clock.now();
+    let nextMs = this.#rankDueTasks(now);
+    for (const [rank, queue] of this.#awaitingTakeover) {
+      nextMs = Math.min(nextMs, this.#takeOverLateTasks(rank, queue, now));
+    }
+    this.#wakeAt(now < this.#pausedUntil ? Math.min(nextMs, this.#pausedUntil) : nextMs);
+    // A due task that has not been examined yet may have a lower order.
+    if (nextMs > now) this.#startReadyTasks();
   }
 
   /** Moves due tasks to the queue of this node's rank for them. Returns when to continue. */
@@ -182,7 +189,7 @@ export class Scheduler {
       const atMs = Math.max(task?.priority ?? Number.POSITIVE_INFINITY, this.#unrankedUntil);
       if (task === undefined || atMs > now || steps === stepsMax) return atMs;
       task.rank = this.#options?.rankOf(task.register);
-      if (task.rank === undefined) this.#unrankedUntil = now + retryMs;
+      if (task.rank === undefined) this.#unrankedUntil = now + failureRetryMs;
       else if (task.rank === 0) enqueue(task, this.#ready, task.order);
       else enqueue(task, this.#takeoverQueueFor(task.rank), now);
     }
@@ -231,8 +238,8 @@ export class Scheduler {
       await act(task.register);
       if (isCurrent()) this.#tasks.delete(task.register);
     } catch {
-      this.pause(failurePauseMs);
-      if (isCurrent()) this.#postpone(task, this.#clock.now() + retryMs);
+      this.#pause(failurePauseMs);
+      if (isCurrent()) this.#postpone(task, this.#clock.now() + failureRetryMs);
     }
   }
 }

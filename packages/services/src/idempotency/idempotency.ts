@@ -5,7 +5,6 @@ import { type Current, OperationError } from "@quorate/replica";
 import { system } from "../auth/caller.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { type Condition, checkText, quoteForMessage, describeKey, conditionFailedError } from "../kv/kv.ts";
-import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { visibleContent } from "../actors/transitions/tag.ts";
 import { type Operation, type Plan, planTransaction, type TxnContext } from "../txn/plan.ts";
 import type { RecordName } from "../txn/forwarding-messages.ts";
@@ -109,7 +108,7 @@ function withPrecondition({ success }: Plan, condition: Condition): Plan {
 function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, deadline: number): Promise<TxnResult> {
   const runRecorded = (run: (recorder: Recorder) => Promise<TxnResult>): Promise<TxnResult> => {
     const { level = 1 } = node.replica().status().configuration ?? {};
-    return withRecorder(record, { level, checkLimit: () => checkCountdownLimit(node) }, run);
+    return withRecorder(record, { level }, run);
   };
   const reject = (error: unknown) => runRecorded((recorder) => recordRejection(node, recorder, error, deadline));
   // The replica checks the size of the writes after the recorder has run.

@@ -7,7 +7,7 @@ import { ServiceError, type ErrorReason, invalidArgument } from "../base/error.t
 import type { DeferredError } from "../txn/plan.ts";
 import type { RecordName } from "../txn/forwarding-messages.ts";
 import type { TxnResult, Recorder, TxnOutcome } from "../txn/txn.ts";
-import { type Lease, encodeWithoutRenewal, encodeContent, parseLease, leasePrefix } from "../leases/content.ts";
+import { type Lease, encodeWithoutRenewal, encodeContent, parseLease, recordPrefix } from "../leases/content.ts";
 
 // Where and how the result of a request is stored under its idempotency key. Pure.
 
@@ -50,8 +50,6 @@ const marker: Marker = { ttlMs: recordTtlMs, registers: [] };
 export interface RecordOptions {
   /** The cluster's format level. */
   readonly level: number;
-  /** Throws if the node has no memory for another record. A retry of a recorded request needs none. */
-  readonly checkLimit: () => void;
 }
 
 /**
@@ -80,12 +78,11 @@ export async function withRecorder<Output>(
   }
 }
 
-function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, hasCollided: boolean): Recorder {
+function createRecorder(name: RecordName, { level }: RecordOptions, hasCollided: boolean): Recorder {
   const { key, user } = name;
   const isUpgraded = supports({ level }, "idempotencyRecords");
   const request = (supports({ level }, "canonicalDigests") ? name.canonical : undefined) ?? name.request;
-  // No lease id that a user can choose starts with "~".
-  const shared = `${leasePrefix}~done.${key}`;
+  const shared = recordPrefix + key;
   const own = hasCollided && user !== undefined ? `${shared}.${digestOf(user)}` : undefined;
 
   /** Whether a record applies to this user. */
@@ -122,7 +119,6 @@ function createRecorder(name: RecordName, { level, checkLimit }: RecordOptions, 
     const existing = records.filter(isRecord).find(isVisible);
     if (existing !== undefined) return { writes: new Map(), output: replayRecord(existing, name) };
     try {
-      checkLimit();
       const { writes, tags, output } = await transform(contents);
       if (typeof output === "function") throw output();
       const recorded = recordWrites(contents, { answer: serializeResult(output) });

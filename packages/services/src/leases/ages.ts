@@ -1,7 +1,8 @@
 import { crc32 } from "node:zlib";
 import type { Clock } from "@quorate/replica";
+import type { SavedTime } from "./running-time.ts";
 
-/** The last renewal of a lease or write of a key with a TTL, and when this node first saw it. The time may precede the start of the process. */
+/** The last renewal of a lease, and when this node first saw it. The time may precede the start of the process. */
 export interface ObservedRenewal {
   readonly renewal: string;
   readonly ttlMs: number;
@@ -25,6 +26,8 @@ export interface AgeLog {
 
 /** A log entry. One that has only the register cancels the earlier entries for that register. */
 type Entry = readonly [register: string, renewal: string, atMs: number, ttlMs: number] | readonly [register: string];
+
+type Line = readonly [nowMs: number, entries: readonly Entry[], runningTime?: SavedTime | null];
 
 /** The interval between saves. A restart loses at most this much of a lease's elapsed TTL. */
 const saveMs = 500;
@@ -55,6 +58,8 @@ export class LeaseAges {
   #cancel = (): void => {};
   #isStopped = false;
   #bytes = 0;
+  #savedTime: SavedTime | undefined;
+  #timeToSave = (): SavedTime | undefined => this.#savedTime;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -69,6 +74,16 @@ export class LeaseAges {
     return this.#bytes;
   }
 
+  /** The last reading of the node's running time in the previous log. */
+  get savedTime(): SavedTime | undefined {
+    return this.#savedTime;
+  }
+
+  /** Saves the node's running time too, unless `read` returns undefined. */
+  saveTimeFrom(read: () => SavedTime | undefined): void {
+    this.#timeToSave = read;
+  }
+
   /**
    * Loads the elapsed TTLs (ages) from `saved`, the text or the lines of the previous log, and saves to `log` from now
    * on. Only the first call counts. An age may be obsolete. That is harmless, because the deletion is conditional on
@@ -77,7 +92,8 @@ export class LeaseAges {
   resume(saved: string | readonly string[], log: AgeLog): void {
     if (this.#log !== undefined || this.#isStopped) return;
     const lines = typeof saved === "string" ? saved.split("\n") : saved;
-    const lastMs = parseLine(lines.findLast((line) => parseLine(line) !== undefined) ?? "")?.[0] ?? 0;
+    const [lastMs = 0, , time] = parseLine(lines.findLast((line) => parseLine(line) !== undefined) ?? "") ?? [];
+    this.#savedTime = time ?? undefined;
     const nowMs = this.#clock.now();
     for (const line of lines) {
       for (const [register, renewal, atMs, ttlMs] of parseLine(line)?.[1] ?? []) {
@@ -133,7 +149,7 @@ export class LeaseAges {
   }
 
   async #save(log: AgeLog): Promise<void> {
-    if (this.#seen.size === 0 && this.#unsaved.size === 0) return;
+    if (this.#seen.size === 0 && this.#unsaved.size === 0 && this.#timeToSave() === undefined) return;
     const unsaved = this.#unsaved;
     this.#unsaved = new Set();
     try {
@@ -163,13 +179,13 @@ export class LeaseAges {
 
   #formatLine(entries: readonly Entry[]): string {
     this.#logged += entries.length + 1;
-    const json = JSON.stringify([Math.floor(this.#clock.now()), entries]);
+    const json = JSON.stringify([Math.floor(this.#clock.now()), entries, this.#timeToSave()]);
     return `${crc32(json)} ${json}\n`;
   }
 }
 
 /** Parses a line of the log. Returns undefined for a corrupt line, because a wrong time could end a lease early. */
-function parseLine(line: string): readonly [nowMs: number, entries: readonly Entry[]] | undefined {
+function parseLine(line: string): Line | undefined {
   const json = line.slice(line.indexOf(" ") + 1);
-  return line.startsWith(`${crc32(json)} [`) ? (JSON.parse(json) as readonly [number, readonly Entry[]]) : undefined;
+  return line.startsWith(`${crc32(json)} [`) ? (JSON.parse(json) as Line) : undefined;
 }

@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import type { Contents, Current, Resolution } from "@quorate/replica";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { clusterSupports } from "../base/features.ts";
-import { registerOfKey } from "../kv/kv.ts";
 import { ttlTag } from "../kv/ttl.ts";
 import { type Lease, encodeWithoutRenewal, encodeContent, parseLease, leasePrefix, withRegister } from "./content.ts";
 import { checkCountdownLimit } from "./countdown-limit.ts";
@@ -44,15 +43,14 @@ export function resolveExpiry(node: LeaseContext, key: string, expiry: Expiry): 
 
 /**
  * The validated TTL, if it can be stored in the key's metadata tag. Undefined if the key needs a lease. Throws
- * OVERLOADED if the node has no memory for another expiry timer.
+ * OVERLOADED if the node has no memory for that lease.
  */
 export function ttlForTag(node: LeaseContext, key: string, expiry: Expiry): number | undefined {
   if ("lease" in expiry) return undefined;
   checkTtl(expiry.ttlMs);
-  const supportsTtlTags = clusterSupports(node, "ttlTags");
-  const register = supportsTtlTags ? registerOfKey(key) : leasePrefix + leaseFor(key, expiry).id;
-  if (!node.leaseExpiry.tracks(register)) checkCountdownLimit(node);
-  return supportsTtlTags ? expiry.ttlMs : undefined;
+  if (clusterSupports(node, "ttlTags")) return expiry.ttlMs;
+  if (!node.leaseExpiry.tracks(leasePrefix + leaseFor(key, expiry).id)) checkCountdownLimit(node);
+  return undefined;
 }
 
 /**

@@ -7,6 +7,13 @@ import type { Span } from "../auth/rights.ts";
 export const timePrefix = "time/";
 export const leasePrefix: string = `${timePrefix}lease/`;
 export const lockPrefix: string = `${timePrefix}lock/`;
+/** The prefix of idempotency records. No lease id that a user can choose starts with "~". */
+export const recordPrefix: string = `${leasePrefix}~done.`;
+
+/** Whether every node tracks this register in memory: a lease, a lock, a page of its queue or a forwarding session. */
+export function isTrackedInMemory(register: string): boolean {
+  return register.startsWith(timePrefix) && !register.startsWith(recordPrefix);
+}
 
 /** A keep-alive rewrites the payload unchanged. Every other write must go through {@link encodeWithoutRenewal}. */
 export interface Lease {

@@ -12,7 +12,6 @@ async function start(options: Parameters<typeof startRoutedCluster>[0] = {}) {
   const [, node] = nodes;
   const newDeadline = () => clock.now() + 5_000;
   return {
-    nodes,
     write: (key: string, request: Partial<Put>) =>
       clock.run(put(node, { key, value: Buffer.from("v"), ...request }, newDeadline())),
     read: (key: string) => clock.run(getKey(node, key, newDeadline())),
@@ -27,22 +26,12 @@ async function start(options: Parameters<typeof startRoutedCluster>[0] = {}) {
   };
 }
 
-describe("a node at its memory limit for TTLs and leases", () => {
-  it.each(["locally", "on the coordinator"])("rejects a new idempotency key %s, but accepts a retry", async (where) => {
-    const { nodes, write, read, fill } = await start();
-    const [, node] = nodes;
-    if (where !== "locally") {
-      vi.spyOn(node.router, "coordinatorFor").mockImplementation(() => node.replica().relay?.coordinator());
-    }
-    await write("k", { idempotencyKey: "first" });
+describe("a node at its memory limit for leases", () => {
+  it("accepts TTLs and idempotency keys, which use no memory", async () => {
+    const { write, read, fill } = await start();
     await fill(1);
-    await expect(write("k", { idempotencyKey: "second" })).rejects.toMatchObject(overloaded);
-    // A rejection would be recorded too.
-    await expect(write("", { idempotencyKey: "third" })).rejects.toMatchObject(overloaded);
-    expect(await write("k", { idempotencyKey: "first" })).toMatchObject({ version: 1 });
+    await write("k", { expiry: { ttlMs }, idempotencyKey: "first" });
     expect(await read("k")).toMatchObject({ version: 1 });
-    await fill(0);
-    expect(await write("k", { idempotencyKey: "second" })).toMatchObject({ version: 2 });
   });
 
   it("rejects a new TTL below format level 4, but accepts the renewal of an existing one", async () => {

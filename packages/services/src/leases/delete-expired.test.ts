@@ -49,7 +49,7 @@ function countRequests(cluster: VirtualCluster): Record<string, number> {
 
 /** Waits without sending a request until no node has a countdown. Resolves with the time. */
 function waitForExpiry(cluster: VirtualCluster): Promise<number> {
-  return cluster.waitUntil(() => names.every((name) => cluster.node(name).leaseExpiry.leases === 0));
+  return cluster.waitUntil(() => names.every((name) => cluster.node(name).ttlExpiry.size === 0));
 }
 
 describe("R24: registers that expire together", () => {
@@ -63,7 +63,7 @@ describe("R24: registers that expire together", () => {
       const dueMs = cluster.now() + ttlMs;
       const { length } = await storeRecords(cluster.node("n1"), 600);
       await cluster.sleep(dueMs - cluster.now() - 1);
-      expect(names.map((name) => cluster.node(name).leaseExpiry.leases)).toEqual([length, length, length]);
+      expect(names.map((name) => cluster.node(name).ttlExpiry.size)).toEqual([length, length, length]);
       const counts = countRequests(cluster);
       expect((await waitForExpiry(cluster)) - dueMs).toBeLessThan(400);
       const perRecord = Object.values(counts).reduce((sum, count) => sum + count, 0) / (2 * length);
@@ -80,26 +80,29 @@ describe("R24: registers that expire together", () => {
   it("are deleted in transactions of at most 64 small registers, also while the disks are full", async () => {
     const cluster = await VirtualCluster.of(["n1"]);
     const node = cluster.node("n1");
+    const empty = ["a", "b", "c"];
     const [records] = await Promise.all([
       storeRecords(node, 100),
       store(node, "kv/small", new Uint8Array(1_024), ttlTag(ttlMs)),
       store(node, "kv/large", new Uint8Array(1_025), ttlTag(ttlMs)),
-      grantLease(node, { id: "empty", ttlMs }, requestDeadline(node)),
+      ...empty.map((id) => grantLease(node, { id, ttlMs }, requestDeadline(node))),
       grantLease(node, { id: "used", ttlMs }, requestDeadline(node)),
     ]);
     await put(node, { key: "attached", value: Buffer.from("v"), expiry: { lease: "used" } }, requestDeadline(node));
     cluster.host("n1").room = "low";
     const transact = vi.spyOn(node.replica(), "transact");
-    await cluster.waitUntil(() => node.leaseExpiry.leases === 0);
+    await cluster.waitUntil(() => node.leaseExpiry.leases + node.ttlExpiry.size === 0);
     const batches = transact.mock.calls.map(([registers]) => registers).filter(({ length }) => length > 2);
-    expect(batches.map(({ length }) => length)).toEqual([64, 38]);
-    expect(new Set(batches.flat())).toEqual(new Set([...records, "kv/small", `${leasePrefix}empty`]));
+    // Leases have their own timer.
+    expect(batches.map(({ length }) => length).toSorted((a, b) => b - a)).toEqual([64, 37, 3]);
+    expect(new Set(batches.flat())).toEqual(new Set([...records, "kv/small", ...empty.map((id) => leasePrefix + id)]));
     expect([await registersOf(node, leasePrefix), await registersOf(node, "kv/")]).toEqual([[], []]);
   });
 
   it("are each deleted only if they are as the countdown saw them", async () => {
     const node = (await VirtualCluster.of(["n1"])).node("n1");
     node.leaseExpiry.stop();
+    node.ttlExpiry.stop();
     const marker: Lease = { ttlMs, registers: [] };
     const [collided = ""] = await storeRecords(node, 1, { successor: marker });
     const leases = ["same", "renewed", "attached"];
@@ -122,7 +125,7 @@ describe("R24: registers that expire together", () => {
   it("are deleted one by one after a conflict with another node's retries", async () => {
     const { clock, nodes } = await startRoutedCluster();
     const [expiring, retrying] = nodes;
-    for (const node of nodes) node.leaseExpiry.stop();
+    for (const node of nodes) node.ttlExpiry.stop();
     const registers = await clock.run(storeRecords(expiring, 20));
     const seen = (await clock.run(Promise.all(registers.map((each) => read(expiring, each))))) as Current[];
     const transact = vi.spyOn(expiring.replica(), "transact");

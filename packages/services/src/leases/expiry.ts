@@ -1,7 +1,7 @@
 import type { Clock, Current } from "@quorate/replica";
-import { parseTtlTag } from "../kv/ttl.ts";
 import { LeaseAges, type ObservedRenewal } from "./ages.ts";
-import { isSelfContained, parseLease, leasePrefix, renewalOf } from "./content.ts";
+import { isTrackedInMemory } from "./content.ts";
+import { type Countdown, countdownOf } from "./countdown.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
 /**
@@ -19,7 +19,7 @@ export interface LeaseExpiryOptions extends Pick<SchedulerOptions, "rankOf"> {
  * counts on its monotonic clock from when it stored that renewal, which is later. The deletion is conditional on that
  * renewal, so a later one that this store missed prevents it.
  *
- * A key with a TTL in its tag expires in the same way. Its renewal is the write that stored it.
+ * These countdowns are in memory, because leases are renewed often. `TtlExpiry` keeps the others on disk.
  */
 export class LeaseExpiry {
   readonly ages: LeaseAges;
@@ -33,7 +33,7 @@ export class LeaseExpiry {
     this.#tasks = new Scheduler(clock);
   }
 
-  /** The number of leases and keys with a TTL in the local store. */
+  /** The number of leases in the local store. */
   get leases(): number {
     return this.ages.size;
   }
@@ -43,11 +43,10 @@ export class LeaseExpiry {
     return this.ages.get(register) !== undefined;
   }
 
-  /** Starts deleting expired leases and keys. */
+  /** Starts deleting expired leases. */
   begin({ rankOf, end: expireRegister }: LeaseExpiryOptions): void {
     this.#tasks.start({ rankOf, act: (register) => this.#expireRegister(register, expireRegister) });
-    // The elapsed TTLs that the previous process saved apply immediately, because the scan of a large store takes
-    // minutes to reach all leases.
+    // The store reports the renewals that the previous process saved as unchanged, which schedules nothing.
     for (const [register, seen] of this.ages.entries()) this.#scheduleExpiry(register, seen);
   }
 
@@ -62,13 +61,18 @@ export class LeaseExpiry {
     return this.#isStopped;
   }
 
-  /** Must be called when the local store writes a lease, or a key that has or had a TTL. */
+  /** Must be called when the local store writes a register for which `isTrackedInMemory` is true. */
   stored(register: string, current: Current | undefined): void {
     if (this.#isStopped) return;
     const countdown = countdownOf(register, current);
     if (countdown === undefined) this.#stopCountdown(register);
     else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#startCountdown(register, countdown);
     else this.ages.setBatchable(register, countdown.isBatchable);
+  }
+
+  /** Drops the countdowns of keys that release 0.5.0 or older has saved. The index must have adopted them. */
+  dropIndexed(): void {
+    for (const [register] of this.ages.entries()) if (!isTrackedInMemory(register)) this.#stopCountdown(register);
   }
 
   /** The remaining TTL according to this node; undefined if it has not seen this renewal. */
@@ -101,25 +105,4 @@ export class LeaseExpiry {
     // The local store missed the renewal, so the TTL counts from this response.
     else this.#startCountdown(register, countdown);
   }
-}
-
-/** If the deletion of a lease makes no progress for this long, another member resumes it. */
-const resumeMs = 5_000;
-
-/** A larger value is deleted alone, because a transaction sends and stores the values that it replaces (M2). */
-const batchableBytesMax = 1_024;
-
-type Countdown = Omit<ObservedRenewal, "atMs">;
-
-/** Returns the renewal and TTL of a register, or undefined if it does not expire by itself. */
-function countdownOf(register: string, current: Current | undefined): Countdown | undefined {
-  if (current === undefined) return undefined;
-  const isBatchable = current.payload.length <= batchableBytesMax;
-  if (register.startsWith(leasePrefix)) {
-    const lease = parseLease(current);
-    const ttlMs = lease.isEnding === true ? Math.min(lease.ttlMs, resumeMs) : lease.ttlMs;
-    return { renewal: renewalOf(current, lease), ttlMs, isBatchable: isBatchable && isSelfContained(lease) };
-  }
-  const ttlMs = parseTtlTag(current.tag);
-  return ttlMs === undefined ? undefined : { renewal: current.revision, ttlMs, isBatchable };
 }

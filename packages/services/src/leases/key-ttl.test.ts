@@ -1,3 +1,4 @@
+import { crc32 } from "node:zlib";
 import { readTxnDocument } from "@quorate/protos/calls";
 import { type BackupEntry, BackupResolver, type WatchEvent, withPrefix } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
@@ -135,7 +136,8 @@ describe("R24: a put with a TTL", () => {
     await expectExpiry(cluster, "n3", "renewed", startMs + 3_000 + ttlMs);
     await revokeLease(n1, lease, deadlineOf(n1));
     expect(await ttlsOf(n1)).toEqual(permanent);
-    for (const name of names) expect(cluster.node(name).leaseExpiry.tracks("kv/plain")).toBe(false);
+    // Only the idempotency record is left.
+    for (const name of names) expect(cluster.node(name).ttlExpiry.size).toBe(1);
   });
 
   it("produces a delete event for watchers when it expires", async () => {
@@ -150,19 +152,6 @@ describe("R24: a put with a TTL", () => {
     await readUntil("delete");
     watch.close();
     expect(kinds.filter((kind) => kind === "put" || kind === "delete")).toEqual(["put", "delete"]);
-  });
-
-  it("is rejected for a new key at the memory limit for TTLs, until some keys expire", async () => {
-    const cluster = await VirtualCluster.of(["n1"]);
-    await write(cluster.node("n1"), "k", { expiry });
-    const node = { ...cluster.node("n1"), ttlBytesMax: cluster.node("n1").leaseExpiry.ages.bytes };
-    const rejected = { reason: "OVERLOADED", outcome: "not-applied" };
-    await expect(write(node, "new", { expiry })).rejects.toMatchObject(rejected);
-    await expect(txn(node, [{ put: { key: "new", value: "v", ttlMs } }])).rejects.toMatchObject(rejected);
-    await write(node, "plain");
-    await write(node, "k", { expiry });
-    await cluster.waitUntil(() => node.leaseExpiry.ages.bytes === 0);
-    expect(await write(node, "new", { expiry })).toMatchObject({ created: true });
   });
 
   it("is rejected while the disks are full, and earlier keys still expire", async () => {
@@ -210,16 +199,18 @@ describe("R24: the expiry of a key", () => {
 
   it("does not delete a newer value that the expiring member has missed", async () => {
     const cluster = await VirtualCluster.of(names);
-    const [n1, n3] = [cluster.node("n1"), cluster.node("n3")];
+    const n1 = cluster.node("n1");
     await Promise.all(["plain", "renewed"].map((key) => write(n1, key, { expiry })));
     await cluster.sleep(4_000);
-    // Only n3 expires keys, and it learns of the later writes only from its own rounds.
-    for (const name of ["n1", "n2"]) cluster.node(name).leaseExpiry.stop();
-    vi.spyOn(n3.leaseExpiry, "stored").mockReturnValue();
+    // Only n3 expires keys, and its disk completes the later writes only after the first TTL.
+    for (const name of ["n1", "n2"]) cluster.node(name).ttlExpiry.stop();
+    cluster.host("n3").syncMs = 2_500;
     const dueMs = cluster.now() + ttlMs;
     await write(n1, "plain");
     await write(n1, "renewed", { expiry });
-    await expectExpiry(cluster, "n1", "renewed", dueMs, 3_000);
+    await cluster.sleep(2_200);
+    cluster.host("n3").syncMs = 0;
+    await expectExpiry(cluster, "n1", "renewed", dueMs, 3_500);
     expect(await ttlsOf(n1)).toEqual({ plain: 0 });
   });
 
@@ -228,7 +219,7 @@ describe("R24: the expiry of a key", () => {
     await cluster.stop("n3");
     const dueMs = cluster.now() + ttlMs;
     await write(cluster.node("n1"), "k", { expiry });
-    for (const name of ["n1", "n2"]) cluster.node(name).leaseExpiry.stop();
+    for (const name of ["n1", "n2"]) cluster.node(name).ttlExpiry.stop();
     await cluster.start("n3");
     // A read through n3 could copy the key to it.
     await expectExpiry(cluster, "n1", "k", dueMs, 5_000);
@@ -245,12 +236,11 @@ describe("R24: the expiry of a key", () => {
     await expectExpiry(cluster, "n4", "k", dueMs, cluster.now() - (dueMs - 20_000) + 1_000);
   });
 
-  it("is not postponed by restarts that come before the store scan finds the key", async () => {
-    // The scan reads 4,000 registers per second, and "k" is the last.
-    const restore = Array.from({ length: 10_000 }, (_, index) => ({ key: `kv/${index}`, payload: value, version: 1 }));
-    const cluster = await VirtualCluster.of(["n1"], { restore });
-    const dueMs = cluster.now() + ttlMs;
-    await write(cluster.node("n1"), "k", { expiry });
+  it.each(["TTL", "lease"])("with a %s is not postponed by restarts", async (kind) => {
+    const cluster = await VirtualCluster.of(["n1"]);
+    const [n1, dueMs] = [cluster.node("n1"), cluster.now() + ttlMs];
+    if (kind === "lease") await grantLease(n1, { id: "l", ttlMs }, deadlineOf(n1));
+    await write(n1, "k", { expiry: kind === "lease" ? { lease: "l" } : expiry });
     let restarts = 0;
     for (; restarts < 10 && (await registersOf(cluster.node("n1"), "kv/k")).length > 0; restarts++) {
       await cluster.sleep(1_100);
@@ -261,7 +251,34 @@ describe("R24: the expiry of a key", () => {
     expect(restarts).toBeLessThanOrEqual(6);
   });
 
-  it("restarts from the full TTL if the saved lease ages are lost", async () => {
+  it("R47: ignores a saved running time that a later run did not resume from", async () => {
+    const cluster = await VirtualCluster.of(["n1"]);
+    const restartWith = async (ageLog: string): Promise<void> => {
+      await cluster.stop("n1");
+      cluster.host("n1").ageLog = ageLog;
+      await cluster.start("n1");
+    };
+    await write(cluster.node("n1"), "other", { expiry: { ttlMs: 60_000 } });
+    await cluster.sleep(10_000);
+    const { ageLog } = cluster.host("n1");
+    await restartWith("");
+    const dueMs = cluster.now() + ttlMs;
+    await write(cluster.node("n1"), "k", { expiry });
+    await restartWith(ageLog);
+    await expectExpiry(cluster, "n1", "k", dueMs);
+  });
+
+  it("continues from the age that release 0.5.0 has saved", async () => {
+    const restore = [{ key: "kv/k", payload: value, version: 1, tag: ttlTag(60_000) }];
+    const { revision } = (await read((await VirtualCluster.of(["n1"], { restore })).node("n1"), "k"))!;
+    const line = JSON.stringify([55_000, [["kv/k", revision, 0, 60_000]]]);
+    const cluster = await VirtualCluster.of(["n1"], { restore, host: { ageLog: `${crc32(line)} ${line}\n` } });
+    await cluster.sleep(1_000);
+    expect(cluster.node("n1").leaseExpiry.leases).toBe(0);
+    await expectExpiry(cluster, "n1", "k", ttlMs);
+  });
+
+  it("restarts from the full TTL if the saved running time is lost", async () => {
     const cluster = await VirtualCluster.of(["n1"]);
     await write(cluster.node("n1"), "k", { expiry });
     await cluster.sleep(3_000);

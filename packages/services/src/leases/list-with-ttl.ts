@@ -1,6 +1,7 @@
 import { mapConcurrently } from "@quorate/primitives";
 import type { ListedKey } from "@quorate/protos/codecs";
 import { invalidArgument } from "../base/error.ts";
+import { awaitLocalRead } from "../base/local-index.ts";
 import { type Page, type PageQuery, toListedKey, keyPrefix, listPage } from "../kv/list.ts";
 import { parseTtlTag } from "../kv/ttl.ts";
 import { parseLease, leasePrefix, renewalOf } from "./content.ts";
@@ -22,12 +23,16 @@ export async function listKeysWithTtl(
     const leases = entries.flatMap(({ current: { tag } }) => (parseTtlTag(tag) === undefined ? (tag ?? []) : []));
     const read = async (id: string) => [id, await readRemainingLeaseMs(node, id, deadline)] as const;
     const remaining = new Map<string | undefined, number>(await mapConcurrently(new Set(leases), readsMax, read));
-    return entries.map((entry) => {
+    const listing = mapConcurrently(entries, readsMax, async (entry) => {
       const { tag, revision } = entry.current;
       const ownMs = parseTtlTag(tag);
-      const ttlMs = ownMs === undefined ? (remaining.get(tag) ?? 0) : remainingTtlMs(node, entry.key, revision, ownMs);
+      const ttlMs =
+        ownMs === undefined
+          ? (remaining.get(tag) ?? 0)
+          : remainingTtlMs(await node.ttlExpiry.leftMs(entry.key, revision), ownMs);
       return { ...toListedKey(entry, false), ttlMs };
     });
+    return await awaitLocalRead(node, listing, deadline);
   });
 }
 
@@ -37,10 +42,10 @@ async function readRemainingLeaseMs(node: LeaseContext, id: string, deadline: nu
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return 1;
   const lease = parseLease(current);
-  return remainingTtlMs(node, register, renewalOf(current, lease), lease.ttlMs);
+  return remainingTtlMs(node.leaseExpiry.leftMs(register, renewalOf(current, lease)), lease.ttlMs);
 }
 
 /** Returns the remaining TTL, which is at least 1. It is the full TTL if the local store has missed the write. */
-function remainingTtlMs(node: LeaseContext, register: string, renewal: string, ttlMs: number): number {
-  return Math.max(1, Math.round(node.leaseExpiry.leftMs(register, renewal) ?? ttlMs));
+function remainingTtlMs(leftMs: number | undefined, ttlMs: number): number {
+  return Math.max(1, Math.min(ttlMs, Math.round(leftMs ?? ttlMs)));
 }

@@ -7,12 +7,14 @@ import { keyPrefix } from "../kv/list.ts";
 import type { Lease } from "./content.ts";
 import type { KvContext } from "../kv/kv.ts";
 import type { LeaseExpiry } from "./expiry.ts";
+import type { TtlExpiry } from "./ttl-expiry.ts";
 
 // Authorization of leases (R27).
 
 /** The dependencies of leases. */
 export interface LeaseContext extends KvContext, AuthContext {
   readonly leaseExpiry: LeaseExpiry;
+  readonly ttlExpiry: TtlExpiry;
   /**
    * Yields the locks of a lease whose names are within a key or prefix. It is injected because locks are built on
    * leases.

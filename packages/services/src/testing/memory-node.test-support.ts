@@ -17,6 +17,9 @@ import { Directory } from "../cluster/directory/directory.ts";
 import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
 import type { HostReport } from "../cluster/host.ts";
 import { type RequestContext, createServices } from "../assembly/services.ts";
+import { FailureIndex } from "../actors/failures/failure-index.ts";
+import { isTrackedInMemory } from "../leases/content.ts";
+import { TtlExpiry } from "../leases/ttl-expiry.ts";
 import { notifyLockFollowers } from "../locks/lock-events.ts";
 import { MemoryReplica, initialStatus } from "./memory-replica.test-support.ts";
 import { realClock, realRandom, silentLog } from "./platform.test-support.ts";
@@ -90,9 +93,12 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
     host: { host: async () => hostFacts, unreached: () => [], certificates: () => [] },
   });
   const { leaseExpiry, log } = services;
+  const ttlExpiry = new TtlExpiry(services, () => replica.index, leaseExpiry);
+  const indexed = { ttlExpiry, failureIndex: new FailureIndex(() => replica.index) };
   if (replica instanceof MemoryReplica) {
+    replica.dueOf = ttlExpiry.countdowns.dueOf;
     const onStored = (key: string, current: Current | undefined): void => {
-      leaseExpiry.stored(key, current);
+      if (isTrackedInMemory(key)) leaseExpiry.stored(key, current);
       notifyLockFollowers(services, key, current);
     };
     replica.attention = { prefix: "", stored: onStored };
@@ -103,5 +109,14 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
   const directory = new Directory({ ...services, replica: () => replica, access: () => access, isVoter: () => true });
   services.role.isServing = true;
   const autopilot = new Autopilot({ ...services, replica: () => replica, directory });
-  return { ...services, replica: () => replica, access, directory, autopilot, caller: access.anonymous, ...changes };
+  return {
+    ...services,
+    ...indexed,
+    replica: () => replica,
+    access,
+    directory,
+    autopilot,
+    caller: access.anonymous,
+    ...changes,
+  };
 }

@@ -6,6 +6,7 @@ import {
   type Clock,
   type Command,
   type Current,
+  type LocalIndex,
   type Replica,
   type ReplicaStatus,
   type Watch,
@@ -15,7 +16,11 @@ import {
 } from "@quorate/replica";
 import { type MemoryDisk, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
 import { onTestFinished } from "vitest";
+import { indexer } from "../assembly/indexer.ts";
+import type { TtlExpiry } from "../leases/ttl-expiry.ts";
 import { realClock, realRandom as random, throwIfFatal } from "./platform.test-support.ts";
+
+type DueOf = TtlExpiry["countdowns"]["dueOf"];
 
 const address = "http://127.0.0.1:4049";
 
@@ -25,7 +30,8 @@ const address = "http://127.0.0.1:4049";
  */
 const clock: Clock = { ...realClock, defer: (task) => queueMicrotask(() => process.nextTick(task)) };
 
-function openReplicaOnDisk(disk: MemoryDisk, stored: WriteSubscription["stored"]): Promise<Replica> {
+function openReplicaOnDisk(disk: MemoryDisk, stored: WriteSubscription["stored"], dueOf: DueOf): Promise<Replica> {
+  const countdowns = { dueOf, stamp: () => "", resume: () => {} };
   return openReplica({
     node: "n1" as NodeId,
     address,
@@ -34,7 +40,7 @@ function openReplicaOnDisk(disk: MemoryDisk, stored: WriteSubscription["stored"]
     store: createMemoryStore(disk),
     transport: createMemoryNetwork({ clock }).transport(address),
     limits: defaultReplicaLimits,
-    attention: { prefix: "", stored },
+    attention: { prefix: "", stored, indexer: { ...indexer, countdowns } },
     observe: throwIfFatal,
     failpoint: async () => {},
   });
@@ -42,7 +48,11 @@ function openReplicaOnDisk(disk: MemoryDisk, stored: WriteSubscription["stored"]
 
 // The cluster is bootstrapped once. Each test opens a copy of its disk, so the status is known before the copy is open.
 const bootstrappedDisk = createMemoryDisk();
-const bootstrapped = await openReplicaOnDisk(bootstrappedDisk, () => {});
+const bootstrapped = await openReplicaOnDisk(
+  bootstrappedDisk,
+  () => {},
+  () => 0,
+);
 await bootstrapped.form();
 /** The status of every new {@link MemoryReplica}. */
 export const initialStatus: ReplicaStatus = bootstrapped.status();
@@ -60,19 +70,31 @@ export class MemoryReplica implements Replica {
   /** The deadline of each read and write so far. */
   readonly deadlines: number[] = [];
   attention: WriteSubscription | undefined;
+  /** Assigns the due times of TTLs. */
+  dueOf: DueOf = () => 0;
   readonly #registers = new Map<string, Current>();
   readonly #opening: Promise<Replica>;
   #opened: Replica | undefined;
 
   constructor() {
-    this.#opening = openReplicaOnDisk(bootstrappedDisk.clone(), (key, current, isOwn) => {
+    const stored: WriteSubscription["stored"] = (key, current, isOwn) => {
       if (current === undefined) this.#registers.delete(key);
       else this.#registers.set(key, current);
       if (this.attention !== undefined && key.startsWith(this.attention.prefix)) {
         this.attention.stored(key, current, isOwn);
       }
-    }).then((opened) => (this.#opened = opened));
+    };
+    const opening = openReplicaOnDisk(bootstrappedDisk.clone(), stored, (...args) => this.dueOf(...args));
+    this.#opening = opening.then(async (opened) => {
+      await opened.index?.whenReady(Number.POSITIVE_INFINITY);
+      return (this.#opened = opened);
+    });
     onTestFinished(() => this.close());
+  }
+
+  /** Like the rest of the real replica, it exists once any asynchronous call has resolved. */
+  get index(): LocalIndex {
+    return this.#opened?.index as LocalIndex;
   }
 
   /** The values in the store, by register key. */

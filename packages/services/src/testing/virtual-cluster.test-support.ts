@@ -27,6 +27,8 @@ export interface Host {
   /** The time that each sync takes. A change also applies to a sync in progress. */
   syncMs?: number;
   wallErrorMs: number;
+  /** The time that each page of a scan of the registers takes. */
+  scanMs?: number;
 }
 
 export interface VirtualClusterOptions {
@@ -34,6 +36,10 @@ export interface VirtualClusterOptions {
   readonly level?: number;
   /** The registers of a backup to restore. */
   readonly restore?: readonly BackupEntry[];
+  /** The initial state of the first node's host. */
+  readonly host?: Partial<Host>;
+  /** The size of the windows over the index of pending work. */
+  readonly windowEntriesMax?: number;
   /** Further options of a node's services. */
   readonly optionsOf?: (name: string) => Partial<ServicesOptions>;
 }
@@ -45,12 +51,12 @@ export class VirtualCluster {
   readonly #random: Stream = streamOf(1);
   readonly #hosts = new Map<string, Host>();
   readonly #nodes = new Map<string, RequestContext>();
-  readonly #optionsOf: VirtualClusterOptions["optionsOf"];
+  readonly #options: VirtualClusterOptions;
 
-  private constructor(replicas: ReplicaCluster, { optionsOf }: VirtualClusterOptions) {
+  private constructor(replicas: ReplicaCluster, options: VirtualClusterOptions) {
     this.network = replicas.network;
     this.#replicas = replicas;
-    this.#optionsOf = optionsOf;
+    this.#options = options;
   }
 
   /** Starts the members with these names. The address of a node is its name, by default. */
@@ -58,6 +64,7 @@ export class VirtualCluster {
     const cluster = new VirtualCluster(await startVirtualCluster([], 1), options);
     onTestFinished(() => cluster.close());
     const [first] = names;
+    Object.assign(cluster.host(first), options.host);
     const pages = async function* (): AsyncGenerator<readonly BackupEntry[]> {
       yield options.restore ?? [];
     };
@@ -102,7 +109,7 @@ export class VirtualCluster {
     const after: Clock["after"] = (ms, task) => shared.after(ms > 0 ? Math.max(ms, 1e-6) : ms, task);
     const wall = (): number => virtualEpochMs + this.now() + host.wallErrorMs;
     const clock: Clock = { now: () => this.now() - startedAt, after, defer: shared.defer, wall };
-    const services = createServices({ name, clock, random, log, ...this.#optionsOf?.(name) });
+    const services = createServices({ name, clock, random, log, ...this.#options.optionsOf?.(name) });
     services.leaseExpiry.ages.resume(host.ageLog, {
       append: async (lines) => void (host.ageLog += [...lines].join("")),
       replace: async (lines) => void (host.ageLog = [...lines].join("")),
@@ -113,7 +120,11 @@ export class VirtualCluster {
     const store = Object.assign(createMemoryStore(host.disk), { room: () => host.room, probe });
     const write = store.write.bind(store);
     store.write = (batch) => (host.syncMs ? probe().then(() => write(batch)) : write(batch));
-    const limits = { ...defaultReplicaLimits, ...payloadLimits(services.valueBytesMax) };
+    const list = store.list.bind(store);
+    store.list = (...page) => (host.scanMs ? this.sleep(host.scanMs).then(() => list(...page)) : list(...page));
+    const { windowEntriesMax } = this.#options;
+    const windows = windowEntriesMax === undefined ? {} : { windowEntriesMax };
+    const limits = { ...defaultReplicaLimits, ...payloadLimits(services.valueBytesMax), ...windows };
     this.#nodes.set(name, await startServices(this.#replicas, services, { address, store, limits }));
   }
 

@@ -1,10 +1,10 @@
+import { Timer } from "@quorate/primitives";
 import type { Clock, Intents } from "@quorate/replica";
 
 /** The writes that wait on one register, in order of arrival. */
 interface Queue {
   readonly starts: (() => void)[];
-  untilMs: number;
-  cancelTimer?: () => void;
+  readonly timer: Timer;
 }
 
 /** The maximum number of waiting writes. Further ones start at once, after those that wait on their register. */
@@ -39,18 +39,14 @@ export class DelayedWrites {
     return new Promise((resolve) => {
       queue.starts.push(() => resolve(start()));
       if (++this.#waiting > waitingMax) return this.#startAll(register, queue);
-      const untilMs = this.#clock.now() + delayMsMax;
-      if (untilMs >= queue.untilMs) return;
-      queue.untilMs = untilMs;
-      queue.cancelTimer?.();
-      queue.cancelTimer = this.#clock.after(delayMsMax, () => this.#startAll(register, queue));
+      queue.timer.fireBy(this.#clock.now() + delayMsMax);
     });
   }
 
   #openQueue(register: string, delayMsMax: number): Queue | undefined {
     const ended = this.#waiting < waitingMax ? this.#intents()?.waitFor([register], delayMsMax) : undefined;
     if (ended === undefined) return undefined;
-    const queue: Queue = { starts: [], untilMs: this.#clock.now() + delayMsMax };
+    const queue: Queue = { starts: [], timer: new Timer(this.#clock, () => this.#startAll(register, queue)) };
     this.#queues.set(register, queue);
     void ended.then(() => this.#startAll(register, queue));
     return queue;
@@ -60,7 +56,7 @@ export class DelayedWrites {
     if (this.#queues.get(register) !== queue) return;
     this.#queues.delete(register);
     this.#waiting -= queue.starts.length;
-    queue.cancelTimer?.();
+    queue.timer.stop();
     for (const start of queue.starts) start();
   }
 }

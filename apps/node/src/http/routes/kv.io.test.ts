@@ -10,6 +10,6 @@ it.each([
   const warn = vi.fn<() => void>();
   const { request, node } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
   const put = async () => (await request("PUT", `/v1/kv/k?${query}`, { payload: "v" })).status;
-  expect([await put(), await put(), node.leaseExpiry.leases]).toEqual([201, 204, expiring]);
+  expect([await put(), await put(), node.ttlExpiry.size]).toEqual([201, 204, expiring]);
   expect(warn.mock.calls).toEqual([[`PUT /v1/kv/* ignores the empty parameter ${name}`]]);
 });

@@ -1,8 +1,11 @@
-import type { Clock, Current } from "@quorate/replica";
-import { Scheduler, type SchedulerOptions } from "../../base/scheduler.ts";
-import { parseAlarms, isSameAlarm, type NamedAlarm } from "../transitions/tag.ts";
+import { BoundedMap, fnv1a } from "@quorate/primitives";
+import type { Clock, IndexItem, LocalIndex } from "@quorate/replica";
+import { DueQueue } from "../../base/due-queue.ts";
+import { type SchedulerOptions, failureRetryMs } from "../../base/scheduler.ts";
+import { type NamedAlarm, type Tag, activeWorkOf, parseActiveWork } from "../transitions/tag.ts";
 
 export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf"> {
+  readonly index: Pick<LocalIndex, "openWindow" | "load" | "count">;
   /** The wall-clock time that a majority of the members have reached; undefined while it is unknown. */
   readonly time: () => number | undefined;
   /**
@@ -12,105 +15,69 @@ export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf"> 
   readonly fire: (register: string, alarm: NamedAlarm) => Promise<number | undefined>;
 }
 
-/** How often to check again while the cluster time is unknown. */
-const unknownTimePollMs = 200;
+const queue = "alarm";
 
-/** The retry delay after a failure, such as a lost quorum. */
-const failureRetryMs = 1_000;
-
-/** At startup, alarms that are overdue by `lateMs` wait until no more are found for `quietMs`, then fire in order. */
+/** One member fires all alarms that are overdue by this much, which preserves their order. */
 const lateMs = 2_000;
-const quietMs = 300;
-/** After this long, overdue alarms no longer wait: a machine may set an alarm in the past at any time. */
-const discoveryWindowMs = 10_000;
 
-/**
- * How often to check whether the cluster time has jumped by more than `jumpMs`, for example after a suspend, a clock
- * correction or contact with another member.
- */
-const jumpCheckMs = 1_000;
-const jumpMs = 250;
+/** Forgetting that an instance is waiting only costs a round at its next retry. */
+const waitingMax = 10_000;
 
-/**
- * Tracks the next alarm of every instance in the local store and fires it when it is due (R24). Each instance has one
- * timer, so pending alarms cost no CPU time.
- */
+/** Returns the index entry for the next alarm of an instance. */
+export function alarmEntries(tag: Tag): readonly IndexItem[] {
+  const alarm = earliestAlarmOf(activeWorkOf(tag));
+  // The data tells the scheduler when another alarm with the same due time has taken this one's place.
+  return alarm === undefined
+    ? []
+    : [{ queue, order: alarm.at, data: fnv1a(`${alarm.set} ${alarm.name}`).toString(36) }];
+}
+
+/** Fires the alarms in the local store when they are due (R24). An alarm is read from its register only then. */
 export class AlarmScheduler {
-  readonly #clock: Clock;
-  readonly #next = new Map<string, NamedAlarm>();
-  /** The instances that this process wrote last. It can change them faster than any other node. */
-  readonly #own = new Set<string>();
-  readonly #firing = new Set<string>();
-  readonly #waiting = new Set<string>();
-  readonly #tasks: Scheduler;
-  #time: AlarmSchedulerOptions["time"] = () => undefined;
-  /** The offset of the cluster time from the monotonic clock, with which all timers were set. */
-  #offsetMs: number;
-  /** Until this time, more overdue alarms may still be discovered. */
-  #discoveryDeadline = 0;
-  #cancelJumpCheck = (): void => {};
+  readonly #due: DueQueue;
+  readonly #waiting = new BoundedMap<string, true>(waitingMax);
+  #index: AlarmSchedulerOptions["index"] | undefined;
 
   constructor(clock: Clock) {
-    this.#clock = clock;
-    this.#tasks = new Scheduler(clock);
-    this.#offsetMs = this.#clusterTime() - clock.now();
+    this.#due = new DueQueue(clock);
   }
 
   /** The number of instances in the local store that have a pending alarm. */
   get size(): number {
-    return this.#next.size;
+    return this.#index?.count(queue) ?? 0;
   }
 
-  begin({ rankOf, time, fire }: AlarmSchedulerOptions): void {
-    this.#time = time;
-    this.#discoveryDeadline = this.#clock.now() + discoveryWindowMs;
-    this.#tasks.start({
-      rankOf: (register) => {
-        const isOwn = this.#own.has(register);
-        const isLate = this.#isOverdue(register);
-        // One member fires all overdue alarms, which preserves their order.
-        const rank = isOwn ? 0 : rankOf(isLate ? "" : register);
-        if (rank === 0 && isLate && this.#clock.now() <= this.#discoveryDeadline) {
-          this.#tasks.pause(quietMs);
-          return 0;
-        }
-        return isOwn || rank === undefined ? rank : rank + 1;
+  begin({ index, rankOf, time, fire }: AlarmSchedulerOptions): void {
+    this.#index = index;
+    this.#due.start({
+      index,
+      queue,
+      time,
+      isPunctual: true,
+      rankOf: ({ key, order }, isOwn) => {
+        const isLate = order < (time() ?? 0) - lateMs;
+        const rank = rankOf(isLate ? "" : key);
+        if (rank === undefined || isOwn === undefined) return rank;
+        // The process that set the alarm goes first, because it can change the instance faster than any other.
+        return isOwn ? 0 : rank + 1;
       },
-      act: async (register) => {
-        const alarm = this.#next.get(register);
-        // If the instance is already firing alarms, that call also handles those that become due meanwhile.
-        if (alarm === undefined || this.#firing.has(register)) return;
-        const now = time();
-        // The timer was set from an earlier estimate of the cluster time.
-        if (now === undefined || now < alarm.at) return this.#defer(() => this.#scheduleAlarm(register, alarm));
-        this.#firing.add(register);
-        const retryMs = await fire(register, alarm).catch(() => {
-          // A voter that was suspended must stop retrying the alarms that it set.
-          if (rankOf(register) === undefined) this.#own.delete(register);
-          return failureRetryMs;
-        });
-        this.#firing.delete(register);
-        const next = this.#next.get(register);
-        if (next === undefined || (next === alarm && retryMs === undefined)) return;
-        this.#defer(() => {
-          if (this.#next.get(register) !== next) return;
-          if (next === alarm) this.#tasks.set(register, retryMs ?? 0, alarm.at);
-          else this.#scheduleAlarm(register, next);
-        });
+      act: async ({ key, order }) => {
+        const [current] = await index.load([key]);
+        const alarm = earliestAlarmOf(parseActiveWork(current?.tag));
+        // The register may be newer than its entry, and its alarm not due yet.
+        if (alarm === undefined || alarm.at > order) return failureRetryMs;
+        return await fire(key, alarm).catch(() => failureRetryMs);
       },
     });
-    this.#checkForTimeJump();
   }
 
   stop(): void {
-    this.#cancelJumpCheck();
-    this.#tasks.stop();
+    this.#due.stop();
   }
 
   /** Retries the overdue alarms immediately, for example because the state machine code has changed. */
   retryNow(): void {
-    const now = this.#clusterTime();
-    for (const [register, alarm] of this.#next) if (alarm.at <= now) this.#scheduleAlarm(register, alarm);
+    this.#due.retryNow();
   }
 
   /** Whether the last firing of the instance's alarms left one that must be retried. */
@@ -120,66 +87,14 @@ export class AlarmScheduler {
 
   /** Records the result of a firing for {@link isWaiting}. */
   setWaiting(register: string, isWaiting: boolean): void {
-    if (isWaiting && this.#next.has(register)) this.#waiting.add(register);
+    if (isWaiting) this.#waiting.set(register, true);
     else this.#waiting.delete(register);
-  }
-
-  /** Must be called when the local store writes an instance. */
-  stored(register: string, current: Current | undefined, isOwn: boolean): void {
-    const next = earliestAlarmOf(current);
-    const known = this.#next.get(register);
-    if (next === undefined && known === undefined) return;
-    if (isOwn) this.#own.add(register);
-    else this.#own.delete(register);
-    if (next === undefined) {
-      this.#next.delete(register);
-      this.#own.delete(register);
-      this.#waiting.delete(register);
-      this.#tasks.clear(register);
-    } else if (known?.name !== next.name || !isSameAlarm(known, next)) {
-      this.#next.set(register, next);
-      this.#scheduleAlarm(register, next);
-    }
-  }
-
-  #checkForTimeJump(): void {
-    const offsetMs = this.#clusterTime() - this.#clock.now();
-    const jumpedMs = offsetMs - this.#offsetMs;
-    if (Math.abs(jumpedMs) > jumpMs) {
-      this.#offsetMs = offsetMs;
-      if (jumpedMs > lateMs) this.#discoveryDeadline = this.#clock.now() + discoveryWindowMs;
-      for (const [register, alarm] of this.#next) this.#scheduleAlarm(register, alarm);
-    }
-    this.#cancelJumpCheck = this.#clock.after(jumpCheckMs, () => this.#checkForTimeJump());
-  }
-
-  #clusterTime(): number {
-    return this.#time() ?? this.#clock.wall?.() ?? 0;
-  }
-
-  #isOverdue(register: string): boolean {
-    const { at = Number.POSITIVE_INFINITY } = this.#next.get(register) ?? {};
-    return at < this.#clusterTime() - lateMs;
-  }
-
-  /**
-   * Runs the callback after the running scheduler task has finished. Otherwise the scheduler would record that another
-   * member completed that task late.
-   */
-  #defer(task: () => void): void {
-    this.#clock.after(0, task);
-  }
-
-  #scheduleAlarm(register: string, { at }: NamedAlarm): void {
-    const remainingMs = at - this.#clusterTime();
-    if (this.#time() === undefined) this.#tasks.set(register, Math.max(unknownTimePollMs, remainingMs), at);
-    else this.#tasks.setPunctual(register, remainingMs, at);
   }
 }
 
-function earliestAlarmOf(current: Current | undefined): NamedAlarm | undefined {
+function earliestAlarmOf({ alarms = {} }: Pick<Tag, "alarms">): NamedAlarm | undefined {
   let next: NamedAlarm | undefined;
-  for (const [name, alarm] of Object.entries(parseAlarms(current?.tag))) {
+  for (const [name, alarm] of Object.entries(alarms)) {
     if (next === undefined || alarm.at < next.at) next = { name, ...alarm };
   }
   return next;

@@ -1,62 +1,50 @@
-import type { Current } from "@quorate/replica";
+import type { Current, IndexItem } from "@quorate/replica";
+import type { IndexSource } from "../../base/local-index.ts";
 import type { WorkKind } from "../../base/work-counters.ts";
-import { ttlTag } from "../../kv/ttl.ts";
-import type { LeaseExpiry } from "../../leases/expiry.ts";
+import { countdownFromWrite } from "../../leases/countdown.ts";
+import { ttlEntries } from "../../leases/ttl-expiry.ts";
 import { decodeFailure, isExpiring, rejectedAlarmTtlMs } from "./content.ts";
 import { parseFailureRegister } from "./failure-id.ts";
 
-/** Counts the failures in the local store, which may lag behind the cluster, and starts the TTL of those that expire. */
-export class FailureIndex {
-  /** The current number of failures of each kind. */
-  readonly counts: Record<WorkKind, number> = { alarm: 0, message: 0, effect: 0 };
-  readonly #registers = new Set<string>();
-  readonly #expiring = new Set<string>();
-  readonly #alarmCounts = new Map<string, number>();
-  readonly #expiry: Pick<LeaseExpiry, "stored">;
+const queueOf = (kind: WorkKind | "expiring"): string => `failure/${kind}`;
 
-  constructor(expiry: Pick<LeaseExpiry, "stored">) {
-    this.#expiry = expiry;
+/** Returns the index entries of a failure's register. */
+export function failureEntries(register: string, current: Current): readonly IndexItem[] {
+  const location = parseFailureRegister(register);
+  if (location === undefined) return [];
+  if (location.kind !== "alarm") return [{ queue: queueOf(location.kind) }];
+  const entry = { queue: queueOf("alarm"), group: location.instance };
+  if (!isExpiring(decodeFailure(current.payload))) return [entry];
+  return [entry, { queue: queueOf("expiring") }, ...ttlEntries(countdownFromWrite(current, rejectedAlarmTtlMs))];
+}
+
+/** The failures in the local store, which may lag behind the cluster. */
+export class FailureIndex {
+  readonly #index: IndexSource;
+
+  constructor(index: IndexSource) {
+    this.#index = index;
+  }
+
+  /** The current number of failures of each kind. */
+  get counts(): Record<WorkKind, number> {
+    return { alarm: this.#count("alarm"), message: this.#count("message"), effect: this.#count("effect") };
   }
 
   /** The number of failed alarms that will expire. */
   get expiring(): number {
-    return this.#expiring.size;
+    return this.#count("expiring");
   }
 
-  /** Must be called when the local store writes the register of a failure. */
-  stored(register: string, current: Current | undefined): void {
-    const location = parseFailureRegister(register);
-    if (location?.kind === "alarm") this.#updateExpiry(register, current);
-    if (location === undefined || this.#registers.has(register) === (current !== undefined)) return;
-    const delta = current === undefined ? -1 : 1;
-    if (current === undefined) this.#registers.delete(register);
-    else this.#registers.add(register);
-    this.counts[location.kind] += delta;
-    if (location.kind !== "alarm") return;
-    const count = this.alarmsOf(location.instance) + delta;
-    if (count === 0) this.#alarmCounts.delete(location.instance);
-    else this.#alarmCounts.set(location.instance, count);
+  /** The registers of the first failed alarms of the instance with this register; none until the index is ready. */
+  async failedAlarms(instance: string, entriesMax: number): Promise<readonly string[]> {
+    const index = this.#index();
+    if (index?.status.isReady !== true) return [];
+    const entries = await index.page({ queue: queueOf("alarm"), group: instance, entriesMax });
+    return entries.map(({ key }) => key);
   }
 
-  /** Whether the local store has this failure. */
-  has(register: string): boolean {
-    return this.#registers.has(register);
-  }
-
-  /** The number of failed alarms of the instance with this register. */
-  alarmsOf(instance: string): number {
-    return this.#alarmCounts.get(instance) ?? 0;
-  }
-
-  /** A failure expires like a key with a TTL: by the nodes' running time, and only if it is unchanged (R24). */
-  #updateExpiry(register: string, current: Current | undefined): void {
-    if (current !== undefined && isExpiring(decodeFailure(current.payload))) {
-      this.#expiring.add(register);
-      const { payload, revision, version } = current;
-      this.#expiry.stored(register, { payload, revision, version, tag: ttlTag(rejectedAlarmTtlMs) });
-    } else {
-      this.#expiring.delete(register);
-      this.#expiry.stored(register, undefined);
-    }
+  #count(kind: WorkKind | "expiring"): number {
+    return this.#index()?.count(queueOf(kind)) ?? 0;
   }
 }

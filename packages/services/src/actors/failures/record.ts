@@ -4,6 +4,7 @@ import { cutText } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
 import { clusterTime } from "../../base/cluster-time.ts";
 import { instanceOf } from "../../base/instance-register.ts";
+import { awaitLocalRead } from "../../base/local-index.ts";
 import { readRegister } from "../../kv/kv.ts";
 import { type Removal, alarmRemoval, effectRemoval, messageRemoval } from "../transitions/consume-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -44,7 +45,7 @@ export async function recordFailure(
 ): Promise<boolean> {
   const slot =
     work.kind === "alarm"
-      ? alarmKeySuffix(node, register, work.alarm.name)
+      ? await alarmKeySuffix(node, register, work.alarm.name, deadline)
       : orderedKeySuffix(node, await readRegister(node, register, deadline), 0);
   const failures = new Map([[failureRegister(register, work.kind, slot), createFailure(node, register, work, cause)]]);
   return await moveToFailures(node, register, removalOf(work), failures, deadline);
@@ -172,10 +173,13 @@ function removalOf(work: FailedWork): Removal {
  * Returns the suffix of the register name for a failed alarm. Alarms with the same name share it, so that a recurring
  * alarm cannot fill the disk.
  */
-function alarmKeySuffix({ failureIndex }: MachineContext, register: string, name: string): string {
+async function alarmKeySuffix(node: MachineContext, register: string, name: string, deadline: number): Promise<string> {
   const slot = createHash("sha256").update(JSON.stringify(name)).digest("hex").slice(0, 12);
-  const isKnown = failureIndex.has(failureRegister(register, "alarm", slot));
-  return isKnown || failureIndex.alarmsOf(register) < alarmFailuresMax ? slot : "others";
+  // The local store may lag, so an instance can have somewhat more than the limit.
+  const failed = await awaitLocalRead(node, node.failureIndex.failedAlarms(register, 2 * alarmFailuresMax), deadline);
+  return failed.length < alarmFailuresMax || failed.includes(failureRegister(register, "alarm", slot))
+    ? slot
+    : "others";
 }
 
 /**

@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import { farDeadline } from "../../testing/memory-cluster.test-support.ts";
 import { createActorNode, executeStep, messageTo } from "./actor.test-support.ts";
 import { deleteState } from "./delete-state.ts";
@@ -7,23 +7,16 @@ import { putState } from "./put-state.ts";
 const finish = { state: 1, output: 2, delete: true, keepResultMs: 60_000 };
 const result = { state: "1", output: "2", version: 1, keepMs: 60_000 };
 
-function setUp() {
-  const actors = createActorNode();
-  actors.replica.attention = { prefix: "", stored: actors.node.replicaOptions.attention.stored };
-  onTestFinished(actors.node.stop);
-  return actors;
-}
-
 it("a final result starts to expire only after the messages of its instance are delivered", async () => {
-  const { node, run, tag, deliver } = setUp();
+  const { node, run, tag, deliver } = createActorNode();
   expect(await run({ ...finish, send: [messageTo("b")] })).toEqual({ output: 2, version: 0 });
-  expect(node.leaseExpiry.leases).toBe(0);
+  expect(node.ttlExpiry.size).toBe(0);
   await deliver();
-  expect([await tag(), node.leaseExpiry.leases]).toEqual([{ result }, 1]);
+  expect([await tag(), node.ttlExpiry.size]).toEqual([{ result }, 1]);
 });
 
 it("a final result is replaced by no transition, and discarded by a delete", async () => {
-  const { node, run, tag, txn } = setUp();
+  const { node, run, tag, txn } = createActorNode();
   const [, second] = await Promise.allSettled([run(finish), run({ state: 5 })]);
   expect(second).toMatchObject({ reason: { outcome: "not-applied", metadata: { code: "INSTANCE_FINISHED" } } });
   await expect(txn([executeStep({ delete: true })])).rejects.toThrow("has finished");
@@ -31,22 +24,20 @@ it("a final result is replaced by no transition, and discarded by a delete", asy
   expect(await tag()).toEqual({ result });
   await txn([{ kind: "deleteState", machine: "actor", id: "a", ifRevision: undefined }, executeStep(finish)]);
   expect(await deleteState(node, "actor", "a", undefined, farDeadline())).toBe(1);
-  expect([await tag(), node.leaseExpiry.leases]).toEqual([{}, 0]);
+  expect([await tag(), node.ttlExpiry.size]).toEqual([{}, 0]);
 });
 
-it("a final result needs format level 5, and is limited in size and number", async () => {
-  const { node, run, replica } = setUp();
+it("a final result needs format level 5, and is limited in size", async () => {
+  const { run, replica } = createActorNode();
   replica.overrides.configuration = { ...replica.status().configuration!, level: 4 };
   await expect(run(finish)).rejects.toMatchObject({ reason: "MEMBER_OUTDATED" });
   delete replica.overrides.configuration;
   await expect(run({ ...finish, output: "x".repeat(262_144) })).rejects.toThrow("must be at most 262144 bytes");
   await run({ ...finish, output: "x".repeat(262_000) });
-  vi.spyOn(node.leaseExpiry.ages, "bytes", "get").mockReturnValue(node.ttlBytesMax);
-  await expect(run(finish, "b")).rejects.toMatchObject({ reason: "OVERLOADED" });
 });
 
 it("a final result is restored from a valid backup entry, and expires again", async () => {
-  const { node, tag } = setUp();
+  const { node, tag } = createActorNode();
   const restore = (state: string, given: object) => {
     const entry = { machine: "actor", id: "a", state: Buffer.from(state), tag: JSON.stringify({ result: given }) };
     return putState(node, { ...entry, pendingWork: "" }, farDeadline());
@@ -54,5 +45,5 @@ it("a final result is restored from a valid backup entry, and expires again", as
   await expect(restore("1", result)).rejects.toThrow("both a state and a final result");
   await expect(restore("", { ...result, output: "{" })).rejects.toThrow("tag.result must be");
   await restore("", result);
-  expect([await tag(), node.leaseExpiry.leases]).toEqual([{ result }, 1]);
+  expect([await tag(), node.ttlExpiry.size]).toEqual([{ result }, 1]);
 });

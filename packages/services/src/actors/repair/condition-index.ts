@@ -1,6 +1,6 @@
-import { type Current, compareKeys } from "@quorate/replica";
-import { BTreeEx } from "sorted-btree/extended/index.js";
-import { type PendingEffect, type Tag, heldSince, parseTag } from "../transitions/tag.ts";
+import { type IndexItem, type LocalIndex, compareKeys } from "@quorate/replica";
+import { type Span, covers } from "../../auth/rights.ts";
+import { type PendingEffect, type Tag, heldSince } from "../transitions/tag.ts";
 
 /** The conditions that an instance's own register shows. */
 export const indexedConditions = ["retrying", "paused", "finished"] as const;
@@ -16,24 +16,35 @@ export function hasCondition(tag: Tag, condition: IndexedCondition): boolean {
   return (condition === "paused" ? heldSince(tag) : tag.result) !== undefined;
 }
 
-const createSet = () => new BTreeEx<string, undefined>(undefined, compareKeys);
+const queueOf = (condition: IndexedCondition): string => `instance/${condition}`;
 
-/** The instances in the local store that have each condition. It is a hint (R8). Other instances cost no memory. */
-export class ConditionIndex {
-  readonly #registers = { retrying: createSet(), paused: createSet(), finished: createSet() };
+/** Returns an index entry for each condition of an instance. Its id is not empty, so that a cursor can precede it. */
+export function conditionEntries(tag: Tag): readonly IndexItem[] {
+  return indexedConditions.filter((each) => hasCondition(tag, each)).map((each) => ({ queue: queueOf(each), id: "1" }));
+}
 
-  /** Must be called when the local store writes an instance. */
-  stored(register: string, current: Current | undefined): void {
-    const tag = parseTag(current?.tag);
-    for (const condition of indexedConditions) {
-      const registers = this.#registers[condition];
-      if (hasCondition(tag, condition)) registers.set(register, undefined);
-      else if (registers.has(register)) registers.delete(register);
-    }
+/** Selects up to `count` instances within sorted `spans`, after the register `after`. */
+interface ConditionQuery {
+  readonly condition: IndexedCondition;
+  readonly spans: readonly Span[];
+  readonly after: string;
+  readonly count: number;
+}
+
+/** Returns the registers of instances that have a condition in the local store, in order. They are hints (R8). */
+export async function findByCondition(index: LocalIndex, query: ConditionQuery): Promise<readonly string[]> {
+  const { condition, spans, after, count } = query;
+  const registers: string[] = [];
+  for (const span of spans) {
+    const isAhead = compareKeys(span.on, after) > 0;
+    if (!isAhead && !covers(span, after)) continue;
+    const entries = await index.page({
+      queue: queueOf(condition),
+      after: { group: "", order: 0, ...(isAhead ? { key: span.on, id: "" } : { key: after }) },
+      entriesMax: span.isPrefix ? count - registers.length : 1,
+    });
+    registers.push(...entries.map(({ key }) => key).filter((key) => covers(span, key)));
+    if (entries.length === 0 || registers.length === count) break;
   }
-
-  /** The registers from `first` on, in order. The iteration must end before the next write. */
-  from(condition: IndexedCondition, first: string): Iterable<string> {
-    return this.#registers[condition].keys(first);
-  }
+  return registers;
 }

@@ -1,10 +1,10 @@
 import { mapConcurrently } from "@quorate/primitives";
-import { keyAfter } from "@quorate/replica";
 import { invalidArgument } from "../../base/error.ts";
 import { instanceOf, instancePrefix, machinePrefix } from "../../base/instance-register.ts";
+import { awaitLocalRead, localIndex } from "../../base/local-index.ts";
 import { checkText, quoteForMessage, readRegister } from "../../kv/kv.ts";
-import { type Page, checkPageLimit, maxKey } from "../../kv/list.ts";
 import { rootCauseOf } from "../effects/stacks.ts";
+import { type Page, checkPageLimit } from "../../kv/list.ts";
 import { failureIdBytesMax, failurePrefix, parseFailureRegister } from "../failures/failure-id.ts";
 import { listFailures } from "../failures/list.ts";
 import { requireMachine } from "../instances/execute.ts";
@@ -12,8 +12,8 @@ import { listEffects } from "../instances/pending-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { type Tag, heldSince, parseTag } from "../transitions/tag.ts";
 import {
-  type ConditionIndex,
   type IndexedCondition,
+  findByCondition,
   hasCondition,
   indexedConditions,
   retryingEffectOf,
@@ -42,7 +42,7 @@ const concurrentReads = 32;
 
 /** Lists the instances with a condition that the caller may read. The cost does not depend on the other instances. */
 export async function listInstances(
-  node: MachineContext & { readonly conditions: ConditionIndex },
+  node: MachineContext,
   query: InstanceQuery,
   deadline: number,
 ): Promise<Page<ListedInstance>> {
@@ -59,11 +59,14 @@ export async function listInstances(
   // A node without a quorum must not answer from its store that nothing is wrong.
   await node.replica().read(machinePrefix, deadline);
   const count = Math.min(limit || pageEntriesMax, pageEntriesMax);
-  const candidates: string[] = [];
-  for (const register of node.conditions.from(condition, maxKey(prefix, keyAfter(machinePrefix + after)))) {
-    if (!register.startsWith(prefix) || candidates.length > count) break;
-    if (node.caller.rights?.allows("read", register) === true) candidates.push(register);
-  }
+  const spans = node.caller.rights?.within("read", prefix) ?? [];
+  const finding = findByCondition(localIndex(node), {
+    condition,
+    spans,
+    after: machinePrefix + after,
+    count: count + 1,
+  });
+  const candidates = await awaitLocalRead(node, finding, deadline);
   const confirmed = await mapConcurrently(candidates.slice(0, count), concurrentReads, async (register) => {
     const tag = parseTag((await readRegister(node, register, deadline))?.tag);
     return hasCondition(tag, condition)

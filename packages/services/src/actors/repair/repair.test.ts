@@ -1,6 +1,12 @@
 import { services } from "@quorate/protos/codecs";
 import { beforeEach, expect, it, vi } from "vitest";
+import { system } from "../../auth/caller.ts";
+import { withCaller } from "../../auth/context.ts";
+import { alarmEntries } from "../alarms/alarm-scheduler.ts";
+import { fireAlarm } from "../alarms/fire.ts";
 import { JobCluster } from "../effects/effects.test-support.ts";
+import { alarmsInOrder } from "../transitions/due-alarm.ts";
+import { parseTag } from "../transitions/tag.ts";
 
 const { Instance } = services;
 const instance = { machine: "job", id: "1" };
@@ -87,19 +93,25 @@ it("a result that arrives after a held alarm was due is kept, and applied after 
 it("a node that has missed a pause fires the alarm only after it has ended", async () => {
   await jobs.startEffects("1", {}, "a", { soon: { transition: "note", input: "rang", afterMs: 5_000 } });
   await jobs.sleep(1_000);
-  for (const name of ["a", "b", "c"]) {
-    const { alarms } = jobs.nodes.node(name);
-    const stored = alarms.stored.bind(alarms);
-    vi.spyOn(alarms, "stored").mockImplementation((register, current, isOwn) => {
-      if (current?.tag?.includes("pausedAt") !== true) stored(register, current, isOwn);
-    });
-  }
+  const node = withCaller(jobs.nodes.node("b"), system);
+  const [known] = alarmsInOrder((await node.replica().read("machine/job/1", Infinity))?.tag);
   await jobs.nodes.call("a", Instance.Pause, instance);
   await jobs.sleep(30_000);
+  await fireAlarm(node, "machine/job/1", known!);
   expect(await jobs.state("1")).toEqual([]);
   await jobs.nodes.call("a", Instance.Resume, instance);
   await jobs.sleep(5_000);
   expect(await jobs.state("1")).toEqual(["rang"]);
+});
+
+it("a node that has missed a pause sees a new index entry for the alarm when it ends", async () => {
+  await jobs.startEffects("1", {}, "a", { later: { transition: "note", afterMs: 60_000 } });
+  const readEntries = async () =>
+    alarmEntries(parseTag((await jobs.nodes.node("a").replica().read("machine/job/1", Infinity))?.tag));
+  const before = await readEntries();
+  await jobs.nodes.call("a", Instance.Pause, instance);
+  await jobs.nodes.call("a", Instance.Resume, instance);
+  expect(await readEntries()).not.toEqual(before);
 });
 
 it.each(["paused", "failed"])("lists each %s instance once, in pages", async (condition) => {
@@ -108,8 +120,10 @@ it.each(["paused", "failed"])("lists each %s instance once, in pages", async (co
   await jobs.sleep(1_000);
   for (const id of ["1", "2", "3"]) await jobs.nodes.call("b", Instance.Pause, { machine: "job", id });
   await jobs.sleep(1_000);
-  const unchosen = { payload: Buffer.from("0"), revision: "", version: 1, tag: '{"pausedAt":1}' };
-  jobs.nodes.node("b").conditions.stored("machine/job/0", unchosen);
+  // The store of b has a pause of instance 0 that was never chosen.
+  const index = jobs.nodes.node("b").replica().index!;
+  const [first] = await index.page({ queue: "instance/paused", entriesMax: 1 });
+  vi.spyOn(index, "page").mockResolvedValueOnce([{ ...first!, key: "machine/job/0" }, first!]);
   const ids: string[] = [];
   let after = "";
   do {

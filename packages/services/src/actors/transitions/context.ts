@@ -22,5 +22,5 @@ export interface MachineContext extends KvContext, AuthContext {
   /** The instances whose due alarms could not fire at the last attempt. */
   readonly alarms: { isWaiting(register: string): boolean; setWaiting(register: string, isWaiting: boolean): void };
   /** The failures in the local store. */
-  readonly failureIndex: { has(register: string): boolean; alarmsOf(instance: string): number };
+  readonly failureIndex: { failedAlarms(instance: string, entriesMax: number): Promise<readonly string[]> };
 }

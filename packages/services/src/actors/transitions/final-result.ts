@@ -1,9 +1,9 @@
 import type { Rejection } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { clusterSupports } from "../../base/features.ts";
-import { ttlTag } from "../../kv/ttl.ts";
+import { type Countdown, countdownFromWrite } from "../../leases/countdown.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
-import { type FinalResult, isStateless, parseTag } from "./tag.ts";
+import { type FinalResult, type Tag, isStateless, parseTag } from "./tag.ts";
 import { type TransitionResult, levelTooLow } from "./transition-result.ts";
 import { workBytesLimit } from "./work-limits.ts";
 
@@ -23,39 +23,25 @@ export const finishedRejection: Rejection = {
     "read the result with waitFor or `quorate wait`, or delete the instance to reuse its id",
 };
 
-interface ResultHost extends TransitionHost {
-  /** Describes the memory limit that prevents another TTL, if it is reached. */
-  readonly describeTtlExcess?: () => string | undefined;
-}
-
 /** Returns the reason why a result cannot be stored, if there is one. */
 export function rejectFinalResult(
   result: FinalResult,
-  host: ResultHost,
+  host: TransitionHost,
 ): Exclude<TransitionResult, { kind: "applied" }> | undefined {
   const [bytes, bytesMax] = [Buffer.byteLength(JSON.stringify(result)), workBytesLimit(host.valueBytesMax)];
   if (bytes > bytesMax) {
     const message = `a final result (state and output) must be at most ${bytesMax} bytes, got ${bytes}`;
     return { kind: "rejected", message, isMistake: true };
   }
-  if (!clusterSupports(host, "finalResults")) {
-    return { ...levelTooLow, message: "the cluster's format level does not support keepResultMs; run quorate upgrade" };
-  }
-  const excess = host.describeTtlExcess?.();
-  return excess === undefined
-    ? undefined
-    : { kind: "rejected", message: `its final result needs a TTL, but ${excess}`, isFull: true };
+  if (clusterSupports(host, "finalResults")) return undefined;
+  return { ...levelTooLow, message: "the cluster's format level does not support keepResultMs; run quorate upgrade" };
 }
 
 /**
- * Presents a register that holds only a final result as a key with a TTL, so that it expires like one (R24). Expiry
- * deletes the whole register, so the countdown must not start before the outbox is empty.
+ * A register that holds only a final result expires like a key with a TTL (R24). Expiry deletes the whole register, so
+ * the countdown must not start before the outbox is empty.
  */
-export function asExpiringKey(current: Current | undefined): Current | undefined {
-  if (current?.tag === undefined || !isStateless(current)) return undefined;
-  const { result, outbox = [] } = parseTag(current.tag);
-  if (result === undefined || outbox.length > 0) return undefined;
-  const { revision, version } = current;
-  // The size of the payload decides whether the deletion can share a transaction.
-  return { revision, version, payload: Buffer.from(current.tag), tag: ttlTag(result.keepMs) };
+export function finalResultCountdown(current: Current, { result, outbox = [] }: Tag): Countdown | undefined {
+  if (!isStateless(current) || result === undefined || outbox.length > 0) return undefined;
+  return countdownFromWrite(current, result.keepMs);
 }

@@ -4,6 +4,7 @@ import { type StoreId, majority } from "@quorate/synod";
 import { formatDurationMs } from "../../base/units.ts";
 import type { NodeCondition } from "./condition.ts";
 import type { DiskFault } from "./disk-check.ts";
+import { describeIndexing } from "./indexing.ts";
 import type { MemberReport } from "./survey.ts";
 
 // The one definition of health (R38). The probes, `endpoint health`, `doctor`, the log and the metrics report its result,
@@ -22,6 +23,7 @@ export const problemKinds = [
   "unreachable",
   "code-differs",
   "code-not-loaded",
+  "indexing",
 ] as const;
 
 export interface HealthProblem {
@@ -45,7 +47,10 @@ export interface Health {
 /** Everything that one node knows about health. */
 export interface HealthFacts {
   readonly name: string;
-  readonly status: Pick<ReplicaStatus, "store" | "stage" | "configuration" | "unreachable" | "full" | "standings">;
+  readonly status: Pick<
+    ReplicaStatus,
+    "store" | "stage" | "configuration" | "unreachable" | "full" | "standings" | "index"
+  >;
   /** The current members, which a standby knows without having a configuration. */
   readonly members: readonly Member[];
   readonly condition: NodeCondition;
@@ -104,6 +109,7 @@ export function assessHealth(facts: HealthFacts): Health {
   const problems = [
     ...members.flatMap((member) => findLocalProblems(member, tolerated)),
     ...copies,
+    ...findIndexing(facts),
     ...networkProblems,
     ...findCodeDifferences(members),
   ];
@@ -198,6 +204,12 @@ function findMissingCopies({ name, members, status }: HealthFacts): readonly Cau
     causes.push({ kind: "catching-up", member: name, message, advice });
   }
   return causes;
+}
+
+function findIndexing({ name, status }: HealthFacts): readonly HealthProblem[] {
+  const message = describeIndexing(name, status.index);
+  const advice = "it votes meanwhile, but runs no background work; wait before you stop another member";
+  return message === undefined ? [] : [{ kind: "indexing", member: name, message, advice, unhealthy: true }];
 }
 
 function findNetworkProblems(target: MemberState, members: readonly MemberState[], tolerated: number): HealthProblem[] {

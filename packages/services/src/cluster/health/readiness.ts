@@ -4,6 +4,7 @@ import type { AuthContext } from "../../auth/context.ts";
 import { ServiceError } from "../../base/error.ts";
 import type { ClusterContext } from "../header.ts";
 import type { ConditionContext } from "./condition.ts";
+import { createIndexingLog, describeIndexing } from "./indexing.ts";
 import { describeDisk } from "./model.ts";
 
 /** The dependencies of readiness checks. */
@@ -13,10 +14,24 @@ export type ReadinessContext = ClusterContext & Pick<AuthContext, "access"> & Pi
 export const readyMsMax = 1_000;
 
 /**
- * Resolves if this node is a member, its disk is not hung, and a quorum read succeeds before the deadline.
- * Otherwise rejects with the cause.
+ * Resolves if this node is a member, its disk is not hung, and before the deadline a quorum read succeeds and the node
+ * has found the pending work in its store. Otherwise rejects with the cause.
  */
 export async function checkReady(node: ReadinessContext, deadline: number): Promise<void> {
+  await checkQuorum(node, deadline);
+  await checkIndex(node, deadline);
+}
+
+async function checkIndex({ name, replica, clock }: ReadinessContext, deadline: number): Promise<void> {
+  const { index } = replica();
+  if (index === undefined || index.status.isReady) return;
+  // An ordinary start takes only a moment. The rest of the time lets the response reach a prober with the same timeout.
+  await index.whenReady((clock.now() + deadline) / 2).catch(() => {});
+  const progress = describeIndexing(name, index.status);
+  if (progress !== undefined) throw new ServiceError("NOT_READY", progress);
+}
+
+async function checkQuorum(node: ReadinessContext, deadline: number): Promise<void> {
   const replica = node.replica();
   const { stage, configuration } = replica.status();
   // A standby keeps proxying while it is promoted.
@@ -56,6 +71,7 @@ const unhealthyIntervalMs = 100;
 export class ReadinessMonitor {
   readonly #node: ReadinessContext;
   readonly #setServing: (serving: boolean) => void;
+  readonly #logIndexing: () => void;
   #cancel: () => void = () => {};
   #stopped = false;
   #hasQuorum = true;
@@ -64,6 +80,7 @@ export class ReadinessMonitor {
   constructor(node: ReadinessContext, setServing: (serving: boolean) => void) {
     this.#node = node;
     this.#setServing = setServing;
+    this.#logIndexing = createIndexingLog(node);
   }
 
   /** Whether the node has begun to stop. */
@@ -90,11 +107,14 @@ export class ReadinessMonitor {
   async #check(): Promise<void> {
     // A node that is not yet a member has no quorum to lose. It may become one while the check runs.
     const isMember = this.#node.replica().status().stage.kind === "member";
-    const serving = await this.#isReady();
+    const hasQuorum = await this.#passes(checkQuorum);
+    const serving = hasQuorum && (await this.#passes(checkIndex));
     if (this.#stopped) return;
     this.#isServing = serving;
     this.#setServing(serving);
-    if (serving || (isMember && this.#node.replica().status().stage.kind === "member")) this.#logQuorumChange(serving);
+    if (hasQuorum) this.#logIndexing();
+    if (hasQuorum || (isMember && this.#node.replica().status().stage.kind === "member"))
+      this.#logQuorumChange(hasQuorum);
     this.#cancel = this.#node.clock.after(serving ? intervalMs : unhealthyIntervalMs, () => void this.#check());
   }
 
@@ -107,10 +127,10 @@ export class ReadinessMonitor {
     else log.warn(`${name} cannot reach a quorum; requests fail until a majority of the members is available`);
   }
 
-  async #isReady(): Promise<boolean> {
+  async #passes(check: typeof checkReady): Promise<boolean> {
     const { clock, requestTimeoutMs, log } = this.#node;
     try {
-      await checkReady(this.#node, clock.now() + Math.min(readyMsMax, requestTimeoutMs));
+      await check(this.#node, clock.now() + Math.min(readyMsMax, requestTimeoutMs));
       return true;
     } catch (error) {
       log.debug({ err: error }, "readiness check failed");

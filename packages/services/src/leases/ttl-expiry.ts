@@ -1,0 +1,85 @@
+import type { IndexItem, Indexer, LocalIndex } from "@quorate/replica";
+import type { BaseContext } from "../base/context.ts";
+import { DueQueue } from "../base/due-queue.ts";
+import type { IndexSource } from "../base/local-index.ts";
+import type { Countdown } from "./countdown.ts";
+import type { LeaseExpiry, LeaseExpiryOptions } from "./expiry.ts";
+import { RunningTime } from "./running-time.ts";
+
+const queue = "ttl";
+
+/** Returns the index entry of a register that expires. Its data is a flag for `isBatchable`, and the renewal. */
+export function ttlEntries(countdown: Countdown | undefined): readonly IndexItem[] {
+  if (countdown === undefined) return [];
+  const { ttlMs, renewal, isBatchable } = countdown;
+  return [{ queue, countdown: { ttlMs, renewal }, data: (isBatchable ? "+" : "-") + renewal }];
+}
+
+/**
+ * Deletes the keys, idempotency records, final results and failures whose TTL has elapsed (R24). They expire like
+ * leases, but their due times are in the index, so their number is limited only by the disk (R47).
+ */
+export class TtlExpiry {
+  /** Assigns the due times of new entries. */
+  readonly countdowns: NonNullable<Indexer["countdowns"]>;
+  readonly #index: IndexSource;
+  readonly #leases: LeaseExpiry;
+  readonly #time: RunningTime;
+  readonly #due: DueQueue;
+
+  constructor({ clock, random }: Pick<BaseContext, "clock" | "random">, index: IndexSource, leases: LeaseExpiry) {
+    const time = new RunningTime(clock, random);
+    this.#index = index;
+    this.#leases = leases;
+    this.#time = time;
+    this.#due = new DueQueue(clock);
+    this.countdowns = {
+      // Release 0.5.0 and older saved the ages of keys with those of leases.
+      dueOf: (register, { renewal, ttlMs }) => Math.ceil((leases.leftMs(register, renewal) ?? ttlMs) + time.now()),
+      stamp: () => time.stamp(),
+      resume: (stamp) => {
+        time.resume(stamp, leases.ages.savedTime);
+        leases.ages.saveTimeFrom(() => (index()?.count(queue) === 0 ? undefined : time.save()));
+      },
+    };
+  }
+
+  /** The number of such registers in the local store. */
+  get size(): number {
+    return this.#index()?.count(queue) ?? 0;
+  }
+
+  /** Starts deleting expired registers. */
+  begin(index: LocalIndex, { rankOf, end }: LeaseExpiryOptions): void {
+    this.#due.start({
+      index,
+      queue,
+      time: () => this.#time.now(),
+      rankOf: ({ key }) => rankOf(key),
+      // If this store has missed a later write, the stores that have it count its TTL.
+      act: async ({ key, data }) => void (await end(key, data.slice(1), data.startsWith("+"))),
+    });
+    index.whenReady(Number.POSITIVE_INFINITY).then(
+      () => this.#leases.dropIndexed(),
+      // The replica has stopped.
+      () => {},
+    );
+  }
+
+  stop(): void {
+    this.#due.stop();
+  }
+
+  /** The remaining TTL according to this node; undefined if it has not seen this renewal. */
+  async leftMs(register: string, renewal: string): Promise<number | undefined> {
+    const index = this.#index();
+    if (index?.status.isReady !== true) return this.#leases.leftMs(register, renewal);
+    const due = await index.dueOf(register);
+    return due?.renewal === renewal ? Math.max(0, due.order - this.#time.now()) : undefined;
+  }
+
+  /** The remaining TTLs of the registers that expire next. They are negative once they have elapsed. */
+  nextLeftMs(): readonly number[] {
+    return this.#due.entries().map(({ order }) => order - this.#time.now());
+  }
+}

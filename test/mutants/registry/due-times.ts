@@ -1,0 +1,66 @@
+import { type Mutant, byTest } from "../mutant.ts";
+
+const services = "packages/services/src";
+const pendingWorkTest = `${services}/assembly/pending-work.test.ts`;
+const keyTtlTest = `${services}/leases/key-ttl.test.ts`;
+
+/** Mutants of the alarms and TTLs in the index. */
+export const dueTimes: readonly Mutant[] = [
+  {
+    name: "window-blocked-by-waiting-alarms",
+    rule: "R47",
+    breaks: "alarms that cannot fire keep their places in the window",
+    rewrites: [{ file: `${services}/base/due-queue.ts`, from: "this.#window?.postpone(entry, delayMs);", to: "" }],
+    killer: byTest(pendingWorkTest, "block no others"),
+  },
+  {
+    name: "alarm-fires-by-older-entry",
+    rule: "R47",
+    breaks: "an alarm fires at the due time of the one that it replaced",
+    rewrites: [{ file: `${services}/actors/alarms/alarm-scheduler.ts`, from: " || alarm.at > order", to: "" }],
+    killer: byTest(`${services}/actors/alarms/alarm-scheduler.test.ts`, "newer than its index entry"),
+  },
+  {
+    name: "running-time-of-other-run",
+    rule: "R47",
+    breaks: "a saved running time is applied to the due times of a later run",
+    rewrites: [{ file: `${services}/leases/running-time.ts`, from: "savedRuns.includes(run)", to: "true" }],
+    killer: byTest(keyTtlTest, "ignores a saved running time"),
+  },
+  {
+    name: "running-time-forgotten",
+    rule: "R47",
+    breaks: "a restart loses the time since the last write with a TTL",
+    rewrites: [{ file: `${services}/leases/running-time.ts`, from: "savedRuns.includes(run)", to: "false" }],
+    killer: byTest(keyTtlTest, "is not postponed by restarts"),
+  },
+  {
+    name: "upgrade-restarts-ttls",
+    rule: "R47",
+    breaks: "the first build of the index ignores the saved ages",
+    rewrites: [
+      { file: `${services}/leases/ttl-expiry.ts`, from: "(leases.leftMs(register, renewal) ?? ttlMs)", to: "ttlMs" },
+    ],
+    killer: byTest(keyTtlTest, "continues from the age"),
+  },
+  {
+    name: "leases-not-found-at-start",
+    rule: "R47",
+    breaks: "a restarted node does not track the leases in its store",
+    rewrites: [{ file: `${services}/assembly/indexer.ts`, from: "[startupEntry.queue]", to: "[]" }],
+    killer: byTest(pendingWorkTest, "the store is not scanned"),
+  },
+  {
+    name: "ready-while-indexing",
+    rule: "R47",
+    breaks: "a node is ready before it has found its pending work",
+    rewrites: [
+      {
+        file: `${services}/cluster/health/readiness.ts`,
+        from: "index === undefined || index.status.isReady",
+        to: "true",
+      },
+    ],
+    killer: byTest(pendingWorkTest, "until it has built its index"),
+  },
+];
