@@ -57,4 +57,18 @@ export const effectLimits: readonly Mutant[] = [
     rewrites: [{ file: `${folder}/results.ts`, from: "isCurrent: isHint", to: "isCurrent: hasNoResult" }],
     killer: byTest(handoffTests, "the committed onDone"),
   },
+  {
+    name: "effect-lost-during-read",
+    rule: "R48",
+    breaks: "an effect that starts during a read of its lane is never offered",
+    rewrites: [{ file: `${folder}/lane.ts`, from: "earlierOf(this.#missedAfter, last)", to: "last" }],
+    killer: byTest(`${folder}/backlog.test.ts`, "started during a read"),
+  },
+  {
+    name: "lanes-do-not-rotate",
+    rule: "R48",
+    breaks: "exhausted limiters fill the memory, and other keys wait for them",
+    rewrites: [{ file: `${folder}/ready-queues.ts`, from: "this.#awaitsTurn(oldest)", to: "true" }],
+    killer: byTest(`${folder}/backlog.test.ts`, "behind exhausted limiters"),
+  },
 ];

@@ -63,4 +63,18 @@ export const messages: readonly Mutant[] = [
     rewrites: [{ file: pathOf("dispatcher"), from: "?.flow ?? ++this.#flows", to: "?.flow ?? 1" }],
     killer: byTest(loadTest, "does not delay other messages behind its backlog"),
   },
+  {
+    name: "evicted-route-forgotten",
+    rule: "R48",
+    breaks: "a message that has left memory is never delivered",
+    rewrites: [{ file: pathOf("dispatcher"), from: "this.#loader?.requestPass(route.queue)", to: "void 0" }],
+    killer: byTest(pathOf("backlog.test"), "stays in the index while it is blocked"),
+  },
+  {
+    name: "deadlock-evicted",
+    rule: "R48",
+    breaks: "a cycle of full instances is never in memory as a whole",
+    rewrites: [{ file: pathOf("route-eviction"), from: "this.#pinned.size < pinnedMax", to: "false" }],
+    killer: byTest(pathOf("backlog.test"), "does not hide a cycle"),
+  },
 ];

@@ -6,8 +6,10 @@ export type WorkSources = Pick<Services, "workCounters" | "failureIndex" | "effe
 
 /** Adds the metrics about messages, effects and failures. Without sources, they have no samples. */
 export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | undefined): void {
-  const createCollector = (read: (given: WorkSources) => number | readonly Sample[]) => () =>
-    sources === undefined ? [] : read(sources);
+  const createCollector =
+    <Reading>(read: (given: WorkSources) => Reading) =>
+    () =>
+      sources === undefined ? [] : read(sources);
   registry.addScrapedCounter(
     "quorate_machine_messages_delivered_total",
     "Messages between state machine instances that this node delivered",
@@ -32,18 +34,19 @@ export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | 
   registry.addGauge(
     "quorate_machine_effect_wait_seconds",
     "How long the oldest due effect in this node's store has waited to start; it waits for a worker or for its limit",
-    createCollector(({ effects }) =>
-      waitingAges(effects).map(({ machine, type, waitsFor, ageMs }) => [
-        { machine, type, waits_for: waitsFor },
-        ageMs / 1_000,
-      ]),
+    createCollector(async ({ effects }) =>
+      (await waitingAges(effects)).map(
+        ({ machine, type, waitsFor, ageMs }): Sample => [{ machine, type, waits_for: waitsFor }, ageMs / 1_000],
+      ),
     ),
     ["machine", "type", "waits_for"],
   );
   registry.addGauge(
     "quorate_machine_effect_replacements",
     "The most consecutive times that a pending effect in this node's store was replaced before it finished",
-    createCollector(({ effects }) => replacementCounts(effects).map(({ count, ...labels }) => [labels, count])),
+    createCollector(async ({ effects }) =>
+      (await replacementCounts(effects)).map(({ count, ...labels }): Sample => [labels, count]),
+    ),
     ["machine", "type"],
   );
   registry.addScrapedCounter(

@@ -14,6 +14,15 @@ export class Heap<Item extends HeapItem> {
     return this.#items[0];
   }
 
+  get size(): number {
+    return this.#items.length;
+  }
+
+  /** Lists the items in no particular order. */
+  [Symbol.iterator](): Iterator<Item> {
+    return this.#items.values();
+  }
+
   add(item: Item): void {
     this.#siftUp(item, this.#items.length);
   }

@@ -14,12 +14,21 @@ export type EffectOutcome = "done" | "retried" | "timeout" | "failed";
 export class WorkCounters {
   /** The messages that this node has delivered. */
   messagesDelivered = 0;
-  /** The undelivered messages in the local store. */
-  messagesPending = 0;
   /** The attempts of effects whose end this node has recorded. */
   readonly effects: Record<EffectOutcome, number> = { done: 0, retried: 0, timeout: 0, failed: 0 };
-  /** The unfinished effects in the local store. */
-  effectsPending = 0;
   /** The failures that this node has recorded. */
   readonly failures: Record<WorkKind, number> = { alarm: 0, message: 0, effect: 0 };
+  /** Their services set these when they start. */
+  countMessages = (): number => 0;
+  countEffects = (): number => 0;
+
+  /** The undelivered messages in the local store. */
+  get messagesPending(): number {
+    return this.countMessages();
+  }
+
+  /** The unfinished effects in the local store. */
+  get effectsPending(): number {
+    return this.countEffects();
+  }
 }

@@ -30,7 +30,11 @@ export const backlogRoute: Route = defineRoute({
   statuses: {
     200: "The 20 groups that have waited longest in one voter's store, among the instances that the caller may read.",
   },
-  result: v.object({ machines: arrayOf(machine, "The machines that the voter runs."), effects: arrayOf(backlog) }),
+  result: v.object({
+    machines: arrayOf(machine, "The machines that the voter runs."),
+    effects: arrayOf(backlog),
+    ageMs: integer("How long ago the effects were counted. The count of a large backlog is reused for a while."),
+  }),
   operation: backlogOperation,
   input: () => undefined,
   output: (result) => result,

@@ -3,7 +3,7 @@ import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
 import { phaseLatencyMs } from "../../base/deadline.ts";
 import { askOtherVoters, peerProtocol } from "../../base/peer-protocols.ts";
 import type { EffectContext } from "./context.ts";
-import type { Offer } from "./ready-queues.ts";
+import type { WaitingEffect } from "./effect-entries.ts";
 import { readEffects } from "./store.ts";
 
 // A node whose store missed a write does not know its effects, and may be the only one with a worker. The nodes that
@@ -19,9 +19,9 @@ export function isAnnouncement(request: Uint8Array): boolean {
 }
 
 /** Announces unclaimed effects to the other voters, and rereads the instances that those report as stale. */
-export async function announceEffects(node: EffectContext, offers: readonly Offer[]): Promise<void> {
+export async function announceEffects(node: EffectContext, effects: readonly WaitingEffect[]): Promise<void> {
   if (node.replica().status().stage.kind !== "member") return;
-  const announced: Announced = offers.map(({ register, topic }) => [register, topic]);
+  const announced: Announced = effects.map(({ register, topic }) => [register, topic]);
   const timeoutMs = readTimeoutMs(node) / waitFraction;
   const responses = await askOtherVoters(node, encodeTagged(peerProtocol.announcement, announced), timeoutMs);
   const stale = responses.flatMap((response) => (response.length > 0 ? decodeJson<readonly string[]>(response) : []));
@@ -34,8 +34,7 @@ export async function announceEffects(node: EffectContext, offers: readonly Offe
  */
 export async function serveAnnouncement(node: EffectContext, request: Uint8Array): Promise<Uint8Array> {
   const { effects } = node;
-  const isMissing = ([register, topic]: Announced[number]): boolean =>
-    effects.ready.isWanted(topic) && !effects.hasOffer({ register, topic });
+  const isMissing = ([register, topic]: Announced[number]): boolean => effects.lacks(register, topic);
   const missing = decodeJson<Announced>(request.subarray(1)).filter(isMissing);
   const registers = missing.map(([register]) => register);
   await readInstances(node, registers);

@@ -20,7 +20,7 @@ import type { EffectContext } from "./context.ts";
 import { limiterRegister, needsPermit } from "./limiter.ts";
 import type { WorkerLease } from "./local-workers.ts";
 import { acquirePermits, hasMemoryForLimiter, reportToLimiter } from "./permits.ts";
-import type { Offer } from "./ready-queues.ts";
+import type { Offer } from "./lane.ts";
 import { updateEffects } from "./store.ts";
 import { renewWorkerLease } from "./worker-lease.ts";
 
@@ -125,6 +125,7 @@ async function claimWithPermits(
   const { ready, limiters } = node.effects;
   // The effects are not put back, so the ready queue offers them again only after a delay.
   if (!hasMemoryForLimiter(node, limiter)) {
+    limiters.postponeCreation();
     limiters.reserve(limiter, -quotas.length);
     return [];
   }
@@ -162,7 +163,7 @@ async function claimFromInstance(node: EffectContext, quota: Quota): Promise<Cla
   const update = (effects: readonly PendingEffect[]): PendingEffect[] => {
     let bytes = 0;
     return claimableEffects(effects)
-      .filter(({ id, limit }) => (limited === undefined ? limit === undefined : id === limited.id))
+      .filter(({ id, limit }) => (limited === undefined ? limit === undefined : id === quota.offer.id))
       .filter((effect) => effect.type === type && isCrashSuspect(effect) === isSuspect)
       .filter((effect) => decodeStamp(effect.code, machine).version <= quota.version)
       .filter((effect) => remainingBackoffMs(effect, now) <= clockMarginMs && now < startDeadline(effect))

@@ -1,32 +1,39 @@
-import { MultiMap } from "@quorate/primitives";
-import type { Clock, Current, Random } from "@quorate/replica";
+import { BoundedMap, withTimeout } from "@quorate/primitives";
+import type { Clock, Current, LocalIndex, Random } from "@quorate/replica";
+import { DueQueue } from "../../base/due-queue.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import { Scheduler, type SchedulerOptions } from "../../base/scheduler.ts";
 import type { WorkCounters } from "../../base/work-counters.ts";
 import type { LeaseExpiry } from "../../leases/expiry.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
-import { replacementsOf } from "../transitions/replacement.ts";
 import { type PendingEffect, parseActiveWork } from "../transitions/tag.ts";
-import { remainingBackoffMs, claimableEffects, isCrashSuspect, startDeadline, workerKeyOf } from "./attempts.ts";
+import { remainingBackoffMs } from "./attempts.ts";
+import { BacklogSurveys } from "./backlog-surveys.ts";
+import { type WaitingEffect, countEffects, effectQueues, waitingEffectsOf } from "./effect-entries.ts";
+import { type Offer, isSameOffer } from "./lane.ts";
 import { LimiterIndex } from "./limiter-index.ts";
-import { limiterPrefix, limiterRegister } from "./limiter.ts";
+import { limiterPrefix } from "./limiter.ts";
 import { LocalWorkers } from "./local-workers.ts";
-import { workerPrefix } from "./worker-prefix.ts";
-import { type Offer, ReadyQueues, topicOf } from "./ready-queues.ts";
+import { QueueLoader } from "./queue-loader.ts";
+import { type ReadyQueue, ReadyQueues } from "./ready-queues.ts";
+import { RunningEffects } from "./running-effects.ts";
 import { WaitingPolls } from "./waiting-polls.ts";
+import { WaitingScan } from "./waiting-scan.ts";
+import { workerPrefix } from "./worker-prefix.ts";
 
 /** The dependencies of an {@link EffectIndex}. */
 export interface EffectIndexOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly machines: Machines;
-  readonly workCounters: Pick<WorkCounters, "effectsPending">;
+  readonly workCounters: Pick<WorkCounters, "countEffects">;
   readonly leaseExpiry: Pick<LeaseExpiry, "tracks">;
 }
 
 /** The background work of an {@link EffectIndex}. */
 export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
+  readonly index: LocalIndex;
   /** The wall-clock time that a majority of the members have reached. */
   readonly time: () => number;
   /**
@@ -37,28 +44,9 @@ export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
   /** Ends the instance's attempts that have timed out or lost their worker. Resolves with a retry delay, if needed. */
   readonly expire: (register: string) => Promise<number | undefined>;
   /** Notifies the other voters of effects that no worker has claimed. */
-  readonly announce: (offers: readonly Offer[]) => Promise<void>;
+  readonly announce: (effects: readonly WaitingEffect[]) => Promise<void>;
   /** Receives the effects of an instance that this node has written. */
   readonly onWritten?: (register: string, effects: readonly PendingEffect[]) => void;
-}
-
-/** What the index keeps of an effect. The inputs of a backlog stay in the store. */
-interface Summary
-  extends Pick<
-    PendingEffect,
-    "id" | "type" | "attempt" | "at" | "queue" | "claim" | "limit" | "timeoutMs" | "startTimeoutMs"
-  > {
-  /** The whole effect while it is claimed, if it is small. */
-  readonly whole: PendingEffect | undefined;
-  readonly version: number;
-  readonly bytes: number;
-  readonly isSuspect: boolean;
-}
-
-interface Entry {
-  readonly effects: readonly Summary[];
-  /** The instance's entries in the ready queues, each with the effect that it stands for. */
-  readonly offers: readonly (Offer & { readonly head: Summary })[];
 }
 
 /**
@@ -72,28 +60,41 @@ const leaseCheckMs = 2_000;
 /** The interval of the announcements, and of the check for a time jump. */
 const tickMs = 1_000;
 const jumpMs = 250;
+/** How long a poll or a metric waits for a read of the index. */
+const readMsMax = 1_000;
 const announcedMax = 256;
-const scannedMax = 4_096;
-const wholeBytesMax = 4_096;
+const recentInstancesMax = 256;
+const observedMax = 8_192;
+const rolledBackMax = 1_024;
 
 /**
  * The pending effects in the local store. It is only a hint (R34): a stored value may not be chosen, so every action
  * is a change of the register, whose result corrects the index. Without pending effects it has no timer.
+ * A backlog stays in the store's index (R48).
  */
 export class EffectIndex {
   readonly ready: ReadyQueues;
   readonly limiters: LimiterIndex;
   readonly workers: LocalWorkers;
   readonly polls: WaitingPolls = new WaitingPolls();
+  readonly backlog: BacklogSurveys;
   readonly #options: EffectIndexOptions;
-  readonly #entries = new Map<string, Entry>();
-  /** The instances on which each worker has a claim. */
-  readonly #claimed = new MultiMap<string, string>();
-  readonly #deadlines: Scheduler;
+  readonly #running = new RunningEffects();
+  /** The latest offers by instance. They keep their position and their writer's head start until a worker first polls. */
+  readonly #recent = new BoundedMap<string, readonly Offer[]>(recentInstancesMax);
+  /** A token for each instance that is being read or changed. A write of the store removes it. */
+  readonly #observed = new BoundedMap<string, object>(observedMax);
+  readonly #deadlines: DueQueue;
+  /** Checks the instances that have a claim with a lease, and those in `#rolledBack`. */
+  readonly #checks: Scheduler;
+  /** The instances with an effect whose code has been missing for too long. */
+  readonly #rolledBack = new Set<string>();
+  readonly #scan = new WaitingScan();
+  #loader: QueueLoader | undefined;
   #tasks: EffectTasks | undefined;
   /** The offset of the cluster time from the monotonic clock, with which the timers were set. */
   #offsetMs = 0;
-  #cursor: Iterator<Entry, undefined> = this.#entries.values();
+  #sequence = 0;
   #cancelTick: (() => void) | undefined;
   #isStopped = false;
 
@@ -104,26 +105,50 @@ export class EffectIndex {
       () => this.#time(),
       (limiter) => this.ready.limiterChanged(limiter),
     );
-    this.ready = new ReadyQueues(options.clock, this.limiters);
+    this.ready = new ReadyQueues(options.clock, this.limiters, {
+      windowEntriesMax: () => this.#tasks?.index.windowEntriesMax ?? 1,
+      isEmpty: () => this.#hasNoWaitingEffects(),
+      load: (queue) => this.#loader?.load(queue),
+    });
     this.workers = new LocalWorkers(options.clock);
-    this.#deadlines = new Scheduler(options.clock);
+    this.backlog = new BacklogSurveys(options.clock);
+    this.#deadlines = new DueQueue(options.clock);
+    this.#checks = new Scheduler(options.clock);
   }
 
   begin(tasks: EffectTasks): void {
+    const [{ index, time, rankOf, expire }, { clock, workCounters }] = [tasks, this.#options];
     this.#tasks = tasks;
+    workCounters.countEffects = () => countEffects(index);
+    this.#loader = new QueueLoader({
+      clock,
+      index,
+      ready: this.ready,
+      offersOf: (all) => this.#offersOf(all, "index"),
+    });
     this.#deadlines.start({
-      rankOf: tasks.rankOf,
+      index,
+      queue: effectQueues.deadlines,
+      time,
+      rankOf: ({ key }) => rankOf(key),
+      act: ({ key }) => expire(key),
+    });
+    this.#checks.start({
+      rankOf,
       act: async (register) => {
-        const retryMs = await tasks.expire(register);
-        this.#scheduleDeadline(register, retryMs ?? 1);
+        const retryMs = await expire(register);
+        this.#scheduleCheck(register, retryMs ?? 1);
       },
     });
+    this.#startTicking();
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#cancelTick?.();
+    this.#loader?.stop();
     this.#deadlines.stop();
+    this.#checks.stop();
     this.polls.stop();
     this.workers.stop();
   }
@@ -131,16 +156,27 @@ export class EffectIndex {
   /** Checks all effects again, because the machine code has changed. */
   retryNow(): void {
     this.polls.wakeAll();
-    for (const register of this.#entries.keys()) this.#scheduleDeadline(register, 0);
+    this.#deadlines.retryNow();
+    for (const register of this.#running.leased.keys()) this.#scheduleCheck(register, 0);
   }
 
   /** Must be called when the local store writes an instance. */
   stored(register: string, current: Pick<Current, "tag"> | undefined, isOwn: boolean): void {
     const { effects = [] } = parseActiveWork(current?.tag);
-    if (effects.length === 0 && !this.#entries.has(register)) return;
-    const machine = this.#options.machines.get(instanceOf(register).machine);
-    const summaries = effects.map((effect) => summarizeEffect(effect, decodeStamp(effect.code, machine).version));
-    this.#updateEntry(register, summaries, isOwn);
+    this.#observed.delete(register);
+    const offers =
+      effects.length === 0 ? [] : this.#offersOf(waitingEffectsOf(register, effects), isOwn ? "own" : "peer");
+    if (offers.length === 0) this.#recent.delete(register);
+    else this.#recent.set(register, offers);
+    this.ready.replace(register, offers);
+    const hadClaims = this.#running.attemptsOf(register).length > 0;
+    // An unrelated write must not postpone the scheduled check.
+    if (this.#running.update(register, effects)) {
+      this.#scheduleCheck(register, 0);
+      if (hadClaims) this.polls.changed(register);
+    }
+    if (effects.length === 0) return;
+    this.#startTicking();
     if (isOwn) this.#tasks?.onWritten?.(register, effects);
   }
 
@@ -150,7 +186,7 @@ export class EffectIndex {
     if (current !== undefined || !register.startsWith(workerPrefix)) return;
     const worker = register.slice(workerPrefix.length);
     this.limiters.workerLost(worker);
-    for (const each of this.claimedBy(worker)) this.#deadlines.set(each, 0, 0);
+    for (const each of this.claimedBy(worker)) this.#checks.set(each, 0, 0);
   }
 
   /**
@@ -158,52 +194,49 @@ export class EffectIndex {
    * store has reported a write meanwhile, which may be newer.
    */
   observe(register: string): (tag: string | undefined, isOwn: boolean) => void {
-    const before = this.#entries.get(register);
+    const token = this.#observed.get(register) ?? {};
+    this.#observed.set(register, token);
     return (tag, isOwn) => {
-      if (this.#entries.get(register) === before) this.stored(register, { tag }, isOwn);
+      if (this.#observed.get(register) === token) this.stored(register, { tag }, isOwn);
     };
   }
 
   /** The instances on which a worker has a claim. */
   claimedBy(worker: string): Iterable<string> {
-    return this.#claimed.get(worker);
+    return this.#running.claimedBy(worker);
   }
 
   /** The claims on the effects of an instance. */
   claimsOn(register: string): string[] {
-    return (
-      this.#entries
-        .get(register)
-        ?.effects.map(({ claim }) => claim)
-        .filter((claim) => claim !== undefined) ?? []
-    );
+    return this.#running.attemptsOf(register).map(({ claim }) => claim);
   }
 
   /** The effect with this claim, if the index has all of it. */
   effectOf(register: string, claim: string): PendingEffect | undefined {
-    return this.#entries.get(register)?.effects.find((each) => each.claim === claim)?.whole;
+    return this.#running.effectOf(register, claim);
   }
 
-  /** Lists the entries of the ready queues whose effects are due, and how long each has been. */
-  *waiting(): Generator<readonly [offer: Offer, ageMs: number]> {
-    const time = this.#time();
-    for (const { offers } of this.#entries.values()) {
-      for (const offer of offers) if (offer.head.at <= time) yield [offer, time - offer.head.at];
-    }
+  /** Whether this node's workers would miss an effect of this instance and topic. */
+  lacks(register: string, topic: string): boolean {
+    return (
+      this.#recent.get(register)?.some((each) => each.topic === topic) !== true && this.ready.lacks(register, topic)
+    );
   }
 
-  /** Lists the effects that have replaced unfinished ones, and how many. */
-  *replaced(): Generator<{ readonly register: string; readonly type: string; readonly count: number }> {
-    for (const [register, { effects }] of this.#entries) {
-      for (const effect of effects) {
-        const count = replacementsOf(effect)?.count;
-        if (count !== undefined) yield { register, type: effect.type, count };
-      }
-    }
+  /**
+   * Waits briefly for the queues that are being filled for the first time. A poll that is about to return empty also
+   * waits for later reads. Returns undefined if there is nothing to wait for.
+   */
+  whenLoaded(queues: readonly ReadyQueue[], isLastChance: boolean): Promise<unknown> | undefined {
+    const reads = this.#loader?.readsOf(queues, !isLastChance || this.ready.hasReady(queues)) ?? [];
+    return reads.length === 0 ? undefined : withTimeout(this.#options.clock, readMsMax, Promise.all(reads));
   }
 
-  hasOffer({ register, topic }: Pick<Offer, "register" | "topic">): boolean {
-    return this.#entries.get(register)?.offers.some((offer) => offer.topic === topic) === true;
+  /** Reads samples for a metric. There are none while the index is incomplete or slow, so that a scrape still succeeds. */
+  async sample<Sample>(read: (index: LocalIndex, time: number) => Promise<Sample[]>): Promise<Sample[]> {
+    if (this.#tasks?.index.status.isReady !== true) return [];
+    const samples = read(this.#tasks.index, this.#time()).catch(() => []);
+    return (await withTimeout(this.#options.clock, 3 * readMsMax, samples)) ?? [];
   }
 
   #time(): number {
@@ -211,167 +244,84 @@ export class EffectIndex {
     return this.#tasks?.time() ?? clock.wall?.() ?? clock.now();
   }
 
-  #updateEntry(register: string, effects: readonly Summary[], isOwn: boolean, isRetimed = false): void {
-    const old = this.#entries.get(register);
-    const offers = this.#computeReadyEntries(register, effects, isOwn, isRetimed ? [] : (old?.offers ?? []));
-    if (effects.length === 0) this.#entries.delete(register);
-    else this.#entries.set(register, { effects, offers });
-    this.#options.workCounters.effectsPending += effects.length - (old?.effects.length ?? 0);
-    for (const offer of old?.offers ?? []) if (!offers.includes(offer)) this.ready.remove(offer);
-    for (const offer of offers) if (old?.offers.includes(offer) !== true) this.ready.add(offer);
-    for (const worker of workersOf(old?.effects ?? [])) this.#claimed.delete(worker, register);
-    for (const worker of workersOf(effects)) this.#claimed.add(worker, register);
-    const timed = this.#effectsWithDeadline(register, effects);
-    const wasTimed = this.#effectsWithDeadline(register, old?.effects ?? []);
-    if (isRetimed || !haveSameDeadlines(timed, wasTimed)) this.#scheduleDeadline(register, 0);
-    this.polls.changed(register);
-    if (this.#cancelTick !== undefined) return;
+  #hasNoWaitingEffects(): boolean {
+    return this.#tasks?.index.status.isReady === true && this.#tasks.index.count(effectQueues.waiting) === 0;
+  }
+
+  /**
+   * Determines when effects may be claimed. An offer keeps its position until its effect is claimed. The instance's
+   * next effect then queues behind the others in memory.
+   */
+  #offersOf(effects: readonly WaitingEffect[], source: "own" | "peer" | "index"): Offer[] {
+    if (effects.length === 0) return [];
+    const { clock, random, machines } = this.#options;
+    const [now, time] = [clock.now(), this.#time()];
+    return effects
+      .filter(({ startsBy }) => time < startsBy)
+      .map((effect) => {
+        const same = this.#recent.get(effect.register)?.find((offer) => isSameOffer(offer, effect));
+        if (same !== undefined) return same;
+        const { version } = decodeStamp(effect.code, machines.get(instanceOf(effect.register).machine));
+        const yieldMs = source === "own" ? 0 : yieldMsMin + (random.uint32() % (yieldMsMax - yieldMsMin));
+        const backoffMs = remainingBackoffMs(effect, time);
+        const waitedMs = source === "index" && backoffMs === 0 ? Math.max(0, time - effect.at) + yieldMsMax : 0;
+        return { ...effect, version, sequence: ++this.#sequence, readyMs: now + backoffMs + yieldMs - waitedMs };
+      });
+  }
+
+  /** Schedules the next check of the instance's claims that have a lease. */
+  #scheduleCheck(register: string, minDelayMs: number): void {
+    this.#rolledBack.delete(register);
+    const attempts = this.#running.leased.get(register)?.filter(({ worker }) => worker !== undefined);
+    if (attempts === undefined) return this.#checks.clear(register);
+    const deadline = Math.min(...attempts.map(({ at }) => at));
+    const lacksLease = attempts.some(({ worker }) => !this.#options.leaseExpiry.tracks(workerPrefix + worker));
+    const delayMs = Math.min(deadline - this.#time(), lacksLease ? leaseCheckMs : Number.POSITIVE_INFINITY);
+    this.#checks.set(register, Math.max(minDelayMs, delayMs), deadline);
+  }
+
+  /** Schedules the failure of an effect that newer code started, once the time for a rollout has passed. */
+  #checkRollback({ register, code, at }: WaitingEffect, tasks: EffectTasks): void {
+    const machine = this.#options.machines.get(instanceOf(register).machine);
+    if (machine === undefined || decodeStamp(code, machine).version <= machine.version) return;
+    if (tasks.rolloutLeftMs(at) > 0 || this.#rolledBack.has(register) || this.#rolledBack.size >= rolledBackMax) return;
+    this.#rolledBack.add(register);
+    this.#checks.set(register, 0, at);
+  }
+
+  #startTicking(): void {
+    if (this.#cancelTick !== undefined || this.#isStopped) return;
     this.#offsetMs = this.#time() - this.#options.clock.now();
     this.#scheduleTick();
   }
 
-  /**
-   * Computes an instance's entries in the ready queues. An entry keeps its position until its effect is claimed. The
-   * instance's next effect then queues behind all others.
-   */
-  #computeReadyEntries(
-    register: string,
-    effects: readonly Summary[],
-    isOwn: boolean,
-    old: Entry["offers"],
-  ): Entry["offers"] {
-    const claimable = claimableEffects(effects);
-    if (claimable.length === 0) return [];
-    const { clock, random } = this.#options;
-    const time = this.#time();
-    const heads = new Map<string, Summary>();
-    for (const effect of claimable) {
-      // Effects are grouped by version, so that one that older workers may not claim does not hide one that they may.
-      const group = effect.limit === undefined ? `${effect.version} ${effect.isSuspect} ${effect.type}` : effect.id;
-      const head = heads.get(group);
-      if (head === undefined || remainingBackoffMs(effect, time) < remainingBackoffMs(head, time))
-        heads.set(group, effect);
-    }
-    return [...heads.values()].map((head) => {
-      const same = old.find(({ head: { id, at } }) => id === head.id && at === head.at);
-      if (same !== undefined) return same;
-      const yieldMs = isOwn ? 0 : yieldMsMin + (random.uint32() % (yieldMsMax - yieldMsMin));
-      const readyMs = clock.now() + remainingBackoffMs(head, time) + yieldMs;
-      const [{ machine }, { id, type, version, bytes, isSuspect, limit, timeoutMs }] = [instanceOf(register), head];
-      const limited = limit && { id, limit, timeoutMs, limiter: limiterRegister(machine, type, limit) };
-      return {
-        register,
-        topic: topicOf(machine, type, isSuspect),
-        type,
-        version,
-        bytes,
-        isSuspect,
-        limited,
-        readyMs,
-        head,
-      };
+  #scheduleTick(): void {
+    this.#cancelTick = this.#options.clock.after(tickMs, async () => {
+      this.#followTimeJump();
+      // A failed read or announcement is repeated on a later tick.
+      if (this.#tasks !== undefined) await this.#checkWaitingEffects(this.#tasks).catch(() => {});
+      const isIdle = this.#hasNoWaitingEffects() && this.#running.leased.size === 0;
+      if (isIdle || this.#isStopped) this.#cancelTick = undefined;
+      else this.#scheduleTick();
     });
   }
 
-  /** The effects that are claimed, have a start timeout, or were started by newer code than this node's. */
-  #effectsWithDeadline(register: string, effects: readonly Summary[]): Summary[] {
-    return effects.filter(
-      (each) =>
-        each.claim !== undefined || each.startTimeoutMs !== undefined || each.version > this.#loadedVersion(register),
-    );
-  }
-
-  #loadedVersion(register: string): number {
-    return this.#options.machines.get(instanceOf(register).machine)?.version ?? Number.POSITIVE_INFINITY;
-  }
-
-  /** Schedules the check for the instance's next deadline. */
-  #scheduleDeadline(register: string, minDelayMs: number): void {
-    const effectsWithDeadline = this.#effectsWithDeadline(register, this.#entries.get(register)?.effects ?? []);
-    if (effectsWithDeadline.length === 0) return this.#deadlines.clear(register);
-    const msUntilDeadline = (effect: Summary): number => {
-      if (effect.claim !== undefined) return effect.at - this.#time();
-      const startMs = startDeadline(effect) - this.#time();
-      return effect.version > this.#loadedVersion(register)
-        ? Math.min(startMs, this.#tasks?.rolloutLeftMs(effect.at) ?? 0)
-        : startMs;
-    };
-    const lacksLease = workersOf(effectsWithDeadline).some(
-      (worker) => !this.#options.leaseExpiry.tracks(workerPrefix + worker),
-    );
-    const delayMs = Math.min(
-      ...effectsWithDeadline.map(msUntilDeadline),
-      lacksLease ? leaseCheckMs : Number.POSITIVE_INFINITY,
-    );
-    this.#deadlines.set(register, Math.max(minDelayMs, delayMs), Math.min(...effectsWithDeadline.map(({ at }) => at)));
-  }
-
-  #scheduleTick(): void {
-    const isIdle = this.#entries.size === 0 || this.#isStopped;
-    this.#cancelTick = isIdle ? undefined : this.#options.clock.after(tickMs, () => void this.#tick());
-  }
-
-  async #tick(): Promise<void> {
+  #followTimeJump(): void {
     const offsetMs = this.#time() - this.#options.clock.now();
-    if (Math.abs(offsetMs - this.#offsetMs) > jumpMs) {
-      this.#offsetMs = offsetMs;
-      for (const [register, { effects }] of this.#entries) {
-        if (effects.some(({ attempt }) => attempt > 0)) this.#updateEntry(register, effects, false, true);
-        else this.#scheduleDeadline(register, 0);
-      }
-    }
-    const waiting = this.#nextUnclaimedEntries();
-    // A failed announcement is repeated on a later tick.
-    if (waiting.length > 0) await this.#tasks?.announce(waiting).catch(() => {});
-    this.#scheduleTick();
+    if (Math.abs(offsetMs - this.#offsetMs) <= jumpMs) return;
+    this.#offsetMs = offsetMs;
+    this.#recent.clear();
+    this.ready.reload();
+    for (const register of this.#running.leased.keys()) this.#scheduleCheck(register, 0);
   }
 
-  /**
-   * Returns the next ready-queue entries that have been unclaimed for at least one tick. Successive calls rotate
-   * through the index.
-   */
-  #nextUnclaimedEntries(): Offer[] {
-    const readyBy = this.#options.clock.now() - tickMs;
-    const waiting: Offer[] = [];
-    for (let left = Math.min(scannedMax, this.#entries.size); left > 0 && waiting.length < announcedMax; ) {
-      const { value: entry } = this.#cursor.next();
-      if (entry === undefined) this.#cursor = this.#entries.values();
-      else left--;
-      waiting.push(...(entry?.offers.filter(({ readyMs }) => readyMs <= readyBy) ?? []));
-    }
-    return waiting;
+  /** Checks the next page of waiting effects, and announces those that have been unclaimed for at least one tick. */
+  async #checkWaitingEffects(tasks: EffectTasks): Promise<void> {
+    const effects = await this.#scan.next(tasks.index, announcedMax);
+    if (this.#isStopped) return;
+    for (const effect of effects) this.#checkRollback(effect, tasks);
+    const time = this.#time();
+    const waiting = effects.filter(({ at, startsBy }) => at <= time - tickMs && time < startsBy);
+    if (waiting.length > 0) await tasks.announce(waiting);
   }
-}
-
-function summarizeEffect(effect: PendingEffect, version: number): Summary {
-  const { id, type, attempt, at, queue, claim, limit, timeoutMs, startTimeoutMs, input = "", meta = "" } = effect;
-  const [bytes, isSuspect] = [Buffer.byteLength(input), isCrashSuspect(effect)];
-  const isKept = claim !== undefined && effect.result === undefined && bytes + meta.length <= wholeBytesMax;
-  const whole = isKept ? effect : undefined;
-  return {
-    id,
-    type,
-    attempt,
-    at,
-    queue,
-    claim,
-    limit,
-    timeoutMs,
-    startTimeoutMs,
-    version,
-    bytes,
-    isSuspect,
-    whole,
-  } as Summary;
-}
-
-function workersOf(effects: readonly Summary[]): string[] {
-  return effects.map(({ claim }) => workerKeyOf(claim)).filter((worker) => worker !== undefined);
-}
-
-/** An unrelated write must not postpone the scheduled check. */
-function haveSameDeadlines(one: readonly Summary[], other: readonly Summary[]): boolean {
-  const isSame = ({ id, claim, at }: Summary, index: number): boolean =>
-    id === other[index]?.id && claim === other[index].claim && at === other[index].at;
-  return one.length === other.length && one.every(isSame);
 }

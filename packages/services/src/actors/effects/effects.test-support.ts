@@ -7,6 +7,7 @@ import { listFailures } from "../failures/list.ts";
 import { execute, readState } from "../instances/execute.ts";
 import { callUnary } from "../../cluster/standby/unary.ts";
 import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";
+import type { VirtualClusterOptions } from "../../testing/virtual-cluster.test-support.ts";
 import { inlineMachines } from "../transitions/inline.ts";
 import { type PendingEffect, parseTag } from "../transitions/tag.ts";
 
@@ -39,9 +40,9 @@ export class JobCluster {
     this.nodes = nodes;
   }
 
-  static async start(): Promise<JobCluster> {
+  static async start(options: VirtualClusterOptions = {}): Promise<JobCluster> {
     return new JobCluster(
-      await StandbyCluster.of(["a", "b", "c"], { optionsOf: () => ({ machines: inlineMachines([job]) }) }),
+      await StandbyCluster.of(["a", "b", "c"], { ...options, optionsOf: () => ({ machines: inlineMachines([job]) }) }),
     );
   }
 

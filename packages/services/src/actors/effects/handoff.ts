@@ -7,7 +7,7 @@ import { type PendingEffect, activeWorkOf, encodeTag, parseTag } from "../transi
 import { claimableEffects, formatClaim, startDeadline, withClaim } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
 import type { LocalWorker } from "./local-workers.ts";
-import { topicOf } from "./ready-queues.ts";
+import { topicOf } from "./effect-entries.ts";
 import { isLeaseRecent } from "./worker-lease.ts";
 
 /** The worker and the claim that are reserved for each effect, by its id. */

@@ -26,12 +26,28 @@ export class LimiterIndex {
   readonly #byHolder = new MultiMap<string, string>();
   /** The number of permits that this node's polls are requesting from each limiter. */
   readonly #reserved = new Map<string, number>();
+  #createsAtMs: number = Number.NEGATIVE_INFINITY;
 
   /** `time` returns the cluster time. `onChange` is called when the result of {@link opensAtMs} may have changed. */
   constructor(clock: Clock, time: () => number, onChange: (register: string) => void) {
     this.#clock = clock;
     this.#time = time;
     this.#onChange = onChange;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  /** What the due effects with this limiter, or without one, wait for: `limit` if other attempts are using it. */
+  waitsFor(register: string | undefined): "worker" | "limit" {
+    const { permits, starts } = this.get(register ?? "");
+    return permits.length + starts.length > 0 ? "limit" : "worker";
+  }
+
+  /** Postpones the effects whose limiter does not exist yet, because there is no memory for it. */
+  postponeCreation(): void {
+    this.#createsAtMs = this.#clock.now() + recheckMsMin;
   }
 
   get(register: string): Limiter {
@@ -72,7 +88,9 @@ export class LimiterIndex {
   opensAtMs(register: string, limit: EffectLimit, awaitedCount: number): number {
     const [entry, time] = [this.#entries.get(register) ?? absent, this.#time()];
     const reserved = this.#reserved.get(register) ?? 0;
-    if (!needsPermit(limit) || freePermits(entry, limit, time) > reserved) return Number.NEGATIVE_INFINITY;
+    if (!needsPermit(limit)) return Number.NEGATIVE_INFINITY;
+    if (freePermits(entry, limit, time) > reserved)
+      return entry === absent ? this.#createsAtMs : Number.NEGATIVE_INFINITY;
     if (reserved > 0) return Number.POSITIVE_INFINITY;
     const recheckMs = Math.max(recheckMsMin, recheckMsPerLimiter * awaitedCount);
     return Math.min(this.#clock.now() + nextExpiry(entry, time) - time, entry.seenAtMs + recheckMs);

@@ -86,7 +86,7 @@ it("the waiting age tells a missing worker from an exhausted limit", async () =>
   await jobs.startEffects("2", { x: one, y: one });
   await jobs.claimOne();
   await jobs.sleep(3_000);
-  const ages = waitingAges(jobs.nodes.node("b").effects);
+  const ages = await waitingAges(jobs.nodes.node("b").effects);
   expect(ages.map(({ type, waitsFor, ageMs }) => [type, waitsFor, Math.round(ageMs / 1_000)])).toEqual([
     ["fax", "worker", 5],
     ["mail", "limit", 3],

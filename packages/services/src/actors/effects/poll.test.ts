@@ -82,6 +82,7 @@ describe("polling for effects", () => {
 
   it("returns an effect whose write the polled node has missed", async () => {
     const jobs = await JobCluster.start();
+    await jobs.poll("c", { waitMs: 0 });
     // Repair would eventually report the write, so it is hidden from the index itself.
     const stored = vi.spyOn(jobs.nodes.node("c").effects, "stored").mockImplementation(() => {});
     await jobs.startEffects("1", { x: {} });

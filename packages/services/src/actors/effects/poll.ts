@@ -100,7 +100,7 @@ export async function poll(node: EffectContext, request: Poll): Promise<PollResu
   const progress: Progress = { mayHaveWritten: false };
   try {
     if (worker !== undefined) await releaseUnreportedClaims(node, worker, request, progress);
-    for (;;) {
+    for (let hasLoaded = false; ; ) {
       const woken = new Promise<void>((resolve) => (wake = resolve));
       if (waiting.failure !== undefined) throw waiting.failure;
       if (isAbandoned(request, ownWorker())) return { claimed: [], cancelled: [] };
@@ -109,6 +109,15 @@ export async function poll(node: EffectContext, request: Poll): Promise<PollResu
       const hasSuspect = [...waiting.running.keys()].some((claim) => claim.endsWith(suspectSuffix));
       const queues = queuesForPoll(node, request, false);
       const suspects = hasSuspect ? [] : queuesForPoll(node, request, true);
+      const loading: Promise<unknown> | undefined = hasLoaded
+        ? undefined
+        : node.effects.whenLoaded([...queues, ...suspects], node.clock.now() >= request.until);
+      hasLoaded = loading !== undefined;
+      // The poll may be abandoned, or lose its permission, during the wait.
+      if (loading !== undefined) {
+        await loading;
+        continue;
+      }
       claimed = await claimReadyEffects(node, request, ownWorker, queues, suspects, progress);
       if (claimed.length > 0) return { claimed, cancelled };
       if (cancelled.length > 0 || node.clock.now() >= request.until) {

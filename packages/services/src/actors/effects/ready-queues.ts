@@ -1,48 +1,21 @@
-import type { EffectLimit } from "@quorate/machine";
-import { MultiMap, getOrInsert } from "@quorate/primitives";
+import { MultiMap } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { Rights } from "../../auth/rights.ts";
 import { ServiceError } from "../../base/error.ts";
-import { Heap, type HeapItem } from "../../base/heap.ts";
+import { Heap } from "../../base/heap.ts";
 import { instancePrefix } from "../../base/instance-register.ts";
+import { topicOf } from "./effect-entries.ts";
+import { type Item, Lane, type Offer, isSameOffer } from "./lane.ts";
 import type { LimiterIndex } from "./limiter-index.ts";
 import { needsPermit } from "./limiter.ts";
 
-/** An entry of the ready queues: one effect with a limit, or all other claimable effects of an instance and type. */
-export interface Offer {
-  readonly register: string;
-  /** The machine and the type; see {@link topicOf}. */
-  readonly topic: string;
-  readonly type: string;
-  /** The version of the machine that started the effect. */
-  readonly version: number;
-  /** The size of the next effect's input. */
-  readonly bytes: number;
-  /** When this node may claim the effect, on its monotonic clock. */
-  readonly readyMs: number;
-  /** Set once a poll has taken the entry: when others may take it again. */
-  takenUntilMs?: number | undefined;
-  readonly isSuspect: boolean;
-  /** Set for an effect with a limit. `limiter` is the name of the register. */
-  readonly limited:
-    | { readonly id: string; readonly limiter: string; readonly limit: EffectLimit; readonly timeoutMs: number }
-    | undefined;
-}
-
-interface Item extends HeapItem {
-  readonly offer: Offer;
-}
-
-/**
- * The entries of a queue that share a limiter, or that have none, oldest first. An exhausted limiter postpones its lane
- * as a whole, so no poll scans a backlog that it may not run.
- */
-interface Lane extends HeapItem {
-  readonly queue: ReadyQueue;
-  readonly limiter: string;
-  readonly heap: Heap<Item>;
-  /** When an entry was last taken. The lane then waits behind the other ready lanes. */
-  servedAtMs: number;
+/** The index that holds the entries which are not in memory. */
+export interface QueueSource {
+  /** The unit of all limits on memory. */
+  readonly windowEntriesMax: () => number;
+  readonly isEmpty: () => boolean;
+  /** Asks for the queue's lanes to be read from the index. */
+  readonly load: (queue: ReadyQueue) => void;
 }
 
 /** The properties of a worker that determine which effects of a topic it may claim. */
@@ -56,10 +29,18 @@ export interface WorkerScope {
  * The ready-queue entries of one topic (machine and effect type) that workers with the same scope may claim.
  */
 export interface ReadyQueue extends WorkerScope {
+  readonly topic: string;
   /** The lanes, by when their first entry may be taken. */
-  readonly heap: Heap<Lane>;
-  readonly lanes: Map<string, Lane>;
-  readonly items: Map<Offer, Item>;
+  readonly heap: Heap<Lane<ReadyQueue>>;
+  /** The lanes by limiter, in the order in which they were opened. The first has no limiter, and is never closed. */
+  readonly lanes: Map<string, Lane<ReadyQueue>>;
+  readonly lanesToRead: Set<Lane<ReadyQueue>>;
+  /** Whether the index may have lanes that are not in memory, and that only a new pass would find. */
+  hasUnseenLanes: boolean;
+  isInPass: boolean;
+  /** Whether the pass has found a ready lane, which is the next to be opened. */
+  isLaneWaiting: boolean;
+  isDropped: boolean;
   /** The waiting polls, in order of arrival. */
   readonly waiters: Set<() => void>;
   usedAtMs: number;
@@ -79,55 +60,123 @@ const typesMax = 50_000;
  * then.
  */
 const takenMs = 1_000;
-
-/**
- * Returns the queue key for a machine and effect type. Effects that may be crashing their workers have their own, so
- * that they do not block the others while a worker may not take them.
- */
-export function topicOf(machine: string, type: string, isSuspect: boolean): string {
-  return (isSuspect ? "suspect " : "") + instancePrefix(machine) + type;
-}
+/** Each lane may hold this many entries, and each queue this many lanes with a limiter, whatever the others hold. */
+const guaranteedCount = 2;
 
 /**
  * Matches claimable effects with polls. Workers with the same permissions and machine version share a queue, so a
  * worker never scans effects that it may not run. Adding, removing and taking an entry take logarithmic time.
+ *
+ * Memory holds only the topics that workers poll, and only the first entries of some of their lanes (R48).
  */
 export class ReadyQueues {
   readonly #clock: Clock;
-  readonly #offers = new MultiMap<string, Offer>();
+  readonly #source: QueueSource;
+  /** The entries of all queues, by instance. */
+  readonly #items = new MultiMap<string, Item<ReadyQueue>>();
   /** The queues by topic, then by the workers' machine version and the instances that they may write. */
   readonly #queues = new Map<string, Map<string, ReadyQueue>>();
   readonly #limiters: LimiterIndex;
   /** The lanes of all queues, by limiter. */
-  readonly #lanes = new MultiMap<string, Lane>();
+  readonly #lanes = new MultiMap<string, Lane<ReadyQueue>>();
+  #itemCount = 0;
+  #laneCount = 0;
   #queueCount = 0;
   #sweptAtMs = 0;
 
-  constructor(clock: Clock, limiters: LimiterIndex) {
+  constructor(clock: Clock, limiters: LimiterIndex, source: QueueSource) {
     this.#limiters = limiters;
     this.#clock = clock;
+    this.#source = source;
   }
 
-  add(offer: Offer): void {
-    this.#offers.add(offer.topic, offer);
-    for (const queue of this.#queuesOf(offer)) this.#enqueue(queue, offer);
+  /** The number of entries and lanes in memory. */
+  get size(): number {
+    return this.#itemCount + this.#laneCount;
   }
 
-  remove(offer: Offer): void {
-    this.#offers.delete(offer.topic, offer);
-    for (const { lanes, items } of this.#queuesOf(offer)) {
-      const [item, lane] = [items.get(offer), lanes.get(offer.limited?.limiter ?? "")];
-      if (item === undefined || lane === undefined) continue;
-      items.delete(offer);
-      lane.heap.remove(item);
-      this.#reposition(lane);
+  /** Replaces the entries of an instance. One that stays keeps its position. */
+  replace(register: string, offers: readonly Offer[]): void {
+    for (const offer of offers) {
+      for (const queue of this.admitting(offer)) {
+        const limiter = offer.limited?.limiter ?? "";
+        const lane =
+          queue.lanes.get(limiter) ?? (queue.isLaneWaiting ? undefined : this.openLane(queue, limiter, true));
+        if (lane !== undefined) this.fill(lane, [offer]);
+        else queue.hasUnseenLanes = true;
+        this.#requestReads(queue);
+      }
+    }
+    for (const item of this.#items.get(register)) {
+      if (offers.some((offer) => isSameOffer(offer, item.offer))) continue;
+      this.#remove(item);
+      this.#reposition(item.lane);
     }
   }
 
-  /** Whether a worker has recently polled this node for the topic. */
-  isWanted(topic: string): boolean {
+  /** Adds entries to a lane, as far as they belong in memory. */
+  fill(lane: Lane<ReadyQueue>, offers: readonly Offer[]): void {
+    if (lane.queue.lanes.get(lane.limiter) !== lane) return;
+    for (const offer of offers) {
+      if (this.#itemsOf(offer).some((item) => item.lane === lane) || !lane.accepts(offer)) continue;
+      const item = { offer, lane, priority: offer.readyMs, index: 0 };
+      lane.heap.add(item);
+      this.#items.add(offer.register, item);
+      this.#itemCount++;
+    }
+    // The read found only the entries of other workers.
+    if (offers.length === 0) lane.readSize = Math.min(2 * lane.readSize, this.#batchMax);
+    if (lane.heap.size > 2 * this.#batchMax) this.#truncate(lane, this.#batchMax);
+    else this.#reposition(lane);
+    this.#limitEntries();
+  }
+
+  /**
+   * Opens a lane if there is memory for it. With `mayEvict`, it may take the place of the queue's oldest lane, if that
+   * is blocked or has had its turn.
+   */
+  openLane(queue: ReadyQueue, limiter: string, mayEvict: boolean): Lane<ReadyQueue> | undefined {
+    const isScarce = this.#laneCount - this.#queueCount >= this.#source.windowEntriesMax();
+    const mayHaveEntries = !holdsAllLanes(queue);
+    if (queue.lanes.size > (isScarce ? guaranteedCount : this.#batchMax)) {
+      const [, oldest] = queue.lanes.values();
+      if (!mayEvict || oldest === undefined || this.#awaitsTurn(oldest)) return undefined;
+      this.#closeLane(oldest);
+      queue.hasUnseenLanes = true;
+    }
+    const readSize = Math.max(guaranteedCount, Math.floor(this.#batchMax / Math.max(1, queue.lanes.size)));
+    const lane = new Lane(queue, limiter, readSize, mayHaveEntries);
+    queue.lanes.set(limiter, lane);
+    queue.heap.add(lane);
+    if (lane.needsRead) queue.lanesToRead.add(lane);
+    this.#lanes.add(limiter, lane);
+    this.#laneCount++;
+    return lane;
+  }
+
+  /** Whether an entry could be taken now if it were in the queue. */
+  isReady(queue: ReadyQueue, offer: Offer): boolean {
+    return Math.max(offer.readyMs, this.#opensAtMs(queue, offer)) <= this.#clock.now();
+  }
+
+  /** Whether a worker has recently polled for an instance's effects of a topic, and the local store has none for it. */
+  lacks(register: string, topic: string): boolean {
     this.#dropUnusedQueues();
-    return this.#queues.has(topic);
+    if ([...this.#items.get(register)].some(({ offer }) => offer.topic === topic)) return false;
+    return [...this.#queuesOf({ topic })].some(
+      (queue) =>
+        queue.rights.allows("write", register) &&
+        holdsAllLanes(queue) &&
+        [...queue.lanes.values()].every(({ holdsAll }) => holdsAll),
+    );
+  }
+
+  /** Discards all entries, and reads them again. */
+  reload(): void {
+    for (const queue of [...this.#queues.values()].flatMap((queues) => [...queues.values()])) {
+      for (const lane of queue.lanes.values()) this.#closeLane(lane);
+      this.#startQueue(queue);
+    }
   }
 
   /** The queues from which a worker takes effects of these types. */
@@ -138,6 +187,7 @@ export class ReadyQueues {
       const topic = topicOf(machine, type, isSuspect);
       const queue = this.#queues.get(topic)?.get(scope) ?? this.#createQueue(topic, scope, worker);
       queue.usedAtMs = this.#clock.now();
+      this.#requestReads(queue);
       return queue;
     });
   }
@@ -169,6 +219,7 @@ export class ReadyQueues {
         taken.push(offer);
         bytes += offer.bytes;
         lane.servedAtMs = now;
+        lane.readSize = Math.min(lane.readSize + 2, this.#batchMax);
         this.#setTaken(offer, now + takenMs);
         if (needsPermit(offer.limited?.limit)) this.#limiters.reserve(lane.limiter, 1);
         return true;
@@ -179,7 +230,7 @@ export class ReadyQueues {
 
   /** Returns a taken entry to its position, because it got no permit. */
   putBack(offer: Offer): void {
-    if (this.#offers.get(offer.topic).has(offer)) this.#setTaken(offer, undefined);
+    this.#setTaken(offer, undefined);
   }
 
   /** Must be called when a limiter has changed. */
@@ -193,12 +244,12 @@ export class ReadyQueues {
    */
   dispatch(queue: ReadyQueue): void {
     const [wake] = queue.waiters;
-    const atMs = queue.heap.first?.priority;
+    const atMs = queue.heap.first?.priority ?? Number.POSITIVE_INFINITY;
     const now = this.#clock.now();
-    if (wake !== undefined && atMs !== undefined && atMs >= queue.wakesAtMs && atMs > now) return;
+    if (wake !== undefined && atMs >= queue.wakesAtMs && atMs > now) return;
     queue.cancelTimer();
     queue.wakesAtMs = Number.POSITIVE_INFINITY;
-    if (wake === undefined || atMs === undefined) return;
+    if (wake === undefined) return;
     if (atMs <= now) return wake();
     queue.wakesAtMs = atMs;
     queue.cancelTimer = this.#clock.after(Math.ceil(Math.min(atMs - now, unusedMs)), () => {
@@ -211,51 +262,90 @@ export class ReadyQueues {
     return this.#queues.get(topic)?.values() ?? [];
   }
 
-  #setTaken(offer: Offer, untilMs: number | undefined): void {
-    offer.takenUntilMs = untilMs;
-    for (const queue of this.#queuesOf(offer)) this.#enqueue(queue, offer);
+  /** The maximum number of entries in one read, and of lanes with a limiter in one queue. */
+  get #batchMax(): number {
+    return Math.max(guaranteedCount, Math.floor(this.#source.windowEntriesMax() / 4));
   }
 
-  /** Adds an entry to a queue, or moves it there. */
-  #enqueue(queue: ReadyQueue, offer: Offer): void {
-    if (!admits(queue, offer)) return;
-    const limiter = offer.limited?.limiter ?? "";
-    const lane = getOrInsert(queue.lanes, limiter, () => {
-      const added: Lane = {
-        queue,
-        limiter,
-        heap: new Heap(),
-        servedAtMs: Number.NEGATIVE_INFINITY,
-        priority: 0,
-        index: 0,
-      };
-      queue.heap.add(added);
-      this.#lanes.add(limiter, added);
-      return added;
-    });
-    const [old, item] = [queue.items.get(offer), { offer, priority: offer.takenUntilMs ?? offer.readyMs, index: 0 }];
-    if (old !== undefined) lane.heap.remove(old);
-    queue.items.set(offer, item);
-    lane.heap.add(item);
+  #itemsOf(offer: Offer): Item<ReadyQueue>[] {
+    return [...this.#items.get(offer.register)].filter((item) => isSameOffer(item.offer, offer));
+  }
+
+  #setTaken(offer: Offer, untilMs: number | undefined): void {
+    for (const item of this.#itemsOf(offer)) {
+      item.lane.heap.remove(item);
+      item.priority = untilMs ?? item.offer.readyMs;
+      item.lane.heap.add(item);
+      this.#reposition(item.lane);
+    }
+  }
+
+  #remove(item: Item<ReadyQueue>): void {
+    item.lane.heap.remove(item);
+    this.#items.delete(item.offer.register, item);
+    this.#itemCount--;
+  }
+
+  #truncate(lane: Lane<ReadyQueue>, count: number): void {
+    for (const item of lane.truncate(count)) this.#remove(item);
     this.#reposition(lane);
   }
 
-  /** Moves a lane to the time at which its first entry may be taken, or drops it if it is empty. */
-  #reposition(lane: Lane): void {
+  /** Cuts all lanes to an equal share if together they hold too many entries. The busy ones then grow again. */
+  #limitEntries(): void {
+    const sharedMax = this.#source.windowEntriesMax();
+    if (this.#itemCount <= 2 * (sharedMax + guaranteedCount * this.#laneCount)) return;
+    const lanes = [...this.#lanes].flatMap(([, each]) => [...each]).filter(({ heap }) => heap.size > 0);
+    for (const lane of lanes) this.#truncate(lane, guaranteedCount + Math.floor(sharedMax / lanes.length));
+  }
+
+  #awaitsTurn({ servedAtMs, heap, priority }: Lane<ReadyQueue>): boolean {
+    return servedAtMs === Number.NEGATIVE_INFINITY && (heap.size === 0 || priority <= this.#clock.now());
+  }
+
+  #closeLane(lane: Lane<ReadyQueue>): void {
+    const { queue, limiter, heap } = lane;
+    while (heap.first !== undefined) this.#remove(heap.first);
+    queue.heap.remove(lane);
+    queue.lanes.delete(limiter);
+    queue.lanesToRead.delete(lane);
+    this.#lanes.delete(limiter, lane);
+    this.#laneCount--;
+  }
+
+  /** Moves a lane to the time at which its first entry may be taken, or closes it if it is empty. */
+  #reposition(lane: Lane<ReadyQueue>): void {
     const { queue, limiter, servedAtMs } = lane;
     const { first } = lane.heap;
-    queue.heap.remove(lane);
-    if (first === undefined) {
-      queue.lanes.delete(limiter);
-      this.#lanes.delete(limiter, lane);
-      return;
+    if (first === undefined && lane.holdsAll && limiter !== "") this.#closeLane(lane);
+    else {
+      queue.heap.remove(lane);
+      lane.priority =
+        first === undefined
+          ? Number.POSITIVE_INFINITY
+          : Math.max(first.priority, servedAtMs, this.#opensAtMs(queue, first.offer));
+      queue.heap.add(lane);
+      if (lane.needsRead) queue.lanesToRead.add(lane);
+      else queue.lanesToRead.delete(lane);
+      this.dispatch(queue);
     }
-    const { limited } = first.offer;
-    const opensAtMs =
-      limited === undefined ? servedAtMs : this.#limiters.opensAtMs(limiter, limited.limit, this.#lanes.size);
-    lane.priority = Math.max(first.priority, servedAtMs, opensAtMs);
-    queue.heap.add(lane);
-    this.dispatch(queue);
+    this.#requestReads(queue);
+  }
+
+  #opensAtMs(queue: ReadyQueue, { limited }: Offer): number {
+    if (limited === undefined) return Number.NEGATIVE_INFINITY;
+    const awaitedCount = holdsAllLanes(queue) ? this.#lanes.size : this.#limiters.size;
+    return this.#limiters.opensAtMs(limited.limiter, limited.limit, awaitedCount);
+  }
+
+  #requestReads(queue: ReadyQueue): void {
+    if (queue.lanesToRead.size > 0 || !holdsAllLanes(queue)) this.#source.load(queue);
+  }
+
+  #startQueue(queue: ReadyQueue): void {
+    queue.hasUnseenLanes = !this.#source.isEmpty();
+    this.openLane(queue, "", false);
+    this.#requestReads(queue);
   }
 
   #createQueue(topic: string, scope: string, worker: WorkerScope): ReadyQueue {
@@ -266,13 +356,18 @@ export class ReadyQueues {
       ...worker,
       heap: new Heap(),
       lanes: new Map(),
-      items: new Map(),
+      topic,
+      lanesToRead: new Set(),
+      hasUnseenLanes: false,
+      isInPass: false,
+      isLaneWaiting: false,
+      isDropped: false,
       waiters: new Set(),
       usedAtMs: 0,
       wakesAtMs: Number.POSITIVE_INFINITY,
       cancelTimer: () => {},
     };
-    for (const offer of this.#offers.get(topic)) this.#enqueue(queue, offer);
+    this.#startQueue(queue);
     this.#queues.set(topic, (this.#queues.get(topic) ?? new Map<string, ReadyQueue>()).set(scope, queue));
     this.#queueCount++;
     return queue;
@@ -283,9 +378,10 @@ export class ReadyQueues {
     if (now - this.#sweptAtMs < unusedMs) return;
     this.#sweptAtMs = now;
     for (const [topic, queues] of this.#queues) {
-      for (const [scope, { usedAtMs, waiters, lanes }] of queues) {
-        if (now - usedAtMs <= unusedMs || waiters.size > 0) continue;
-        for (const [limiter, lane] of lanes) this.#lanes.delete(limiter, lane);
+      for (const [scope, queue] of queues) {
+        if (now - queue.usedAtMs <= unusedMs || queue.waiters.size > 0) continue;
+        for (const lane of queue.lanes.values()) this.#closeLane(lane);
+        queue.isDropped = true;
         queues.delete(scope);
         this.#queueCount--;
       }
@@ -294,6 +390,11 @@ export class ReadyQueues {
   }
 }
 
-function admits({ rights, version }: WorkerScope, offer: Pick<Offer, "register" | "version">): boolean {
+function holdsAllLanes({ hasUnseenLanes, isInPass }: ReadyQueue): boolean {
+  return !hasUnseenLanes && !isInPass;
+}
+
+/** Whether workers with this scope may claim an effect. */
+export function admits({ rights, version }: WorkerScope, offer: Pick<Offer, "register" | "version">): boolean {
   return offer.version <= version && rights.allows("write", offer.register);
 }

@@ -1,8 +1,10 @@
 import { clusterTime } from "../../base/cluster-time.ts";
+import { groupHeads } from "./group-heads.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import { replacementsOf } from "../transitions/replacement.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
 import type { EffectContext } from "./context.ts";
+import { effectQueues, typeOf } from "./effect-entries.ts";
 import type { EffectIndex } from "./effect-index.ts";
 import { groupsMax } from "./waiting-ages.ts";
 
@@ -34,12 +36,14 @@ export interface ReplacementCount {
 }
 
 /** Returns how often the effects in the local store have been replaced, highest first. */
-export function replacementCounts(effects: Pick<EffectIndex, "replaced">): readonly ReplacementCount[] {
-  const highest = new Map<string, ReplacementCount>();
-  for (const { register, type, count } of effects.replaced()) {
-    const { machine } = instanceOf(register);
-    const group = `${machine}/${type}`;
-    if (count > (highest.get(group)?.count ?? 0)) highest.set(group, { machine, type, count });
-  }
-  return [...highest.values()].toSorted((a, b) => b.count - a.count).slice(0, groupsMax);
+export function replacementCounts(effects: Pick<EffectIndex, "sample">): Promise<readonly ReplacementCount[]> {
+  return effects.sample(async (index) => {
+    const highest: ReplacementCount[] = [];
+    for await (const { group, entries } of groupHeads(index, effectQueues.replaced, "")) {
+      const [{ key, data }] = entries;
+      highest.push({ machine: instanceOf(key).machine, type: typeOf(group), count: Number(data) });
+      if (highest.length === groupsMax) break;
+    }
+    return highest.toSorted((a, b) => b.count - a.count);
+  });
 }

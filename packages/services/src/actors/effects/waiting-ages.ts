@@ -1,4 +1,7 @@
+import type { IndexQuery, LocalIndex } from "@quorate/replica";
+import { groupHeads } from "./group-heads.ts";
 import { instanceOf } from "../../base/instance-register.ts";
+import { afterTopic, decodeWaiting, effectQueues, laneGroup } from "./effect-entries.ts";
 import type { EffectIndex } from "./effect-index.ts";
 
 /** The longest wait among the due effects of one machine and type. */
@@ -12,16 +15,39 @@ export interface WaitingAge {
 
 /** Transitions choose the types, so their number is not bounded otherwise. */
 export const groupsMax = 1_000;
+/** Of a topic with more limiters, this many are examined, and those of as many of its oldest effects. */
+const limitersMax = 128;
 
 /** Returns how long the due effects in the local store have waited, longest first. */
-export function waitingAges(effects: Pick<EffectIndex, "waiting" | "limiters">): readonly WaitingAge[] {
-  const oldest = new Map<string, WaitingAge>();
-  for (const [{ register, type, limited }, ageMs] of effects.waiting()) {
-    const limiter = limited && effects.limiters.get(limited.limiter);
-    const waitsFor = limiter !== undefined && limiter.permits.length + limiter.starts.length > 0 ? "limit" : "worker";
-    const { machine } = instanceOf(register);
-    const group = `${waitsFor}/${machine}/${type}`;
-    if (ageMs >= (oldest.get(group)?.ageMs ?? 0)) oldest.set(group, { machine, type, waitsFor, ageMs });
+export function waitingAges(effects: Pick<EffectIndex, "sample" | "limiters">): Promise<readonly WaitingAge[]> {
+  return effects.sample(async (index, time) => {
+    const oldest = new Map<string, WaitingAge>();
+    let after: IndexQuery["after"];
+    for (let topics = 0; topics < groupsMax; topics++) {
+      const [first] = await index.page({ queue: effectQueues.waiting, after, entriesMax: 1 });
+      if (first === undefined) break;
+      const { register, topic, type, limited } = decodeWaiting(first);
+      const { machine } = instanceOf(register);
+      for (const [limiter, at] of [
+        [limited?.limiter, first.order] as const,
+        ...(await oldestByLimiter(index, topic)),
+      ]) {
+        const [waitsFor, ageMs] = [effects.limiters.waitsFor(limiter), time - at];
+        const group = `${waitsFor}/${machine}/${type}`;
+        if (ageMs >= (oldest.get(group)?.ageMs ?? 0)) oldest.set(group, { machine, type, waitsFor, ageMs });
+      }
+      after = afterTopic(topic);
+    }
+    return [...oldest.values()].toSorted((a, b) => b.ageMs - a.ageMs).slice(0, groupsMax);
+  });
+}
+
+async function oldestByLimiter(index: LocalIndex, topic: string): Promise<(readonly [limiter: string, at: number])[]> {
+  const [prefix, heads] = [laneGroup(topic), [] as (readonly [string, number])[]];
+  for await (const { group, entries } of groupHeads(index, effectQueues.waiting, prefix)) {
+    if (heads.push([group.slice(prefix.length), entries[0].order]) < limitersMax) continue;
+    const oldest = await index.page({ queue: effectQueues.limited, group: topic, entriesMax: limitersMax });
+    return [...heads, ...oldest.map(({ data, order }) => [data, order] as const)];
   }
-  return [...oldest.values()].toSorted((a, b) => b.ageMs - a.ageMs).slice(0, groupsMax);
+  return heads;
 }

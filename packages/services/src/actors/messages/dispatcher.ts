@@ -2,6 +2,7 @@ import { MultiMap, backoffMs } from "@quorate/primitives";
 import { type Clock, type Current, OperationError, placementTuning } from "@quorate/replica";
 import { phaseLatencyMs } from "../../base/deadline.ts";
 import { ServiceError } from "../../base/error.ts";
+import { localIndex } from "../../base/local-index.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
 import { Scheduler } from "../../base/scheduler.ts";
 import { recordFailure } from "../failures/record.ts";
@@ -12,8 +13,11 @@ import { isDeadlocked } from "./deadlock.ts";
 import { BatchDelivery, type Outcome } from "./deliver.ts";
 import { Handovers, handoverResponse } from "./handover.ts";
 import { Inquiries, serveInquiry } from "./inquiry.ts";
+import { countMessages } from "./message-entries.ts";
 import { type Batch, ReadyQueue } from "./ready-queue.ts";
-import { type Route, Routes } from "./routes.ts";
+import { RouteEviction } from "./route-eviction.ts";
+import { RouteLoader } from "./route-loader.ts";
+import { type Route, Routes, registerBytes } from "./routes.ts";
 
 /** No further batch starts while this many routes (sender and receiver pairs) are in running transactions. */
 const committingMax = 256;
@@ -39,7 +43,8 @@ const takenOverFlow = -1;
 
 /**
  * Delivers the messages in the local store (R33). The node that wrote a message delivers it immediately, and the other
- * voters take over in turn. Instances without undelivered messages cost neither memory nor timers.
+ * voters take over in turn. Instances without undelivered messages cost neither memory nor timers, and a backlog
+ * stays in the store's index (R48).
  */
 export class MessageDispatcher {
   readonly #clock: Clock;
@@ -47,17 +52,21 @@ export class MessageDispatcher {
   readonly #ready = new ReadyQueue();
   /** For each sender, the receivers in which its messages wait for space. */
   readonly #blocked = new MultiMap<string, string>();
-  readonly #routes = new Routes({
+  readonly #routes: Routes = new Routes({
     advanced: (route, isOwn) => this.#onRouteAdvanced(route, isOwn),
-    removed: (route) => this.#onRouteRemoved(route),
+    removed: (route, isEvicted) => this.#onRouteRemoved(route, isEvicted),
+    admits: (name, first) => this.#loader?.admits(name, first) ?? true,
   });
   readonly #handovers = new Handovers(this.#routes);
+  readonly #eviction = new RouteEviction();
   readonly #inquiries = new Inquiries();
   /**
    * The routes in delivery, by receiver. The messages that a receiver sends meanwhile join the same fair-queuing group.
    */
   readonly #receiving = new Map<string, Route>();
   #node: MachineContext | undefined;
+  #loader: RouteLoader | undefined;
+  #windowEntriesMax: number = Number.POSITIVE_INFINITY;
   #isVoter = (): boolean => false;
   #flows = 0;
   #committing = 0;
@@ -71,9 +80,18 @@ export class MessageDispatcher {
     this.#timers = new Scheduler(clock);
   }
 
+  /** The number of routes in memory. */
+  get size(): number {
+    return this.#routes.size;
+  }
+
   /** Starts delivering. `rank` returns this node's rank among the voters, or undefined while it is not a voter. */
   begin(node: MachineContext, rank: () => number | undefined): void {
+    const index = localIndex(node);
     this.#node = node;
+    this.#loader = new RouteLoader(this.#clock, this.#routes, index);
+    this.#windowEntriesMax = index.windowEntriesMax;
+    node.workCounters.countMessages = () => countMessages(index);
     this.#isVoter = () => rank() !== undefined;
     this.#timers.start({
       rankOf: (name) => {
@@ -93,18 +111,18 @@ export class MessageDispatcher {
   stop(): void {
     this.#isStopped = true;
     this.#timers.stop();
+    this.#loader?.stop();
   }
 
   /** Must be called when the local store writes an instance. */
   stored(register: string, current: Current | undefined, isOwn: boolean): void {
-    const bytes = (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
-    this.#routes.stored(register, parseActiveWork(current?.tag).outbox ?? [], bytes, isOwn);
-    this.#updatePendingGauge();
+    this.#routes.stored(register, parseActiveWork(current?.tag).outbox ?? [], registerBytes(current), isOwn);
   }
 
   /** Ends the retry delay of all messages, for example because the machine code has changed. */
   retryNow(): void {
     for (const route of this.#routes.all) if (route.stage === "waiting" && route.isOwn) this.#enqueue(route);
+    this.#loader?.retryNow();
   }
 
   /** Serves a handover or an inquiry from another node's dispatcher. */
@@ -124,6 +142,7 @@ export class MessageDispatcher {
   #onRouteAdvanced(route: Route, isWrittenHere: boolean): void {
     const nowMs = this.#clock.now();
     const isOwn = isWrittenHere || this.#handovers.isAdopted(route, nowMs);
+    this.#loader?.progressed(route);
     if (route.flow === 0) route.flow = this.#receiving.get(route.sender)?.flow ?? ++this.#flows;
     route.sinceMs = nowMs;
     route.attempts = 0;
@@ -136,7 +155,10 @@ export class MessageDispatcher {
     if (route.stage !== "active") this.#scheduleRoute(route);
   }
 
-  #onRouteRemoved(route: Route): void {
+  #onRouteRemoved(route: Route, isEvicted: boolean): void {
+    if (isEvicted) this.#loader?.requestPass(route.queue);
+    else this.#loader?.progressed(route);
+    this.#eviction.delete(route);
     if (route.stage === "ready") this.#ready.remove(route);
     this.#timers.clear(route.name);
     this.#unblockRoute(route);
@@ -161,6 +183,7 @@ export class MessageDispatcher {
     route.isInquiring = false;
     // Any change of the route meanwhile has scheduled it again.
     if (route.stage !== "waiting" || route.isOwn || route.head !== head) return;
+    if (isDelivered) this.#loader?.tried(route);
     const ageMs = this.#clock.now() - route.sinceMs;
     if (isDelivered) return this.#retryAfter(route, Math.min(inquiryMsMax, inquiryFraction * ageMs));
     route.isOwn = true;
@@ -174,6 +197,8 @@ export class MessageDispatcher {
     route.stage = "waiting";
     this.#routes.cacheMessages(route, []);
     this.#timers.set(route.name, ms, route.sinceMs);
+    this.#eviction.add(route);
+    if (this.#routes.size > this.#windowEntriesMax) this.#scheduleDispatch();
   }
 
   #enqueue(route: Route): void {
@@ -184,6 +209,7 @@ export class MessageDispatcher {
     this.#timers.clear(route.name);
     route.stage = "ready";
     this.#ready.add(route);
+    this.#eviction.add(route);
     this.#scheduleDispatch();
   }
 
@@ -199,13 +225,16 @@ export class MessageDispatcher {
     return true;
   }
 
-  /** Schedules the start of batches, so that routes that become ready in the same tick share one. */
+  /** Schedules the start of batches, so that routes that become ready in the same tick share one, and evictions. */
   #scheduleDispatch(): void {
     if (this.#isDispatchDue) return;
     this.#isDispatchDue = true;
     this.#clock.defer(() => {
       this.#isDispatchDue = false;
       if (this.#node !== undefined) this.#startBatches(this.#node);
+      for (const route of this.#eviction.takeExcess(this.#windowEntriesMax)) {
+        if (this.#loader?.isUntried(route) !== true) this.#routes.evict(route);
+      }
     });
   }
 
@@ -220,7 +249,11 @@ export class MessageDispatcher {
   }
 
   async #deliverBatch(node: MachineContext, batch: Batch): Promise<void> {
-    for (const route of batch.routes) route.stage = "active";
+    for (const route of batch.routes) {
+      route.stage = "active";
+      this.#eviction.delete(route);
+      this.#loader?.tried(route);
+    }
     const routes = batch.routes.filter((route) => !this.#tryHandOver(route));
     const bytesPerRoute = Math.ceil(batch.bytes / batch.routes.length);
     for (const route of routes) this.#receiving.set(route.receiver, route);
@@ -232,7 +265,6 @@ export class MessageDispatcher {
       this.#active--;
       this.#activeBytes -= bytesPerRoute;
       if (route.stage === "active" && !this.#isStopped) this.#handleOutcome(node, route, outcome);
-      this.#updatePendingGauge();
       this.#scheduleDispatch();
     };
     const startedAt = this.#clock.now();
@@ -274,7 +306,10 @@ export class MessageDispatcher {
   }
 
   #backOff(route: Route): void {
-    this.#retryAfter(route, backoffMs(retryMsMin, route.attempts++, retryMsMax));
+    const delayMs = backoffMs(retryMsMin, route.attempts++, retryMsMax);
+    // A route forgets its attempts when it leaves memory.
+    const hasWaitedBefore = route.isWaitingForReceiver && this.#loader?.isInRotation(route) === true;
+    this.#retryAfter(route, hasWaitedBefore ? retryMsMax : delayMs);
   }
 
   /**
@@ -308,10 +343,6 @@ export class MessageDispatcher {
     route.blockedSinceMs = undefined;
     route.mayOverfill = false;
     this.#blocked.delete(route.sender, route.receiver);
-  }
-
-  #updatePendingGauge(): void {
-    if (this.#node !== undefined) this.#node.workCounters.messagesPending = this.#routes.pending;
   }
 }
 

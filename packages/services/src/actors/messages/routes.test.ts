@@ -8,7 +8,7 @@ const outbox = (...keys: string[]): PendingMessage[] =>
 
 /** The number of routes after a delivery of "a" that left the outbox empty, while the store reported `meanwhile`. */
 function countRemainingRoutes(meanwhile?: readonly PendingMessage[]): number {
-  const routes = new Routes({ advanced: () => {}, removed: () => {} });
+  const routes = new Routes({ advanced: () => {}, removed: () => {}, admits: () => true });
   routes.stored(sender, outbox("a"), 0, true);
   const startedAt = routes.nextSequence();
   if (meanwhile !== undefined) routes.stored(sender, meanwhile, 0, true);

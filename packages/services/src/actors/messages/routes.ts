@@ -1,4 +1,5 @@
-import { MultiMap } from "@quorate/primitives";
+import { MultiMap, fnv1a } from "@quorate/primitives";
+import type { Current } from "@quorate/replica";
 import { instanceRegister } from "../../base/instance-register.ts";
 import type { PendingMessage } from "../transitions/tag.ts";
 
@@ -11,11 +12,30 @@ const bytesMax = 128 * 1024;
 /** The approximate size of a message without its input. */
 const messageBytes = 200;
 /** The memory for messages that wait for their delivery. Further ones are read again when their turn comes. */
-const cachedBytesMax = 32 * 1024 * 1024;
+const cachedBytesMax = 8 * 1024 * 1024;
+
+/** The prefix of the queues of the index that hold routes. Their names are stored. */
+export const routeQueuePrefix = "message.route/";
+const routeQueuesMax = 1_024;
 
 /** Returns the register of a message's receiver. */
 export function receiverOf({ machine, id }: PendingMessage): string {
   return instanceRegister(machine, id);
+}
+
+/** The queue of a route with this first message. Messages that need the same code share one, since they wait together. */
+export function routeQueueOf({ machine, code }: PendingMessage): string {
+  return routeQueuePrefix + ((fnv1a(`${machine}/${code}`) >>> 0) % routeQueuesMax);
+}
+
+/** Identifies a route among scheduled tasks, and in inquiries. */
+export function routeName(sender: string, receiver: string): string {
+  return `${sender.length} ${sender}${receiver}`;
+}
+
+/** The approximate size of a register. */
+export function registerBytes(current: Current | undefined): number {
+  return (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
 }
 
 /** The messages that the next delivery of a route takes, and their approximate size. */
@@ -29,7 +49,6 @@ export function nextDeliveryOf(messages: readonly PendingMessage[]): { messages:
 
 /** A sender and a receiver with undelivered messages between them. */
 export class Route {
-  /** Identifies the route among scheduled tasks. */
   readonly name: string;
   readonly sender: string;
   readonly receiver: string;
@@ -50,6 +69,8 @@ export class Route {
   head = "";
   sinceMs = 0;
   count = 0;
+  /** The queue of the index for the first message. */
+  queue = "";
   /** The messages of the next delivery; undefined if they must be read first. */
   messages: readonly PendingMessage[] | undefined;
   /** The size of the next delivery's messages, and of the sender's register. */
@@ -78,7 +99,7 @@ export class Route {
   confirmedAt = 0;
 
   constructor(sender: string, receiver: string) {
-    this.name = `${sender.length} ${sender}${receiver}`;
+    this.name = routeName(sender, receiver);
     this.sender = sender;
     this.receiver = receiver;
   }
@@ -87,7 +108,10 @@ export class Route {
 export interface RouteEvents {
   /** The route is new, or has a new first message. `isOwn` is true if this process wrote it. */
   readonly advanced: (route: Route, isOwn: boolean) => void;
-  readonly removed: (route: Route) => void;
+  /** The route has no more messages, or was evicted. */
+  readonly removed: (route: Route, isEvicted: boolean) => void;
+  /** Whether to add a route that is not in memory. If not, it is loaded later. */
+  readonly admits: (name: string, first: PendingMessage) => boolean;
 }
 
 /** The result of a transaction or read that began at the sequence number `startedAt`. */
@@ -103,8 +127,6 @@ export interface Confirmation {
  * that is kept too long costs one needless delivery, but one that is removed too early would never be delivered.
  */
 export class Routes {
-  /** The number of messages on all routes. */
-  pending = 0;
   readonly #events: RouteEvents;
   readonly #bySender = new Map<string, Map<string, Route>>();
   readonly #byReceiver = new MultiMap<string, Route>();
@@ -114,6 +136,10 @@ export class Routes {
 
   constructor(events: RouteEvents) {
     this.#events = events;
+  }
+
+  get size(): number {
+    return this.#byName.size;
   }
 
   get all(): Iterable<Route> {
@@ -141,11 +167,23 @@ export class Routes {
     const groups = Map.groupBy(outbox, receiverOf);
     for (const route of this.#routesOfSender(sender)) if (!groups.has(route.receiver)) this.#remove(route);
     for (const [receiver, messages] of groups) {
-      const route = this.#update(sender, receiver, messages, isOwn);
-      route.storedAt = this.nextSequence();
-      route.storedLast = messages.at(-1)?.key ?? "";
-      route.senderBytes = senderBytes;
+      if (this.#admits(sender, receiver, messages)) this.#store(sender, receiver, messages, senderBytes, isOwn);
     }
+  }
+
+  /** Adds the routes to these receivers from a read of the local store, unless they are in memory. Returns them. */
+  load(sender: string, receivers: readonly string[], outbox: readonly PendingMessage[], senderBytes: number): Route[] {
+    const groups = Map.groupBy(outbox, receiverOf);
+    return receivers.flatMap((receiver) => {
+      const messages = groups.get(receiver);
+      if (messages === undefined || this.#bySender.get(sender)?.has(receiver) === true) return [];
+      return [this.#store(sender, receiver, messages, senderBytes, false)];
+    });
+  }
+
+  /** Removes a route that still has messages. */
+  evict(route: Route): void {
+    this.#remove(route, true);
   }
 
   /**
@@ -164,8 +202,10 @@ export class Routes {
       if (!mayHaveNewer && route.confirmedAt < startedAt) this.#remove(route);
       else this.cacheMessages(route, route.messages?.filter(({ key }) => !delivered.has(key)) ?? []);
     }
-    for (const [receiver, messages] of groups)
+    for (const [receiver, messages] of groups) {
+      if (!this.#admits(sender, receiver, messages)) continue;
       this.#update(sender, receiver, messages, isOwn).confirmedAt = this.nextSequence();
+    }
   }
 
   /** Keeps the next messages of a route that this node delivers, if there is memory for them. */
@@ -184,13 +224,26 @@ export class Routes {
     return this.#bySender.get(sender)?.values() ?? [];
   }
 
+  #admits(sender: string, receiver: string, [first]: readonly PendingMessage[]): boolean {
+    if (this.#bySender.get(sender)?.has(receiver) === true) return true;
+    return this.#events.admits(routeName(sender, receiver), first as PendingMessage);
+  }
+
+  #store(sender: string, receiver: string, messages: readonly PendingMessage[], bytes: number, isOwn: boolean): Route {
+    const route = this.#update(sender, receiver, messages, isOwn);
+    route.storedAt = this.nextSequence();
+    route.storedLast = messages.at(-1)?.key ?? "";
+    route.senderBytes = bytes;
+    return route;
+  }
+
   #update(sender: string, receiver: string, messages: readonly PendingMessage[], isOwn: boolean): Route {
     const route = this.#bySender.get(sender)?.get(receiver) ?? this.#add(new Route(sender, receiver));
-    this.pending += messages.length - route.count;
     route.count = messages.length;
     const head = messages[0]?.key ?? "";
     if (head !== route.head) {
       route.head = head;
+      route.queue = routeQueueOf(messages[0] as PendingMessage);
       this.#events.advanced(route, isOwn);
     }
     this.cacheMessages(route, messages);
@@ -205,15 +258,14 @@ export class Routes {
     return route;
   }
 
-  #remove(route: Route): void {
+  #remove(route: Route, isEvicted = false): void {
     const routes = this.#bySender.get(route.sender);
     routes?.delete(route.receiver);
     if (routes?.size === 0) this.#bySender.delete(route.sender);
     this.#byReceiver.delete(route.receiver, route);
     this.#byName.delete(route.name);
-    this.pending -= route.count;
     this.cacheMessages(route, []);
-    this.#events.removed(route);
+    this.#events.removed(route, isEvicted);
     route.stage = "gone";
   }
 }

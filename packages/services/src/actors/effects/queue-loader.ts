@@ -1,0 +1,159 @@
+import { getOrInsert } from "@quorate/primitives";
+import type { Clock, IndexEntry, LocalIndex } from "@quorate/replica";
+import { take } from "../../base/take.ts";
+import { type GroupHead, groupHeads } from "./group-heads.ts";
+import { type WaitingEffect, decodeWaiting, effectQueues, laneGroup } from "./effect-entries.ts";
+import type { Lane, Offer } from "./lane.ts";
+import { type ReadyQueue, type ReadyQueues, admits } from "./ready-queues.ts";
+
+/** The dependencies of a {@link QueueLoader}. */
+export interface QueueLoaderOptions {
+  readonly clock: Clock;
+  readonly index: LocalIndex;
+  readonly ready: ReadyQueues;
+  /** Returns the offers for effects that were read from the index. */
+  readonly offersOf: (effects: readonly WaitingEffect[]) => readonly Offer[];
+}
+
+/** The reads for one queue. A pass visits each of the queue's lanes in the index once. */
+interface Progress {
+  running?: Promise<void> | undefined;
+  pass?: AsyncGenerator<GroupHead, void> | undefined;
+  /** The lane of the pass that waits for memory. */
+  next?: GroupHead | undefined;
+  isFirstRun: boolean;
+  isFirstPass: boolean;
+  /** The pass pauses until this time. */
+  resumesAtMs: number;
+  hasTimer: boolean;
+}
+
+const concurrentReadsMax = 8;
+/** The pause after a pass or a failed read, and the shortest pause within a pass. */
+const pauseMs = 100;
+/** A repeated pass is delayed by this much for each entry that it reads in vain, which bounds its CPU time. */
+const pauseMsPerEntry = 0.2;
+
+/** Refills the ready queues from the index, and rotates their lanes if not all fit in memory (R48). */
+export class QueueLoader {
+  readonly #options: QueueLoaderOptions;
+  readonly #progress = new WeakMap<ReadyQueue, Progress>();
+  #isStopped = false;
+
+  constructor(options: QueueLoaderOptions) {
+    this.#options = options;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Starts the reads that a queue needs, unless they are running. */
+  load(queue: ReadyQueue): void {
+    const initial = (): Progress => ({ isFirstRun: true, isFirstPass: true, resumesAtMs: 0, hasTimer: false });
+    const progress = getOrInsert(this.#progress, queue, initial);
+    // The caller may be in the middle of changing the queue.
+    progress.running ??= Promise.resolve().then(() => this.#run(queue, progress));
+  }
+
+  /** The running reads of these queues, or only of those that are being filled for the first time. */
+  readsOf(queues: readonly ReadyQueue[], isOnlyFirst: boolean): Promise<void>[] {
+    return queues.flatMap((queue) => {
+      const progress = this.#progress.get(queue);
+      return progress?.running !== undefined && (progress.isFirstRun || !isOnlyFirst) ? [progress.running] : [];
+    });
+  }
+
+  async #run(queue: ReadyQueue, progress: Progress): Promise<void> {
+    try {
+      while (!this.#isStopped && !queue.isDropped) {
+        const mayScan = this.#placeNextLane(queue, progress) && this.#mayContinuePass(queue, progress);
+        const lanes = take(queue.lanesToRead, concurrentReadsMax);
+        if (lanes.length === 0 && !mayScan) break;
+        const reads = lanes.map((lane) => this.#readLane(lane, progress));
+        const results = await Promise.allSettled(mayScan ? [...reads, this.#findLanes(queue, progress)] : reads);
+        if (results.every(({ status }) => status === "fulfilled")) continue;
+        // The index is being built, or the store has failed, which the replica reports.
+        [progress.pass, progress.next, queue.hasUnseenLanes] = [undefined, undefined, true];
+        return this.#resumeAfter(queue, progress, pauseMs);
+      }
+    } finally {
+      progress.running = undefined;
+      progress.isFirstRun = false;
+    }
+  }
+
+  async #readLane(lane: Lane<ReadyQueue>, progress: Progress): Promise<void> {
+    const { index, ready } = this.#options;
+    const [group, entriesMax] = [laneGroup(lane.queue.topic, lane.limiter), lane.readSize];
+    const after = { ...lane.beginRead(), group };
+    const page = await index.page({ queue: effectQueues.waiting, group, after, entriesMax });
+    const offers = this.#admitted(lane.queue, page).toSorted((a, b) => a.sequence - b.sequence);
+    if (lane.limiter !== "") this.#delayPass(progress, page.length - offers.length);
+    lane.endRead(page[entriesMax - 1]);
+    ready.fill(lane, offers);
+  }
+
+  #admitted(queue: ReadyQueue, entries: readonly IndexEntry[]): Offer[] {
+    return this.#options.offersOf(entries.map(decodeWaiting)).filter((offer) => admits(queue, offer));
+  }
+
+  #mayContinuePass(queue: ReadyQueue, progress: Progress): boolean {
+    if (progress.pass === undefined && !queue.hasUnseenLanes) return false;
+    const delayMs = progress.resumesAtMs - this.#options.clock.now();
+    if (delayMs < (progress.pass === undefined ? 1 : pauseMs)) return true;
+    this.#resumeAfter(queue, progress, delayMs);
+    return false;
+  }
+
+  /** Without a waiting poll the reads stop, and the next poll starts them again. */
+  #resumeAfter(queue: ReadyQueue, progress: Progress, delayMs: number): void {
+    if (progress.hasTimer || this.#isStopped) return;
+    progress.hasTimer = true;
+    this.#options.clock.after(Math.ceil(delayMs), () => {
+      progress.hasTimer = false;
+      if (queue.waiters.size > 0) this.load(queue);
+    });
+  }
+
+  /** Continues the pass for a few lanes. */
+  async #findLanes(queue: ReadyQueue, progress: Progress): Promise<void> {
+    const { index, clock } = this.#options;
+    if (progress.pass === undefined) {
+      progress.pass = groupHeads(index, effectQueues.waiting, laneGroup(queue.topic));
+      [queue.hasUnseenLanes, queue.isInPass] = [false, true];
+    }
+    for (let count = 0; count < concurrentReadsMax && this.#placeNextLane(queue, progress); count++) {
+      const { done, value } = await progress.pass.next();
+      if (done === true || queue.isDropped) {
+        [progress.pass, progress.isFirstPass, queue.isInPass] = [undefined, false, false];
+        progress.resumesAtMs = Math.max(progress.resumesAtMs, clock.now() + pauseMs);
+        return;
+      }
+      progress.next = value;
+    }
+  }
+
+  /** Opens or skips the lane that the pass has reached. Returns false if the lane must wait for its turn. */
+  #placeNextLane(queue: ReadyQueue, progress: Progress): boolean {
+    if (progress.next === undefined) return true;
+    const { ready } = this.#options;
+    const { group, entries, isTruncated } = progress.next;
+    const limiter = group.slice(laneGroup(queue.topic).length);
+    const [first] = this.#admitted(queue, entries);
+    const isWanted = !queue.lanes.has(limiter) && (first !== undefined || isTruncated);
+    const isReady = isWanted && (first === undefined || ready.isReady(queue, first));
+    const isLeftOut = isWanted && ready.openLane(queue, limiter, isReady) === undefined;
+    queue.isLaneWaiting = isLeftOut && isReady;
+    if (queue.isLaneWaiting) return false;
+    queue.hasUnseenLanes ||= isLeftOut;
+    if (!isReady) this.#delayPass(progress, entries.length);
+    progress.next = undefined;
+    return true;
+  }
+
+  #delayPass(progress: Progress, entries: number): void {
+    if (progress.isFirstPass) return;
+    progress.resumesAtMs = Math.max(progress.resumesAtMs, this.#options.clock.now()) + pauseMsPerEntry * entries;
+  }
+}
