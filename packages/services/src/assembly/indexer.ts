@@ -1,7 +1,9 @@
 import type { Current, IndexItem, Indexer } from "@quorate/replica";
 import { alarmEntries } from "../actors/alarms/alarm-scheduler.ts";
+import { effectEntries, effectQueues } from "../actors/effects/effect-entries.ts";
 import { failurePrefix } from "../actors/failures/failure-id.ts";
 import { failureEntries } from "../actors/failures/failure-index.ts";
+import { messageEntries } from "../actors/messages/message-entries.ts";
 import { conditionEntries } from "../actors/repair/condition-index.ts";
 import { finalResultCountdown } from "../actors/transitions/final-result.ts";
 import { withHistory } from "../actors/transitions/tag-text.ts";
@@ -31,22 +33,23 @@ export function isClusterRegister(key: string): boolean {
 export const indexer: Omit<Indexer, "countdowns"> = {
   // Raise it whenever the entries of an existing register change, so that every node rebuilds its index.
   version: "1",
-  startupQueues: [startupEntry.queue],
+  startupQueues: [startupEntry.queue, effectQueues.running],
   selects: (key, isTagged) =>
     isTagged || key.startsWith(timePrefix) || key.startsWith(failurePrefix) || isClusterRegister(key),
   itemsOf(key, current) {
-    if (key.startsWith(machinePrefix)) return instanceEntries(current);
+    if (key.startsWith(machinePrefix)) return instanceEntries(key, current);
     if (key.startsWith(failurePrefix)) return failureEntries(key, current);
     return isTrackedInMemory(key) || isClusterRegister(key) ? [startupEntry] : ttlEntries(countdownOf(key, current));
   },
 };
 
-function instanceEntries(current: Current): readonly IndexItem[] {
+function instanceEntries(register: string, current: Current): readonly IndexItem[] {
   const tag = parseTag(withHistory(current.tag, undefined));
   return [
     ...alarmEntries(tag),
     ...conditionEntries(tag),
     ...ttlEntries(finalResultCountdown(current, tag)),
-    ...(tag.outbox === undefined && tag.effects === undefined ? [] : [startupEntry]),
+    ...messageEntries(tag),
+    ...effectEntries(register, tag),
   ];
 }
