@@ -120,7 +120,7 @@ export const deployments: readonly Mutant[] = [
     rule: "R24",
     breaks: "the due time of an alarm is rounded up to 200 ms",
     rewrites: [
-      { file: `${services}/actors/alarms/alarm-scheduler.ts`, from: "#tasks.setPunctual(", to: "#tasks.set(" },
+      { file: `${services}/actors/alarms/alarm-scheduler.ts`, from: "isPunctual: true", to: "isPunctual: false" },
     ],
     killer: byTest(alarms, "drifts"),
   },

@@ -16,6 +16,7 @@ import { configurations } from "./configurations.ts";
 import { copies } from "./copies.ts";
 import { snapshots } from "./snapshots.ts";
 import { deployments } from "./deployments.ts";
+import { dueTimes } from "./due-times.ts";
 import { durability } from "./durability.ts";
 import { effectLimits } from "./effect-limits.ts";
 import { effects } from "./effects.ts";
@@ -116,6 +117,7 @@ export const mutants: readonly Mutant[] = [
   ...time,
   ...locks,
   ...ttl,
+  ...dueTimes,
   ...localIndex,
   ...batchedExpiry,
   ...archive,

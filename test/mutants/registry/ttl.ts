@@ -24,9 +24,9 @@ export const ttl: readonly Mutant[] = [
     breaks: "a key expires after half of its TTL",
     rewrites: [
       {
-        file: `${services}/leases/expiry.ts`,
-        from: "{ renewal: current.revision, ttlMs, isBatchable }",
-        to: "{ renewal: current.revision, ttlMs: ttlMs / 2, isBatchable }",
+        file: `${services}/leases/countdown.ts`,
+        from: "countdownFromWrite(current, ttlMs)",
+        to: "countdownFromWrite(current, ttlMs / 2)",
       },
     ],
     killer: byTest("packages/services/src/leases/key-ttl.test.ts", "needs no lease and expires on time"),
@@ -46,10 +46,10 @@ export const ttl: readonly Mutant[] = [
     killer: byTest(keyTtlTest, "below format level 4 a TTL is a lease"),
   },
   {
-    name: "ttl-waits-for-scan",
+    name: "saved-ages-not-scheduled",
     rule: "R24",
     breaks: "the ages that a node saved before a restart are not scheduled",
-    rewrites: [{ file: `${services}/leases/expiry.ts`, from: "of this.ages.entries())", to: "of [])" }],
+    rewrites: [{ file: `${services}/leases/expiry.ts`, from: "seen] of this.ages.entries())", to: "seen] of [])" }],
     killer: byTest(keyTtlTest, "is not postponed by restarts"),
   },
   {

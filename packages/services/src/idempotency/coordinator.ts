@@ -4,7 +4,6 @@ import type { StoreId } from "@quorate/synod";
 import { ForwardedCaller } from "../auth/forwarded-caller.ts";
 import { withCaller } from "../auth/context.ts";
 import { ServiceError, toSessionFailure } from "../base/error.ts";
-import { checkCountdownLimit } from "../leases/countdown-limit.ts";
 import { type Plan, type TxnContext, leaseRegistersOf, registersOf, validateTransaction } from "../txn/plan.ts";
 import { type ForwardingHeader, decodeRequest, encodeResult, forwardingStatus } from "../txn/forwarding-messages.ts";
 import { type Slot, recordInSlot } from "../txn/forwarding-session.ts";
@@ -71,7 +70,7 @@ async function runAndEncode(
     runLocally(node, routed, slot && createSessionRecorder(slot, inner, isBatch), deadline);
   // Only nodes that support idempotency records forward transactions, even if this node has not adopted that level yet.
   const level = Math.max(featureLevels.idempotencyRecords, node.replica().status().configuration?.level ?? 1);
-  const options = { level, checkLimit: () => checkCountdownLimit(node) };
+  const options = { level };
   try {
     // The permissions of a lease's owner are checked against this node's copy of the users (R27).
     if (leases !== undefined) await node.access.refreshIfStale();

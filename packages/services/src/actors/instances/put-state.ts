@@ -89,7 +89,7 @@ function checkFinalResult(node: MachineContext, result: FinalResult, state: Uint
   const rejection = rejectFinalResult(result, node);
   if (rejection !== undefined) {
     if ("isMistake" in rejection) throw invalidArgument("tag", rejection.message);
-    throw new ServiceError("isFull" in rejection ? "OVERLOADED" : "MEMBER_OUTDATED", rejection.message);
+    throw new ServiceError("MEMBER_OUTDATED", rejection.message);
   }
   parseJson("state", result.state);
   parseJson("output", result.output);
