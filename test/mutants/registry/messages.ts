@@ -68,7 +68,7 @@ export const messages: readonly Mutant[] = [
     rule: "R48",
     breaks: "a message that has left memory is never delivered",
     rewrites: [{ file: pathOf("dispatcher"), from: "this.#loader?.requestPass(route.queue)", to: "void 0" }],
-    killer: byTest(pathOf("backlog.test"), "stays in the index while it is blocked"),
+    killer: byTest(pathOf("backlog.test"), "senders are not written again"),
   },
   {
     name: "deadlock-evicted",

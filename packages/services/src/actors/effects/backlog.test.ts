@@ -106,12 +106,20 @@ describe("R48: a backlog of effects that exceeds the window", () => {
     await jobs.startEffects("1", { x: hour });
     const index = localIndex(jobs.nodes.node("a"));
     const page = index.page.bind(index);
+    const [read, written] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     vi.spyOn(index, "page")
       .mockRejectedValueOnce(new Error("not ready"))
-      .mockImplementation((query) => page(query).finally(() => jobs.sleep(query.group === undefined ? 0 : 200)));
+      .mockImplementation(async (query) => {
+        const entries = await page(query);
+        if (query.group === undefined) return entries;
+        read.resolve();
+        return await written.promise.then(() => entries);
+      });
     const first = jobs.claimOne();
-    await jobs.sleep(150);
+    await read.promise;
     await jobs.startEffects("2", { x: hour });
+    await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("a").workCounters.effectsPending === 2);
+    written.resolve();
     expect([await first, await jobs.claimOne("a", { waitMs: 500 })]).toMatchObject([{ id: "1" }, { id: "2" }]);
   });
 

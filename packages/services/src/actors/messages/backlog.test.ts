@@ -66,6 +66,16 @@ describe("R48: a backlog of messages that exceeds the window", () => {
     for (const id of receivers) expect(await actors.readNotes(id)).toEqual(["1"]);
   });
 
+  it("is delivered although its senders are not written again", async () => {
+    const { actors, unblock } = await startWithBlockedReceivers();
+    // The pass at startup would find the messages too.
+    await actors.cluster.sleep(1_000);
+    await Promise.all(idsOf(10, "s").map((id) => actors.run(id, { send: [["blocked", { note: id }]] })));
+    await actors.cluster.sleep(500);
+    unblock();
+    expect(await actors.waitForNotes("blocked", 10)).toHaveLength(10);
+  });
+
   it("for one receiver does not delay a stored message for another", async () => {
     const { actors } = await startWithBlockedReceivers();
     await sendAndRestart(actors, ["a"], async () => {
