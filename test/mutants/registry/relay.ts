@@ -79,7 +79,7 @@ export const relay: readonly Mutant[] = [
     name: "relayed-without-user",
     rule: "R27",
     breaks: "a forwarded transition schedules its alarms without a user",
-    rewrites: [{ file: `${services}/txn/txn.ts`, from: "actor: node.caller.actor, ", to: "" }],
+    rewrites: [{ file: `${services}/txn/txn.ts`, from: "actor: node.caller.actor,", to: "" }],
     killer: byTest(authTest, "an alarm that a forwarded transition sets records the user"),
   },
   {

@@ -98,6 +98,8 @@ describe("an atomic read of several keys without locks", () => {
     let reading: ReturnType<typeof contentsOf> | undefined;
     const paused = runAtFailpoint("txn-decided", async () => {
       await cluster.put(n1, "b", "2");
+      // The put's reservation may remain for a moment, and would leave the read to a transaction.
+      vi.spyOn(Tickets.prototype, "isBlocked").mockReturnValue(false);
       reading = contentsOf("ab");
     });
     await Promise.all([write("ab", "1"), paused]);
