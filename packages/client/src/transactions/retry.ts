@@ -88,7 +88,7 @@ export async function retryOnConflict<Result>(
         const beganAt = platform.now();
         const ended = await runOnce(attempt);
         if (ended.kind === "done") return ended.result;
-        const most = Math.min(backoffMsMax, (platform.now() - beganAt) / ++conflicts);
+        const most = Math.min(backoffMsMax, sender.delayMsMax, (platform.now() - beganAt) / ++conflicts);
         if (ended.isRefreshed !== true)
           await sleep(platform, Math.min(platform.random() * most, startBy - platform.now()), stop);
         if (stop.aborted) throw interruption("not-applied");

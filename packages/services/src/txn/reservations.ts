@@ -103,7 +103,8 @@ export class Reservations {
         if (older === undefined || !(await this.#waitForRelease(older, untilMs))) break;
         declareIntent();
       }
-      const result = await attempt();
+      // An attempt can wait for the turn of a distant node, whose next write must still find the intent.
+      const result = await (own === undefined ? attempt() : this.#repeatDuring(attempt(), retryMs / 2, declareIntent));
       if (own !== undefined && hasConflicted(result)) {
         keepMs = retryMs;
         declareIntent();
@@ -136,6 +137,16 @@ export class Reservations {
       if (older !== undefined && !(await this.#waitForRelease(older, untilMs))) break;
     }
     return false;
+  }
+
+  async #repeatDuring<Result>(task: Promise<Result>, intervalMs: number, action: () => void): Promise<Result> {
+    const schedule = (): (() => void) =>
+      this.#clock.after(Math.max(placementTuning.timeoutMsMin, Math.ceil(intervalMs)), () => {
+        action();
+        cancel = schedule();
+      });
+    let cancel = schedule();
+    return await task.finally(() => cancel());
   }
 
   #reserve({ id, ageMs }: Retry, registers: readonly string[], receivedAtMs: number): Reservation | undefined {
