@@ -52,8 +52,8 @@ function commandSection(command: Command, globalFlags: ReadonlySet<string>): rea
   ];
 }
 
-// No subcommand runs, so the program needs no streams and no client.
-const surroundings = { argv: [], env: {} } as unknown as ProcessContext;
+// No subcommand runs, so the program writes nothing and needs no client.
+const surroundings = { argv: [], env: {}, stdout: {}, stderr: {} } as unknown as ProcessContext;
 const program = await buildProgram(createShell(surroundings), surroundings, startCommand());
 
 /** The reference of all subcommands, with the same text as `--help`. */
