@@ -47,7 +47,7 @@ export const dueTimes: readonly Mutant[] = [
     name: "leases-not-found-at-start",
     rule: "R47",
     breaks: "a restarted node does not track the leases in its store",
-    rewrites: [{ file: `${services}/assembly/indexer.ts`, from: "[startupEntry.queue]", to: "[]" }],
+    rewrites: [{ file: `${services}/assembly/indexer.ts`, from: "? [startupEntry]", to: "? []" }],
     killer: byTest(pendingWorkTest, "the store is not scanned"),
   },
   {
