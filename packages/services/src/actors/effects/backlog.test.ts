@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from "vitest";
 import { backlogOperation } from "../../api/backlog.ts";
 import { Rights, allRights } from "../../auth/rights.ts";
 import { localIndex } from "../../base/local-index.ts";
+import { laneGroup, topicOf } from "./effect-entries.ts";
 import { JobCluster } from "./effects.test-support.ts";
 import { waitingAges } from "./waiting-ages.ts";
 
@@ -111,7 +112,7 @@ describe("R48: a backlog of effects that exceeds the window", () => {
       .mockRejectedValueOnce(new Error("not ready"))
       .mockImplementation(async (query) => {
         const entries = await page(query);
-        if (query.group === undefined) return entries;
+        if (query.group !== laneGroup(topicOf("job", "mail", false))) return entries;
         read.resolve();
         return await written.promise.then(() => entries);
       });
