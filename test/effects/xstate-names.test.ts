@@ -1,7 +1,7 @@
 import { replay, testCluster } from "@quorate/testing";
 import { fromXState } from "@quorate/xstate";
 import { expect, it } from "vitest";
-import { fromPromise, setup } from "xstate";
+import { createMachine, fromPromise, setup } from "xstate";
 
 const promise = () => fromPromise(async () => 1);
 const chart = setup({ actors: { charge: promise(), notify: promise() } }).createMachine({
@@ -38,4 +38,18 @@ it("lists and repairs the effects of an XState instance under the names of its c
     { transition: "failure", source: "charge" },
   ]);
   expect(replay(order, history)).toMatchObject({ difference: undefined, unchecked: [] });
+});
+
+it("names the failure of an inline actor although its input is redacted", async () => {
+  const inline = createMachine({
+    id: "job",
+    initial: "open",
+    states: { open: { on: { PAY: "paying" } }, paying: { invoke: { src: promise() } } },
+  });
+  const redacted = fromXState(inline, { history: { redact: ["code"] } });
+  await using cluster = await testCluster({ machines: [redacted] });
+  const [{ client }, name] = [cluster, "job.paying:invoke:0"];
+  await client.machine(redacted, "1").execute("send", { type: "PAY" });
+  await client.instances.cancelEffect(redacted, "1", name);
+  expect((await client.failures.list().next()).value).toMatchObject({ name });
 });

@@ -1,4 +1,4 @@
-import { type HistoryOptions, defineMachine, message, reject } from "@quorate/machine";
+import { type HistoryOptions, defineMachine, effectError, message, reject } from "@quorate/machine";
 import { expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
 import { testCluster } from "./cluster.ts";
@@ -16,6 +16,7 @@ function defineActor(history: HistoryOptions, { isFixed = false, price = 100 } =
       run: { input: z.any(), apply: (state, result: object) => ({ state, ...result }) },
       price: { apply: () => ({ state: price }) },
       idle: { apply: (state) => ({ state }) },
+      note: { input: effectError, apply: (_, error) => ({ state: error.message.length }) },
       poll: { apply: (state) => ({ state, alarms: { poll: { afterMs: 1_000, transition: "poll" } } }) },
       refuse: { apply: () => reject("NO") },
       crash: {
@@ -182,4 +183,69 @@ it("a replay does not count a step whose resulting state is unknown", async () =
   expect(replay(wrong, await history()).unchecked?.[0]?.message).toBe(
     "step 1 (price): the resulting state was not kept",
   );
+});
+
+it("keeps no digest of an output that may derive from a redacted value", async () => {
+  const { run, history } = await start({ redact: ["pin"] });
+  await run({ state: { pin: "1234" }, output: btoa("1234") });
+  expect((await history()).entries[0]?.digests?.output).toBeNull();
+});
+
+it("keeps no digest of a message with a field that its receiver redacts", async () => {
+  const { machine, cluster, run, history } = await start();
+  await cluster.reload([machine, { ...defineActor({ redact: ["card"] }), name: "vault" }]);
+  await run({ send: [message("vault", "a", "run", { output: { card } })] });
+  expect((await history()).entries[0]?.digests?.send).toBeNull();
+});
+
+it.each(["note", "crash"])("hides a redacted value in the error that onError: %s receives", async (onError) => {
+  const { client, actor, run, failures, history } = await start({ redact: ["card"] });
+  client.work("actor", { charge: () => reject("DECLINED", Number(card), `bad card ${card}`) }, { onError: () => {} });
+  await run({ effects: { charge: { type: "charge", input: { card }, onError } } });
+  const shown = JSON.stringify([await history(), await failures()]);
+  expect(shown).not.toContain(card);
+  expect(shown).toContain("bad card [redacted]");
+  expect((await actor.get()).state).toBe(onError === "note" ? `bad card ${card}`.length : 0);
+});
+
+it("redacts the error of a retrying effect before it is truncated", async () => {
+  const { client, run } = await start({ redact: ["token"] });
+  const token = "secret".repeat(20);
+  client.work("actor", { call: () => Promise.reject(new Error(`expired: ${token}`)) }, { onError: () => {} });
+  await run({ effects: { call: { type: "call", input: { token } } } });
+  expect((await client.pending("actor", "a")).effects[0]?.error).toBe("expired: [redacted]");
+});
+
+it("does not redact parts of its own placeholder", async () => {
+  const { actor, history } = await start({ redact: true });
+  await expect(actor.execute("crash", ["red", "act", "red"])).rejects.toThrow("failed");
+  expect((await history()).crashes?.[0]?.message).toContain('["[redacted]","[redacted]","[redacted]"]');
+});
+
+it("does not show the crash of a deleted instance in the history of its successor", async () => {
+  const { actor, run, history } = await start({ entries: 1 });
+  await run({ state: 7 });
+  await expect(actor.execute("crash", 1)).rejects.toThrow("[7,1,");
+  await actor.delete();
+  for (const state of [1, 2]) await run({ state });
+  expect((await history()).crashes).toBeUndefined();
+});
+
+it("limits the bytes of crash records across instances", async () => {
+  const { client } = await start();
+  let count = 0;
+  for (let id = 0; id < 20; id++) {
+    await expect(client.machine("actor", `${id}`).execute("crash", "x".repeat(24_000))).rejects.toThrow("failed");
+    count += (await client.instances.history("actor", `${id}`)).crashes?.length ?? 0;
+  }
+  expect(count).toBeGreaterThan(0);
+  // Two fit in the budget of each of the three nodes.
+  expect(count).toBeLessThanOrEqual(6);
+});
+
+it("a replay asks for an input only if it could then run the step", async () => {
+  const { machine, run, history } = await start({ redact: true, entries: 2 });
+  for (const state of [1, 2, 3]) await run({ state });
+  const exported = await history();
+  expect(() => replay(machine, exported)).toThrow("its earlier states were not kept");
 });

@@ -88,7 +88,8 @@ it("migrates the recorded states for a later version", () => {
 
 it("rejects a history with which a test would check nothing", () => {
   expect(() => replay(invoice, { ...history, entries: [] })).toThrow("the history is empty");
-  expect(() => replay(invoice, { ...history, entries: history.entries.slice(3, 5) })).toThrow("input of step 4 (pay)");
+  const redacted = { ...history, start: history.entries[2]?.state, entries: history.entries.slice(3, 5) };
+  expect(() => replay(invoice, redacted)).toThrow("input of step 4 (pay)");
   expect(() => replay(invoice, { ...history, machine: "order" })).toThrow("got order");
   expect(() => replay(invoice, JSON.stringify(history) as never)).toThrow("parsed output");
 });

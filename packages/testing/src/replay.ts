@@ -83,6 +83,7 @@ export function replay<Machine extends AnyMachine>(
   checkHistory(machine, history);
   const { isCreated, version = 1, previousVersion = version } = history.entries[0] ?? {};
   let before: Outcome = isCreated ? { state: null } : migrate(machine, history.start, previousVersion);
+  const hasStart = before.state !== undefined;
   let difference: ReplayDifference | undefined;
   const unchecked: ReplayDifference[] = [];
   const steps = history.entries.map((entry): ReplayStep<StateOf<Machine>> => {
@@ -104,7 +105,8 @@ export function replay<Machine extends AnyMachine>(
   const crashes = (history.crashes ?? []).map((crash, index) =>
     Object.assign({ crash }, runCrash(machine, history, withInput(crash, crashInputs, index))),
   );
-  if (difference === undefined && crashes.every(({ skipped }) => skipped !== undefined)) requireCheckedStep(steps);
+  if (difference === undefined && crashes.every(({ skipped }) => skipped !== undefined))
+    requireCheckedStep(steps, hasStart);
   return { steps, state: steps.at(-1)?.state, difference, unchecked, crashes };
 }
 
@@ -117,14 +119,17 @@ function withInput<Recorded extends object>(
 }
 
 /** A test that expects no difference would otherwise pass with any code. */
-function requireCheckedStep(steps: readonly ReplayStep[]): void {
+function requireCheckedStep(steps: readonly ReplayStep[], hasStart: boolean): void {
   if (steps.length === 0)
     throw new TypeError(
       "no crash of the history can be replayed; its state was not kept, or its input must be passed in the option crashInputs",
     );
   if (steps.every(({ skipped }) => skipped === "repair")) return;
   if (steps.some(({ skipped, entry }) => skipped === undefined && entry.state !== undefined)) return;
-  const omitted = steps.find(({ skipped }) => skipped === "input-omitted")?.entry;
+  const omitted = steps.find(
+    ({ skipped }, index) =>
+      skipped === "input-omitted" && (index === 0 ? hasStart : steps[index - 1]?.state !== undefined),
+  )?.entry;
   const cause = omitted
     ? `pass the input of step ${omitted.sequence} (${omitted.transition}) in the option inputs`
     : "its earlier states were not kept";

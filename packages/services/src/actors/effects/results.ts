@@ -7,6 +7,7 @@ import { ServiceError } from "../../base/error.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
+import { redactText, redactionOf } from "../history/redact.ts";
 import { toTransitionError } from "../transitions/transition-error.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import { consumeWork, effectRemoval, noopChange } from "../transitions/consume-work.ts";
@@ -259,9 +260,13 @@ async function endAttempt(
       retryAfterMs === undefined
         ? clusterTime(node) + backoffMs
         : latestClusterTime(node) + retryAfterMs + clockMarginMs;
+    // A redacted value could not be recognized after the texts are truncated.
+    const options = redactionOf(node.machines.get(instanceOf(register).machine)?.history);
+    const redact = (text: string): string => (isExpiry ? text : redactText(text, [effect.input, effect.meta], options));
+    const shown = { message: redact(message), stack: stack && redact(stack) };
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
-      effects.filter(isCurrent).map((each) => withRetryScheduled(each, message, at));
-    const thrown = clusterSupports(node, "instanceHistory") ? { message, stack } : undefined;
+      effects.filter(isCurrent).map((each) => withRetryScheduled(each, shown.message, at));
+    const thrown = clusterSupports(node, "instanceHistory") ? shown : undefined;
     const isEnded = (await updateEffects(node, register, update, deadline, { thrown })).length > 0;
     if (isEnded) counts[isExpiry ? "timeout" : "retried"]++;
     return isEnded;
@@ -347,7 +352,8 @@ async function applyResult(
 ): Promise<boolean> {
   const { effect } = result;
   const call = resultCallOf(register, result);
-  const prepared = call && (await prepareCall(node, call, deadline, mayDeferCheck));
+  const effectInput = result.transition === effect.onError ? effect.input : undefined;
+  const prepared = call && (await prepareCall(node, { ...call, effectInput }, deadline, mayDeferCheck));
   if (prepared?.kind === "later") throw new Postponed(prepared.retryMs, `this node cannot run ${call?.transition}`);
   const rejection = prepared?.kind === "failed" ? { reason: prepared.reason, message: prepared.message } : result.cause;
   const change = prepared?.kind === "ready" ? prepared.change : rejection === undefined ? succeedChange : rejectChange;

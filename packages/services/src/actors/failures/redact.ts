@@ -1,5 +1,6 @@
 import type { HistoryOptions } from "@quorate/machine";
-import { redactJson, redactText, redactionOf } from "../history/redact.ts";
+import { redactJson, redactQuotes, redactText, redactionOf } from "../history/redact.ts";
+import { labelOf } from "../history/xstate.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
 import type { FailedWork, FailureCause, StoredFailure } from "./content.ts";
 
@@ -41,10 +42,13 @@ export function redactFailure(machines: Machines, machine: string, failure: Stor
 function redactWork(work: FailedWork, options: HistoryOptions): FailedWork {
   if (work.kind === "alarm") return { ...work, alarm: redactInput(work.alarm, options) };
   if (work.kind === "message") return { ...work, message: redactInput(work.message, options) };
+  const { effect, result } = work;
+  const input = redactQuotes(redactJson(result?.input, options), effect.input, options);
   return {
     ...work,
-    effect: redactInput(work.effect, options),
-    result: work.result && redactInput(work.result, options),
+    // The label may come from the input.
+    effect: { ...redactInput(effect, options), name: labelOf(effect) },
+    result: result && Object.assign({}, result, { input }),
   };
 }
 

@@ -48,7 +48,8 @@ async function discardWithEntry(
     if (failure === undefined) return { writes: new Map(), output: false };
     const write =
       current && withFailureEntry(node, writeWithTag(current, parseTag(current.tag)), { ...event, failure });
-    return removeFailure(register, instance, write);
+    // Discarding failures is a way to free a full disk.
+    return { ...removeFailure(register, instance, write), freesSpace: true };
   };
   return await node.replica().transact([instance, register], transform, deadline);
 }

@@ -7,6 +7,8 @@ import { erasesSecret, redactText } from "./redact.ts";
 export interface StoredCrash extends StoredCall, Omit<HistoryCrash, keyof StoredCall | "user" | "before" | "display"> {
   /** As JSON. */
   readonly before?: string | undefined;
+  /** That of the history when the transition ran. */
+  readonly incarnation?: number | undefined;
 }
 
 /** The number of crashes that an instance keeps. */
@@ -17,11 +19,11 @@ export function crashRegister(machine: string, id: string): string {
 }
 
 /** A state with a redacted value is omitted, because the transition that erases the value cannot reach this copy. */
-export function redactCrash(crash: StoredCrash, options: HistoryOptions): StoredCrash {
+export function redactCrash(crash: StoredCrash, options: HistoryOptions, effectInput?: string): StoredCrash {
   const { input, effect, before, message, stack } = crash;
-  const sources = [input, effect?.meta, before];
+  const sources = [input, effect?.meta, before, effectInput];
   return {
-    ...redactCall(crash, options),
+    ...redactCall(crash, options, effectInput),
     before: before === undefined || erasesSecret(before, undefined, options) ? undefined : before,
     message: redactText(message, sources, options),
     stack: stack && redactText(stack, sources, options),
@@ -53,11 +55,18 @@ export function appendCrash(payload: Uint8Array | undefined, crash: StoredCrash,
   return encode(crashes);
 }
 
-export function decodeCrashes(payload: Uint8Array | undefined, options: ReadOptions): readonly HistoryCrash[] {
-  return parse(payload).map((stored) => {
-    const { before, ...others } = redactCrash(stored, options);
-    return Object.assign(decodeCall(others, options), parseField("before", before));
-  });
+/** Omits the crashes of other incarnations of the instance. */
+export function decodeCrashes(
+  payload: Uint8Array | undefined,
+  incarnation: number | undefined,
+  options: ReadOptions,
+): readonly HistoryCrash[] {
+  return parse(payload)
+    .filter((stored) => stored.wasAbsent || stored.incarnation === incarnation)
+    .map((stored) => {
+      const { before, incarnation: _, ...others } = redactCrash(stored, options);
+      return Object.assign(decodeCall(others, options), parseField("before", before));
+    });
 }
 
 function encode(crashes: readonly StoredCrash[]): Uint8Array {

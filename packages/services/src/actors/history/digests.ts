@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { HistoryEntry, HistoryOptions, StartedEffect, TransitionRun } from "@quorate/machine";
-import { type Secrets, type Sources, redactText, secretsIn } from "./redact.ts";
+import { type Secrets, type Sources, redactJson, redactText, secretsIn } from "./redact.ts";
 import { withoutInlineSource } from "./xstate.ts";
 
 // Hashes with which a replay compares the output and the work of a transition (R40). The values themselves would enlarge
@@ -13,18 +13,30 @@ type Part = Exclude<keyof Digests, "masked">;
 const parts: readonly Part[] = ["output", "alarms", "send", "effects", "keepResultMs"];
 const digestLength = 8;
 
-/** `sources` are what the transition received: its input, its state and the `meta` of its effect. Never throws. */
-export function digestResult(result: Applied, sources: Sources, options: HistoryOptions): Digests {
+/**
+ * `sources` are what the transition received: its input, its state and the `meta` of its effect. `receivers` is the
+ * redaction of the machines to which it sends messages. Never throws.
+ */
+export function digestResult(
+  result: Applied,
+  sources: Sources,
+  options: HistoryOptions,
+  receivers: HistoryOptions,
+): Digests {
   const { redact = false } = options;
   try {
     const names = typeof redact === "boolean" ? [] : redact;
+    const received = secretsIn(sources, names);
     // The mask would not tell several values of one field apart.
-    const secrets = new Map([...secretsIn(sources, names)].filter(([, values]) => values.size === 1));
+    const secrets = new Map([...received].filter(([, values]) => values.size === 1));
     const digests = [...partsOf(result)].map(([part, value]) => {
       const text = canonicalize(value, secrets);
       // A card number can be recovered from its hash by trying all of them.
       const isSecret =
         redact === true ||
+        // It may encode the value in any way, and unlike work it is never listed.
+        (part === "output" && received.size > 0) ||
+        (part === "send" && redactJson(text, receivers) !== text) ||
         secretsIn([text], names).size > 0 ||
         redactText(text, [...sources, result.state], options) !== text;
       return [part, isSecret ? null : hash(text)] as const;

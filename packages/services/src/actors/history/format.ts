@@ -26,11 +26,13 @@ export interface NewEntry extends Pick<HistoryEntry, "atMs" | "seed" | "transiti
   /** Builds the previous state from the one after this entry. Null if there was none, or if it is not kept. */
   readonly undo: Delta | null;
   readonly details: Details;
+  /** Set by the entry that creates the instance. It tells the instance from earlier ones with the same ID. */
+  readonly incarnation?: number | undefined;
 }
 
 /**
  * The last line. Every write carries the whole history, so an earlier line is relative to its successor: it has the time
- * until that, no sequence, and none of the trailing fields that are equal.
+ * until that, no sequence or incarnation, and none of the trailing fields that are equal.
  */
 type Line = readonly [
   atMs: number,
@@ -42,9 +44,10 @@ type Line = readonly [
   fingerprint: string,
   version: number,
   sequence: number,
+  incarnation?: number,
 ];
 
-const [undoIndex, detailsIndex, sequenceIndex] = [2, 5, 8] as const;
+const [undoIndex, detailsIndex, sequenceIndex, incarnationIndex] = [2, 5, 8, 9] as const;
 export const defaultBytes: number = 32 * 1024;
 const separator = ",\n";
 export const fingerprintLength = 8;
@@ -75,7 +78,8 @@ export function appendEntry(
 function appendLine(history: string, entry: NewEntry, bytesMax: number): readonly string[] {
   const lines = history.split(separator);
   const previous = JSON.parse(lines.pop() ?? "") as Line;
-  const { line, text } = encodeWithin(previous[sequenceIndex] + 1, entry, bytesMax);
+  const incarnation = entry.incarnation ?? previous[incarnationIndex];
+  const { line, text } = encodeWithin(previous[sequenceIndex] + 1, { ...entry, incarnation }, bytesMax);
   lines.push(JSON.stringify(toRelative(previous, line)), text);
   return lines;
 }
@@ -132,6 +136,11 @@ export function lastSequenceOf(history: string | undefined): number {
   return last === undefined ? 0 : (JSON.parse(last) as Line)[sequenceIndex];
 }
 
+export function incarnationOf(history: string | undefined): number | undefined {
+  const last = lastEntryOf(history);
+  return last === undefined ? undefined : (JSON.parse(last) as Line)[incarnationIndex];
+}
+
 /** Removes the deltas of all entries, so that nothing remains of the earlier states. */
 export function withoutStates(history: string | undefined): string | undefined {
   return (
@@ -146,7 +155,7 @@ function encodeWithin(
   entry: NewEntry,
   bytesMax: number,
 ): { readonly line: Line; readonly text: string } {
-  const { atMs, seed, transition, version, fingerprint, input, undo, details } = entry;
+  const { atMs, seed, transition, version, fingerprint, input, undo, details, incarnation } = entry;
   const line: Line = [
     atMs,
     seed,
@@ -157,6 +166,7 @@ function encodeWithin(
     fingerprint.slice(0, fingerprintLength),
     version,
     sequence,
+    ...(incarnation === undefined ? ([] as const) : ([incarnation] as const)),
   ];
   const text = JSON.stringify(line);
   if (Buffer.byteLength(text) <= bytesMax) return { line, text };

@@ -40,21 +40,52 @@ export function redactJson(json: string | undefined, { redact = false }: History
 export function redactText(text: string, sources: Sources, { redact = false }: HistoryOptions): string {
   if (redact === false) return text;
   try {
-    const secrets = redact === true ? sources : valuesOf(secretsIn(sources, redact));
-    return secrets
-      .flatMap((json) => (json === undefined ? [] : scalarsIn(JSON.parse(json))))
-      .filter((secret) => secret.length >= secretLengthMin && text.includes(secret))
-      .toSorted((one, other) => other.length - one.length)
-      .reduce((rest, secret) => rest.replaceAll(secret, placeholder), text);
+    return replaceSecrets(text, quotedSecrets(text, sources, redact));
   } catch {
     return placeholder;
   }
 }
 
-/** The strings and numbers in a value, also as JSON would quote them. */
+/** Removes the redacted values of `source` from the strings and numbers of a JSON text. */
+export function redactQuotes(
+  json: string | undefined,
+  source: string | undefined,
+  { redact = false }: HistoryOptions,
+): string | undefined {
+  if (json === undefined || source === undefined || redact === false) return json;
+  try {
+    const secrets = quotedSecrets(json, [source], redact);
+    if (secrets.length === 0) return json;
+    return JSON.stringify(JSON.parse(json), (_, value: unknown) => {
+      if (typeof value === "string") return replaceSecrets(value, secrets);
+      return typeof value === "number" && secrets.includes(String(value)) ? placeholder : value;
+    });
+  } catch {
+    return undefined;
+  }
+}
+
+/** The redacted values that occur in a text, also as JSON would quote them, longest first. */
+function quotedSecrets(text: string, sources: Sources, redact: true | readonly string[]): readonly string[] {
+  const values = redact === true ? sources : valuesOf(secretsIn(sources, redact));
+  return [...new Set(values.flatMap((json) => (json === undefined ? [] : scalarsIn(JSON.parse(json)))))]
+    .filter((secret) => secret.length >= secretLengthMin)
+    .map((secret) => [secret, JSON.stringify(secret).slice(1, -1)])
+    .filter((forms) => forms.some((form) => text.includes(form)))
+    .flat()
+    .toSorted((one, other) => other.length - one.length);
+}
+
+/** Skips placeholders. Values such as "red" and "act" would otherwise match them, and grow the text exponentially. */
+function replaceSecrets(text: string, secrets: readonly string[]): string {
+  return secrets
+    .reduce((pieces, secret) => pieces.flatMap((piece) => piece.split(secret)), text.split(placeholder))
+    .join(placeholder);
+}
+
+/** The strings and numbers in a value. */
 function scalarsIn(value: unknown): readonly string[] {
-  if (typeof value === "string") return [...new Set([value, JSON.stringify(value).slice(1, -1)])];
-  if (typeof value === "number") return [String(value)];
+  if (typeof value === "string" || typeof value === "number") return [String(value)];
   return Object.values(value ?? {}).flatMap(scalarsIn);
 }
 

@@ -1,9 +1,9 @@
-import type { HistoryCrash, InstanceHistory } from "@quorate/machine";
+import type { InstanceHistory } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { ServiceError } from "../../base/error.ts";
 import { readRegister } from "../../kv/kv.ts";
 import { decodeCrashes } from "../history/crash-record.ts";
-import { decodeHistory } from "../history/format.ts";
+import { decodeHistory, incarnationOf } from "../history/format.ts";
 import { redactionOf } from "../history/redact.ts";
 import { withChartNames } from "../history/xstate.ts";
 import { migratedPayload, registerOfInstance, requireMachine } from "../instances/execute.ts";
@@ -61,18 +61,13 @@ export async function readHistory(
   ]);
   const nameOfUser = (user: string): string => node.access.userIndex.ofId(user)?.name ?? `deleted user ${user}`;
   const options = { ...redactionOf(machine.history), nameOfUser };
-  const { labels, ...decoded } = decodeHistory(parseTag(current?.tag).history, storedStateOf(current)?.state, options);
+  const stored = parseTag(current?.tag).history;
+  const { labels, ...decoded } = decodeHistory(stored, storedStateOf(current)?.state, options);
   const history = { machine: name, id, status: statusOf(current), isRecording, ...decoded };
-  const crashes = decodeCrashes(crashed, options).filter((crash) => belongsTo(crash, history));
+  const crashes = decodeCrashes(crashed, incarnationOf(stored), options).filter(
+    ({ wasAbsent }) => wasAbsent || history.status !== "absent",
+  );
   return withChartNames(crashes.length === 0 ? history : { ...history, crashes }, machine.transitions, labels);
-}
-
-/** False for the crash of an instance that has been deleted since. */
-function belongsTo({ wasAbsent, after, atMs }: HistoryCrash, { status, entries }: InstanceHistory): boolean {
-  if (wasAbsent) return true;
-  if (status === "absent" || after > (entries.at(-1)?.sequence ?? 0)) return false;
-  const [first] = entries;
-  return first?.isCreated !== true || first.atMs <= atMs;
 }
 
 function statusOf(current: Current | undefined): InstanceHistory["status"] {

@@ -13,9 +13,9 @@ import {
   fitCrash,
   redactCrash,
 } from "../history/crash-record.ts";
-import { defaultBytes, fingerprintLength, lastSequenceOf } from "../history/format.ts";
+import { defaultBytes, fingerprintLength, incarnationOf, lastSequenceOf } from "../history/format.ts";
 import type { TransitionSite } from "./failure-log.ts";
-import { hasStepCaller } from "./job.ts";
+import { effectInputOf, hasStepCaller } from "./job.ts";
 import { type RecordedChange, callOf, historyOptionsOf, recordsDetails, storedStateOf } from "./record-history.ts";
 import { historyOf } from "./tag-text.ts";
 
@@ -26,8 +26,9 @@ type Crashed = Rejection & { readonly crash?: StoredCrash };
 
 const ttlMs = 24 * 60 * 60_000;
 const messageLengthMax = 1_000;
-/** A bug can make every call throw, so a node writes only this many records per machine and window. */
+/** A bug can make every call throw, so a node writes only this many records and bytes per machine and window. */
 const writesMax = 30;
+const windowBytesMax = 2 * defaultBytes;
 const windowMs = 60_000;
 
 /** Attaches a record to the rejection of a transition that threw. It is stored only if this attempt decides the call. */
@@ -44,6 +45,7 @@ export function withCrash(
   const whole: StoredCrash = {
     ...callOf(step),
     after: lastSequenceOf(historyOf(current?.tag)),
+    incarnation: incarnationOf(historyOf(current?.tag)),
     atMs: now ?? 0,
     seed: seed ?? 0,
     transition,
@@ -55,7 +57,7 @@ export function withCrash(
     message: rejection.message,
     stack: rejection.stack,
   };
-  const redacted = redactCrash(whole, options);
+  const redacted = redactCrash(whole, options, effectInputOf(step));
   const crash = fitCrash({ ...redacted, message: cutText(redacted.message, messageLengthMax) }, bytesMaxOf(host));
   // The error of background work is listed as a failure, and may quote the state.
   return hasStepCaller(step) ? redactedRejection({ ...rejection, crash }) : { ...rejection, crash };
@@ -74,7 +76,7 @@ function bytesMaxOf({ valueBytesMax }: Pick<KvContext, "valueBytesMax">): number
 /** Writes crash records in the background, at a limited rate. */
 export class CrashLog {
   /** The writes of the current window, by machine. */
-  readonly #writes = new Map<string, { readonly id: string; readonly done: Promise<void> }[]>();
+  readonly #writes = new Map<string, { readonly id: string; readonly bytes: number; readonly done: Promise<void> }[]>();
   #windowEnd = Number.NEGATIVE_INFINITY;
 
   /** Stores the record of a rejection, if it has one. */
@@ -86,10 +88,12 @@ export class CrashLog {
     }
     const writes = getOrInsert(this.#writes, machine, () => []);
     if (writes.length >= writesMax || writes.filter((each) => each.id === id).length >= crashesMax) return;
+    const bytes = Buffer.byteLength(JSON.stringify(crash));
+    if (writes.reduce((sum, each) => sum + each.bytes, bytes) > windowBytesMax) return;
     const done = writeCrash(node, crashRegister(machine, id), crash).catch((error: unknown) =>
       node.log.warn({ machine, id, cause: messageOf(error) }, "could not record a failed transition in the history"),
     );
-    writes.push({ id, done });
+    writes.push({ id, bytes, done });
   }
 
   /** Reads the records of an instance, including those that this node is still writing. */

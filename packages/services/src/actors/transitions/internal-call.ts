@@ -18,7 +18,7 @@ import type { TransitionResult } from "./transition-result.ts";
  * A call of a transition by an alarm, a message or the result of an effect. Unlike a client, it may call an internal
  * transition.
  */
-export interface InternalCall {
+export interface InternalCall extends Pick<StepCaller, "effectInput"> {
   readonly machine: string;
   readonly id: string;
   readonly transition: string;
@@ -124,8 +124,8 @@ export async function prepareCall(
   return { kind: "failed", reason, message: describeInvalidCall(name, transition, check) };
 }
 
-function callerOf({ effect, sender, source }: InternalCall): StepCaller {
-  if (effect !== undefined) return { cause: "effect", source: effect.name };
+function callerOf({ effect, effectInput, sender, source }: InternalCall): StepCaller {
+  if (effect !== undefined) return { cause: "effect", source: effect.name, effectInput };
   return { cause: sender === undefined ? "alarm" : "message", source };
 }
 

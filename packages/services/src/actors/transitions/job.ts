@@ -47,7 +47,14 @@ export type Step = readonly [
 ];
 
 /** What the history records as the cause of a step, unless a client called it. */
-export type StepCaller = Pick<HistoryEntry, "cause" | "source">;
+export interface StepCaller extends Pick<HistoryEntry, "cause" | "source"> {
+  /** The input of the effect whose error the step receives. The error may quote its redacted values. */
+  readonly effectInput?: string | undefined;
+}
+
+export function effectInputOf(step: Step): string | undefined {
+  return step[9]?.effectInput;
+}
 
 export function hasStepCaller(step: Step): boolean {
   return step[9] !== undefined;

@@ -5,12 +5,12 @@ import { type StoredCall, redactCall } from "../history/call.ts";
 import { computeDelta } from "../history/delta.ts";
 import { digestResult } from "../history/digests.ts";
 import { type Details, type NewEntry, appendEntry, withoutStates } from "../history/format.ts";
-import { erasesSecret } from "../history/redact.ts";
+import { erasesSecret, redactQuotes, redactionOf } from "../history/redact.ts";
 import { summarizeWork } from "../history/work.ts";
 import { labelOf } from "../history/xstate.ts";
 import { finalResultOf } from "./final-result.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
-import type { MachineFacts, Step } from "./job.ts";
+import { type MachineFacts, type Step, effectInputOf } from "./job.ts";
 import { historyOf, withHistory } from "./tag-text.ts";
 import { isStateless, parseMachineVersion } from "./tag.ts";
 
@@ -57,8 +57,8 @@ export function tagWithHistory(
   const after = options && storedStateOf(next);
   if (options === undefined || after === undefined) return withHistory(next.tag, undefined);
   const before = storedStateOf(current);
-  const [transition, given, now, seed, , effect] = step;
-  const { input, ...call } = redactCall(callOf(step), options);
+  const [transition, , now, seed] = step;
+  const { input, ...call } = redactCall(callOf(step), options, effectInputOf(step));
   const work = summarizeWork(started ?? {});
   const isUnchanged = before?.state === after.state && before.version === after.version && !started?.isDeleted;
   const forgets = before !== undefined && erasesSecret(before.state, after.state, options);
@@ -70,6 +70,7 @@ export function tagWithHistory(
     fingerprint: machine.fingerprint,
     input: input ?? null,
     undo: before === undefined || forgets ? null : computeDelta(after.state, before.state),
+    incarnation: before === undefined && recordsDetails(host) ? (now ?? 0) + (seed ?? 0) : undefined,
     details: {
       ...call,
       previousVersion: before?.version === after.version ? undefined : before?.version,
@@ -79,7 +80,7 @@ export function tagWithHistory(
       isCreated: before === undefined || undefined,
       isDeleted: started?.isDeleted,
       ...(recordsDetails(host) && {
-        digests: returned && digestResult(returned, [given ?? undefined, before?.state, effect?.meta], options),
+        digests: returned && digestsOf(returned, before?.state, change, options),
         failure: change.failure,
         isIdle: (isUnchanged && isBackgroundNoop(transition, call, work)) || undefined,
         labels: labelsOf(started),
@@ -90,6 +91,19 @@ export function tagWithHistory(
   return withHistory(next.tag, appendEntry(forgets ? withoutStates(history) : history, entry, options));
 }
 
+function digestsOf(
+  result: Applied,
+  state: string | undefined,
+  { host, step }: RecordedChange,
+  options: HistoryOptions,
+): Details["digests"] {
+  const { input, effect } = callOf(step);
+  // The result may repeat a value that the error of an effect quotes.
+  if (redactQuotes(input, effectInputOf(step), options) !== input) return undefined;
+  const receivers = (result.send ?? []).map(({ machine }) => host?.machines.get(machine)?.history);
+  return digestResult(result, [input, state, effect?.meta], options, redactionOf(...receivers));
+}
+
 /** Whether the format level allows digests, failures, repeat counts and crash records. */
 export function recordsDetails(host: TransitionHost | undefined): boolean {
   return host !== undefined && clusterSupports(host, "historyDetails");
@@ -97,7 +111,8 @@ export function recordsDetails(host: TransitionHost | undefined): boolean {
 
 export function callOf([, input, , , by, effect, , alarm, , caller]: Step): StoredCall {
   return {
-    ...caller,
+    cause: caller?.cause,
+    source: caller?.source,
     input: input ?? undefined,
     by: by ?? undefined,
     effect: effect ?? undefined,

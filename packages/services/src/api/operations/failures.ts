@@ -6,7 +6,6 @@ import type { FailedWork } from "../../actors/failures/content.ts";
 import { parseFailureId } from "../../actors/failures/failure-id.ts";
 import { type FailureQuery, type ListedFailure, listFailures as list } from "../../actors/failures/list.ts";
 import * as failures from "../../actors/failures/resolve.ts";
-import { labelOf } from "../../actors/history/xstate.ts";
 import type { Operation, Service } from "../operation.ts";
 
 /** The wire form of a failure record. A field that does not apply to its kind is undefined. */
@@ -72,12 +71,6 @@ function toWireWork(work: FailedWork): WireWork {
     return { toMachine: machine, toId: id, transition, inputJson: input };
   }
   const { effect, result } = work;
-  const { type, id } = effect;
-  return {
-    name: labelOf(effect),
-    type,
-    effectId: id,
-    transition: result?.transition,
-    inputJson: (result ?? effect).input,
-  };
+  const { name, type, id } = effect;
+  return { name, type, effectId: id, transition: result?.transition, inputJson: (result ?? effect).input };
 }
