@@ -40,7 +40,8 @@ export function encodeBatch(
     const key = encodeTextKey(kinds.register, name);
     changes.push([key, register && codec.encodeRegister(key, register)]);
   }
-  if (reserve.spaceState !== "ample") for (const [key] of changes) reclaimer.recordGarbage(key);
+  const isLowOnSpace = reserve.spaceState !== "ample";
+  if (isLowOnSpace) for (const [key] of changes) reclaimer.recordGarbage(key);
   for (const [name, value] of meta) {
     const key = encodeTextKey(kinds.meta, name);
     changes.push([key, value && codec.encodeMeta(key, value)]);
@@ -48,6 +49,7 @@ export function encodeBatch(
   for (const [name, value] of batch.index ?? []) {
     const key = encodeTextKey(kinds.index, name);
     changes.push([key, value === undefined ? undefined : codec.encodeIndexRecord(key, value)]);
+    if (isLowOnSpace && value === undefined) reclaimer.recordGarbage(key);
   }
   if (batch.index !== undefined && !hasIndexGuards)
     for (const key of indexGuards) changes.push([key, codec.encodeIndexRecord(key, "")]);

@@ -1,9 +1,12 @@
+import { randomBytes } from "node:crypto";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { scratchDirectory, withDatabase } from "../level-store.test-support.ts";
-import { SpaceReclaimer, tablesInUse } from "./reclaim.ts";
+import { RecordCodec } from "../records/record.ts";
+import { encodeBatch } from "../write-batch.ts";
+import { SpaceReclaimer, flushMemtable, tablesInUse } from "./reclaim.ts";
 
 async function tableBytes(directory: string): Promise<number> {
   const tables = (await readdir(directory)).filter((name) => name.endsWith(".ldb"));
@@ -30,6 +33,24 @@ it("deletes obsolete tables that an open iterator was using during their compact
     await read.close();
     await eventually(async () =>
       expect(await reclaimer.deleteObsoleteTables(database, directory).then(() => tableBytes(directory))).toBe(0),
+    );
+  });
+});
+
+it("reclaims deleted index records while space is low", async () => {
+  const directory = await scratchDirectory();
+  await withDatabase(directory, async (database) => {
+    const [codec, reclaimer] = [new RecordCodec(Buffer.alloc(8)), new SpaceReclaimer()];
+    const context = { codec, reclaimer, reserve: { spaceState: "low" }, hasIndexGuards: true } as const;
+    for (const value of [randomBytes(100_000).toString("hex"), undefined]) {
+      const batch = { registers: [], meta: [], index: [["entry", value]], counter: 0, registersTotal: 0 } as const;
+      for (const [key, record] of encodeBatch(context, 1, batch).changes)
+        await (record === undefined ? database.del(key) : database.put(key, record));
+      await flushMemtable(database);
+    }
+    expect(await tableBytes(directory)).toBeGreaterThan(100_000);
+    await eventually(async () =>
+      expect(await reclaimer.run(database, () => true).then(() => tableBytes(directory))).toBeLessThan(10_000),
     );
   });
 });

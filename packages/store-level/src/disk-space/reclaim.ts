@@ -54,13 +54,18 @@ const waitMsMax = 5_000;
 /** The number of keys compacted at a time, which bounds how long `close` waits. */
 const keysPerCompaction = 4096;
 
+interface GarbageRange {
+  readonly from: Buffer;
+  readonly to: Buffer;
+}
+
 /**
  * Reclaims the disk space of deleted and overwritten values while space is low, whatever the cost. LevelDB compacts by
  * itself only under write load, and a full disk accepts no writes.
  */
 export class SpaceReclaimer {
-  /** The range of keys written since the last compaction. */
-  #range: { readonly from: Buffer; readonly to: Buffer } | undefined;
+  /** The keys written since the last compaction, by kind. A single range would span all registers up to the index. */
+  readonly #ranges = new Map<number | undefined, GarbageRange>();
   #lastGarbageAtMs = 0;
   #pendingSinceMs: number | undefined;
   #isRunning = false;
@@ -71,8 +76,8 @@ export class SpaceReclaimer {
   recordGarbage(key: Buffer): void {
     this.#lastGarbageAtMs = performance.now();
     this.#pendingSinceMs ??= this.#lastGarbageAtMs;
-    const { from, to } = this.#range ?? { from: key, to: key };
-    this.#range = { from: key.compare(from) < 0 ? key : from, to: key.compare(to) > 0 ? key : to };
+    const { from, to } = this.#ranges.get(key[0]) ?? { from: key, to: key };
+    this.#ranges.set(key[0], { from: key.compare(from) < 0 ? key : from, to: key.compare(to) > 0 ? key : to });
   }
 
   /**
@@ -88,32 +93,38 @@ export class SpaceReclaimer {
     if (isPersistent) await database.compactRange?.(aboveAllKeys, aboveAllKeys);
   }
 
-  /** Compacts the recorded range while `isWanted` returns true, using at most a third of the time. */
+  /** Compacts the recorded ranges while `isWanted` returns true, using at most a third of the time. */
   async run(database: Database & Partial<Compactable>, isWanted: () => boolean): Promise<void> {
     const startedAt = performance.now();
-    const range = this.#range;
-    if (range === undefined || this.#isRunning || startedAt < this.#pausedUntilMs) return;
+    const ranges = [...this.#ranges.values()];
+    if (ranges.length === 0 || this.#isRunning || startedAt < this.#pausedUntilMs) return;
     // Compaction itself needs space, so avoid rewriting values that are about to be deleted.
     const isOverdue = startedAt - (this.#pendingSinceMs ?? startedAt) >= waitMsMax;
     if (startedAt - this.#lastGarbageAtMs < quietMs && !isOverdue) return;
     this.#isRunning = true;
-    this.#range = undefined;
+    this.#ranges.clear();
     this.#pendingSinceMs = undefined;
     try {
-      for (let { from } = range; isWanted() && from.compare(range.to) <= 0; ) {
-        const keys = await database.keys({ gt: from, lte: range.to, limit: keysPerCompaction }).all();
-        const end =
-          keys.length < keysPerCompaction ? Buffer.concat([range.to, Buffer.of(0)]) : (keys.at(-1) ?? range.to);
-        await database.compactRange?.(from, end);
-        from = end;
-      }
+      for (const range of ranges) await compactInSteps(database, range, isWanted);
     } catch (error) {
-      this.recordGarbage(range.from);
-      this.recordGarbage(range.to);
+      for (const key of ranges.flatMap(({ from, to }) => [from, to])) this.recordGarbage(key);
       throw error;
     } finally {
       this.#isRunning = false;
       this.#pausedUntilMs = performance.now() + 2 * (performance.now() - startedAt);
     }
+  }
+}
+
+async function compactInSteps(
+  database: Database & Partial<Compactable>,
+  range: GarbageRange,
+  isWanted: () => boolean,
+): Promise<void> {
+  for (let { from } = range; isWanted() && from.compare(range.to) <= 0; ) {
+    const keys = await database.keys({ gt: from, lte: range.to, limit: keysPerCompaction }).all();
+    const end = keys.length < keysPerCompaction ? Buffer.concat([range.to, Buffer.of(0)]) : (keys.at(-1) ?? range.to);
+    await database.compactRange?.(from, end);
+    from = end;
   }
 }
