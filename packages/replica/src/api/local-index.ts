@@ -107,7 +107,7 @@ export interface IndexWindowOptions extends IndexRange {
   readonly entriesMax?: number | undefined;
   /**
    * Called when an entry enters the window, and again when its data changes. `isOwn` is undefined for an entry that was
-   * read from the store.
+   * read from the store. If that read overtook the report of the entry's write, the report causes another call.
    */
   readonly onEnter: (entry: IndexEntry, isOwn: boolean | undefined) => void;
   /** Called when an entry leaves the window. Unless it was removed from the index, it enters again later. */

@@ -126,3 +126,12 @@ it("a read starts behind the deleted entries of a queue, but before one that was
   await reading;
   expect(await readFirst()).toBe(3);
 });
+
+it("reports a write whose entry a read has already found", async () => {
+  const entered: number[] = [];
+  const { clock, window } = openWindow(2, 2, ({ order }) => entered.push(order));
+  await clock.advance(10);
+  window.onChange({ kind: "removed", entry: entryAt(1), isOwn: true });
+  window.onChange({ kind: "added", entry: entryAt(0), isOwn: true });
+  expect(entered).toEqual([0, 1, 0]);
+});

@@ -103,7 +103,8 @@ export class QueueWindow implements IndexWindow {
       holder.delete(position);
       onLeave(held, true);
       this.#refill();
-    } else if (held.data !== entry.data) {
+    } else if (kind === "added" || held.data !== entry.data) {
+      // One read may have found this entry early, and a slower one the entry that it replaces. The new one must be last.
       holder.set(position, entry);
       onEnter(entry, isOwn);
     }
