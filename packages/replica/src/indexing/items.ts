@@ -40,11 +40,16 @@ export function itemsOfRegister(
       items = [{ queue: replicaQueues.transactions, data: (state.commitRecord ?? state.lock)?.transaction }];
     if (indexer?.selects(key, hasTag(value)) !== true) return items;
     const current = indexedContentOf(register);
-    return current === undefined ? items : items.concat(indexer.itemsOf(key, current));
+    return current === undefined ? items : items.concat(indexer.itemsOf(key, current).filter(isEncodable));
   } catch {
     // A read of the key reports a malformed value. Throwing here would stop every voter, at every start.
     return items;
   }
+}
+
+/** An indexer may copy fields from a malformed value without checking their types. */
+function isEncodable({ queue, group = "", order = 0, id = "", data = "" }: IndexItem): boolean {
+  return typeof order === "number" && [queue, group, id, data].every((field) => typeof field === "string");
 }
 
 /** Returns the content by which a register is indexed. Undefined if it is absent, deleted or malformed. */

@@ -151,6 +151,21 @@ describe("the stored index", () => {
     expect(batches.map(({ index = [], meta }) => [...index, ...meta])).toEqual([[], []]);
   });
 
+  it("omits an entry with a field of the wrong type, and keeps the node running", async () => {
+    const { node, page, verify } = await start();
+    await cluster.put(
+      node,
+      "w/a",
+      JSON.stringify([
+        { queue, id: 5 },
+        { queue, data: null },
+        { queue, id: "valid" },
+      ]),
+    );
+    expect(await page()).toMatchObject([{ id: "valid" }]);
+    await verify();
+  });
+
   it("is ready without a scan after a restart, which reports the startup queues and resumes the clock", async () => {
     const { stores, time, reported, put, fill, ready, restart } = await start();
     await fill(10);
