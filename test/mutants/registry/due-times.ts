@@ -14,6 +14,13 @@ export const dueTimes: readonly Mutant[] = [
     killer: byTest(pendingWorkTest, "block no others"),
   },
   {
+    name: "retries-starve-later-work",
+    rule: "R47",
+    breaks: "a retry that is read from the store runs before all later entries",
+    rewrites: [{ file: `${services}/base/due-queue.ts`, from: "isRetry ? now : order", to: "order" }],
+    killer: byTest(`${services}/base/due-queue.test.ts`, "do not starve"),
+  },
+  {
     name: "alarm-fires-by-older-entry",
     rule: "R47",
     breaks: "an alarm fires at the due time of the one that it replaced",

@@ -55,6 +55,8 @@ export class DueQueue {
   #window: IndexWindow | undefined;
   /** The offset of the time from the monotonic clock when the timers were set; undefined if a task has no timer. */
   #offsetMs: number | undefined;
+  /** The latest due time of a postponed entry. An entry up to it that is read from the store is probably a retry. */
+  #postponedUpTo = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
   constructor(clock: Clock) {
@@ -88,7 +90,7 @@ export class DueQueue {
       onEnter: (entry, isOwn) => {
         if (this.#tasks.size === 0) this.#offsetMs = this.#currentOffsetMs();
         this.#tasks.set(entry.key, { entry, isOwn });
-        this.#schedule(entry);
+        this.#schedule(entry, isOwn === undefined && entry.order <= this.#postponedUpTo);
       },
       onLeave: ({ key, position }) => {
         if (this.#tasks.get(key)?.entry.position !== position) return;
@@ -130,12 +132,14 @@ export class DueQueue {
     }
   }
 
+  /** A retry queues behind the entries that are due before it. Slow failures would otherwise take every turn. */
   #postpone(entry: IndexEntry, delayMs: number): void {
-    this.#scheduler.set(entry.key, delayMs, entry.order);
+    this.#postponedUpTo = Math.max(this.#postponedUpTo, entry.order);
+    this.#scheduler.set(entry.key, delayMs, (this.#options?.time() ?? entry.order) + delayMs);
     this.#window?.postpone(entry, delayMs);
   }
 
-  #schedule({ key, order }: IndexEntry): void {
+  #schedule({ key, order }: IndexEntry, isRetry = false): void {
     const now = this.#options?.time();
     if (now === undefined) {
       this.#offsetMs = undefined;
@@ -143,7 +147,7 @@ export class DueQueue {
     }
     this.#timeCheck.start(jumpCheckMs);
     // Rounding up the time of an overdue entry would limit a backlog to one window per tick.
-    if (order <= now) this.#scheduler.setPunctual(key, 0, order);
+    if (order <= now) this.#scheduler.setPunctual(key, 0, isRetry ? now : order);
     else if (this.#options?.isPunctual === true) this.#scheduler.setPunctual(key, Math.max(1, order - now), order);
     else this.#scheduler.set(key, Math.max(1, order - now), order);
   }
