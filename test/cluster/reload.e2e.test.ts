@@ -66,7 +66,12 @@ function startLoad(cluster: Cluster) {
       const polled = await rest("effects/tally/poll", { types: ["echo"], limit: 100, waitMs: 200 }).catch(
         (error: Error) => {
           // A claim has a fixed limit of two seconds, which a busy host can exceed. Workers then poll again.
-          if (!/no quorum answered in time|timed out waiting for the transaction/.test(error.message)) throw error;
+          if (
+            !/no quorum answered in time|because of contention|timed out waiting for the transaction/.test(
+              error.message,
+            )
+          )
+            throw error;
           return { effects: [] };
         },
       );

@@ -115,11 +115,19 @@ export class Pipeline {
     startGeneration: number,
     run: () => Promise<Output>,
   ): Promise<void> {
-    const { code } = this.#services;
+    const { code, deployment } = this.#services;
+    const wasUnconfirmed = code.isBrieflyWithheld;
+    try {
+      if (wasUnconfirmed) await deployment.waitForQuorum(call.deadline);
+    } catch (error) {
+      return this.#failCall(call, error);
+    }
     if (code.generation === startGeneration)
       await code.waitForUpgrade(outdated.metadata["machine"] ?? "", call.deadline);
     const { generation } = code;
-    if (generation === startGeneration) return this.#failCall(call, outdated);
+    // If the read found deployed code, the repeated call reports that instead of a missing quorum.
+    const isAnswered = wasUnconfirmed && !code.isBrieflyWithheld;
+    if (generation === startGeneration && !isAnswered) return this.#failCall(call, outdated);
     try {
       this.#throwIfAbandoned(call);
       const output = await run();

@@ -4,14 +4,12 @@ import type { NodeRole } from "./directory/local-role.ts";
 import { currentMembership } from "./header.ts";
 import { runningChange } from "./membership.ts";
 import { type HealthContext, currentHealth } from "./health/checks.ts";
-import type { Machines } from "../actors/transitions/hosted-machine.ts";
 import type { AlarmScheduler } from "../actors/alarms/alarm-scheduler.ts";
 
 /** The dependencies of the node's status. */
 export interface StatusContext extends HealthContext {
   /** Whether the node listens beyond loopback without TLS. */
   readonly insecure: boolean;
-  readonly machines: Machines;
   readonly alarms: AlarmScheduler;
 }
 
@@ -105,7 +103,7 @@ export function buildNodeStatus(node: StatusContext): NodeStatus {
     collection: status.collection,
     standings: status.standings.map(toReplicationLagInfo),
     insecure: node.insecure,
-    machines: [...node.machines.keys()],
+    machines: [...node.code.reported.keys()],
     role: node.role?.current === "standby" ? "standby" : (status.role ?? null),
     zone: node.role?.zone ?? null,
     failuresTolerated: currentHealth(node).failuresTolerated ?? null,

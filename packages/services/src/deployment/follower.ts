@@ -42,6 +42,8 @@ interface FollowerContext extends BaseContext {
 export class DeploymentFollower {
   /** The list as of the latest quorum read; undefined before the first. */
   deployments: Deployments | undefined;
+  /** The number of periodic reads that the local replica has served, which are not client traffic. */
+  ownReads = 0;
   readonly #node: FollowerContext;
   readonly #options: DeploymentOptions;
   readonly #stopping = new AbortController();
@@ -80,7 +82,7 @@ export class DeploymentFollower {
       exposedBy: this.#options.exposedBy,
       hash: code.withheld === undefined ? this.#loaded : undefined,
       failedHash: this.#failure?.hash,
-      problem: role.current === "witness" ? undefined : code.withheld,
+      problem: role.current === "witness" || code.isBrieflyWithheld ? undefined : code.withheld,
     };
   }
 
@@ -97,6 +99,12 @@ export class DeploymentFollower {
   refresh(): void {
     this.#isOutdated = true;
     if (!this.#isRunning) this.#schedule(0);
+  }
+
+  /** Rejects as any read on this node would, so that a call that waits for the list fails with the usual reason. */
+  async waitForQuorum(deadline: number): Promise<void> {
+    await this.#read("", Math.min(deadline, requestDeadline(this.#node)));
+    this.refresh();
   }
 
   stop(): void {
@@ -188,6 +196,7 @@ export class DeploymentFollower {
 
   async #readSelected(): Promise<string> {
     this.deployments = decodeDeployments(await this.#read("", this.#listDeadline()));
+    if (!this.#node.role.relays) this.ownReads++;
     this.#confirmedAt = this.#node.clock.now();
     this.#node.code.isDeployed = this.deployments.length > 0;
     return this.deployments[0]?.hash ?? "";

@@ -172,7 +172,12 @@ export function requireMachine(node: MachineContext, name: string): HostedMachin
   const { withheld, isBrieflyWithheld } = node.code;
   if (withheld !== undefined) {
     const metadata = isBrieflyWithheld ? { unconfirmedCode: "true" } : {};
-    throw new ServiceError("NOT_READY", `${node.name} serves no state machines, because ${withheld}`, metadata);
+    const lacksQuorum = isBrieflyWithheld && node.replica().status().role === "voter";
+    throw new ServiceError(
+      lacksQuorum ? "NO_QUORUM" : "NOT_READY",
+      `${node.name} serves no state machines, because ${withheld}`,
+      metadata,
+    );
   }
   const message = `state machine ${JSON.stringify(name)} is not loaded on this node`;
   throw new ServiceError("UNKNOWN_MACHINE", message, { known: [...node.machines.keys()].join(",") });

@@ -90,6 +90,11 @@ export class MachineCode {
     this.#publish();
   }
 
+  /** The machines that a status lists. They include those that only wait for a quorum read, and must not be run. */
+  get reported(): Machines {
+    return this.isBrieflyWithheld ? this.#active : this.machines;
+  }
+
   /** Whether the node has a source of new code. */
   get isReloadable(): boolean {
     return this.#source !== undefined || this.isDeployed;
@@ -178,7 +183,7 @@ export class MachineCode {
     }
   }
 
-  /** Hides all machines until `resume` or `replace`. Calls then fail with NOT_READY, and pending work waits. */
+  /** Hides all machines until `resume` or `replace`. Calls then fail, and pending work waits. */
   withhold(reason: string, { isBrief = false }: { readonly isBrief?: boolean } = {}): void {
     [this.withheld, this.isBrieflyWithheld] = [reason, isBrief];
     this.#publish();

@@ -2,13 +2,19 @@ import { defineMachine } from "@quorate/machine";
 import { services } from "@quorate/protos/codecs";
 import { withPrefix } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
+import { requireMachine } from "../../actors/instances/execute.ts";
 import { inlineMachines } from "../../actors/transitions/inline.ts";
+import { system } from "../../auth/caller.ts";
+import { withCaller } from "../../auth/context.ts";
+import { anyUser } from "../../auth/required-permissions.ts";
 import { requestDeadline } from "../../base/deadline.ts";
 import { bundleBytesMax } from "../../base/limits.ts";
 import { currentHealth } from "../../cluster/health/checks.ts";
 import { checkMachinesReady } from "../../cluster/health/machine-readiness.ts";
 import { bundleRegister, commitDeployments, hashOfBundle } from "../../deployment/store.ts";
 import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";
+import { beginWatch } from "../../watch/watch.ts";
+import { Pipeline } from "../pipeline.ts";
 
 const { Deploy, Rollback, Stage, Fetch } = services.Deployment;
 const voters = ["a", "b", "c"] as const;
@@ -270,6 +276,62 @@ describe("R42: a node", () => {
       await expect(execute("c")).rejects.toMatchObject({ reason: "NOT_READY" });
     },
   );
+
+  async function startWithoutQuorum() {
+    const started = await start({ disabled: "c" });
+    const [{ cluster }, node] = [started, started.cluster.node("c")];
+    for (const name of ["a", "b"]) await cluster.stop(name);
+    await cluster.sleep(60_000);
+    await cluster.waitUntil(() => node.code.isBrieflyWithheld);
+    // Other callers first wait for a quorum read of the users.
+    const callEmbedded = () => {
+      const call = { name: "describe", deadline: requestDeadline(node), isClosed: () => false };
+      const operation = { permission: () => anyUser, run: async () => requireMachine(node, "log").name };
+      return new Pipeline(node).invoke(withCaller(node, system), operation, undefined, call);
+    };
+    return { ...started, node, callEmbedded };
+  }
+
+  it("without the flag fails calls and watches with NO_QUORUM while it has no quorum", async () => {
+    const { execute, callEmbedded, node } = await startWithoutQuorum();
+    const failure = { reason: "NO_QUORUM", outcome: "not-applied" };
+    await expect(execute("c")).rejects.toMatchObject(failure);
+    await expect(callEmbedded()).rejects.toMatchObject(failure);
+    const request = { machine: "log", name: "1", prefix: "", keysOnly: false, after: "" };
+    expect(() => beginWatch(node, request)).toThrow(expect.objectContaining(failure));
+  });
+
+  it("without the flag waits for a quorum for the whole timeout of a call", async () => {
+    const { cluster, callEmbedded, node } = await startWithoutQuorum();
+    const deadline = requestDeadline(node);
+    await expect(callEmbedded()).rejects.toMatchObject({ reason: "NO_QUORUM" });
+    expect(node.clock.now()).toBeGreaterThanOrEqual(deadline);
+    const restarted = cluster.start("a");
+    expect(await callEmbedded()).toBe("log");
+    await restarted;
+  });
+
+  it("without the flag reports its machines, and no problem with them, while it has no quorum", async () => {
+    const { testbed, node } = await startWithoutQuorum();
+    expect((await testbed.call("c", services.Maintenance.Status, {})).machines).toEqual(["log"]);
+    expect((await testbed.call("c", services.Deployment.Status, {})).machines).toMatchObject([{ name: "log" }]);
+    expect(currentHealth(node).problems.map(({ kind }) => kind)).not.toContain("code-not-loaded");
+  });
+
+  it("without the flag fails calls with NOT_A_MEMBER after its removal", async () => {
+    const { cluster, execute } = await start({ disabled: "c" });
+    await cluster.reconfigure("a", ["a", "b"]);
+    await cluster.waitUntil(() => cluster.node("c").role.current === undefined);
+    await expect(execute("c")).rejects.toMatchObject({ reason: "NOT_A_MEMBER" });
+  });
+
+  it("without the flag counts one read per second while it is idle", async () => {
+    const { cluster } = await start({ disabled: "c" });
+    const { deployment } = cluster.node("c");
+    const before = deployment.ownReads;
+    await cluster.sleep(10_000);
+    expect(deployment.ownReads - before).toBeOneOf([9, 10]);
+  });
 
   it("does not delay its shutdown by a request timeout after it has lost its quorum", async () => {
     const { cluster } = await start({ disabled: "c" });

@@ -84,7 +84,7 @@ function finishOperation(action: "activate" | "discard"): Operation<Reload, Repo
   };
 }
 
-function reportOf({ code, deployment }: RequestContext, machines = code.machines): Report {
+function reportOf({ code, deployment }: RequestContext, machines = code.reported): Report {
   const { hash, problem } = deployment.condition();
   const { deployments = [] } = deployment;
   return {

@@ -46,7 +46,7 @@ export function conditionOf({ diskCheck, code, version, deployment }: ConditionC
     disk: diskCheck.fault,
     sandbox: code.failure(),
     deployment: deployment?.condition(),
-    machines: versionsOf(code.machines),
+    machines: versionsOf(code.reported),
     fingerprintMethod: `${version} ${code.isReloadable ? "files" : "inline"}`,
   };
 }
