@@ -182,7 +182,7 @@ function createNodeMetrics(node: Services, options: StartOptions, sources: Diagn
     watchers: node.watchers,
     inFlight: () => node.inFlight.count,
     forwardedTransactions: () => node.router.forwarded,
-    probes: () => node.access.ownReads,
+    probes: () => node.access.ownReads + node.deployment.ownReads,
     damaged: () => listDamagedStores(options.dataDirectory).length,
     dataDirectory: options.dataDirectory,
     certificates,

@@ -35,7 +35,7 @@ export interface MetricsSources {
   readonly watchers?: Pick<Watchers, "streams" | "watches" | "events" | "resyncs">;
   /** The number of client requests in flight. */
   readonly inFlight?: () => number;
-  /** The number of reads that the node made as readiness probes. */
+  /** The number of periodic reads that check readiness and the deployed code. */
   readonly probes?: () => number;
   /** The number of transactions that another node ran for this one. */
   readonly forwardedTransactions?: () => number;
@@ -242,7 +242,7 @@ function addNodeMetrics(
   );
   registry.addScrapedCounter(
     "quorate_proposer_probes_total",
-    "Reads that the node made as readiness probes, one per second; included in quorate_proposer_requests_total",
+    "Periodic reads that check readiness and the deployed code; included in quorate_proposer_requests_total",
     () => probes?.() ?? 0,
   );
   registry.addScrapedCounter(

@@ -50,7 +50,7 @@ export async function listFailures(
   return await withPageMemory(node, deadline, async () => {
     const page = await scanFailures(node, rights, query, deadline);
     // A misspelt name must not look like a machine without failures.
-    if (page.entries.length === 0 && after === "" && machine !== "" && !node.machines.has(machine)) {
+    if (page.entries.length === 0 && after === "" && machine !== "" && !node.code.reported.has(machine)) {
       await checkHasFailures(node, machine, deadline);
     }
     return page;
