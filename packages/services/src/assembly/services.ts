@@ -121,7 +121,7 @@ export interface ServicesOptions {
   readonly reconfigTimeoutMs?: number;
   /** The maximum size of a value. Default: 1 MiB. */
   readonly valueBytesMax?: number;
-  /** The memory for the expiry timers of leases. Default: 1 GiB. */
+  /** The memory for leases, from which the limits on watches, waiting calls and locks follow. Default: 1 GiB. */
   readonly ttlBytesMax?: number;
   /** The memory for large values in requests and in responses. Default: 64 MiB and 1,000 waiting requests each. */
   readonly budgets?: Readonly<Record<"arriving" | "answering", ConstructorParameters<typeof ByteBudget>[1]>>;
@@ -183,30 +183,12 @@ export function createServices(options: ServicesOptions): Services {
   const { machines } = code;
   const membership = createMembershipServices(base, { ...options, machines }, () => attached !== undefined);
   const { role, directory, access } = membership;
-  const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const deployment = new DeploymentFollower({ ...base, ...membership, code }, options.deployment);
-  const local = {
-    ...base,
-    version,
-    code,
-    deployment,
-    diskCheck: new DiskCheck(base),
-    probes: new SharedProbes(base),
-    host,
-  };
+  const [diskCheck, probes, watchers] = [new DiskCheck(base), new SharedProbes(base), new Watchers()];
+  const local = { ...base, version, code, deployment, diskCheck, probes, host };
   const autopilot = new Autopilot({ ...local, role, directory, machines });
-  const index: IndexSource = () => attached?.index;
-  const [failureIndex, messages] = [new FailureIndex(index), new MessageDispatcher(clock)];
-  const workCounters = new WorkCounters();
-  const effects = new EffectIndex({ clock, random, machines, workCounters, leaseExpiry });
-  const followers = {
-    failureIndex,
-    leaseExpiry,
-    alarms,
-    messages,
-    effects,
-    ttlExpiry: new TtlExpiry(base, index, leaseExpiry),
-  };
+  const followers = createWorkTrackers(base, machines, () => attached?.index);
+  const { leaseExpiry, effects } = followers;
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const locks = {
     lockWaiters: new LockWaiters(clock, hasLease),
@@ -234,7 +216,6 @@ export function createServices(options: ServicesOptions): Services {
     recordsHistory,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     crashLog: new CrashLog(),
-    workCounters,
     inFlight: new InFlight(),
     heap: new HeapBudget(base, ttlBytesMax, stored),
     router: new Router(),
@@ -253,15 +234,35 @@ export function createServices(options: ServicesOptions): Services {
     },
     start(opened) {
       attached = opened;
-      role.refresh();
-      opened.onRoleChange?.(() => clock.defer(() => role.refresh()));
-      startSchedulers(withCaller(services, system));
-      health.start();
-      autopilot.start();
+      startAll(services, health);
     },
     stop: () => stopAll(services),
   };
   return services;
+}
+
+/** Creates the services that track the pending work in the local store. */
+function createWorkTrackers(base: BaseContext, machines: Machines, index: IndexSource) {
+  const { clock, random } = base;
+  const [leaseExpiry, workCounters] = [new LeaseExpiry(clock), new WorkCounters()];
+  return {
+    leaseExpiry,
+    workCounters,
+    alarms: new AlarmScheduler(clock),
+    failureIndex: new FailureIndex(index),
+    messages: new MessageDispatcher(clock),
+    effects: new EffectIndex({ clock, random, machines, workCounters, leaseExpiry }),
+    ttlExpiry: new TtlExpiry(base, index, leaseExpiry),
+  };
+}
+
+function startAll(services: Services, health: ReadinessMonitor): void {
+  const { role, clock } = services;
+  role.refresh();
+  services.replica().onRoleChange?.(() => clock.defer(() => role.refresh()));
+  startSchedulers(withCaller(services, system));
+  health.start();
+  services.autopilot.start();
 }
 
 function stopAll(services: Services): void {
@@ -329,6 +330,7 @@ function createMembershipServices(
   const role = new LocalRole(() => (isAttached() ? replica().status() : undefined), zone);
   const shared = { ...base, role, access: () => access };
   const directory: Directory = new Directory({ ...shared, isVoter: () => role.current === "voter" });
+  role.onChange(() => directory.refreshIfOutdated());
   const names = (): readonly string[] => [...(machines?.keys() ?? [])];
   const relay: VoterProxy = new VoterProxy({ ...shared, directory, connect, token, peerKeys, machines: names });
   const access: Access = new Access({

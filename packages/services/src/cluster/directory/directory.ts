@@ -140,8 +140,13 @@ export class Directory {
   stored(version: number): void {
     if (version <= this.#version) return;
     this.#isOutdated = true;
-    this.#node.clock.defer(() => void this.refresh().catch(() => undefined));
+    this.refreshIfOutdated();
     this.#scheduleSweep();
+  }
+
+  /** Must be called when this node's role changes, because a joining node stores the register before it can read it. */
+  refreshIfOutdated(): void {
+    if (this.#isOutdated) this.#node.clock.defer(() => void this.refresh().catch(() => undefined));
   }
 
   /** Records a heartbeat that this voter received from a standby. */
