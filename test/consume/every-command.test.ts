@@ -11,7 +11,7 @@ function commandLinesOf(command: ReturnType<typeof buildGateway>): readonly stri
 
 it("every-command.sh, which tests each form of installation, runs every subcommand", async () => {
   const script = readFileSync(new URL("every-command.sh", import.meta.url), "utf8").replaceAll(/^#.*/gm, "");
-  const context = { argv: [], env: {} } as unknown as ProcessContext;
+  const context = { argv: [], env: {}, stdout: {}, stderr: {} } as unknown as ProcessContext;
   const program = await buildProgram(createShell(context), context, startCommand());
   const lines = [program, buildGateway([])].flatMap(commandLinesOf);
   expect(lines).toEqual(expect.arrayContaining(["quorate backup save", "quorate-etcd migrate"]));

@@ -58,7 +58,12 @@ export class Nodes {
   readonly #versions = new Map<string, Version>();
   #newNodeVersion: Version = 1;
 
-  constructor(simulation: Simulation, plan: Plan, count: (event: string) => void, machines: readonly AnyMachine[] = []) {
+  constructor(
+    simulation: Simulation,
+    plan: Plan,
+    count: (event: string) => void,
+    machines: readonly AnyMachine[] = [],
+  ) {
     this.#extraMachines = machines;
     this.#count = count;
     this.#simulation = simulation;

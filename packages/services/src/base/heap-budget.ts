@@ -23,7 +23,14 @@ export interface StoredState {
 export const callBytes = 12_000;
 
 /** The shares of the budget. Watches yield to all other uses, down to their minimum, because they can be evicted. */
-const shares = { calls: 1 / 2, sessions: 1 / 4, locks: 1 / 4, watchesMax: 4 / 5, watchesSmall: 1 / 4, watchesMin: 1 / 5 };
+const shares = {
+  calls: 1 / 2,
+  sessions: 1 / 4,
+  locks: 1 / 4,
+  watchesMax: 4 / 5,
+  watchesSmall: 1 / 4,
+  watchesMin: 1 / 5,
+};
 
 /** The heap of an idle node. It is half of the smallest heap, where watches therefore get only `watchesSmall`. */
 const programBytes = 26_000_000;
