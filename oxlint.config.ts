@@ -217,7 +217,10 @@ const config: OxlintConfig = {
       },
     },
     // A transaction has a `then` list, both in its JSON document and in the CLI command.
-    { files: ["**/txn*.ts", "test/cluster/transactions.e2e.test.ts"], rules: { "unicorn/no-thenable": "off" } },
+    {
+      files: ["**/txn*.ts", "test/cluster/transactions.e2e.test.ts", "test/simulation/{calls.test,progress-calls}.ts"],
+      rules: { "unicorn/no-thenable": "off" },
+    },
     ...tiers.map(
       ({ name, patterns }): OxlintOverride => ({
         files: [`{test,tools}/**/${name}`],

@@ -597,9 +597,6 @@ importers:
       croner:
         specifier: 'catalog:'
         version: 11.2.0
-      sorted-btree:
-        specifier: 'catalog:'
-        version: 2.1.0
     devDependencies:
       '@quorate/simulator':
         specifier: workspace:*

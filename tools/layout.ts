@@ -105,7 +105,6 @@ const libraries: readonly Folder[] = [
       "@quorate/protos/codecs",
       "@quorate/protos/calls",
       "croner",
-      "sorted-btree",
     ],
     importsOnly: { "node:crypto": ["createHash"], "node:zlib": ["crc32"] },
     inTests: ["@quorate/simulator"],

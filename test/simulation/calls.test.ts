@@ -21,16 +21,17 @@ describe("a write with an unknown outcome, which is applied after its caller has
   /** Returns the error of the first attempt, and how often the key was written. */
   async function writeAndRetry(write: Write) {
     const result = { message: "", writes: 0 };
-    await withHealthyCluster({ ...lan, timeoutMs: 500 }, async ({ time, cluster }, [first, second]) => {
-      const read = async () => (await second!.spawn(() => second!.client.get("k")))!;
-      await first!.spawn(() => first!.client.put("k", "0"));
+    await withHealthyCluster({ ...lan, timeoutMs: 500 }, async ({ time, cluster }, processes) => {
+      const [first, second] = [processes.at(0)!, processes.at(1)!];
+      const read = async () => (await second.spawn(() => second.client.get("k")))!;
+      await first.spawn(() => first.client.put("k", "0"));
       const entry = await read();
       for (const { disk } of cluster.nodes) disk.slowSyncMs = 700;
-      const error = await first!.spawn(() => errorOf(write(first!.client, entry)));
+      const error = await first.spawn(() => errorOf(write(first.client, entry)));
       expect(error?.outcome).toBe("unknown");
       for (const { disk } of cluster.nodes) delete disk.slowSyncMs;
       await time.sleep(2_000);
-      const retryError = await second!.spawn(() => errorOf(write(second!.client, entry)));
+      const retryError = await second.spawn(() => errorOf(write(second.client, entry)));
       expect([undefined, "REVISION_MISMATCH"]).toContain(retryError?.reason);
       Object.assign(result, { message: error?.message, writes: (await read()).version - entry.version });
     });
@@ -118,12 +119,13 @@ describe("a timeout", () => {
 
   async function timeOut(call: (client: Client) => Promise<unknown>, fault?: (simulation: Simulation) => void) {
     let error: QuorateError | undefined;
-    await withHealthyCluster({ roundTripMs: 300, distantNode: 0 }, (simulation, [distant, ...near]) =>
-      whileRepeating(simulation, near, load, async () => {
+    await withHealthyCluster({ roundTripMs: 300, distantNode: 0 }, (simulation, processes) =>
+      whileRepeating(simulation, processes.slice(1), load, async () => {
+        const distant = processes.at(0)!;
         await simulation.time.sleep(500);
-        await distant!.spawn(() => distant!.client.txn(putAll));
+        await distant.spawn(() => distant.client.txn(putAll));
         fault?.(simulation);
-        error = await distant!.spawn(() => errorOf(call(distant!.client)));
+        error = await distant.spawn(() => errorOf(call(distant.client)));
       }),
     );
     return error;
@@ -140,10 +142,11 @@ describe("a timeout", () => {
   });
 
   it.each<[string, (simulation: Simulation) => void]>([
-    ["is isolated", ({ cluster }) => cluster.network.isolate([cluster.nodes[0]!.address])],
+    ["is isolated", ({ cluster }) => cluster.network.isolate([cluster.nodes.at(0)!.address])],
     [
       "can only receive",
-      ({ cluster: { nodes, network } }) => nodes.slice(1).forEach((to) => network.cut(nodes[0]!.address, to.address)),
+      ({ cluster: { nodes, network } }) =>
+        nodes.slice(1).forEach((to) => network.cut(nodes.at(0)!.address, to.address)),
     ],
   ])("on a contended key names the quorum if the node %s", async (_, fault) => {
     const error = await timeOut((client) => client.get("k0", { timeoutMs: 3_000 }), fault);
@@ -154,7 +157,7 @@ describe("a timeout", () => {
 it("puts with one lease return their revisions while one node at a time pauses", async () => {
   await withHealthyCluster(lan, async (simulation, processes) => {
     const { time, cluster } = simulation;
-    const lease = await processes[0]!.spawn(() => processes[0]!.client.leases.grant(60_000));
+    const lease = await processes.at(0)!.spawn(() => processes.at(0)!.client.leases.grant(60_000));
     let count = 0;
     const put: Work = async (client) => {
       const key = `k${count++}`;

@@ -21,7 +21,7 @@ async function findSlowCalls(
     async (simulation, processes) => {
       const { time, stream } = simulation;
       const sleep = (ms: number) => time.sleep(ms);
-      const caller = processes[at]!;
+      const caller = processes.at(at)!;
       await caller.spawn(() => createData(caller.client));
       const pacedLoad: Work = (...args) => Promise.all([load(...args), sleep(roundTripMs / 2)]);
       await whileRepeating(simulation, processes.toSpliced(at, 1), pacedLoad, async () => {

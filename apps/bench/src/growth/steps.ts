@@ -77,7 +77,11 @@ async function repeat({ client }: SizedCluster, count: number, call: (at: number
   });
 }
 
-async function expectCount<Item>(items: AsyncIterable<Item>, expected: number, isCorrect = (_: Item) => true) {
+async function expectCount<Item>(
+  items: AsyncIterable<Item>,
+  expected: number,
+  isCorrect: (item: Item) => boolean = () => true,
+) {
   let count = 0;
   for await (const item of items) if (isCorrect(item)) count++;
   if (count !== expected) throw new Error(`expected ${expected} correct entries, got ${count}`);

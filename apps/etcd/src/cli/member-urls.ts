@@ -33,8 +33,8 @@ export function initialPeersOf(flags: MemberFlags): readonly Peer[] {
 
 /** The client URL to which other members forward writes. etcd's configurations often list a local one first. */
 export function forwardingUrlOf(clientUrls: readonly string[], peerUrl: string): string {
-  const url = clientUrls.find((each) => !isLocal(each)) ?? clientUrls.find(isWildcard) ?? (clientUrls[0] as string);
-  return replaceWildcard(url, new URL(peerUrl).hostname);
+  const url = clientUrls.find((each) => !isLocal(each)) ?? clientUrls.find(isWildcard) ?? clientUrls[0];
+  return replaceWildcard(url as string, new URL(peerUrl).hostname);
 }
 
 function listedPeersOf({ initialCluster = "" }: MemberFlags): readonly Peer[] {

@@ -61,7 +61,7 @@ describe("a lease", () => {
     expect([first.version, second.version]).toEqual([1, 2]);
     expect((await client.get("a"))?.revision).toBe(second.revision);
     expect(await collectIds(client.leases.list())).toEqual([]);
-    expect(node.leaseExpiry.leases).toBe(1);
+    expect(node.ttlExpiry.size).toBe(1);
   });
 
   it("is not expired by a node that read it before a renewal", async () => {

@@ -45,7 +45,7 @@ describe("R47: with more pending work than a window holds", () => {
         Object.assign(cluster.host(name), { scanMs: 30_000, ageLog: "" });
         await cluster.start(name);
       }
-      const node = cluster.node(running[0]!);
+      const node = cluster.node(running.at(0)!);
       const readyMs = await cluster.waitUntil(() => node.health.isServing);
       expect(readyMs - startMs).toBeLessThan(5_000);
       const firedMs = await cluster.waitUntil(() => node.alarms.size === restore.length);

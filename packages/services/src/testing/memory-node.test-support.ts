@@ -96,7 +96,7 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
   const ttlExpiry = new TtlExpiry(services, () => replica.index, leaseExpiry);
   const indexed = { ttlExpiry, failureIndex: new FailureIndex(() => replica.index) };
   if (replica instanceof MemoryReplica) {
-    replica.dueOf = ttlExpiry.countdowns.dueOf;
+    replica.dueOf = (key, countdown) => ttlExpiry.countdowns.dueOf(key, countdown);
     const onStored = (key: string, current: Current | undefined): void => {
       if (isTrackedInMemory(key)) leaseExpiry.stored(key, current);
       notifyLockFollowers(services, key, current);

@@ -34,7 +34,7 @@ describe("/v1/leases", () => {
     const { request, node } = setUp();
     expect((await request("PUT", "/v1/kv/a?ttl=30s", { payload: "1" })).status).toBe(201);
     expect((await request("PUT", "/v1/kv/a?ttl=30s", { payload: "2" })).status).toBe(204);
-    expect(node.leaseExpiry.leases).toBe(1);
+    expect(node.ttlExpiry.size).toBe(1);
     for (const query of ["ttl=soon", "ttl=10ms", "ttl=30s&lease=a", "lease=a%2Fb"]) {
       expect(await request("PUT", `/v1/kv/a?${query}`, { payload: "3" })).toMatchObject(
         notAppliedProblem(400, "INVALID_ARGUMENT"),

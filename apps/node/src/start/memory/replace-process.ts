@@ -5,9 +5,9 @@ const descriptorPath = /\/(dev|proc\/self)\/fd\/([3-9]|\d\d)/;
 
 /** Whether {@link replaceProcess} is supported, and would close neither an IPC channel nor a file in the settings. */
 export function canReplaceProcess(): boolean {
+  const isAllowed = process.permission === undefined || process.permission.has("child");
   // Where `execve` is unsupported, the function can exist but throws.
-  if (process.execve === undefined || process.platform === "win32" || process.permission?.has("child") === false)
-    return false;
+  if (process.execve === undefined || process.platform === "win32" || !isAllowed) return false;
   const variables = Object.entries(process.env).filter(([name]) => /^(QUORATE|ETCD)_/.test(name));
   return process.channel === undefined && !descriptorPath.test([...process.argv, ...variables].join());
 }

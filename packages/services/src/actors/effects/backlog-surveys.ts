@@ -80,7 +80,7 @@ function throwStillCounting(): never {
 
 async function surveyBacklog(index: LocalIndex, rights: Rights, at: number): Promise<Survey> {
   let groups = new Map<string, BacklogGroup>();
-  const longest = (count: number) => [...groups].sort(([, a], [, b]) => a.oldest.at - b.oldest.at).slice(0, count);
+  const longest = (count: number) => [...groups].toSorted(([, a], [, b]) => a.oldest.at - b.oldest.at).slice(0, count);
   let after: IndexEntry | undefined;
   do {
     const page = await index.page({ queue: effectQueues.waiting, after, entriesMax });

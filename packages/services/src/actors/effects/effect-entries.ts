@@ -62,7 +62,7 @@ export function afterTopic(topic: string): { readonly group: string } {
 
 /** Returns the entries that stand for the claimable effects of an instance. */
 export function waitingEffectsOf(register: string, effects: readonly PendingEffect[]): WaitingEffect[] {
-  const claimable = claimableEffects(effects).sort((a, b) => a.at - b.at);
+  const claimable = claimableEffects(effects).toSorted((a, b) => a.at - b.at);
   if (claimable.length === 0) return [];
   const { machine } = instanceOf(register);
   const [heads, backlogs] = [new Map<string, WaitingEffect>(), new Set<string>()];

@@ -296,14 +296,16 @@ export class EffectIndex {
   }
 
   #scheduleTick(): void {
-    this.#cancelTick = this.#options.clock.after(tickMs, async () => {
-      this.#followTimeJump();
-      // A failed read or announcement is repeated on a later tick.
-      if (this.#tasks !== undefined) await this.#checkWaitingEffects(this.#tasks).catch(() => {});
-      const isIdle = this.#hasNoWaitingEffects() && this.#running.leased.size === 0;
-      if (isIdle || this.#isStopped) this.#cancelTick = undefined;
-      else this.#scheduleTick();
-    });
+    this.#cancelTick = this.#options.clock.after(tickMs, () => void this.#tick());
+  }
+
+  async #tick(): Promise<void> {
+    this.#followTimeJump();
+    // A failed read or announcement is repeated on a later tick.
+    if (this.#tasks !== undefined) await this.#checkWaitingEffects(this.#tasks).catch(() => {});
+    const isIdle = this.#hasNoWaitingEffects() && this.#running.leased.size === 0;
+    if (isIdle || this.#isStopped) this.#cancelTick = undefined;
+    else this.#scheduleTick();
   }
 
   #followTimeJump(): void {

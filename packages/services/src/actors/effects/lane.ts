@@ -72,7 +72,7 @@ export class Lane<Queue> implements HeapItem {
   truncate(count: number): readonly Item<Queue>[] {
     this.readSize = Math.min(this.readSize, count);
     if (this.heap.size <= count) return [];
-    const items = [...this.heap].sort((a, b) => compareCursors(cursorOf(a.offer), cursorOf(b.offer)));
+    const items = [...this.heap].toSorted((a, b) => compareCursors(cursorOf(a.offer), cursorOf(b.offer)));
     this.#end = earlierOf(this.#end, cursorOf((items[count - 1] as Item<Queue>).offer));
     this.#missedAfter = earlierOf(this.#missedAfter, this.#end);
     return items.slice(count);

@@ -94,7 +94,7 @@ it("a node that has missed a pause fires the alarm only after it has ended", asy
   await jobs.startEffects("1", {}, "a", { soon: { transition: "note", input: "rang", afterMs: 5_000 } });
   await jobs.sleep(1_000);
   const node = withCaller(jobs.nodes.node("b"), system);
-  const [known] = alarmsInOrder((await node.replica().read("machine/job/1", Infinity))?.tag);
+  const known = alarmsInOrder((await node.replica().read("machine/job/1", Infinity))?.tag).at(0);
   await jobs.nodes.call("a", Instance.Pause, instance);
   await jobs.sleep(30_000);
   await fireAlarm(node, "machine/job/1", known!);
@@ -122,7 +122,7 @@ it.each(["paused", "failed"])("lists each %s instance once, in pages", async (co
   await jobs.sleep(1_000);
   // The store of b has a pause of instance 0 that was never chosen.
   const index = jobs.nodes.node("b").replica().index!;
-  const [first] = await index.page({ queue: "instance/paused", entriesMax: 1 });
+  const first = (await index.page({ queue: "instance/paused", entriesMax: 1 })).at(0);
   vi.spyOn(index, "page").mockResolvedValueOnce([{ ...first!, key: "machine/job/0" }, first!]);
   const ids: string[] = [];
   let after = "";
