@@ -159,19 +159,6 @@ describe.each(releases)("code written for release %s", (release) => {
     expect(compiled.code, compiled.output).toBe(0);
   });
 
-  it("can pass an embedded node or a test client where the result of connect is expected", async () => {
-    const program = `
-        import { connect } from "@quorate/client";
-        import { open } from "@quorate/node";
-        import type { SimulatedCluster, TestCluster } from "@quorate/testing";
-        const serve = (client = connect({ endpoints: [] })) => client.get("key");
-        await serve(await open());
-        export const test = (cluster: TestCluster | SimulatedCluster) => serve(cluster.client);`;
-    writeFileSync(join(current, "inferred.mts"), program);
-    const { code, output } = await compile(current, ["inferred.mts"]);
-    expect(code, output).toBe(0);
-  });
-
   it("still runs (the examples in that release's READMEs)", async () => {
     const binaries = mkdtempSync(join(current, "binaries-"));
     for (const [name, script] of Object.entries({
@@ -196,4 +183,21 @@ describe.each(releases)("code written for release %s", (release) => {
     );
     expect(code, output).toBe(0);
   });
+});
+
+it("a program can pass an embedded node or a test client where the result of connect is expected", async ({
+  onTestFinished,
+}) => {
+  const current = await createProject();
+  onTestFinished(() => rmSync(current, { recursive: true, force: true }));
+  const program = `
+        import { connect } from "@quorate/client";
+        import { open } from "@quorate/node";
+        import type { SimulatedCluster, TestCluster } from "@quorate/testing";
+        const serve = (client = connect({ endpoints: [] })) => client.get("key");
+        await serve(await open());
+        export const test = (cluster: TestCluster | SimulatedCluster) => serve(cluster.client);`;
+  writeFileSync(join(current, "inferred.mts"), program);
+  const { code, output } = await compile(current, ["inferred.mts"]);
+  expect(code, output).toBe(0);
 });
