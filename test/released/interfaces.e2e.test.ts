@@ -101,7 +101,8 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     "@quorate/client": ["ExecuteArguments"],
     "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
     "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
-    "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner"],
+    // The simulator gained a situation for the memory limit of watches.
+    "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner", "Situation"],
     "@quorate/protos": ["WireReader", "WireWriter"],
   },
 };
