@@ -57,7 +57,7 @@ const late = { kind: "late" } as const;
  * Nothing is retransmitted, and the ballot of a phase without a verdict is never reused (R15).
  */
 export class Rounds {
-  /** When a phase last waited a whole round time for a quorum, in vain. */
+  /** When a phase last timed out after a whole round time without a quorum. */
   timedOutAtMs: number = Number.NEGATIVE_INFINITY;
   readonly #exchange: Pick<Exchange, "request">;
   readonly #clock: Clock;

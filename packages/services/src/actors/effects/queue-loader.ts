@@ -31,7 +31,7 @@ interface Progress {
 const concurrentReadsMax = 8;
 /** The pause after a pass or a failed read, and the shortest pause within a pass. */
 const pauseMs = 100;
-/** A repeated pass is delayed by this much for each entry that it reads in vain, which bounds its CPU time. */
+/** A repeated pass is delayed by this much for each entry that it reads but cannot use, which bounds its CPU time. */
 const pauseMsPerEntry = 0.2;
 
 /** Refills the ready queues from the index, and rotates their lanes if not all fit in memory (R48). */

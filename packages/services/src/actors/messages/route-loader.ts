@@ -8,7 +8,7 @@ interface Cursor {
   /** Whether each page skips the rest of its last receiver, whose backlog would otherwise delay all others. */
   readonly skipsReceivers: boolean;
   after: IndexQuery["after"];
-  /** When the routes that it has loaded in vain are paid for; see {@link pauseMsPerRoute}. */
+  /** When the pause for the blocked routes that it has loaded ends; see {@link pauseMsPerRoute}. */
   paidAtMs: number;
   /** When its next pass may begin. */
   restartsAtMs: number;
