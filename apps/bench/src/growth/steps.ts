@@ -16,6 +16,8 @@ export interface Step {
 const callers = 256;
 const dayMs = 86_400_000;
 const idleSeconds = 10;
+/** More frequent checks would add to the measured CPU time. */
+const pollMs = 500;
 /** Long enough to kill the nodes before the alarm is due. */
 const overdueAlarmMs = 2_000;
 const backlog = ["put", "alarms", "effects"];
@@ -38,9 +40,10 @@ export const steps: Readonly<Record<string, Step>> = {
     client.machine(job, `effect/${at}`).execute("enqueue"),
   ),
   restart: { title: "an overdue alarm after a restart", needs: backlog, run: (cluster) => restart(cluster, voters) },
+  compare: { title: "the restarted voters compare their stores", needs: ["restart"], run: waitForComparison },
   idle: {
     title: "a second without calls",
-    needs: ["restart"],
+    needs: ["compare"],
     run: (cluster) => cluster.measure(idleSeconds, () => sleep(1_000 * idleSeconds)),
   },
   degraded: {
@@ -92,8 +95,7 @@ async function waitForZero(cluster: SizedCluster, gauge: string): Promise<void> 
   for (let left = await cluster.readMetric(gauge); left > 0; ) {
     const before = left;
     const readIfLower = async () => {
-      // Frequent scrapes would add to the measured CPU time.
-      await sleep(500);
+      await sleep(pollMs);
       const now = await cluster.readMetric(gauge);
       return now < before && now;
     };
@@ -137,6 +139,16 @@ async function restart(cluster: SizedCluster, names: readonly string[]): Promise
   // Unlike a transition, a read does not fire the alarm.
   await eventually("the overdue alarm", async () => (await instance.get()).state === 1, 30 * hangMs);
   return { resumeMs: performance.now() - startedAt, afterReadyMs: performance.now() - readyAt };
+}
+
+/** A restarted voter reads its whole store to find the writes that it missed (R29), and is not idle until then. */
+function waitForComparison(cluster: SizedCluster, size: number): Promise<Metrics> {
+  const isHealthy = async (name: string) => (await fetch(`${cluster.nodes.node(name).info.httpUrl}/healthz`)).ok;
+  const areAllHealthy = async () => {
+    await sleep(pollMs);
+    return (await Promise.all(voters.map(isHealthy))).every(Boolean);
+  };
+  return cluster.measure(size, () => eventually("the voters to catch up", areAllHealthy, 30 * hangMs));
 }
 
 async function restartDegraded(cluster: SizedCluster, size: number): Promise<Metrics> {
