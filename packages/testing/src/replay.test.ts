@@ -93,3 +93,10 @@ it("rejects a history with which a test would check nothing", () => {
   expect(() => replay(invoice, { ...history, machine: "order" })).toThrow("got order");
   expect(() => replay(invoice, JSON.stringify(history) as never)).toThrow("parsed output");
 });
+
+it("compares the work of a step whose resulting state was not kept", () => {
+  const { state: start, ...entry } = history.entries.find(({ transition }) => transition === "charge")!;
+  const partial = { ...history, start, entries: [entry] };
+  expect(replay(invoice, partial)).toMatchObject({ difference: undefined, unchecked: [{ transition: "charge" }] });
+  expect(replay(defineInvoice({ type: "refund" }), partial).difference?.message).toContain("refund");
+});

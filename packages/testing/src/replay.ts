@@ -125,7 +125,8 @@ function requireCheckedStep(steps: readonly ReplayStep[], hasStart: boolean): vo
       "no crash of the history can be replayed; its state was not kept, or its input must be passed in the option crashInputs",
     );
   if (steps.every(({ skipped }) => skipped === "repair")) return;
-  if (steps.some(({ skipped, entry }) => skipped === undefined && entry.state !== undefined)) return;
+  const ran = steps.filter(({ skipped }) => skipped === undefined);
+  if (ran.some(({ entry }) => entry.state !== undefined || entry.work.length > 0 || entry.isDeleted)) return;
   const omitted = steps.find(
     ({ skipped }, index) =>
       skipped === "input-omitted" && (index === 0 ? hasStart : steps[index - 1]?.state !== undefined),
