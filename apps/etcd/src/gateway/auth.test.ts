@@ -6,6 +6,7 @@ import { settle } from "../log/logs.test-support.ts";
 import { PermissionType } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
 import type { CallContext, Gateway } from "./api.ts";
+import { Passwords } from "./auth/passwords.ts";
 import { TestCluster, bytes, call, openWatch, put } from "./gateways.test-support.ts";
 
 // Fake time would run on while the thread pool works.
@@ -55,6 +56,17 @@ it("accepts a token at a lagging gateway and at a new one, but not on a restored
   const restored = await new TestCluster(cluster).open("d");
   await expect(call(restored, "range", own, withToken(token))).rejects.toThrow("invalid auth token");
   expect(await call(restored, "range", own, withToken(await logIn(restored)))).toMatchObject({ count: 1 });
+});
+
+it("does not count the wait for a password check toward the lifetime of a token", async ({ onTestFinished }) => {
+  const { a } = await openSecured();
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(Passwords.prototype, "verify").mockImplementation(() => {
+    const later = Date.now() + 6_000;
+    vi.spyOn(Date, "now").mockReturnValue(later);
+    return Promise.resolve(true);
+  });
+  expect(await call(a, "range", own, withToken(await logIn(a)))).toMatchObject({ count: 0 });
 });
 
 it("rejects anonymous clients, wrong passwords and altered tokens", async () => {

@@ -29,11 +29,11 @@ export function authCalls(
       // Clients that have a user name continue without a token after this error.
       if (!store.auth.isEnabled) throw etcdError("authNotEnabled");
       // The token comes from the same state as the hash, so a change of the password during the check revokes it.
-      const [user, token] = [store.auth.users.get(name), access.tokens.issue(store, name)];
+      const [user, issueToken] = [store.auth.users.get(name), access.tokens.prepare(store, name)];
       if (user?.noPassword)
         throw new EtcdError(2, "auth: authentication failed, password was given for no password user");
       if (!(await passwords.verify(password, user?.passwordHash ?? "", context?.signal))) throw etcdError("authFailed");
-      return { header: replica.header(), token };
+      return { header: replica.header(), token: issueToken() };
     },
     authEnable: (_, context) => change({ tokenKey: newTokenKey() }, context),
     authDisable: (_, context) => change({ tokenKey: "" }, context),

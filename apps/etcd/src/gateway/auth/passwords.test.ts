@@ -13,8 +13,8 @@ vi.mock("node:crypto", async (original) => {
 beforeEach(() => void vi.mocked(scrypt).mockClear());
 
 /** The format of release 0.5.0. */
-const hashOf = (password: string): string =>
-  `scrypt1$s$${scryptSync(password, "s", 32, { N: 2 }).toString("base64url")}`;
+const hashOf = (password: string, salt = "s"): string =>
+  `scrypt1$${salt}$${scryptSync(password, salt, 32, { N: 2 }).toString("base64url")}`;
 const distinct = (length: number): string[] => Array.from({ length }, (_, index) => `p${index}`);
 
 it("admits 1,024 users who log in at once, and refuses the next", async () => {
@@ -44,4 +44,11 @@ it.each(["", "p", "p".repeat(63), "p".repeat(64)])("distinguishes trailing NULs 
     const results = await Promise.all(variants.map((each) => passwords.verify(each, hash)));
     expect(results).toEqual(variants.map((each) => each === password));
   }
+});
+
+it.each(["p", "p\0"])("the password %j survives an upgrade from release 0.5.0, and a rollback", async (password) => {
+  const passwords = new Passwords();
+  expect(await passwords.verify(password, hashOf(password))).toBe(true);
+  const hash = await passwords.hash(password);
+  expect(hashOf(password, hash.split("$")[1])).toBe(hash);
 });

@@ -6,7 +6,6 @@ import { HashQueue } from "./hash-queue.ts";
 // A stored format: `scrypt1$SALT$KEY`. Other parameters need another name.
 const scheme = "scrypt1";
 const parameters = { N: 2 ** 15, r: 8, p: 1, maxmem: 64 * 2 ** 20 };
-const hmacBlockBytes = 64;
 const verifiedMax = 16_384;
 
 /** Hashes and verifies passwords in the thread pool. */
@@ -17,15 +16,16 @@ export class Passwords {
   readonly #checkKey = randomBytes(32);
 
   hash(password: string, signal?: AbortSignal): Promise<string> {
-    const salt = randomBytes(16).toString("base64url");
+    const salt = `${randomBytes(16).toString("base64url")}.${countTrailingNuls(password)}`;
     return this.#queue.run(salt, () => derive(password, salt), signal);
   }
 
   /** An empty hash matches no password, but takes as long, so that the time does not reveal which users exist. */
   async verify(password: string, hash: string, signal?: AbortSignal): Promise<boolean> {
     const id = createHmac("sha256", this.#checkKey).update(`${hash}\n${password}`).digest("base64");
+    const salt = (hash.split("$")[1] ?? "").replace(/\.\d+$/, `.${countTrailingNuls(password)}`);
     const check = async (): Promise<string> => {
-      const derived = await derive(password, hash.split("$")[1] ?? "");
+      const derived = await derive(password, salt);
       // The result is kept even if the caller has timed out, so that its retry succeeds.
       if (isSameSecret(derived, hash)) this.#verified.set(id, true);
       return derived;
@@ -36,14 +36,18 @@ export class Passwords {
 
 function derive(password: string, salt: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    scrypt(encodePassword(password), salt, 32, parameters, (error, key) =>
+    scrypt(password, salt, 32, parameters, (error, key) =>
       error ? reject(error) : resolve([scheme, salt, key.toString("base64url")].join("$")),
     );
   });
 }
 
-/** scrypt pads a short password with zeros, so trailing NULs count only if a byte follows. 0xff never occurs in UTF-8. */
-function encodePassword(password: string): Buffer {
-  const bytes = Buffer.from(password);
-  return bytes.at(-1) === 0 && bytes.length <= hmacBlockBytes ? Buffer.concat([bytes, Buffer.of(0xff)]) : bytes;
+/**
+ * scrypt pads a short password with zeros, so the salt ends with this count. Release 0.5.0 treats it as part of the salt.
+ * Its own hashes lack the count, and must match with any.
+ */
+function countTrailingNuls(password: string): number {
+  let end = password.length;
+  while (password[end - 1] === "\0") end--;
+  return password.length - end;
 }

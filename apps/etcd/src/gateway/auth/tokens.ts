@@ -15,9 +15,13 @@ export function newTokenKey(): string {
   return randomBytes(32).toString("base64url");
 }
 
+export function sign(store: Store, text: string): string {
+  return createSigner(store).update(text).digest("base64url");
+}
+
 /** A restored backup has the same key, but another cluster ID. */
-export function sign({ auth, clusterId }: Store, text: string): string {
-  return createHmac("sha256", auth.settings.tokenKey).update(`${clusterId}\n${text}`).digest("base64url");
+function createSigner({ auth, clusterId }: Store): ReturnType<typeof createHmac> {
+  return createHmac("sha256", auth.settings.tokenKey).update(`${clusterId}\n`);
 }
 
 /**
@@ -32,9 +36,13 @@ export class Tokens {
     this.#ttlMs = ttlMs;
   }
 
-  issue(store: Store, name: string): string {
-    const claims = [Buffer.from(name).toString("base64url"), store.auth.revision, Date.now()].join(".");
-    return `${claims}.${sign(store, claims)}`;
+  /** Binds one token to the current state. Its lifetime starts when the result is called, because a login can queue. */
+  prepare(store: Store, name: string): () => string {
+    const [{ revision }, signer] = [store.auth, createSigner(store)];
+    return () => {
+      const claims = [Buffer.from(name).toString("base64url"), revision, Date.now()].join(".");
+      return `${claims}.${signer.update(claims).digest("base64url")}`;
+    };
   }
 
   /** Returns undefined if the token is forged or revoked, or had expired when it was received. */
