@@ -38,7 +38,8 @@ export function loadCertificates(files: CertificateFiles, log: Logger): Certific
   let pending: Promise<void> | undefined;
   const check = async (): Promise<void> => {
     // A reload reads synchronously, so it starts only once the files have responded.
-    await Promise.allSettled(paths.map((path) => readFile(path)));
+    // Four concurrent reads that hang would occupy the whole thread pool, which a member's store needs.
+    for (const path of paths) await readFile(path).catch(() => undefined);
     await reload();
     pending = undefined;
   };
