@@ -57,6 +57,8 @@ export async function connectCluster(flags: ClusterFlags): Promise<Client> {
 
 /** Reads the token for the quorate cluster, as the `quorate` command does. Throws a {@link UsageError}. */
 export async function readToken(flags: ClusterFlags, env: NodeJS.ProcessEnv): Promise<string | undefined> {
+  // A script passes an unset variable as an empty path.
+  if (flags.tokenFile === "") return undefined;
   try {
     // Deployments mount an empty secret until authentication is enabled.
     return await resolveToken(

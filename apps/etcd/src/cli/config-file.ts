@@ -27,14 +27,13 @@ const integerKey = /(-bytes|-ops|-ttl|-cost|notify-interval)$/;
 const yamlOptions = { schema: "failsafe", customTags: ["null" as const], merge: true, uniqueKeys: false };
 
 /** Reads etcd's YAML or JSON configuration file as flags. Later ones take precedence. Throws a {@link UsageError}. */
-export function readConfigFile(file: string): readonly Setting[] {
+export function readConfigFile(file: string, warn: (message: string) => void): readonly Setting[] {
   try {
     const [first, ...others] = parseAllDocuments(decode(readFileSync(file)), { ...yamlOptions, logLevel: "error" });
     if (first?.errors[0] !== undefined) throw first.errors[0];
     if (others.some((document) => hasSecuritySetting(document.toJS())))
       throw new Error('only the first YAML document is read, but a later one has security settings; remove the "---"');
-    const mapping = toMapping(first?.toJS(), "the file");
-    requireSameDataDirectory(mapping);
+    const mapping = keepDataDirectory(toMapping(first?.toJS(), "the file"), warn);
     return entriesOf(mapping).flatMap(([key, value]) => settingsOf(key, value, file));
   } catch (cause) {
     throw new UsageError(`cannot read --config-file ${file}: ${messageOf(cause)}`, { cause });
@@ -95,10 +94,12 @@ function textOf(key: string, value: unknown): string {
 }
 
 /** Release 0.5.0 ignored keys with capital letters. Its members must not start with an empty directory. */
-function requireSameDataDirectory(mapping: Mapping): void {
+function keepDataDirectory(mapping: Mapping, warn: (message: string) => void): Mapping {
   const directoryOf = ({ name = null, "data-dir": directory = null }: Mapping): string =>
     textOf("data-dir", directory) || `${textOf("name", name) || "default"}.etcd`;
   const [former, current] = [directoryOf(mapping), directoryOf(Object.fromEntries(entriesOf(mapping)))];
-  if (existsSync(join(former, "node")) && !existsSync(join(current, "node")))
-    throw new Error(`it selects ${current}, but the member's data is in ${former}; add "data-dir: ${former}"`);
+  if (!existsSync(join(former, "node")) || existsSync(join(current, "node"))) return mapping;
+  const ignored = Object.keys(mapping).filter((key) => /^(name|data-dir)$/i.test(key) && key !== key.toLowerCase());
+  warn(`ignoring ${ignored.join(", ")} in --config-file: the member's data is in ${former}`);
+  return Object.fromEntries(Object.entries(mapping).filter(([key]) => !ignored.includes(key)));
 }

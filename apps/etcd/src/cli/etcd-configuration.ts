@@ -3,12 +3,26 @@ import type { Option } from "commander";
 import type { Setting } from "./config-file.ts";
 import { foreignFlags, isSecuritySetting } from "./etcd-flags.ts";
 import { UsageError, parseBoolean } from "./flag-values.ts";
+import { securityVariablesOf } from "./serve-flags.ts";
 
 type Options = ReadonlyMap<string, Option>;
 type Warn = (message: string) => void;
 
 /** etcd has no such flags, so a configuration file does not disable them. */
 const ownFlags = ["witness", "zone", "namespace", "failover-timeout", "token-file", "unsafe-accept-loss"];
+
+/** The flags that a gateway rejects, but that do not select a member by themselves. */
+const memberOnlyFlags = [
+  "initial-cluster-state",
+  "zone",
+  "failover-timeout",
+  "listen-client-http-urls",
+  "peer-client-cert-auth",
+  "peer-cert-allowed-cn",
+  "peer-crl-file",
+  "peer-skip-client-san-verification",
+  "peer-auto-tls",
+];
 
 /** Kubernetes sets these for every service whose name starts with "etcd". ETCD_SOCKET_REUSE_PORT is a setting. */
 const serviceLink = /_(SERVICE_(HOST|PORT(_\w+)?)|(?<!SOCKET_REUSE_)PORT(_\d+_\w+)?)$/;
@@ -39,8 +53,16 @@ export function selectsMember(args: readonly string[], environment: NodeJS.Proce
   if (environment["ETCD_CONFIG_FILE"]) return true;
   // A gateway accepts neither Go's syntax for flags nor an advertised wildcard. Both are common in commands for etcd.
   if (/^-[a-z]{2}|--advertise-client-urls[= ]\S*\/\/(0\.0\.0\.0|\[::\]):/.test(args.join(" "))) return true;
-  // Release 0.4.0 ignored these variables, so they must not change the meaning of a gateway's flags.
-  return args.length === 0 && ["DATA_DIR", "INITIAL_CLUSTER"].some((name) => environment[`ETCD_${name}`]);
+  const isSet = (name: string): boolean => Boolean(environment[`ETCD_${name}`]);
+  const hasMemberVariables = ["DATA_DIR", "INITIAL_CLUSTER"].some(isSet);
+  const hasSecurityVariables = securityVariablesOf(environment).length > 0;
+  if (args.length === 0) return hasMemberVariables || (hasSecurityVariables && isSet("LISTEN_CLIENT_URLS"));
+  // Release 0.4.0 ignored the variables, so they decide only where a gateway would refuse to start.
+  const isInvalidGateway =
+    hasSecurityVariables ||
+    has(`(experimental-)?(${[...foreignFlags.keys(), ...memberOnlyFlags].join("|")})`) ||
+    (has("cert-file") && !has("listen-client-urls|listen-metrics-urls"));
+  return hasMemberVariables && isInvalidGateway;
 }
 
 /**
@@ -88,7 +110,7 @@ async function mergeSources(
   if (file) {
     const { readConfigFile } = await import("./config-file.ts");
     const kept = [...merged].filter(([name]) => name === "config-file" || ownFlags.includes(name));
-    merged = new Map([...byName(readConfigFile(file).filter(({ value }) => value !== "")), ...kept]);
+    merged = new Map([...byName(readConfigFile(file, warn).filter(({ value }) => value !== "")), ...kept]);
   }
   for (const { name, value, origin } of [...variables.values(), ...flags.values()]) {
     if (value === (merged.get(name)?.value ?? "")) continue;

@@ -2,9 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { readToken } from "./cluster-flags.ts";
 import { selectsMember } from "./etcd-configuration.ts";
 import { foreignFlags, isSecuritySetting } from "./etcd-flags.ts";
-import { readMemberFlags } from "./member-flags.ts";
+import { memberOptions, readMemberFlags } from "./member-flags.ts";
 import { forwardingUrlOf } from "./member-urls.ts";
 import { nodeSettingsOf } from "./node-settings.ts";
 
@@ -29,6 +30,12 @@ it.each([
   [["--endpoints=x"], { ETCD_DATA_DIR: "x" }, false],
   [[], { ETCD_DATA_DIR: "x" }, true],
   [["--name=a"], { ETCD_DATA_DIR: "x" }, false],
+  [["--name=a"], { ETCD_DATA_DIR: "x", ETCD_CERT_FILE: "c" }, true],
+  [["--enable-v2"], { ETCD_DATA_DIR: "x" }, true],
+  [["--enable-v2"], {}, false],
+  [["--cert-file=c"], { ETCD_DATA_DIR: "x" }, true],
+  [["--cert-file=c", "--listen-client-urls=u"], { ETCD_DATA_DIR: "x" }, false],
+  [[], { ETCD_CERT_FILE: "c", ETCD_LISTEN_CLIENT_URLS: "u" }, true],
   [[], { ETCD_NAME: "x" }, false],
   [["snapshot", "restore", "--data-dir=x"], {}, false],
   [["-name", "a"], {}, true],
@@ -37,6 +44,11 @@ it.each([
   [["--help"], { ETCD_DATA_DIR: "x" }, false],
 ])("%j with %j runs a member: %s", (args, environment, expected) => {
   expect(selectsMember(args, environment)).toBe(expected);
+});
+
+it("runs a member for any of its own flags if a variable names the data directory", () => {
+  const flags = memberOptions().map((option) => `--${option.name()}`);
+  expect(flags.filter((flag) => !selectsMember([flag], { ETCD_DATA_DIR: "x" }))).toEqual([]);
 });
 
 it("has etcd's defaults", async () => {
@@ -170,8 +182,10 @@ it("does not abandon the directory that release 0.5.0 used in place of a capital
   const name = join(folder, "former");
   mkdirSync(`${name}.etcd/node`, { recursive: true });
   const text = `name: ${name}\nData-Dir: ${folder}/intended\n`;
-  await expect(read(configFile(text))).rejects.toThrow(`add "data-dir: ${name}.etcd"`);
-  expect((await read(configFile(`${text}data-dir: ${name}.etcd`))).flags.dataDir).toBe(`${name}.etcd`);
+  expect(await read(configFile(text))).toMatchObject({
+    flags: { dataDir: `${name}.etcd` },
+    warnings: expect.stringContaining("ignoring Data-Dir"),
+  });
 });
 
 it.each([
@@ -207,4 +221,8 @@ it.each(["n".repeat(100), "host:2380", "_", "节点"])(
 it("treats an empty token file as no token", async () => {
   writeFileSync(join(folder, "token"), "\n");
   expect((await read(`--token-file=${folder}/token`)).node.token).toBeUndefined();
+});
+
+it("treats an empty path as no token file", async () => {
+  expect(await readToken({ namespace: "n", discovery: true, tokenFile: "" }, {})).toBeUndefined();
 });
