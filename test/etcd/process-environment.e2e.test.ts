@@ -27,7 +27,7 @@ it.each([
   const script = `exec "$0" "$1" --config-file "$2" ${flag} 9< <(echo token)`;
   const member = startProcess("bash", ["-c", script, process.execPath, resolveGatewayScript(), file], limitedTo(512));
   await member.waitFor(/is ready/);
-  expect(member.stderr()).toMatch(/cannot re-execute.*--max-old-space-size=204/);
+  expect(member.stderr()).toMatch(/cannot re-execute.*--max-semi-space-size=4/);
 });
 
 it("a forked node keeps its IPC channel", async () => {
@@ -64,15 +64,30 @@ it("the log and doctor report a member that has too little memory", async () => 
   expect({ code, stdout }).toEqual({ code: 5, stdout: expect.stringContaining(shortage) });
 });
 
-it("a member with the minimum of memory refuses writes before it exceeds its limit", async () => {
-  const member = await endWithTest(spawnMember(await plan(), [], limitedTo(384))).ready();
+/** Fills a member that has 384 MiB. Returns the data, and the peak of a field of its status in /proc, in MiB. */
+async function fillSmallMember(flags: readonly string[], field: string) {
+  const member = await endWithTest(spawnMember(await plan(), flags, limitedTo(384))).ready();
   const connection = connectTo(member.url);
+  let [data, peak] = [0, 0];
   const fill = async (prefix: string): Promise<void> => {
-    for (let index = 0; index < 500; index++)
+    for (let index = 0; index < 1_000; index++) {
       await connection.call("put", { key: Buffer.from(prefix + index), value: Buffer.alloc(100_000) });
+      const status = readFileSync(`/proc/${member.child.pid}/status`, "utf8");
+      peak = Math.max(peak, Number(new RegExp(`${field}:\\s*(\\d+)`).exec(status)?.[1]) / 1_024);
+      data += 100_000 / mebibyte;
+    }
   };
   const results = await Promise.all(["a", "b", "c", "d"].map((prefix) => fill(prefix).catch(String)));
   expect(results).toEqual(results.map(() => expect.stringContaining("space exceeded")));
-  const [, peakKibibytes] = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${member.child.pid}/status`, "utf8")) ?? [];
-  expect(Number(peakKibibytes) / 1_024).toBeLessThan(384);
+  return { data, peak };
+}
+
+it("a member with the minimum of memory holds its budget of data within its limit, including mapped files", async () => {
+  expect((await fillSmallMember([`--quota-backend-bytes=${44 * mebibyte}`], "VmHWM")).peak).toBeLessThan(384);
+});
+
+it("by default, a member uses its free memory for data, and refuses writes before it exceeds its limit", async () => {
+  const { data, peak } = await fillSmallMember([], "RssAnon");
+  expect(data).toBeGreaterThan(60);
+  expect(peak).toBeLessThan(384);
 });

@@ -1,3 +1,6 @@
+import { readFileSync } from "node:fs";
+import { getHeapStatistics } from "node:v8";
+
 const mebibyte = 2 ** 20;
 /** The memory that does not depend on the limit: code, idle heaps, a password hash and a checkpoint. */
 const fixedMebibytes = { member: 208, standalone: 128 };
@@ -6,6 +9,8 @@ const minimumMebibytes = { member: 384, standalone: 256 };
 const nodeFixedBytes = 80 * mebibyte;
 /** The memory for each byte of the quota, including garbage. */
 const dataOverhead = 1.5;
+/** The default quota leaves the rest of the memory, and of the heap, for requests and garbage. */
+const usableRatio = 0.8;
 
 /** How a process divides its memory between the gateway and the node. */
 export interface MemoryBudget {
@@ -18,7 +23,7 @@ export interface MemoryBudget {
   readonly bufferedBytes: number;
   /** Writes that wait for the log. */
   readonly queuedBytes: number;
-  /** The largest quota that fits. */
+  /** The data that fits even if all other parts are in full use. */
   readonly capacityBytes: number;
 }
 
@@ -43,14 +48,27 @@ export function divideMemory(totalBytes: number, mode: "member" | "standalone"):
   };
 }
 
-/** Describes why the process could run out of memory with this much data, if it could. */
-export function findMemoryShortage(
-  { totalBytes, minimumBytes, capacityBytes }: MemoryBudget,
-  dataBytes: number,
-): string | undefined {
-  const [total, minimum, capacity, data] = [totalBytes, minimumBytes, capacityBytes, dataBytes].map(
-    (bytes) => `${Math.ceil(bytes / mebibyte)} MiB`,
-  );
-  if (totalBytes < minimumBytes) return `the process has ${total} of memory but needs at least ${minimum}`;
-  return dataBytes > capacityBytes ? `${total} of memory can hold ${capacity} of data, but not ${data}` : undefined;
+/** Measures how much more data fits in this process, in the units of the quota. It can be negative. */
+export function measureSpareBytes({ totalBytes }: MemoryBudget): number {
+  const { heap_size_limit: heapLimit, used_heap_size: heapUsed } = getHeapStatistics();
+  const freeBytes = Math.min(usableRatio * totalBytes - usedMemoryBytes(), usableRatio * heapLimit - heapUsed);
+  return Math.floor(freeBytes / dataOverhead);
+}
+
+/** On Linux, this omits mapped files such as LevelDB's tables, which the kernel reclaims when memory is short. */
+function usedMemoryBytes(): number {
+  try {
+    const status = process.platform === "linux" ? readFileSync("/proc/self/status", "latin1") : "";
+    return Number(/RssAnon:\s*(\d+)/.exec(status)?.[1]) * 1_024 || process.memoryUsage.rss();
+  } catch {
+    // Both need a free file descriptor.
+    const { total_physical_size: heap, external_memory: buffers } = getHeapStatistics();
+    return heap + buffers + fixedMebibytes.standalone * mebibyte;
+  }
+}
+
+/** Returns a warning if the process has less than the minimum. */
+export function findMemoryShortage({ totalBytes, minimumBytes }: MemoryBudget): string | undefined {
+  const [total, minimum] = [totalBytes, minimumBytes].map((bytes) => `${Math.ceil(bytes / mebibyte)} MiB`);
+  return totalBytes < minimumBytes ? `the process has ${total} of memory but needs at least ${minimum}` : undefined;
 }

@@ -1,6 +1,7 @@
 import { MetricRegistry } from "@quorate/node/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { TestCluster, put } from "../gateway/gateways.test-support.ts";
+import { MemoryQuota } from "../gateway/memory-quota.ts";
 import { divideMemory } from "./memory-budget.ts";
 import { TaskFailures, findResourceProblems } from "./problems.ts";
 
@@ -17,9 +18,11 @@ it("requires action only while a task keeps failing", () => {
   expect([10_000, 50_000].map((delayMs) => urgencyAfter(delayMs, false))).toEqual(["note", undefined]);
 });
 
+const budget = { ...divideMemory(2 ** 30, "member"), capacityBytes: 100_000 };
+const withSpare = (bytes: number) => ({ memory: { ...budget, spareBytes: () => bytes } });
+
 it("warns before the data outgrows the memory, and then refuses writes", async () => {
-  const budget = { ...divideMemory(2 ** 30, "member"), capacityBytes: 100_000 };
-  const gateway = await new TestCluster().open("a", budget);
+  const gateway = await new TestCluster().open("a", withSpare(0));
   expect(await findResourceProblems(gateway, budget)).toEqual([]);
   await put(gateway, "a", 95_000);
   expect(await findResourceProblems(gateway, budget)).toMatchObject([{ urgency: "note" }]);
@@ -27,10 +30,20 @@ it("warns before the data outgrows the memory, and then refuses writes", async (
   expect(await findResourceProblems(gateway, budget)).toMatchObject([{ found: "ALARM NOSPACE is active" }]);
 });
 
-it("reports a namespace that was already too large, and keeps it writable", async () => {
-  const [cluster, budget] = [new TestCluster(), { ...divideMemory(2 ** 30, "member"), capacityBytes: 100_000 }];
-  await put(await cluster.open("a"), "a", 200_000);
-  const gateway = await cluster.open("b", budget);
-  await put(gateway, "b");
-  expect(await findResourceProblems(gateway, budget)).toMatchObject([{ found: expect.stringContaining("can hold") }]);
+it("accepts more data than its budget while memory is free, and reports that", async () => {
+  const gateway = await new TestCluster().open("a", { ...budget, ...withSpare(1_000_000) });
+  await put(gateway, "a", 200_000);
+  expect(await findResourceProblems(gateway, budget)).toMatchObject([
+    { urgency: "note", found: expect.stringContaining("under full load") },
+  ]);
+});
+
+it("has room after a deletion whose memory is not yet free, and never more than 2 GiB", () => {
+  const quota = new MemoryQuota(withSpare(-1).memory);
+  expect([500_000, 200_000].map((size) => quota.bytesFor(size))).toEqual([500_000, 500_000]);
+  expect(new MemoryQuota(withSpare(2 ** 40).memory).bytesFor(0)).toBe(2 ** 31);
+});
+
+it("does not raise the quota for a small amount of free memory", () => {
+  expect(new MemoryQuota(withSpare(1_000).memory).bytesFor(500_000)).toBe(500_000);
 });

@@ -79,7 +79,11 @@ export async function findResourceProblems(
     const found = `the namespace uses ${sizeBytes} bytes of its quota of ${quotaBytes}`;
     problems.push({ urgency: "note", found, todo: spaceAdvice });
   }
-  const shortage = findMemoryShortage(budget, sizeBytes);
+  const shortage = findMemoryShortage(budget);
   if (shortage !== undefined) problems.push({ urgency: "must", found: shortage, todo: "add memory, and restart it" });
+  else if (sizeBytes > budget.capacityBytes) {
+    const found = `the namespace uses ${sizeBytes} bytes, but only ${budget.capacityBytes} fit in memory under full load`;
+    problems.push({ urgency: "note", found, todo: "add memory, and restart it" });
+  }
   return problems;
 }

@@ -15,7 +15,7 @@ import { parseTlsPolicy } from "../server/tls-policy.ts";
 import { connectCluster } from "./cluster-flags.ts";
 import { gatewayHeapProfile } from "./heap.ts";
 import { Lifetime } from "./lifetime.ts";
-import { type MemoryBudget, divideMemory, findMemoryShortage } from "./memory-budget.ts";
+import { type MemoryBudget, divideMemory, findMemoryShortage, measureSpareBytes } from "./memory-budget.ts";
 import { TaskFailures, findResourceProblems } from "./problems.ts";
 import {
   type GatewayCertificateFiles,
@@ -67,6 +67,7 @@ export async function runGateway(
   ];
   const failures = new TaskFailures(log, registry);
   watchMemory(budget, log);
+  if (settings.quotaBytes !== undefined) checkQuota(budget, settings.quotaBytes, log);
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 100 });
   const plaintextUrl = flags.listenClientUrls.find((url) => url.startsWith("http:"));
   if (files.server.cert !== undefined && plaintextUrl !== undefined)
@@ -102,7 +103,7 @@ export async function runGateway(
       onFatal: lifetime.stop,
       signal,
     });
-    checkQuota(budget, gateway.metrics.quotaBytes, log);
+    log.info({ quotaBytes: gateway.metrics.quotaBytes }, "loaded the namespace");
     server.serve(gateway);
     lifetime.announceReady(`at ${urls.join(",")}`);
     await lifetime.stopped;
@@ -127,7 +128,7 @@ function gatewaySettingsOf(flags: ServeFlags, budget: MemoryBudget) {
     acceptedLosses: flags.unsafeAcceptLoss,
     leavesOnStop: flags.leaveOnStop,
     quotaBytes: flags.quotaBackendBytes || undefined,
-    capacityBytes: budget.capacityBytes,
+    memory: { capacityBytes: budget.capacityBytes, spareBytes: () => measureSpareBytes(budget) },
     queuedBytes: budget.queuedBytes,
     compaction: compactionOf(flags),
     progressIntervalMs: flags.watchProgressNotifyInterval ?? flags.experimentalWatchProgressNotifyInterval,
@@ -144,14 +145,13 @@ async function listenInOrder(listener: Listener, urls: readonly string[]): Promi
 /** Schedules garbage collection if memory is small, and warns if it is too small. */
 function watchMemory(budget: MemoryBudget, log: Logger): void {
   if (budget.totalBytes < ampleMemoryBytes) collectUnusedBuffers(budget.totalBytes / 2);
-  for (const warning of [checkHeapSettings(gatewayHeapProfile), findMemoryShortage(budget, 0)])
+  for (const warning of [checkHeapSettings(gatewayHeapProfile), findMemoryShortage(budget)])
     if (warning !== undefined) log.warn(warning);
 }
 
 function checkQuota({ capacityBytes }: MemoryBudget, quotaBytes: number, log: Logger): void {
-  log.info({ quotaBytes }, "loaded the namespace");
   if (capacityBytes < quotaBytes) {
-    log.warn(`the quota does not fit in memory; add memory, or set --quota-backend-bytes to at most ${capacityBytes}`);
+    log.warn(`the quota may not fit in memory; add memory, or set --quota-backend-bytes to at most ${capacityBytes}`);
   } else if (getHeapStatistics().heap_size_limit < quotaBytes) {
     const setting = `NODE_OPTIONS=--max-old-space-size=${Math.ceil(quotaBytes / 2 ** 20)}`;
     log.warn(`the quota exceeds the heap limit; lower --quota-backend-bytes, or set ${setting}`);

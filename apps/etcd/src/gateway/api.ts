@@ -3,6 +3,7 @@ import type { LogSizes, LogStatus, PeerTransport, Registers } from "../log/api.t
 import type { EtcdError } from "../wire/errors.ts";
 import type * as wire from "../wire/messages.ts";
 import type { Methods } from "../wire/methods.ts";
+import type { DataMemory } from "./memory-quota.ts";
 
 /** The version that the gateway reports. kube-apiserver sends progress requests only to 3.5.13 or later. */
 export const etcdVersion = "3.5.16";
@@ -55,9 +56,8 @@ export interface GatewayOptions {
   readonly acceptedLosses?: readonly Loss[] | undefined;
   /** Cancels opening, which otherwise waits until the cluster is available. */
   readonly signal?: AbortSignal | undefined;
-  /** The data that fits in memory. */
-  readonly capacityBytes?: number | undefined;
-  /** Defaults to 2 GiB, or to `capacityBytes` if that is less. */
+  readonly memory?: DataMemory | undefined;
+  /** Defaults to 2 GiB, or to what fits in `memory` if that is less. */
   readonly quotaBytes?: number | undefined;
   /** The limit of a write, and the size of a watch fragment. Defaults to 1.5 MiB. */
   readonly maxRequestBytes?: number | undefined;

@@ -126,7 +126,7 @@ export class Health {
   #findAlarmCause(): string | undefined {
     if (this.#replica.areDisksFull) return "the disks of the quorate nodes are full; free space on them";
     if (!this.quota.isActive) return undefined;
-    return `the namespace has reached its quota of ${this.#replica.quotaBytes} bytes; delete keys and compact, or raise --quota-backend-bytes`;
+    return `the namespace has reached its quota of ${this.#replica.quotaBytes} bytes; delete keys and compact, or raise --quota-backend-bytes, whose default depends on the free memory`;
   }
 }
 

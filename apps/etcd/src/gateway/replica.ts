@@ -7,6 +7,7 @@ import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { Response, ResponseHeader } from "../wire/messages.ts";
 import type { GatewayOptions } from "./api.ts";
 import { FullScans } from "./full-scans.ts";
+import { MemoryQuota } from "./memory-quota.ts";
 import { idOf } from "./namespace.ts";
 
 export type StoreLog = ReplicatedLog<Store, Result>;
@@ -14,12 +15,9 @@ export type StoreLog = ReplicatedLog<Store, Result>;
 /** The log has no terms, and Patroni rejects a term that goes back. */
 export const raftTerm = 2;
 const unavailable = 14;
-/** Deletions are exempt from the quota, so a full namespace can exceed it slightly. */
-const quotaExcessRatio = 1.05;
 
 /** This gateway's replica of the store, with etcd's headers and errors. */
 export class Replica {
-  readonly quotaBytes: number;
   readonly maxRequestBytes: number;
   readonly memberId: bigint;
   readonly scans: FullScans = new FullScans();
@@ -27,10 +25,11 @@ export class Replica {
   areDisksFull = false;
   readonly #clusterId: bigint;
   readonly #log: StoreLog;
+  readonly #quota: number | MemoryQuota;
 
   constructor(log: StoreLog, options: GatewayOptions) {
     this.#log = log;
-    this.quotaBytes = options.quotaBytes ?? defaultQuotaOf(log.machine, options);
+    this.#quota = options.quotaBytes ?? (options.memory ? new MemoryQuota(options.memory) : defaultQuotaBytes);
     this.maxRequestBytes = options.maxRequestBytes ?? 1.5 * 2 ** 20;
     this.memberId = options.memberId ?? idOf(options.peerUrl);
     this.#clusterId = idOf(`${log.machine.clusterId}/${options.namespace}`);
@@ -39,6 +38,10 @@ export class Replica {
   /** It can be replaced at any `await`. */
   get store(): Store {
     return this.#log.machine;
+  }
+
+  get quotaBytes(): number {
+    return typeof this.#quota === "number" ? this.#quota : this.#quota.bytesFor(this.store.sizeBytes);
   }
 
   get status(): LogStatus {
@@ -83,15 +86,6 @@ export class Replica {
     if (error instanceof LogError) this.observeFailure(error.cause);
     return throwEtcdError(error);
   };
-}
-
-/** A namespace that already exceeds the capacity, as after an upgrade or a restore, stays writable. */
-function defaultQuotaOf(store: Store, { capacityBytes = defaultQuotaBytes, compaction }: GatewayOptions): number {
-  // Only the default compaction gives up history to make room.
-  const neededBytes = store.sizeBytes - (compaction === undefined ? store.historyBytes : 0);
-  return neededBytes > capacityBytes * quotaExcessRatio
-    ? defaultQuotaBytes
-    : Math.min(capacityBytes, defaultQuotaBytes);
 }
 
 /** Converts the error of a direct call to the cluster. */

@@ -25,6 +25,8 @@ const collectorFlags = [
 /** The settings of V8 that differ between the programs. They apply to every thread. */
 export interface HeapProfile {
   readonly semiSpaceMebibytes: number;
+  /** Undefined keeps V8's default. */
+  readonly oldMebibytesMax?: number | undefined;
   readonly initialOldMebibytes?: number | undefined;
   /** Flags that V8 also accepts after startup. */
   readonly collectorFlags: readonly string[];
@@ -34,7 +36,10 @@ type ProfileOf = (memoryBytes: number) => HeapProfile;
 
 /** The profile of `quorate start`, whose heap is small and mostly short-lived. */
 export function nodeHeapProfile(memory: number): HeapProfile {
+  const mebibytes = Math.floor(memory / mebibyte);
   return {
+    oldMebibytesMax:
+      mebibytes < largeMebibytes ? Math.floor(mebibytes * (mebibytes < smallMebibytes ? 0.4 : 0.5)) : undefined,
     semiSpaceMebibytes: computeMemoryBudget(memory, false).young / mebibyte,
     // New buffers count toward the old generation's limit. By default that is so close to a node's small heap that
     // every value of 1 MB causes a full collection, which doubles its CPU time.
@@ -79,12 +84,11 @@ export function setYoungGenerationGrowth(grows: boolean): void {
 
 /** The flags for the heap sizes that `userFlags` does not set already. */
 export function heapFlags(memory: number, userFlags: string, profileOf: ProfileOf = nodeHeapProfile): string[] {
-  const { semiSpaceMebibytes, initialOldMebibytes } = profileOf(memory);
-  const mebibytes = Math.floor(memory / mebibyte);
+  const { semiSpaceMebibytes, oldMebibytesMax, initialOldMebibytes } = profileOf(memory);
   const flags: string[] = [];
   if (!/--max[-_]semi[-_]space[-_]size/.test(userFlags)) flags.push(`--max-semi-space-size=${semiSpaceMebibytes}`);
-  if (mebibytes < largeMebibytes && !/--max[-_](old[-_]space|heap)[-_]size/.test(userFlags)) {
-    flags.push(`--max-old-space-size=${Math.floor(mebibytes * (mebibytes < smallMebibytes ? 0.4 : 0.5))}`);
+  if (oldMebibytesMax && !/--max[-_](old[-_]space|heap)[-_]size/.test(userFlags)) {
+    flags.push(`--max-old-space-size=${oldMebibytesMax}`);
   }
   if (initialOldMebibytes && !/--(max|initial)[-_](semi[-_]space|old[-_]space|heap)[-_]size/.test(userFlags)) {
     flags.push(`--initial-old-space-size=${initialOldMebibytes}`);
