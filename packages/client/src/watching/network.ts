@@ -18,6 +18,13 @@ const stableStreamMs = 1_000;
 /** How long the other endpoints are tried while one of them belongs to a different cluster. */
 const otherClusterGraceMs = 5_000;
 
+/**
+ * A watch that is rejected as OVERLOADED again waits longer for each other rejected watch. Thousands of retries per
+ * second would leave the node no time for the watches that it has admitted.
+ */
+const retryMsPerWatch = 10;
+const retryMsMax = 5_000;
+
 /** Serves all watches of a client from one stream to one node, and fails over when that stream is lost. */
 export class NetworkSource implements Source, StreamEvents {
   private readonly runner: Runner;
@@ -28,6 +35,8 @@ export class NetworkSource implements Source, StreamEvents {
   /** The number of attempts since the last long-lived stream, for backoff. */
   private round = 0;
   private openedAt = 0;
+  /** The number of rejected watches that wait for their retry. */
+  private retries = 0;
   /** The URLs of nodes that do not support watches. */
   private readonly unsupportedUrls = new Set<string>();
   /**
@@ -75,10 +84,16 @@ export class NetworkSource implements Source, StreamEvents {
     if (isMachineMissing(error) && "machine" in listener.target)
       return void this.moveToMachine(stream, listener, listener.target, error);
     if (!shouldRetry) return listener.end(error);
+    const isStillOverloaded = error.reason === "OVERLOADED" && listener.lastError?.reason === "OVERLOADED";
     listener.recordRejection(error);
     if (endpoint !== "fine") return this.failOver(stream);
-    const timer = this.runner.platform.setTimeout(() => this.resumeWatch(listener), watchRetryMs);
-    timer.unref();
+    const spacingMs = isStillOverloaded ? Math.min(retryMsMax, retryMsPerWatch * this.retries) : 0;
+    const retry = (): void => {
+      this.retries--;
+      this.resumeWatch(listener);
+    };
+    this.retries++;
+    this.runner.platform.setTimeout(retry, Math.max(watchRetryMs, spacingMs)).unref();
   }
 
   onBufferFull(listener: Listener, hasSpace: Promise<void>): void {

@@ -28,7 +28,8 @@ export class RangeIndex<Value> {
 
   remove(range: KeyRange, value: Value): void {
     if (isSingleKeyRange(range)) return void this.#single.delete(range.from, value);
-    const index = this.#wide.findIndex((entry) => entry.value === value);
+    let index = this.#firstIndexAbove(range.from) - 1;
+    while (index >= 0 && this.#wide[index]?.value !== value) index--;
     if (index < 0) return;
     this.#wide.splice(index, 1);
     this.#updateMaxEnds(index);

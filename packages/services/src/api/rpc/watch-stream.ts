@@ -26,6 +26,11 @@ const unreadBytesMax = 4 * 1024 * 1024;
 const heartbeatMs = 1_000;
 /** The approximate size of an event without its key and value. */
 const eventBytes = 96;
+/**
+ * The stream yields to the event loop after this many new watches. Thousands at once would delay the heartbeats until
+ * the client reconnects, and creates all of them again.
+ */
+const createsPerTurn = 64;
 
 /** The server's end of one `Watch.Watch` stream, which multiplexes any number of watches. */
 export class WatchStream {
@@ -45,6 +50,7 @@ export class WatchStream {
   #batch: WatchTold[] = [];
   #batchBytes = 0;
   #unreadBytes = 0;
+  #creates = 0;
   /** Callbacks that resume the paused watches once the client has read enough. */
   readonly #blocked: (() => void)[] = [];
   #isScheduled = false;
@@ -88,6 +94,10 @@ export class WatchStream {
   #createWatch({ id, keysOnly, after, target, machine, key, prefix }: WatchCreateReceived): void {
     if (this.#watches.has(id))
       throw new ServiceError("INVALID_ARGUMENT", `watch id ${id} is already in use on this stream`);
+    if (++this.#creates % createsPerTurn === 0) {
+      this.#stream.pause();
+      this.#context.clock.defer(() => this.#stream.resume());
+    }
     try {
       if (target === undefined)
         throw invalidArgument("target", "a watch requires a key, a prefix or a state machine name");
