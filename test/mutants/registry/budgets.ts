@@ -44,6 +44,20 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/heap-budget.test.ts", "limits the held locks"),
   },
   {
+    name: "heap-limits-separate",
+    rule: "R28",
+    breaks: "leases, locks and calls together may exceed the heap",
+    rewrites: [{ file: "packages/services/src/base/heap-budget.ts", from: " - otherBytes", to: "" }],
+    killer: byTest("packages/services/src/api/heap-budget.test.ts", "limits leases and calls together"),
+  },
+  {
+    name: "watch-creation-unpaced",
+    rule: "R22",
+    breaks: "a burst of new watches blocks the event loop",
+    rewrites: [{ file: "packages/services/src/api/rpc/watch-stream.ts", from: "this.#stream.pause();", to: "" }],
+    killer: byTest("packages/services/src/api/rpc/watch-stream.test.ts", "serves the first watches"),
+  },
+  {
     name: "probes-not-shared",
     rule: "R38",
     breaks: "every survey makes every member probe every other",

@@ -1,5 +1,5 @@
 import { operateMethod, services } from "@quorate/protos/codecs";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { callBytes } from "../base/heap-budget.ts";
 import { currentHealth } from "../cluster/health/checks.ts";
 import { grantLease } from "../leases/lease.ts";
@@ -71,4 +71,22 @@ it("limits the held locks, but rejects neither a repeated acquisition nor a rele
   expect(warnings()).toContain("held locks");
   await releaseLock(node, { name: "a", lease: "one", by: "" });
   await expect(acquire("d")).resolves.toMatchObject({ ahead: 0 });
+});
+
+it("limits leases and calls together, but always admits a few calls", async () => {
+  const { node, warnings } = await setUp(160 * callBytes);
+  const leaseBytes = vi.spyOn(node.leaseExpiry.ages, "bytes", "get").mockReturnValue(150 * callBytes);
+  const fillCalls = (count: number) => {
+    const releases = Array.from({ length: count }, () => node.heap.openCall());
+    expect(() => node.heap.openCall()).toThrow(expect.objectContaining(overloaded));
+    return [...releases, node.heap.openCall(true)];
+  };
+  const grant = () => grantLease(node, { id: "one", ttlMs: 60_000 }, Infinity);
+  const releases = fillCalls(50);
+  await expect(grant()).rejects.toMatchObject(overloaded);
+  expect(warnings()).toMatch(/waiting calls use 102%.*leases use 101%/);
+  for (const release of releases) release();
+  await grant();
+  leaseBytes.mockReturnValue(200 * callBytes);
+  fillCalls(10);
 });

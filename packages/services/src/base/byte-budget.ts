@@ -7,7 +7,7 @@ export const smallBytes: number = 16 * 1024;
 const chargeMsMax = 1_000;
 
 /** The fraction by which priority requests may exceed the budget. */
-const reserveShare = 1 / 8;
+export const reserveShare: number = 1 / 8;
 
 interface Waiter {
   readonly bytes: number;

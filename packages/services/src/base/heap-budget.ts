@@ -1,4 +1,4 @@
-import { ByteBudget } from "./byte-budget.ts";
+import { ByteBudget, reserveShare } from "./byte-budget.ts";
 import type { BaseContext } from "./context.ts";
 import { ServiceError } from "./error.ts";
 
@@ -27,6 +27,10 @@ const shares = {
   calls: 1 / 2,
   sessions: 1 / 4,
   locks: 1 / 4,
+  /** Leases, held locks and calls together. Their separate limits add up to more than the heap. */
+  combined: 5 / 4,
+  /** What calls and held locks each keep of that, so that leases cannot stop them entirely. */
+  guaranteed: 1 / 16,
   watchesMax: 4 / 5,
   watchesSmall: 1 / 4,
   watchesMin: 1 / 5,
@@ -61,9 +65,15 @@ export class HeapBudget {
     return Math.max(shares.watchesMin * this.#bytesMax, Math.min(shares.watchesMax * this.#bytesMax, spare) - others);
   };
 
+  /** The memory that calls and held locks currently leave for leases. */
+  get leaseBytesMax(): number {
+    return this.#bytesLeftBy(this.#stored.heldLocks.bytes + this.calls.usage.bytes);
+  }
+
   /** Every use except watches, which the replica reports. */
   get usages(): readonly HeapUsage[] {
-    const leases = { use: "leases", bytes: this.#stored.leaseBytes(), bytesMax: this.#bytesMax };
+    const bytesMax = Math.min(this.#bytesMax, this.leaseBytesMax);
+    const leases = { use: "leases", bytes: this.#stored.leaseBytes(), bytesMax };
     return [
       this.#callUsage,
       this.#sessionUsage,
@@ -74,7 +84,8 @@ export class HeapBudget {
 
   /** Counts a stream or a waiting call until the returned function is called, exactly once. Throws OVERLOADED. */
   openCall(hasPriority = false): () => void {
-    if (!this.calls.tryTake(callBytes, hasPriority)) throw this.#overloadedError(this.#callUsage);
+    const hasRoom = this.calls.usage.bytes < (hasPriority ? 1 + reserveShare : 1) * this.#bytesLeftForCalls;
+    if (!hasRoom || !this.calls.tryTake(callBytes, hasPriority)) throw this.#overloadedError(this.#callUsage);
     return () => this.calls.give(callBytes);
   }
 
@@ -90,10 +101,19 @@ export class HeapBudget {
     if (usage.bytes >= usage.bytesMax && !this.#stored.heldLocks.has(register)) throw this.#overloadedError(usage);
   }
 
+  #bytesLeftBy(otherBytes: number): number {
+    return Math.floor(Math.max(shares.guaranteed * this.#bytesMax, shares.combined * this.#bytesMax - otherBytes));
+  }
+
+  get #bytesLeftForCalls(): number {
+    return this.#bytesLeftBy(this.#stored.leaseBytes() + this.#stored.heldLocks.bytes);
+  }
+
   get #callUsage(): HeapUsage {
     return {
       use: "watch streams and waiting calls",
-      ...this.calls.usage,
+      bytes: this.calls.usage.bytes,
+      bytesMax: Math.min(this.calls.usage.bytesMax, this.#bytesLeftForCalls),
       advice: "spread the clients over the voters",
     };
   }
@@ -103,7 +123,8 @@ export class HeapBudget {
   }
 
   get #lockUsage(): HeapUsage {
-    const bytesMax = Math.floor(shares.locks * this.#bytesMax);
+    const bytesLeft = this.#bytesLeftBy(this.#stored.leaseBytes() + this.calls.usage.bytes);
+    const bytesMax = Math.min(Math.floor(shares.locks * this.#bytesMax), bytesLeft);
     return { use: "held locks", bytes: this.#stored.heldLocks.bytes, bytesMax, advice: "release some locks" };
   }
 

@@ -3,19 +3,19 @@ import type { LeaseContext } from "./permissions.ts";
 
 // Every member keeps an expiry timer in memory for each lease (R24).
 
-type Counting = Pick<LeaseContext, "name" | "leaseExpiry" | "ttlBytesMax">;
-
-/** Other leases may exceed the limit by this factor, so that locks keep working when internal leases have reached it. */
-const leaseFactor = 1.25;
+type Counting = Pick<LeaseContext, "name" | "leaseExpiry" | "ttlBytesMax" | "heap">;
 
 /** Throws OVERLOADED if the node has no memory for another internal lease: a limiter, or a TTL below format level 4. */
 export function checkCountdownLimit(node: Counting): void {
-  checkMemoryLimit(node, node.ttlBytesMax);
+  checkMemoryLimit(node, Math.min(node.ttlBytesMax, node.heap.leaseBytesMax));
 }
 
-/** Throws OVERLOADED if the node has no memory for another lease. */
+/**
+ * Throws OVERLOADED if the node has no memory for another lease. It may exceed `ttlBytesMax`, so that locks keep working
+ * when internal leases have reached that.
+ */
 export function checkLeaseLimit(node: Counting): void {
-  checkMemoryLimit(node, Math.floor(leaseFactor * node.ttlBytesMax));
+  checkMemoryLimit(node, node.heap.leaseBytesMax);
 }
 
 function checkMemoryLimit({ name, leaseExpiry }: Counting, bytesMax: number): void {

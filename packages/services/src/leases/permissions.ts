@@ -6,6 +6,7 @@ import { ServiceError } from "../base/error.ts";
 import { keyPrefix } from "../kv/list.ts";
 import type { Lease } from "./content.ts";
 import type { KvContext } from "../kv/kv.ts";
+import type { HeapBudget } from "../base/heap-budget.ts";
 import type { LeaseExpiry } from "./expiry.ts";
 import type { TtlExpiry } from "./ttl-expiry.ts";
 
@@ -15,6 +16,7 @@ import type { TtlExpiry } from "./ttl-expiry.ts";
 export interface LeaseContext extends KvContext, AuthContext {
   readonly leaseExpiry: LeaseExpiry;
   readonly ttlExpiry: TtlExpiry;
+  readonly heap: HeapBudget;
   /**
    * Yields the locks of a lease whose names are within a key or prefix. It is injected because locks are built on
    * leases.

@@ -2,7 +2,6 @@ import { type Change, OperationError } from "@quorate/replica";
 import { keyPermission } from "../auth/required-permissions.ts";
 import { requirePermission } from "../auth/context.ts";
 import { requestDeadline } from "../base/deadline.ts";
-import type { HeapBudget } from "../base/heap-budget.ts";
 import { ServiceError, invalidArgument, withUnknownOutcome } from "../base/error.ts";
 import { clusterSupports } from "../base/features.ts";
 import { checkText } from "../kv/kv.ts";
@@ -25,7 +24,6 @@ import { registerBytesMax } from "../leases/register-limit.ts";
 /** The dependencies of locks. */
 export interface LockContext extends LeaseContext {
   readonly lockWaiters: LockWaiters;
-  readonly heap: Pick<HeapBudget, "checkLock">;
 }
 
 const nameBytesMax = 512;
