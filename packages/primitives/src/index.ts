@@ -11,4 +11,4 @@ export { MultiMap } from "./multi-map.ts";
 export { createRandom } from "./random.ts";
 export { Semaphore, mapConcurrently } from "./semaphore.ts";
 export { formatStack, stackLengthMax } from "./stack.ts";
-export { Timer } from "./timer.ts";
+export { Timer, timerMsMax } from "./timer.ts";

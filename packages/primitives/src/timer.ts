@@ -1,5 +1,8 @@
 import type { Timers } from "./deadline.ts";
 
+/** The longest delay of a Node.js timer. With a longer one, it fires at once. */
+export const timerMsMax: number = 2 ** 31 - 1;
+
 /**
  * A reusable one-shot timer. Many waits can share one, so that a wait that ends long before its timeout costs no timer
  * of its own.

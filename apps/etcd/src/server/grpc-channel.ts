@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import { gunzipSync } from "node:zlib";
-import { messageOf } from "@quorate/primitives";
+import { messageOf, timerMsMax } from "@quorate/primitives";
 import type { Credentials } from "../gateway/api.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Channel } from "./calls.ts";
@@ -9,7 +9,6 @@ import { FrameReader, frame } from "./grpc-frames.ts";
 const responseHeaders = { ":status": 200, "content-type": "application/grpc" };
 const responseOptions = { waitForTrailers: true, sendDate: false };
 const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 };
-const timerMsMax = 2 ** 31 - 1;
 const messageLengthMax = 1_024;
 
 /** A gRPC call. Requests may be compressed with gzip; responses never are. */

@@ -18,6 +18,16 @@ export function latestClusterTime({ replica, clock, requestTimeoutMs }: BaseCont
   return Math.floor(own - estimate < requestTimeoutMs ? Math.max(own, estimate) : estimate) + 1;
 }
 
+const jumpMs = 250;
+
+/**
+ * Whether the offset of a time from the monotonic clock has changed so much that timers must be set again, for example
+ * after a suspend, a clock correction or contact with another member.
+ */
+export function hasTimeJumped(previousOffsetMs: number, offsetMs: number): boolean {
+  return Math.abs(offsetMs - previousOffsetMs) > jumpMs;
+}
+
 /** How often a node that has just started checks whether it knows the other members' clocks. */
 const checkMs = 10;
 

@@ -1,5 +1,6 @@
 import { Timer } from "@quorate/primitives";
 import type { Clock, IndexEntry, IndexWindow, LocalIndex } from "@quorate/replica";
+import { hasTimeJumped } from "./cluster-time.ts";
 import { Scheduler, failureRetryMs } from "./scheduler.ts";
 
 /** The work of a {@link DueQueue}. */
@@ -34,12 +35,8 @@ const staleRetryMs = 10_000;
 /** How often to check whether the time has become known. */
 const unknownTimePollMs = 100;
 
-/**
- * How often to check whether the time has jumped by more than `jumpMs`, for example after a suspend, a clock correction
- * or contact with another member.
- */
+/** How often to check whether the time has jumped. */
 const jumpCheckMs = 1_000;
-const jumpMs = 250;
 
 /**
  * Runs the entries of one queue of the local index when they are due (R47). Only a window of the earliest entries is in
@@ -161,7 +158,7 @@ export class DueQueue {
     const offsetMs = this.#currentOffsetMs();
     this.#timeCheck.start(offsetMs === undefined ? unknownTimePollMs : jumpCheckMs);
     if (offsetMs === undefined) return;
-    if (this.#offsetMs !== undefined && Math.abs(offsetMs - this.#offsetMs) <= jumpMs) return;
+    if (this.#offsetMs !== undefined && !hasTimeJumped(this.#offsetMs, offsetMs)) return;
     this.#offsetMs = offsetMs;
     this.#scheduleAll();
   }

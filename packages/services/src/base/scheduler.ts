@@ -1,4 +1,4 @@
-import { Timer, getOrInsert } from "@quorate/primitives";
+import { Timer, getOrInsert, timerMsMax } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import { Heap, type HeapItem } from "./heap.ts";
 
@@ -43,9 +43,6 @@ const tickMs = 200;
  */
 const punctualTicksMs = [tickMs, 40, 8];
 const latenessMax = 0.005;
-
-/** Node.js fires a timer at once if its delay exceeds 2^31 - 1. */
-const timerMsMax = 2 ** 30;
 
 interface ScheduledTask extends HeapItem {
   readonly register: string;
