@@ -38,7 +38,8 @@ export interface MemberStanding {
 export interface HealthProblem {
   /**
    * `disk-stalled`, `disk-slow`, `disk-full`, `sandbox-failed`, `suspended`, `catching-up`, `partitioned`,
-   * `unreachable`, `code-differs`, `code-not-loaded` or `indexing`. Later releases may add kinds.
+   * `unreachable`, `code-differs`, `code-not-loaded`, `indexing`, `memory-low` or `task-failing`. Later releases may
+   * add kinds.
    */
   readonly kind: string;
   /** The name of the node that has the problem. Empty if it belongs to no single node. */

@@ -36,6 +36,7 @@ import { DiskCheck } from "../cluster/health/disk-check.ts";
 import { withMachineReadiness } from "../cluster/health/machine-readiness.ts";
 import { ReadinessMonitor } from "../cluster/health/readiness.ts";
 import { SharedProbes } from "../cluster/health/shared-probes.ts";
+import { TaskErrors } from "../base/task-errors.ts";
 import { HeapBudget } from "../base/heap-budget.ts";
 import { Surveyor } from "../cluster/health/surveyor.ts";
 import type { HostDiagnostics } from "../cluster/host.ts";
@@ -143,6 +144,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly messages: MessageDispatcher;
   readonly inFlight: InFlight;
   readonly heap: HeapBudget;
+  readonly taskErrors: TaskErrors;
   readonly delayedWrites: DelayedWrites;
   /** Bounds the memory of large values between their arrival and the response. */
   readonly arriving: ByteBudget;
@@ -218,6 +220,7 @@ export function createServices(options: ServicesOptions): Services {
     crashLog: new CrashLog(),
     inFlight: new InFlight(),
     heap: new HeapBudget(base, ttlBytesMax, stored),
+    taskErrors: new TaskErrors(base),
     router: new Router(),
     reservations: new Reservations(clock, () => attached?.intents),
     delayedWrites: new DelayedWrites(clock, () => attached?.intents),
@@ -429,8 +432,8 @@ function startSchedulers(node: RequestContext): void {
   node.leaseExpiry.begin(expiry);
   node.ttlExpiry.begin(index, expiry);
   node.lockMaintenance.begin(node);
-  node.messages.begin(node, () => rankOf(node, "messages"));
-  node.effects.begin(createEffectTasks(node));
+  node.messages.begin(node, () => rankOf(node, "messages"), node.taskErrors);
+  node.effects.begin(createEffectTasks(node, node.taskErrors));
   node.alarms.begin({
     index,
     // Without code, as just after a start, the node could only postpone the overdue alarms, which loses their order.

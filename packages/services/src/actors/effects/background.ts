@@ -1,5 +1,6 @@
 import { clusterTime } from "../../base/cluster-time.ts";
 import { localIndex } from "../../base/local-index.ts";
+import type { TaskErrors } from "../../base/task-errors.ts";
 import { rankOf } from "../../leases/lease.ts";
 import { remainingRolloutMs } from "../transitions/internal-call.ts";
 import { announceEffects } from "./announcements.ts";
@@ -9,13 +10,14 @@ import { logReplacements } from "./replaced.ts";
 import { expireAttempts } from "./results.ts";
 
 /** The background work that a node does for its pending effects. */
-export function createEffectTasks(node: EffectContext): EffectTasks {
+export function createEffectTasks(node: EffectContext, errors: TaskErrors): EffectTasks {
   return {
     index: localIndex(node),
     rankOf: (register) => rankOf(node, register),
     time: () => clusterTime(node),
     rolloutLeftMs: (at) => remainingRolloutMs(node, at),
-    expire: (register) => expireAttempts(node, register),
+    expire: (register) => errors.observe("time out an effect", expireAttempts(node, register), { register }),
+    onError: (error) => errors.report("check the backlog of effects", error),
     announce: (effects) => announceEffects(node, effects),
     onWritten: (register, effects) => logReplacements(node, register, effects),
   };

@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from "vitest";
 import { backlogOperation } from "../../api/backlog.ts";
 import { Rights, allRights } from "../../auth/rights.ts";
 import { localIndex } from "../../base/local-index.ts";
+import { currentHealth } from "../../cluster/health/checks.ts";
 import { laneGroup, topicOf } from "./effect-entries.ts";
 import { JobCluster } from "./effects.test-support.ts";
 import { waitingAges } from "./waiting-ages.ts";
@@ -42,6 +43,15 @@ describe("R48: a backlog of effects that exceeds the window", () => {
     };
     await Promise.all(names.map(drain));
     expect(await Promise.all(ids.map((id) => jobs.state(id)))).toEqual(ids.map(() => ["done", "done"]));
+  });
+
+  it("is reported as a health problem when a read fails unexpectedly, and is still claimed", async () => {
+    const jobs = await start();
+    await jobs.startEffects("one", { x: hour });
+    const node = jobs.nodes.node("a");
+    vi.spyOn(localIndex(node), "page").mockRejectedValueOnce(new TypeError("a bug"));
+    expect(await jobs.claimOne("a", { waitMs: 900 })).toMatchObject({ id: "one" });
+    expect(currentHealth(node).problems).toMatchObject([{ kind: "task-failing", member: "a", unhealthy: false }]);
   });
 
   it("is claimed oldest first, even by polls that do not wait", async () => {

@@ -24,6 +24,7 @@ async function setUp() {
     rolloutLeftMs: () => 0,
     expire: ignore,
     announce: ignore,
+    onError: () => {},
   });
   const queues = index.ready.queuesFor("job", ["mail"], { rights: allRights, version: 1 });
   const storeEffect = (id: string, isOwn = true): void => {

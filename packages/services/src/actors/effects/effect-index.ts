@@ -1,5 +1,6 @@
 import { BoundedMap, withTimeout } from "@quorate/primitives";
 import type { Clock, Current, LocalIndex, Random } from "@quorate/replica";
+import { hasTimeJumped } from "../../base/cluster-time.ts";
 import { DueQueue } from "../../base/due-queue.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import { Scheduler, type SchedulerOptions } from "../../base/scheduler.ts";
@@ -45,6 +46,8 @@ export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
   readonly expire: (register: string) => Promise<number | undefined>;
   /** Notifies the other voters of effects that no worker has claimed. */
   readonly announce: (effects: readonly WaitingEffect[]) => Promise<void>;
+  /** Receives the errors of background reads and announcements, which are retried. */
+  readonly onError: (error: unknown) => void;
   /** Receives the effects of an instance that this node has written. */
   readonly onWritten?: (register: string, effects: readonly PendingEffect[]) => void;
 }
@@ -59,7 +62,6 @@ const yieldMsMax = 300;
 const leaseCheckMs = 2_000;
 /** The interval of the announcements, and of the check for a time jump. */
 const tickMs = 1_000;
-const jumpMs = 250;
 /** How long a poll or a metric waits for a read of the index. */
 const readMsMax = 1_000;
 const announcedMax = 256;
@@ -124,6 +126,7 @@ export class EffectIndex {
       clock,
       index,
       ready: this.ready,
+      onError: tasks.onError,
       offersOf: (all) => this.#offersOf(all, "index"),
     });
     this.#deadlines.start({
@@ -302,7 +305,7 @@ export class EffectIndex {
   async #tick(): Promise<void> {
     this.#followTimeJump();
     // A failed read or announcement is repeated on a later tick.
-    if (this.#tasks !== undefined) await this.#checkWaitingEffects(this.#tasks).catch(() => {});
+    if (this.#tasks !== undefined) await this.#checkWaitingEffects(this.#tasks).catch(this.#tasks.onError);
     const isIdle = this.#hasNoWaitingEffects() && this.#running.leased.size === 0;
     if (isIdle || this.#isStopped) this.#cancelTick = undefined;
     else this.#scheduleTick();
@@ -310,7 +313,7 @@ export class EffectIndex {
 
   #followTimeJump(): void {
     const offsetMs = this.#time() - this.#options.clock.now();
-    if (Math.abs(offsetMs - this.#offsetMs) <= jumpMs) return;
+    if (!hasTimeJumped(this.#offsetMs, offsetMs)) return;
     this.#offsetMs = offsetMs;
     this.#recent.clear();
     this.ready.reload();

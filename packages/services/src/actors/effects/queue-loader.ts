@@ -13,6 +13,7 @@ export interface QueueLoaderOptions {
   readonly ready: ReadyQueues;
   /** Returns the offers for effects that were read from the index. */
   readonly offersOf: (effects: readonly WaitingEffect[]) => readonly Offer[];
+  readonly onError: (error: unknown) => void;
 }
 
 /** The reads for one queue. A pass visits each of the queue's lanes in the index once. */
@@ -73,7 +74,7 @@ export class QueueLoader {
         const reads = lanes.map((lane) => this.#readLane(lane, progress));
         const results = await Promise.allSettled(mayScan ? [...reads, this.#findLanes(queue, progress)] : reads);
         if (results.every(({ status }) => status === "fulfilled")) continue;
-        // The index is being built, or the store has failed, which the replica reports.
+        for (const result of results) if (result.status === "rejected") this.#options.onError(result.reason);
         [progress.pass, progress.next, queue.hasUnseenLanes] = [undefined, undefined, true];
         return this.#resumeAfter(queue, progress, pauseMs);
       }

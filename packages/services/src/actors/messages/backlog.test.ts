@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
+import { localIndex } from "../../base/local-index.ts";
 import { ActorCluster, type Script, sandboxedActor } from "./cluster.test-support.ts";
 
 const names = ["a", "b", "c"] as const;
@@ -64,6 +65,17 @@ describe("R48: a backlog of messages that exceeds the window", () => {
     unblock();
     await actors.waitUntilDelivered("a");
     for (const id of receivers) expect(await actors.readNotes(id)).toEqual(["1"]);
+  });
+
+  it("is reported when a read fails unexpectedly, and is still delivered", async () => {
+    const { actors, unblock } = await startWithBlockedReceivers();
+    const node = actors.cluster.node("a");
+    vi.spyOn(localIndex(node), "page").mockRejectedValueOnce(new TypeError("a bug"));
+    await actors.run("s", { send: idsOf(20, "blocked").map((id) => [id, { note: "1" }]) });
+    await actors.cluster.sleep(1_000);
+    expect(node.taskErrors.failing).toEqual(["load the backlog of messages"]);
+    unblock();
+    await actors.waitUntilDelivered("a");
   });
 
   it("is delivered although its senders are not written again", async () => {

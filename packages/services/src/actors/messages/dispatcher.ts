@@ -1,10 +1,10 @@
 import { MultiMap, backoffMs } from "@quorate/primitives";
-import { type Clock, type Current, OperationError, placementTuning } from "@quorate/replica";
+import { type Clock, type Current, placementTuning } from "@quorate/replica";
 import { phaseLatencyMs } from "../../base/deadline.ts";
-import { ServiceError } from "../../base/error.ts";
 import { localIndex } from "../../base/local-index.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
 import { Scheduler } from "../../base/scheduler.ts";
+import type { TaskErrors } from "../../base/task-errors.ts";
 import { recordFailure } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { outdatedRetryMs } from "../transitions/retry-delays.ts";
@@ -65,6 +65,7 @@ export class MessageDispatcher {
    */
   readonly #receiving = new Map<string, Route>();
   #node: MachineContext | undefined;
+  #errors: TaskErrors | undefined;
   #loader: RouteLoader | undefined;
   #windowEntriesMax: number = Number.POSITIVE_INFINITY;
   #isVoter = (): boolean => false;
@@ -86,10 +87,11 @@ export class MessageDispatcher {
   }
 
   /** Starts delivering. `rank` returns this node's rank among the voters, or undefined while it is not a voter. */
-  begin(node: MachineContext, rank: () => number | undefined): void {
+  begin(node: MachineContext, rank: () => number | undefined, errors: TaskErrors): void {
     const index = localIndex(node);
     this.#node = node;
-    this.#loader = new RouteLoader(this.#clock, this.#routes, index);
+    this.#loader = new RouteLoader(this.#clock, this.#routes, index, errors);
+    this.#errors = errors;
     this.#windowEntriesMax = index.windowEntriesMax;
     node.workCounters.countMessages = () => countMessages(index);
     this.#isVoter = () => rank() !== undefined;
@@ -290,7 +292,7 @@ export class MessageDispatcher {
   }
 
   #handleOutcome(node: MachineContext, route: Route, outcome: Outcome): void {
-    if (outcome.kind === "error") logUnexpected(node, route, outcome.error);
+    if (outcome.kind === "error") this.#reportError(route, outcome.error);
     if (outcome.kind === "later" && outcome.retryMs === outdatedRetryMs) logOutdated(node, route);
     route.isWaitingForReceiver = outcome.kind === "full" || outcome.kind === "later";
     if (!route.isOwn) return this.#retryAfter(route, this.#overdueMs());
@@ -303,6 +305,10 @@ export class MessageDispatcher {
     // One attempt without progress is normal, because the messages may have changed since they were prepared.
     if (outcome.hasProgressed || route.attempts++ === 0) this.#enqueue(route);
     else this.#backOff(route);
+  }
+
+  #reportError({ sender, receiver }: Route, error: unknown): void {
+    this.#errors?.report("deliver a message", error, { sender, receiver });
   }
 
   #backOff(route: Route): void {
@@ -334,7 +340,7 @@ export class MessageDispatcher {
     route.pausedUntilMs = nowMs + retryMsMin;
     const cause = { reason: "OVERLOADED", message: "deadlock: the receiver's outbox is full and waits for the sender" };
     recordFailure(node, route.sender, { kind: "message", message }, cause, nowMs + node.requestTimeoutMs)
-      .catch((error: unknown) => logUnexpected(node, route, error))
+      .catch((error: unknown) => this.#reportError(route, error))
       .finally(() => route.stage === "active" && this.#retryAfter(route, retryMsMin));
   }
 
@@ -357,10 +363,4 @@ function logOutdated({ failureLog }: MachineContext, { sender, receiver }: Route
     { sender, receiver },
     "this node cannot deliver a message that needs other state machine code or a higher format level; see `quorate machines status`",
   );
-}
-
-/** Logs an error unless it is a routine one, such as a timeout or a lost quorum, which is reported elsewhere. */
-function logUnexpected({ log }: MachineContext, { sender, receiver }: Route, error: unknown): void {
-  if (error instanceof OperationError || error instanceof ServiceError) return;
-  log.error({ err: error, sender, receiver }, "could not deliver a message; it will be retried");
 }

@@ -1,5 +1,6 @@
 import { BoundedMap, Timer, getOrInsert } from "@quorate/primitives";
 import type { Clock, IndexEntry, IndexQuery, LocalIndex } from "@quorate/replica";
+import type { TaskErrors } from "../../base/task-errors.ts";
 import { type PendingMessage, parseActiveWork } from "../transitions/tag.ts";
 import { type Route, type Routes, registerBytes, routeName, routeQueueOf, routeQueuePrefix } from "./routes.ts";
 
@@ -40,6 +41,7 @@ export class RouteLoader {
   readonly #clock: Clock;
   readonly #routes: Routes;
   readonly #index: LocalIndex;
+  readonly #errors: TaskErrors;
   readonly #timer: Timer;
   readonly #unsubscribe: () => void;
   /** The backlogs by queue, in the order of their next turn. */
@@ -52,10 +54,11 @@ export class RouteLoader {
   #hasListedQueues = false;
   #isReading = false;
 
-  constructor(clock: Clock, routes: Routes, index: LocalIndex) {
+  constructor(clock: Clock, routes: Routes, index: LocalIndex, errors: TaskErrors) {
     this.#clock = clock;
     this.#routes = routes;
     this.#index = index;
+    this.#errors = errors;
     this.#timer = new Timer(clock, () => void this.#run());
     this.#unsubscribe = index.subscribe(routeQueuePrefix, ({ kind, entry: { queue, key, group } }) => {
       if (kind !== "removed" && this.#backlogs.has(queue)) this.#advanced.set(routeName(key, group), true);
@@ -154,8 +157,10 @@ export class RouteLoader {
     this.#backlogs.delete(backlog.queue);
     this.#backlogs.set(backlog.queue, backlog);
     for (const cursor of cursors) {
-      // The replica reports a failure of the store.
-      await this.#advance(backlog, cursor).catch(() => (cursor.restartsAtMs = this.#clock.now() + pauseMs));
+      await this.#advance(backlog, cursor).catch((error: unknown) => {
+        this.#errors.report("load the backlog of messages", error);
+        cursor.restartsAtMs = this.#clock.now() + pauseMs;
+      });
       if (this.#backlogs.get(backlog.queue) !== backlog) break;
     }
     this.#isReading = false;

@@ -1,9 +1,10 @@
 import { ServiceError } from "../../base/error.ts";
 import type { HeapBudget } from "../../base/heap-budget.ts";
+import type { TaskErrors } from "../../base/task-errors.ts";
 import { type ClusterContext, currentMembership } from "../header.ts";
 import { type ConditionContext, conditionOf } from "./condition.ts";
 import { findMemoryProblems } from "./memory-problems.ts";
-import { type Health, assessHealth } from "./model.ts";
+import { type Health, type HealthProblem, assessHealth } from "./model.ts";
 import { type ReadinessContext, checkReady, readyMsMax } from "./readiness.ts";
 import type { Surveyor } from "./surveyor.ts";
 
@@ -11,6 +12,7 @@ import type { Surveyor } from "./surveyor.ts";
 export interface HealthContext extends ClusterContext, ConditionContext {
   readonly surveyor: Surveyor;
   readonly heap: HeapBudget;
+  readonly taskErrors: TaskErrors;
 }
 
 type CheckContext = HealthContext & ReadinessContext & { readonly health: { readonly stopped: boolean } };
@@ -26,7 +28,16 @@ export function currentHealth(node: HealthContext): Health {
     disconnected: node.host.unreached(),
     reports: node.surveyor.reports,
   });
-  return { ...health, problems: [...health.problems, ...findMemoryProblems(status, node.heap.usages)] };
+  const local = [...findMemoryProblems(status, node.heap.usages), ...findTaskProblems(node)];
+  return { ...health, problems: [...health.problems, ...local] };
+}
+
+/** The error itself can quote the application's data, so only the log has it. */
+function findTaskProblems({ name, taskErrors: { failing } }: HealthContext): readonly HealthProblem[] {
+  if (failing.length === 0) return [];
+  const message = `${name} could not ${failing.join(" or ")} because of an unexpected error, and keeps trying`;
+  const advice = `find the error in the log of ${name}, and report it as a bug`;
+  return [{ kind: "task-failing", member: name, message, advice, unhealthy: false }];
 }
 
 /**

@@ -24,6 +24,7 @@ export const problemKinds = [
   "code-differs",
   "code-not-loaded",
   "indexing",
+  "task-failing",
 ] as const;
 
 export interface HealthProblem {

@@ -6,7 +6,16 @@ const intervalMs = 3_000;
 const degradedIntervalMs = 500;
 
 /** The components that detect these problems log them. */
-const loggedElsewhere: readonly HealthProblem["kind"][] = ["disk-full", "suspended", "catching-up", "unreachable"];
+const loggedElsewhere: readonly HealthProblem["kind"][] = [
+  "disk-full",
+  "suspended",
+  "catching-up",
+  "unreachable",
+  "task-failing",
+];
+
+/** A node sees the end of these problems without a survey. */
+const localKinds: readonly HealthProblem["kind"][] = ["memory-low", "task-failing"];
 
 /**
  * Keeps the health of a node current, and logs its problems. Its durable writes are what reveals a hung disk in an idle
@@ -24,8 +33,7 @@ export function monitorHealth(node: HealthContext, stop: AbortSignal): void {
     if (stop.aborted) return;
     const { problems } = currentHealth(node);
     logChanges(problems.filter(({ kind }) => !loggedElsewhere.includes(kind)));
-    // A node knows its own memory without a survey.
-    delayMs = problems.some(({ kind }) => kind !== "memory-low") ? degradedIntervalMs : intervalMs;
+    delayMs = problems.some(({ kind }) => !localKinds.includes(kind)) ? degradedIntervalMs : intervalMs;
     cancel = clock.after(delayMs, () => void run());
   };
   let cancel = clock.after(intervalMs, () => void run());
