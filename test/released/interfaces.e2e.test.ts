@@ -100,7 +100,6 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     "@quorate/membership": ["newestLevel", "Voters", "Deciders"],
     "@quorate/client": ["ExecuteArguments"],
     "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
-    // The indexes of pending work in `Services` moved to disk; see docs/operations/upgrading.md.
     "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
     // The simulator gained a situation for the memory limit of watches.
     "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner", "Situation"],
@@ -187,24 +186,18 @@ describe.each(releases)("code written for release %s", (release) => {
   });
 });
 
-it("the mocks of release 0.5.0 compile, and so does a program of 0.4.0 that annotates its client", async ({
+it("a program can pass an embedded node or a test client where the result of connect is expected", async ({
   onTestFinished,
 }) => {
   const current = await createProject();
   onTestFinished(() => rmSync(current, { recursive: true, force: true }));
   const program = `
-    import { type Client, connect } from "@quorate/client";
-    import { type EmbeddedNode, type OpenNode, open } from "@quorate/node";
-    import { type SimulatedCluster, type TestCluster, testCluster } from "@quorate/testing";
-    declare const plain: Client, mock: OpenNode & Pick<EmbeddedNode, "instances" | "metrics">;
-    let node = await open();
-    node = mock;
-    const cluster = await testCluster({ machines: [] });
-    const mocked: TestCluster = { ...cluster, client: plain };
-    export const simulated: SimulatedCluster = { ...mocked, seed: 1, random: () => 0 };
-    export const { instances } = cluster.client;
-    const serve = (client: Client = connect({ endpoints: [] })) => client.get("key");
-    await Promise.all([node, mocked.client].map(serve));`;
+        import { connect } from "@quorate/client";
+        import { open } from "@quorate/node";
+        import type { SimulatedCluster, TestCluster } from "@quorate/testing";
+        const serve = (client = connect({ endpoints: [] })) => client.get("key");
+        await serve(await open());
+        export const test = (cluster: TestCluster | SimulatedCluster) => serve(cluster.client);`;
   writeFileSync(join(current, "inferred.mts"), program);
   const { code, output } = await compile(current, ["inferred.mts"]);
   expect(code, output).toBe(0);

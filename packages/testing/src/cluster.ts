@@ -24,7 +24,7 @@ export interface TestClusterOptions extends ClusterOptions {
 export type Participant = string | Worker;
 
 /** An in-memory cluster in virtual time. Close it with `close()` or `await using`. */
-export interface TestCluster<ClientType extends Client = Client> extends AsyncDisposable {
+export interface TestCluster<ClientType extends Client = ConnectedClient> extends AsyncDisposable {
   /** The real client. Each `client.work` starts a simulated process, which can crash on its own. */
   readonly client: ClientType;
   /** The names of the nodes. */
@@ -72,7 +72,7 @@ const dueWorkMsMax = 5_000;
  * Starts an in-memory cluster of the real services and replicas. Its time is virtual: it passes at full speed while the
  * test waits for a call, `advance` or `settle`, and otherwise no faster than real time. No global is replaced.
  */
-export async function testCluster(options: TestClusterOptions): Promise<TestCluster<ConnectedClient>> {
+export async function testCluster(options: TestClusterOptions): Promise<TestCluster> {
   const shared = resolveClusterOptions(options, ["seed"]);
   const { seed = 1 } = options;
   checkOption(isSeed(seed), "seed must be a non-negative integer", seed);
@@ -80,7 +80,7 @@ export async function testCluster(options: TestClusterOptions): Promise<TestClus
 }
 
 /** Bootstraps the cluster that `world` simulates, and returns its test interface. */
-export async function startCluster(world: World): Promise<TestCluster<ConnectedClient>> {
+export async function startCluster(world: World): Promise<TestCluster> {
   await world.boot().catch(async (error: unknown) => {
     await world.close();
     throw error;

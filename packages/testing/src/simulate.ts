@@ -8,7 +8,7 @@ import { type ClusterOptions, checkOption, resolveClusterOptions, isSeed } from 
 import { World } from "./world.ts";
 
 /** The cluster of one seed. */
-export interface SimulatedCluster<ClientType extends Client = Client> extends TestCluster<ClientType> {
+export interface SimulatedCluster<ClientType extends Client = ConnectedClient> extends TestCluster<ClientType> {
   readonly seed: number;
   /** Returns a number in [0, 1) that the seed determines. Use it instead of `Math.random`. */
   random(this: void): number;
@@ -21,9 +21,9 @@ export interface SimulateOptions<Result> extends ClusterOptions {
   /** The faults to inject. Default: all but `lost-response`. */
   readonly faults?: readonly Fault[] | undefined;
   /** Starts workers and makes calls on a new cluster, while faults are injected. It must create its own mutable state. */
-  readonly scenario: (cluster: SimulatedCluster<ConnectedClient>) => Result | Promise<Result>;
+  readonly scenario: (cluster: SimulatedCluster) => Result | Promise<Result>;
   /** Runs when the faults have ended and the cluster has settled, with the scenario's result. It throws or returns false to fail. */
-  readonly invariant: (cluster: SimulatedCluster<ConnectedClient>, result: Result) => unknown;
+  readonly invariant: (cluster: SimulatedCluster, result: Result) => unknown;
 }
 
 /** What a successful {@link simulate} has exercised. */

@@ -55,6 +55,7 @@ export interface OpenNode extends Omit<Client, "status" | "health" | "close">, A
 
 /** The result of {@link open}. */
 export interface EmbeddedNode extends OpenNode, Pick<ConnectedClient, "instances"> {
+  readonly machines: ConnectedClient["machines"];
   /** Returns the node's metrics in Prometheus's text format, as its HTTP server does at `/metrics`. */
   metrics(): Promise<string>;
 }
