@@ -1,4 +1,4 @@
-import { Timer } from "@quorate/primitives";
+import { Timer, timerMsMax } from "@quorate/primitives";
 import { BTreeEx } from "sorted-btree/extended/index.js";
 import type { IndexChange, IndexEntry, IndexWindow, IndexWindowOptions } from "../api/local-index.ts";
 import type { Clock } from "../api/ports.ts";
@@ -29,9 +29,6 @@ class Pass {
 
 /** Bounds how long one page blocks the event loop. */
 const pageEntriesMax = 1_000;
-
-/** The maximum delay of a Node.js timer. */
-const timerMsMax = 2 ** 31 - 1;
 
 /**
  * Implements {@link IndexWindow} with two passes, so that neither kind of entry starves the other. The main pass reads
