@@ -95,7 +95,10 @@ export interface Instances {
    * of a running attempt is ignored. Rejects with `NAME_NOT_FOUND` if the effect is not pending.
    */
   cancelEffect(machine: AnyMachine | string, id: string, effect: string, options?: CallOptions): Promise<RepairResult>;
-  /** Holds the alarms, outgoing messages and waiting effects. Calls, incoming messages and running attempts continue. */
+  /**
+   * Holds the alarms, outgoing messages and waiting effects. Once an alarm is due, calls reject with `LOCKED`, and incoming
+   * messages and effect results wait.
+   */
   pause(machine: AnyMachine | string, id: string, options?: CallOptions): Promise<RepairResult>;
   /** Ends a pause, also that of a deleted instance whose messages are still held. */
   resume(machine: AnyMachine | string, id: string, options?: CallOptions): Promise<RepairResult>;

@@ -19,6 +19,7 @@ function defineActor(history: HistoryOptions, { isFixed = false, price = 100 } =
       note: { input: effectError, apply: (_, error) => ({ state: error.message.length }) },
       poll: { apply: (state) => ({ state, alarms: { poll: { afterMs: 1_000, transition: "poll" } } }) },
       refuse: { apply: () => reject("NO") },
+      quote: { apply: (state) => reject("NO", state, JSON.stringify(state)) },
       crash: {
         input: z.any(),
         apply: (state, input, { now, random }) => {
@@ -248,4 +249,60 @@ it("a replay asks for an input only if it could then run the step", async () => 
   for (const state of [1, 2, 3]) await run({ state });
   const exported = await history();
   expect(() => replay(machine, exported)).toThrow("its earlier states were not kept");
+});
+
+it.each([card, 4_242_424_242, 'p"ä\\ss-w0rd', "7x9"])("hides copies of the redacted value %j", async (secret) => {
+  const { machine, cluster, client, run, failures, history } = await start({ redact: ["card"], entries: 50 });
+  await cluster.reload([machine, { ...defineActor({}), name: "other" }]);
+  const received: unknown[] = [];
+  const fail = (input: unknown): never => {
+    received.push(input);
+    throw new Error(`cannot charge ${JSON.stringify(input)}`);
+  };
+  client.work("actor", { fail, echo: (input) => ({ output: input }) }, { onError: () => {} });
+  const [input, text] = [{ source: secret }, `for ${secret}`];
+  const [once, retry] = [{ attempts: 1 }, { delayMs: 60_000, maxDelayMs: 60_000 }];
+  await run({ state: { [text]: 1 }, output: { card: secret } });
+  // From here on, no field has the redacted name.
+  await run({
+    alarms: { crash: { afterMs: 1, transition: "crash", input: 1 }, no: { afterMs: 1, transition: "quote" } },
+  });
+  await run({
+    state: 0,
+    effects: {
+      retrying: { type: "fail", input, retry, queue: text, limit: { key: text } },
+      failed: { type: "fail", input, retry: once },
+      handled: { type: "fail", input, retry: once, onError: "crash" },
+      done: { type: "echo", input, meta: text, onDone: "run" },
+    },
+    alarms: { tick: { everyMs: 100, transition: "run", input: { output: text } } },
+    send: [
+      message("other", "a", "run", { state: input }),
+      message("other", "a", "price"),
+      message("other", "a", "crash", text),
+    ],
+  });
+  await cluster.advance("1s");
+  for (const { failureId, kind } of await failures()) if (kind !== "alarm") await client.failures.retry(failureId);
+  await cluster.advance("1s");
+  expect(received).toEqual([input, input, input, input]);
+  expect(await failures()).toHaveLength(5);
+  const shown = [
+    await history(),
+    await failures(),
+    await client.pending("actor", "a"),
+    await client.instances.history("other", "a"),
+  ];
+  expect(JSON.stringify(shown)).not.toMatch(/4242424242|w0rd|\b7x9\b/);
+  expect((await history()).entries.find(({ source }) => source === "done")).toMatchObject({
+    input: { output: { source: "[redacted]" } },
+    digests: { output: null },
+  });
+});
+
+it("keeps the states that only resemble a redacted value, or whose copy is still stored", async () => {
+  const { run, history } = await start({ redact: ["pin"] });
+  const states = [{ id: "a123f", cents: 41_230 }, { code: "123" }, { n: 1, code: "123" }];
+  for (const state of states) await run({ state, output: { pin: "123" } });
+  expect((await history()).entries.map(({ state }) => state)).toEqual(states);
 });

@@ -51,6 +51,20 @@ export const repairs: readonly Mutant[] = [
     killer: byTest(replayTests, "no list shows the value"),
   },
   {
+    name: "erased-copy-stays-in-history",
+    rule: "R40",
+    breaks: "an earlier state shows a redacted value under another name",
+    rewrites: [{ file: `${actors}/transitions/record-history.ts`, from: "erasesCopy || ", to: "" }],
+    killer: byTest(historyTests, "does not keep a copy"),
+  },
+  {
+    name: "work-is-not-marked",
+    rule: "R40",
+    breaks: "pending work shows a redacted value under another name",
+    rewrites: [{ file: `${actors}/transitions/commit.ts`, from: "valuesToMark(current, writer, result)", to: "[]" }],
+    killer: byTest(replayTests, "hides copies"),
+  },
+  {
     name: "idle-alarm-displaces-history",
     rule: "R40",
     breaks: "an alarm that changes nothing displaces the other entries",

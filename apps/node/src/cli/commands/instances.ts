@@ -55,7 +55,7 @@ const effectRepairs: readonly Repair[] = [
 const pauseRepairs: readonly Repair[] = [
   {
     name: "pause",
-    description: "hold the alarms, outgoing messages and waiting effects of an instance; calls still run",
+    description: "hold the alarms, outgoing messages and waiting effects of an instance; calls run until an alarm is due",
     unchanged: "the instance is already paused",
     run: (instances, machine, id) => instances.pause(machine, id),
   },

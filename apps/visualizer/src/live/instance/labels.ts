@@ -4,7 +4,7 @@ export const text = {
   statuses: {
     live: "",
     retrying: "An effect has failed and will be retried.",
-    paused: "Alarms, outgoing messages and waiting effects are held. Calls still run.",
+    paused: "Alarms, outgoing messages and waiting effects are held. Calls run until an alarm is due.",
     finished: "The instance was deleted. Its final result is still kept.",
     absent: "Nothing is stored under this ID. The machine's initial state is shown.",
   } as Readonly<Record<string, string>>,

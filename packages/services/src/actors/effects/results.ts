@@ -7,7 +7,8 @@ import { ServiceError } from "../../base/error.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
-import { redactText, redactionOf } from "../history/redact.ts";
+import { markWork } from "../history/copies.ts";
+import { redactText, redactionOf, redactionOfWork } from "../history/redact.ts";
 import { toTransitionError } from "../transitions/transition-error.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import { consumeWork, effectRemoval, noopChange } from "../transitions/consume-work.ts";
@@ -261,7 +262,7 @@ async function endAttempt(
         ? clusterTime(node) + backoffMs
         : latestClusterTime(node) + retryAfterMs + clockMarginMs;
     // A redacted value could not be recognized after the texts are truncated.
-    const options = redactionOf(node.machines.get(instanceOf(register).machine)?.history);
+    const options = redactionOfEffect(node, register, effect);
     const redact = (text: string): string => (isExpiry ? text : redactText(text, [effect.input, effect.meta], options));
     const shown = { message: redact(message), stack: stack && redact(stack) };
     const update = (effects: readonly PendingEffect[]): PendingEffect[] =>
@@ -321,7 +322,7 @@ async function applyOrStoreResult(
   try {
     return await applyResult(node, register, result, deadline);
   } catch (error) {
-    const call = resultCallOf(register, result);
+    const call = resultCallOf(node, register, result);
     if (!(error instanceof Postponed) || call === undefined) throw error;
     const [stored, now] = [{ transition: call.transition, input: call.input }, clusterTime(node)];
     const isPending = (each: PendingEffect): boolean => each.id === result.effect.id && result.isCurrent(each);
@@ -351,9 +352,8 @@ async function applyResult(
   mayDeferCheck = result.mayHaveWaited !== true,
 ): Promise<boolean> {
   const { effect } = result;
-  const call = resultCallOf(register, result);
-  const effectInput = result.transition === effect.onError ? effect.input : undefined;
-  const prepared = call && (await prepareCall(node, { ...call, effectInput }, deadline, mayDeferCheck));
+  const call = resultCallOf(node, register, result);
+  const prepared = call && (await prepareCall(node, call, deadline, mayDeferCheck));
   if (prepared?.kind === "later") throw new Postponed(prepared.retryMs, `this node cannot run ${call?.transition}`);
   const rejection = prepared?.kind === "failed" ? { reason: prepared.reason, message: prepared.message } : result.cause;
   const change = prepared?.kind === "ready" ? prepared.change : rejection === undefined ? succeedChange : rejectChange;
@@ -394,7 +394,11 @@ const succeedChange: Change<TransitionResult> = noopChange({ kind: "applied", ou
 const rejectChange: Change<TransitionResult> = noopChange({ kind: "rejected", message: "" });
 
 /** Returns the call of the result transition, in the form in which a failure record stores it for a retry. */
-function resultCallOf(register: string, { effect, transition, input }: Result): PendingMessage | undefined {
+function resultCallOf(
+  node: EffectContext,
+  register: string,
+  { effect, transition, input }: Result,
+): PendingMessage | undefined {
   if (transition === undefined) return undefined;
   const { name, id, meta, at, code, by, trace } = effect;
   const source = { name, id, ...(meta !== undefined && { meta }) };
@@ -404,7 +408,21 @@ function resultCallOf(register: string, { effect, transition, input }: Result): 
     ...(trace !== undefined && { trace }),
   };
   const instance = instanceOf(register);
-  return { machine: instance.machine, id: instance.id, transition, key: id, at, code, effect: source, ...optional };
+  const call = {
+    machine: instance.machine,
+    id: instance.id,
+    transition,
+    key: id,
+    at,
+    code,
+    effect: source,
+    ...optional,
+  };
+  return markWork(call, redactionOfEffect(node, register, effect).values);
+}
+
+function redactionOfEffect({ machines }: EffectContext, register: string, effect: PendingEffect) {
+  return redactionOfWork(effect, redactionOf(machines.get(instanceOf(register).machine)?.history));
 }
 
 /** The cause to record for a rejected result. Throws {@link Postponed} if the transition may succeed later. */

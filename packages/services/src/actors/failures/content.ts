@@ -1,4 +1,5 @@
 import { type HistoryOptions, type Rejection, checkEffectTiming } from "@quorate/machine";
+import { markWork, markedValuesOf } from "../history/copies.ts";
 import { invalidWorkOf } from "../transitions/invalid-work.ts";
 import type { NamedAlarm, PendingEffect, PendingMessage } from "../transitions/tag.ts";
 import type { Overdue } from "../transitions/transition-result.ts";
@@ -71,7 +72,11 @@ export function failedWorkOf(message: PendingMessage): FailedWork {
   const [{ name, type, input }, { key, at, code, by }] = [invalid, message];
   const optional = { ...(input !== undefined && { input }), ...(by !== undefined && { by }) };
   const effect = { ...checkEffectTiming({}, name), name, id: `e${key}`, type: type ?? "unknown", attempt: 0, at, code };
-  return { kind: "effect", effect: { ...effect, ...optional }, result: type === undefined ? message : undefined };
+  return {
+    kind: "effect",
+    effect: markWork({ ...effect, ...optional }, markedValuesOf(message)),
+    result: type === undefined ? message : undefined,
+  };
 }
 
 /** How long a failure is kept if {@link isExpiring} is true for it. */

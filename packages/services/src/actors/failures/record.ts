@@ -122,13 +122,17 @@ function createFailure(node: MachineContext, register: string, work: FailedWork,
     ...(stack !== undefined && { stack: cutText(stack, stackLengthMax).toWellFormed() }),
   };
   return {
-    work: withoutOversizedResult(node, work),
+    work: withoutOversizedResult(node, recordsDetails(node) ? work : withUnmarkedResult(work)),
     cause,
     at: clusterTime(node),
     nonce: randomText(node),
     count: 1,
     ...(redact && recordsDetails(node) && { redact }),
   };
+}
+
+function withUnmarkedResult(work: FailedWork): FailedWork {
+  return work.kind === "effect" && work.result ? { ...work, result: { ...work.result, redacted: undefined } } : work;
 }
 
 /** Drops a result that no outbox could hold. A retry then runs the effect again, which its handler must tolerate anyway. */

@@ -1,5 +1,6 @@
 import type { HistoryOptions } from "@quorate/machine";
-import { redactJson, redactQuotes, redactText, redactionOf } from "../history/redact.ts";
+import type { MarkedWork } from "../history/copies.ts";
+import { redactJson, redactText, redactionOf, redactionOfWork } from "../history/redact.ts";
 import { labelOf } from "../history/xstate.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
 import type { FailedWork, FailureCause, StoredFailure } from "./content.ts";
@@ -17,16 +18,20 @@ export function redactionOfFailure(
 }
 
 export function redactCause(cause: FailureCause, work: FailedWork, options: HistoryOptions): FailureCause {
-  const sources =
-    work.kind === "effect"
-      ? [work.effect.input, work.effect.meta, work.result?.input]
-      : [work.kind === "alarm" ? work.alarm.input : work.message.input];
+  const item = itemOf(work);
+  const sources = [item.input, item.meta, work.kind === "effect" ? work.result?.input : undefined];
+  const redaction = redactionOfWork(item, options);
   const { message, stack } = cause;
   return {
     ...cause,
-    message: redactText(message, sources, options),
-    ...(stack && { stack: redactText(stack, sources, options) }),
+    message: redactText(message, sources, redaction),
+    ...(stack && { stack: redactText(stack, sources, redaction) }),
   };
+}
+
+function itemOf(work: FailedWork): MarkedWork {
+  if (work.kind === "effect") return work.effect;
+  return work.kind === "alarm" ? work.alarm : work.message;
 }
 
 /** A failure of `machine` as readers see it. */
@@ -43,7 +48,7 @@ function redactWork(work: FailedWork, options: HistoryOptions): FailedWork {
   if (work.kind === "alarm") return { ...work, alarm: redactInput(work.alarm, options) };
   if (work.kind === "message") return { ...work, message: redactInput(work.message, options) };
   const { effect, result } = work;
-  const input = redactQuotes(redactJson(result?.input, options), effect.input, options);
+  const input = redactJson(result?.input, redactionOfWork(effect, options));
   return {
     ...work,
     // The label may come from the input.
@@ -52,7 +57,7 @@ function redactWork(work: FailedWork, options: HistoryOptions): FailedWork {
   };
 }
 
-export function redactInput<Item extends { readonly input?: string }>(item: Item, options: HistoryOptions): Item {
-  const input = redactJson(item.input, options);
+export function redactInput<Item extends MarkedWork>(item: Item, options: HistoryOptions): Item {
+  const input = redactJson(item.input, redactionOfWork(item, options));
   return input === item.input ? item : { ...item, input };
 }

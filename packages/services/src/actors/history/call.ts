@@ -1,5 +1,5 @@
 import type { HistoryEntry, HistoryOptions, Moment } from "@quorate/machine";
-import { redactJson, redactQuotes } from "./redact.ts";
+import { type Redaction, redactJson } from "./redact.ts";
 
 // What history entries and crash records store about the call of a transition.
 
@@ -17,9 +17,9 @@ export interface ReadOptions extends HistoryOptions {
   readonly nameOfUser: (id: string) => string;
 }
 
-/** Returns the same object if it has nothing to redact. The input of the call may quote `effectInput`. */
-export function redactCall<Call extends StoredCall>(call: Call, options: HistoryOptions, effectInput?: string): Call {
-  const input = redactQuotes(redactJson(call.input, options), effectInput, options);
+/** Returns the same object if it has nothing to redact. */
+export function redactCall<Call extends StoredCall>(call: Call, options: Redaction): Call {
+  const input = redactJson(call.input, options);
   const meta = redactJson(call.effect?.meta, options);
   if (input === call.input && meta === call.effect?.meta) return call;
   return { ...call, input, effect: call.effect && { ...call.effect, meta }, omitted: "redacted" };

@@ -1,6 +1,7 @@
-import type { HistoryCrash, HistoryOptions } from "@quorate/machine";
+import type { HistoryCrash } from "@quorate/machine";
 import { type ReadOptions, type StoredCall, decodeCall, parseField, redactCall } from "./call.ts";
-import { erasesSecret, redactText } from "./redact.ts";
+import { copiesIn } from "./copies.ts";
+import { type Redaction, erasesSecret, redactText } from "./redact.ts";
 
 // The stored form of the transitions of an instance that threw an error (R40): a JSON array, oldest first.
 
@@ -19,12 +20,13 @@ export function crashRegister(machine: string, id: string): string {
 }
 
 /** A state with a redacted value is omitted, because the transition that erases the value cannot reach this copy. */
-export function redactCrash(crash: StoredCrash, options: HistoryOptions, effectInput?: string): StoredCrash {
+export function redactCrash(crash: StoredCrash, options: Redaction): StoredCrash {
   const { input, effect, before, message, stack } = crash;
-  const sources = [input, effect?.meta, before, effectInput];
+  const sources = [input, effect?.meta, before];
+  const hasCopy = copiesIn(before, options.values ?? []).length > 0;
   return {
-    ...redactCall(crash, options, effectInput),
-    before: before === undefined || erasesSecret(before, undefined, options) ? undefined : before,
+    ...redactCall(crash, options),
+    before: before === undefined || hasCopy || erasesSecret(before, undefined, options) ? undefined : before,
     message: redactText(message, sources, options),
     stack: stack && redactText(stack, sources, options),
   };

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { HistoryEntry, HistoryOptions, StartedEffect, TransitionRun } from "@quorate/machine";
-import { type Secrets, type Sources, redactJson, redactText, secretsIn } from "./redact.ts";
+import { type Redaction, type Secrets, type Sources, redactJson, redactText, secretsIn } from "./redact.ts";
 import { withoutInlineSource } from "./xstate.ts";
 
 // Hashes with which a replay compares the output and the work of a transition (R40). The values themselves would enlarge
@@ -20,10 +20,10 @@ const digestLength = 8;
 export function digestResult(
   result: Applied,
   sources: Sources,
-  options: HistoryOptions,
+  options: Redaction,
   receivers: HistoryOptions,
 ): Digests {
-  const { redact = false } = options;
+  const { redact = false, values: known = [] } = options;
   try {
     const names = typeof redact === "boolean" ? [] : redact;
     const received = secretsIn(sources, names);
@@ -35,7 +35,7 @@ export function digestResult(
       const isSecret =
         redact === true ||
         // It may encode the value in any way, and unlike work it is never listed.
-        (part === "output" && received.size > 0) ||
+        (part === "output" && (received.size > 0 || known.length > 0)) ||
         (part === "send" && redactJson(text, receivers) !== text) ||
         secretsIn([text], names).size > 0 ||
         redactText(text, [...sources, result.state], options) !== text;

@@ -1,5 +1,6 @@
 import type { HistoryEntry, HistoryOptions, HistoryWork, InstanceHistory } from "@quorate/machine";
 import { type ReadOptions, type StoredCall, decodeCall, parseField, redactCall } from "./call.ts";
+import type { Marks } from "./copies.ts";
 import { type Delta, applyDelta } from "./delta.ts";
 import { erasesSecret } from "./redact.ts";
 
@@ -28,11 +29,13 @@ export interface NewEntry extends Pick<HistoryEntry, "atMs" | "seed" | "transiti
   readonly details: Details;
   /** Set by the entry that creates the instance. It tells the instance from earlier ones with the same ID. */
   readonly incarnation?: number | undefined;
+  /** The redacted values that the state after this entry has under other names. */
+  readonly marks?: Marks | undefined;
 }
 
 /**
  * The last line. Every write carries the whole history, so an earlier line is relative to its successor: it has the time
- * until that, no sequence or incarnation, and none of the trailing fields that are equal.
+ * until that, no sequence, incarnation or marks, and none of the trailing fields that are equal.
  */
 type Line = readonly [
   atMs: number,
@@ -44,10 +47,11 @@ type Line = readonly [
   fingerprint: string,
   version: number,
   sequence: number,
-  incarnation?: number,
+  incarnation?: number | null,
+  marks?: Marks,
 ];
 
-const [undoIndex, detailsIndex, sequenceIndex, incarnationIndex] = [2, 5, 8, 9] as const;
+const [undoIndex, detailsIndex, sequenceIndex, incarnationIndex, marksIndex] = [2, 5, 8, 9, 10] as const;
 export const defaultBytes: number = 32 * 1024;
 const separator = ",\n";
 export const fingerprintLength = 8;
@@ -78,7 +82,7 @@ export function appendEntry(
 function appendLine(history: string, entry: NewEntry, bytesMax: number): readonly string[] {
   const lines = history.split(separator);
   const previous = JSON.parse(lines.pop() ?? "") as Line;
-  const incarnation = entry.incarnation ?? previous[incarnationIndex];
+  const incarnation = entry.incarnation ?? previous[incarnationIndex] ?? undefined;
   const { line, text } = encodeWithin(previous[sequenceIndex] + 1, { ...entry, incarnation }, bytesMax);
   lines.push(JSON.stringify(toRelative(previous, line)), text);
   return lines;
@@ -130,15 +134,23 @@ export function lastEntryOf(history: string | undefined): string | undefined {
   return history?.slice(history.lastIndexOf("\n") + 1);
 }
 
+function lastLineOf(history: string | undefined): Line | undefined {
+  const last = lastEntryOf(history);
+  return last === undefined ? undefined : (JSON.parse(last) as Line);
+}
+
 /** The sequence of the last entry, or 0. */
 export function lastSequenceOf(history: string | undefined): number {
-  const last = lastEntryOf(history);
-  return last === undefined ? 0 : (JSON.parse(last) as Line)[sequenceIndex];
+  return lastLineOf(history)?.[sequenceIndex] ?? 0;
 }
 
 export function incarnationOf(history: string | undefined): number | undefined {
-  const last = lastEntryOf(history);
-  return last === undefined ? undefined : (JSON.parse(last) as Line)[incarnationIndex];
+  return lastLineOf(history)?.[incarnationIndex] ?? undefined;
+}
+
+/** The marks of the stored state. Only a line that has some ends with an array, so no other is parsed. */
+export function stateMarksOf(history: string | undefined): Marks | undefined {
+  return history?.endsWith("]]") ? lastLineOf(history)?.[marksIndex] : undefined;
 }
 
 /** Removes the deltas of all entries, so that nothing remains of the earlier states. */
@@ -155,7 +167,8 @@ function encodeWithin(
   entry: NewEntry,
   bytesMax: number,
 ): { readonly line: Line; readonly text: string } {
-  const { atMs, seed, transition, version, fingerprint, input, undo, details, incarnation } = entry;
+  const { atMs, seed, transition, version, fingerprint, input, undo, details, incarnation, marks } = entry;
+  const unmarked = incarnation === undefined ? ([] as const) : ([incarnation] as const);
   const line: Line = [
     atMs,
     seed,
@@ -166,7 +179,7 @@ function encodeWithin(
     fingerprint.slice(0, fingerprintLength),
     version,
     sequence,
-    ...(incarnation === undefined ? ([] as const) : ([incarnation] as const)),
+    ...(marks === undefined ? unmarked : ([incarnation ?? null, marks] as const)),
   ];
   const text = JSON.stringify(line);
   if (Buffer.byteLength(text) <= bytesMax) return { line, text };

@@ -1,12 +1,17 @@
 import type { HistoryOptions } from "@quorate/machine";
 import { getOrInsert } from "@quorate/primitives";
+import { type MarkedWork, escapeJson, hideCopies, markedValuesOf, placeholder, valuesMax } from "./copies.ts";
 
 // Pure functions that apply the option `redact` (R40).
 
 /** JSON texts that may have redacted fields. */
 export type Sources = readonly (string | undefined)[];
 
-const placeholder = "[redacted]";
+export interface Redaction extends HistoryOptions {
+  /** Values that came from redacted fields, and are hidden under any name. */
+  readonly values?: readonly string[];
+}
+
 /** A shorter value occurs in almost any text by chance. */
 const secretLengthMin = 3;
 
@@ -17,8 +22,39 @@ export function redactionOf(...all: readonly (boolean | HistoryOptions | undefin
   return { redact: lists.includes(true) || (names.length > 0 && names) };
 }
 
+/** Adds the values that are known to be redacted, and those of the redacted fields in `sources`. Never throws. */
+export function withValues(
+  options: HistoryOptions,
+  known: readonly string[],
+  sources: Sources,
+): Redaction & { readonly values: readonly string[] } {
+  const { redact = false } = options;
+  const named = sources.flatMap((source) => {
+    try {
+      return redactedScalars([source], redact);
+    } catch {
+      // The source is nested too deeply.
+      return [];
+    }
+  });
+  // A string may itself contain JSON.
+  const forms = [...known, ...named].flatMap((value) => [value, escapeJson(value)]);
+  return { ...options, values: [...new Set(forms)].slice(0, valuesMax) };
+}
+
+/** The redaction for an alarm, message or effect, and for the errors and results that may quote it. */
+export function redactionOfWork(work: MarkedWork, options: HistoryOptions): ReturnType<typeof withValues> {
+  return withValues(options, markedValuesOf(work), [work.input, work.meta]);
+}
+
 /** Returns the JSON without the values that must not be recorded, or undefined if none of it may be. */
-export function redactJson(json: string | undefined, { redact = false }: HistoryOptions): string | undefined {
+export function redactJson(json: string | undefined, options: Redaction): string | undefined {
+  const redacted = redactFields(json, options);
+  return redacted && hideCopies(redacted, options.values ?? []);
+}
+
+/** Like {@link redactJson}, but keeps the copies under other names. */
+export function redactFields(json: string | undefined, { redact = false }: HistoryOptions): string | undefined {
   if (json === undefined || redact === true) return undefined;
   if (redact === false) return json;
   let isChanged = false;
@@ -37,40 +73,25 @@ export function redactJson(json: string | undefined, { redact = false }: History
 }
 
 /** Removes the redacted values of `sources` from a text, such as an error message that quotes them. */
-export function redactText(text: string, sources: Sources, { redact = false }: HistoryOptions): string {
-  if (redact === false) return text;
+export function redactText(text: string, sources: Sources, { redact = false, values = [] }: Redaction): string {
   try {
-    return replaceSecrets(text, quotedSecrets(text, sources, redact));
+    return replaceSecrets(text, quotedSecrets(text, [...values, ...redactedScalars(sources, redact)]));
   } catch {
     return placeholder;
   }
 }
 
-/** Removes the redacted values of `source` from the strings and numbers of a JSON text. */
-export function redactQuotes(
-  json: string | undefined,
-  source: string | undefined,
-  { redact = false }: HistoryOptions,
-): string | undefined {
-  if (json === undefined || source === undefined || redact === false) return json;
-  try {
-    const secrets = quotedSecrets(json, [source], redact);
-    if (secrets.length === 0) return json;
-    return JSON.stringify(JSON.parse(json), (_, value: unknown) => {
-      if (typeof value === "string") return replaceSecrets(value, secrets);
-      return typeof value === "number" && secrets.includes(String(value)) ? placeholder : value;
-    });
-  } catch {
-    return undefined;
-  }
+function redactedScalars(sources: Sources, redact: boolean | readonly string[]): readonly string[] {
+  if (redact === false) return [];
+  return (redact === true ? sources : valuesOf(secretsIn(sources, redact)))
+    .flatMap((json) => (json === undefined ? [] : scalarsIn(JSON.parse(json))))
+    .filter((secret) => secret.length >= secretLengthMin);
 }
 
-/** The redacted values that occur in a text, also as JSON would quote them, longest first. */
-function quotedSecrets(text: string, sources: Sources, redact: true | readonly string[]): readonly string[] {
-  const values = redact === true ? sources : valuesOf(secretsIn(sources, redact));
-  return [...new Set(values.flatMap((json) => (json === undefined ? [] : scalarsIn(JSON.parse(json)))))]
-    .filter((secret) => secret.length >= secretLengthMin)
-    .map((secret) => [secret, JSON.stringify(secret).slice(1, -1)])
+/** The values that occur in a text, also as JSON would quote them, longest first. */
+function quotedSecrets(text: string, values: readonly string[]): readonly string[] {
+  return [...new Set(values)]
+    .map((secret) => [secret, escapeJson(secret)])
     .filter((forms) => forms.some((form) => text.includes(form)))
     .flat()
     .toSorted((one, other) => other.length - one.length);

@@ -1,5 +1,6 @@
 import { invalidArgument } from "../../base/error.ts";
 import { keyBytesMax } from "../../base/context.ts";
+import { valuesMax } from "../history/copies.ts";
 import { type Tag, isObject } from "../transitions/tag.ts";
 
 // Pure functions that validate the instance metadata (tag) of a backup entry that a client supplies. Readers of stored
@@ -30,6 +31,13 @@ const token: Check = [
   "1 to 64 letters, digits, '-', '_' or '.'",
   (value) => typeof value === "string" && /^[\w.-]{1,64}$/.test(value),
 ];
+const marks: Check = [
+  `at most ${valuesMax} pairs of a position and a length`,
+  (value) =>
+    Array.isArray(value) &&
+    value.length <= valuesMax &&
+    value.every((mark) => Array.isArray(mark) && mark.length === 2 && mark.every(integerAtLeast(0)[1])),
+];
 
 const run: Shape = { name: text, scheduledAt: time, missed: time, nextAt: time };
 const alarm: Shape = {
@@ -41,6 +49,7 @@ const alarm: Shape = {
   set: optional(text),
   code: optional(text),
   by: optional(text),
+  redacted: optional(marks),
 };
 const source: Shape = { name: text, id: name, meta: optional(json) };
 const message: Shape = {
@@ -54,6 +63,7 @@ const message: Shape = {
   at: time,
   code: text,
   by: optional(text),
+  redacted: optional(marks),
   effect: optional(["the name and id of an effect", (value) => findShapeProblem(value, source, "") === undefined]),
 };
 const result: Shape = { transition: optional(name), input: optional(json) };
@@ -83,6 +93,7 @@ const effect: Shape = {
   at: time,
   code: text,
   by: optional(text),
+  redacted: optional(marks),
   claim: optional(text),
   error: optional(text),
   result: optional(["a transition and its input", (value) => findShapeProblem(value, result, "") === undefined]),

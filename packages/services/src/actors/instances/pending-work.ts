@@ -1,7 +1,7 @@
 import { clusterTime } from "../../base/cluster-time.ts";
 import { readRegister } from "../../kv/kv.ts";
 import { redactInput } from "../failures/redact.ts";
-import { redactText, redactionOf } from "../history/redact.ts";
+import { redactText, redactionOf, redactionOfWork } from "../history/redact.ts";
 import { listedNamesOf } from "../history/xstate.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { sortAlarms } from "../transitions/due-alarm.ts";
@@ -60,9 +60,16 @@ export function listEffects({ machines }: MachineContext, machine: string, tag: 
   const { effects = [] } = tag;
   const [names, options] = [listedNamesOf(effects), redactionOf(machines.get(machine)?.history)];
   return effects.map((effect, index) => {
-    const [error, stack] = [effect.error, stackOf(tag, effect)].map(
-      (text) => text && redactText(text, [effect.input, effect.meta], options),
-    );
-    return { ...redactInput(effect, options), name: names[index] ?? effect.name, stack, ...(error && { error }) };
+    const [{ input, meta, error, queue, limit }, stack] = [effect, stackOf(tag, effect)];
+    const redaction = redactionOfWork(effect, options);
+    const redact = (text: string): string => redactText(text, [input, meta], redaction);
+    return {
+      ...redactInput(effect, options),
+      name: names[index] ?? effect.name,
+      stack: stack && redact(stack),
+      ...(error && { error: redact(error) }),
+      ...(queue && { queue: redact(queue) }),
+      ...(limit?.key && { limit: { ...limit, key: redact(limit.key) } }),
+    };
   });
 }

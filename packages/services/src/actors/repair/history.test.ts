@@ -1,5 +1,6 @@
 import { type AnyMachine, defineMachine } from "@quorate/machine";
 import { expect, it } from "vitest";
+import { parseBackupTag } from "../instances/backup-tag.ts";
 import { farDeadline } from "../../testing/memory-cluster.test-support.ts";
 import { actor, createActorNode, executeStep, messageTo } from "../instances/actor.test-support.ts";
 import { deleteState } from "../instances/delete-state.ts";
@@ -67,6 +68,22 @@ it("does not keep a redacted value that has left the state", async () => {
   await run({ state: { n: 1, card: "top secret" } });
   await run({ state: "charged" });
   expect(JSON.stringify([await storedTag(), await history()])).not.toContain("secret");
+});
+
+it("does not keep a copy of a redacted value that has left the state", async () => {
+  const { run, storedTag } = start({ redact: ["card"] });
+  await run({ state: { source: "top secret" }, output: { card: "top secret" } });
+  for (const state of [["moved", "top secret"], "charged"]) await run({ state });
+  expect(await storedTag()).not.toContain("secret");
+});
+
+it("a backup entry keeps the marks of its work, and must have valid ones", async () => {
+  const { run, tag, storedTag } = start({ redact: ["card"] });
+  const alarms = { a: { afterMs: 60_000, transition: "run", input: "top secret" } };
+  await run({ state: 1, alarms, output: { card: "top secret" } });
+  const stored = (await storedTag()) ?? "";
+  expect(parseBackupTag(stored).alarms).toEqual((await tag()).alarms);
+  expect(() => parseBackupTag(stored.replace("[[1,10]]", "[1]"))).toThrow("alarms[0].redacted must be");
 });
 
 it("deleting a paused instance does not release its messages", async () => {

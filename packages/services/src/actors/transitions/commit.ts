@@ -4,6 +4,7 @@ import type { Current, Decision } from "@quorate/replica";
 import { keyBytesMax } from "../../base/context.ts";
 import { clusterSupports } from "../../base/features.ts";
 import { randomId } from "../../base/random.ts";
+import { markWork } from "../history/copies.ts";
 import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
 import { withCrash } from "./crash-log.ts";
 import { finalResultOf, finishedRejection, rejectFinalResult } from "./final-result.ts";
@@ -32,7 +33,7 @@ import {
   describeSizeExcess,
   describeWorkExcess,
 } from "./work-limits.ts";
-import { historyOptionsOf, tagWithHistory } from "./record-history.ts";
+import { historyOptionsOf, tagWithHistory, valuesToMark } from "./record-history.ts";
 
 type Applied = TransitionRun & { readonly kind: "applied" };
 type Stored = Pick<Current, "payload" | "tag">;
@@ -105,8 +106,9 @@ function decide(
   const before = inheritedTag(current, writer.host);
   const scheduled = resolveSchedules(result, before, writer);
   if (scheduled.kind === "rejected") return { kind: "keep", output: scheduled };
-  const added = addsWork ? createPendingWork(result, current, writer) : {};
-  const tag = buildNextTag(before, scheduled, added, writer);
+  const secrets = isPlain ? [] : valuesToMark(current, writer, result);
+  const added = addsWork ? createPendingWork(result, current, writer, secrets) : {};
+  const tag = buildNextTag(before, scheduled, added, writer, secrets);
   const resultRejection = tag.result && rejectFinalResult(tag.result, hostOf(writer));
   if (resultRejection !== undefined) return { kind: "keep", output: resultRejection };
   const alarmExcess = result.alarms === undefined ? undefined : describeAlarmExcess(tag);
@@ -195,7 +197,12 @@ function validateReceiver({ machine, id }: SentMessage, { machines }: Transition
  * which a client may replay, or from the revision, which is tentative. The nonce separates operations. The rest of the
  * hash separates the attempts of one operation, because a store may hold an attempt that was not chosen.
  */
-function createPendingWork({ send = [], effects = {} }: Applied, current: Stored | undefined, writer: Writer): Tag {
+function createPendingWork(
+  { send = [], effects = {} }: Applied,
+  current: Stored | undefined,
+  writer: Writer,
+  secrets: readonly string[],
+): Tag {
   const nonce = (writer.nonce ??= randomId(hostOf(writer).random, 16));
   const base = createHash("sha256")
     .update(JSON.stringify([nonce, current?.tag?.length, send, effects]))
@@ -205,7 +212,7 @@ function createPendingWork({ send = [], effects = {} }: Applied, current: Stored
   const origin = { at: writer.step[2] ?? 0, code: encodeStamp(writer.machine), ...authorOf(writer.step), ...traced };
   return {
     outbox: send.map(({ version, ...message }, index) => ({
-      ...message,
+      ...markWork(message, secrets),
       key: `${base.slice(0, 16)}${index}`,
       ...origin,
       code: encodeStamp(writer.machine, version ?? hostOf(writer).machines.get(message.machine)?.version),
@@ -216,11 +223,11 @@ function createPendingWork({ send = [], effects = {} }: Applied, current: Stored
           effect && Object.assign({}, effect, { name, id: `e${base.slice(16, 38)}${index}`, attempt: 0 }, origin),
       )
       .filter((effect) => effect !== null)
-      .map((effect) => inheritFromReplaced(effect, parseTag(current?.tag).effects ?? [])),
+      .map((effect) => markWork(inheritFromReplaced(effect, parseTag(current?.tag).effects ?? []), secrets)),
   };
 }
 
-function buildNextTag(before: Tag, result: Applied, added: Tag, writer: Writer): Tag {
+function buildNextTag(before: Tag, result: Applied, added: Tag, writer: Writer, secrets: readonly string[]): Tag {
   const outbox = [...(before.outbox ?? []), ...(added.outbox ?? [])];
   const { pausedAt, stacks } = before;
   const { state, output, keepResultMs: keepMs } = result;
@@ -229,7 +236,8 @@ function buildNextTag(before: Tag, result: Applied, added: Tag, writer: Writer):
   }
   if (result.isDeleted === true) return { outbox, pausedAt };
   const kept = (before.effects ?? []).filter(({ name }) => !Object.hasOwn(result.effects ?? {}, name));
-  const alarms = result.alarms === undefined ? (before.alarms ?? {}) : applyAlarmChanges(before, result.alarms, writer);
+  const alarms =
+    result.alarms === undefined ? (before.alarms ?? {}) : applyAlarmChanges(before, result.alarms, writer, secrets);
   return {
     version: writer.machine.version,
     alarms,
@@ -240,12 +248,17 @@ function buildNextTag(before: Tag, result: Applied, added: Tag, writer: Writer):
   };
 }
 
-function applyAlarmChanges(before: Tag, changes: AlarmChanges, { step, machine }: Writer): NonNullable<Tag["alarms"]> {
+function applyAlarmChanges(
+  before: Tag,
+  changes: AlarmChanges,
+  { step, machine }: Writer,
+  secrets: readonly string[],
+): NonNullable<Tag["alarms"]> {
   const origin = { code: encodeStamp(machine), set: operationIdOf(step), ...authorOf(step) };
   const alarms = new Map(Object.entries(before.alarms ?? {}));
   for (const [name, alarm] of Object.entries(changes)) {
     alarms.delete(name);
-    if (alarm !== null) alarms.set(name, { ...alarm, ...origin });
+    if (alarm !== null) alarms.set(name, { ...markWork(alarm, secrets), ...origin });
   }
   return Object.fromEntries(alarms);
 }

@@ -5,6 +5,7 @@ import { type Change, type Current, PendingDecision } from "@quorate/replica";
 import { requestDeadline } from "../../base/deadline.ts";
 import { type KvContext, readRegister } from "../../kv/kv.ts";
 import { ttlTag } from "../../kv/ttl.ts";
+import { hideCopies } from "../history/copies.ts";
 import {
   type StoredCrash,
   appendCrash,
@@ -14,9 +15,17 @@ import {
   redactCrash,
 } from "../history/crash-record.ts";
 import { defaultBytes, fingerprintLength, incarnationOf, lastSequenceOf } from "../history/format.ts";
+import { type Redaction, redactText, withValues } from "../history/redact.ts";
 import type { TransitionSite } from "./failure-log.ts";
-import { effectInputOf, hasStepCaller } from "./job.ts";
-import { type RecordedChange, callOf, historyOptionsOf, recordsDetails, storedStateOf } from "./record-history.ts";
+import { hasStepCaller } from "./job.ts";
+import {
+  type RecordedChange,
+  callOf,
+  historyOptionsOf,
+  recordsDetails,
+  redactionOfStep,
+  storedStateOf,
+} from "./record-history.ts";
 import { historyOf } from "./tag-text.ts";
 
 // Records the transitions that throw (R40). A rejected call must not change the revision of its instance or create it,
@@ -39,9 +48,12 @@ export function withCrash(
 ): Crashed {
   const options = historyOptionsOf(machine, host);
   // A transition that the runner has killed would hang a replay.
-  if (rejection.code !== undefined || "isFinal" in rejection) return rejection;
+  if ("isFinal" in rejection) return rejection;
+  if (rejection.code !== undefined && !hasStepCaller(step)) return rejection;
   if (options === undefined || host === undefined || !recordsDetails(host)) return rejection;
   const [[transition, , now, seed], stored] = [step, storedStateOf(current)];
+  const redaction = redactionOfStep(current, step, options);
+  if (rejection.code !== undefined) return redactRefusal(rejection, stored?.state, redaction);
   const whole: StoredCrash = {
     ...callOf(step),
     after: lastSequenceOf(historyOf(current?.tag)),
@@ -57,10 +69,23 @@ export function withCrash(
     message: rejection.message,
     stack: rejection.stack,
   };
-  const redacted = redactCrash(whole, options, effectInputOf(step));
+  const redacted = redactCrash(whole, redaction);
   const crash = fitCrash({ ...redacted, message: cutText(redacted.message, messageLengthMax) }, bytesMaxOf(host));
   // The error of background work is listed as a failure, and may quote the state.
   return hasStepCaller(step) ? redactedRejection({ ...rejection, crash }) : { ...rejection, crash };
+}
+
+/** Background work that calls `reject` is listed as a failure, which outlives the state that it may quote. */
+function redactRefusal(rejection: Rejection, state: string | undefined, redaction: Redaction): Rejection {
+  const { values } = withValues(redaction, redaction.values ?? [], [state]);
+  const { message, details } = rejection;
+  return {
+    ...rejection,
+    message: redactText(message, [], { values }),
+    ...(details !== undefined && {
+      details: JSON.parse(hideCopies(JSON.stringify(details), values)) as typeof details,
+    }),
+  };
 }
 
 /** A rejection with the error of its record, which has no redacted values. */

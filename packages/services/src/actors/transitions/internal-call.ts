@@ -3,6 +3,7 @@ import { type Change, PendingDecision } from "@quorate/replica";
 import { clusterTime, sampleTimeAndSeed } from "../../base/cluster-time.ts";
 import { ServiceError, type ErrorReason } from "../../base/error.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
+import { type MarkedWork, markedValuesOf } from "../history/copies.ts";
 import { type CodeStamp, decodeStamp } from "./code-stamp.ts";
 import { supportsPendingWork } from "./commit.ts";
 import type { MachineContext } from "./context.ts";
@@ -18,7 +19,7 @@ import type { TransitionResult } from "./transition-result.ts";
  * A call of a transition by an alarm, a message or the result of an effect. Unlike a client, it may call an internal
  * transition.
  */
-export interface InternalCall extends Pick<StepCaller, "effectInput"> {
+export interface InternalCall extends Pick<MarkedWork, "redacted"> {
   readonly machine: string;
   readonly id: string;
   readonly transition: string;
@@ -124,9 +125,10 @@ export async function prepareCall(
   return { kind: "failed", reason, message: describeInvalidCall(name, transition, check) };
 }
 
-function callerOf({ effect, effectInput, sender, source }: InternalCall): StepCaller {
-  if (effect !== undefined) return { cause: "effect", source: effect.name, effectInput };
-  return { cause: sender === undefined ? "alarm" : "message", source };
+function callerOf(call: InternalCall): StepCaller {
+  const [{ effect, sender, source }, secrets] = [call, markedValuesOf(call)];
+  if (effect !== undefined) return { cause: "effect", source: effect.name, secrets };
+  return { cause: sender === undefined ? "alarm" : "message", source, secrets };
 }
 
 /** Migrates and validates the input of a call. */

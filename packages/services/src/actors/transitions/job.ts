@@ -48,12 +48,12 @@ export type Step = readonly [
 
 /** What the history records as the cause of a step, unless a client called it. */
 export interface StepCaller extends Pick<HistoryEntry, "cause" | "source"> {
-  /** The input of the effect whose error the step receives. The error may quote its redacted values. */
-  readonly effectInput?: string | undefined;
+  /** The redacted values that the alarm, message or result carries. */
+  readonly secrets?: readonly string[];
 }
 
-export function effectInputOf(step: Step): string | undefined {
-  return step[9]?.effectInput;
+export function secretsOf(step: Step): readonly string[] {
+  return step[9]?.secrets ?? [];
 }
 
 export function hasStepCaller(step: Step): boolean {

@@ -2,15 +2,16 @@ import type { HistoryEntry, HistoryOptions, HistoryWork, TransitionRun } from "@
 import type { Current } from "@quorate/replica";
 import { clusterSupports } from "../../base/features.ts";
 import { type StoredCall, redactCall } from "../history/call.ts";
+import { type Marks, copiesIn, markValues, markedValues } from "../history/copies.ts";
 import { computeDelta } from "../history/delta.ts";
 import { digestResult } from "../history/digests.ts";
-import { type Details, type NewEntry, appendEntry, withoutStates } from "../history/format.ts";
-import { erasesSecret, redactQuotes, redactionOf } from "../history/redact.ts";
+import { type Details, type NewEntry, appendEntry, stateMarksOf, withoutStates } from "../history/format.ts";
+import { type Redaction, erasesSecret, redactFields, redactionOf, withValues } from "../history/redact.ts";
 import { summarizeWork } from "../history/work.ts";
 import { labelOf } from "../history/xstate.ts";
 import { finalResultOf } from "./final-result.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
-import { type MachineFacts, type Step, effectInputOf } from "./job.ts";
+import { type MachineFacts, type Step, secretsOf } from "./job.ts";
 import { historyOf, withHistory } from "./tag-text.ts";
 import { isStateless, parseMachineVersion } from "./tag.ts";
 
@@ -28,6 +29,8 @@ export interface RecordedChange {
 }
 
 const workItemsMax = 16;
+/** So many fit in the smallest history. */
+const stateMarksMax = 32;
 const defaults: HistoryOptions = {};
 
 /** The options with which a machine's history is recorded; undefined if it is not. */
@@ -58,10 +61,13 @@ export function tagWithHistory(
   if (options === undefined || after === undefined) return withHistory(next.tag, undefined);
   const before = storedStateOf(current);
   const [transition, , now, seed] = step;
-  const { input, ...call } = redactCall(callOf(step), options, effectInputOf(step));
+  const redaction = redactionOfStep(current, step, options, after.state);
+  const { input, ...call } = redactCall(callOf(step), redaction);
   const work = summarizeWork(started ?? {});
   const isUnchanged = before?.state === after.state && before.version === after.version && !started?.isDeleted;
-  const forgets = before !== undefined && erasesSecret(before.state, after.state, options);
+  const copies = copiesInState(current);
+  const erasesCopy = copiesIn(after.state, copies).length < copies.length;
+  const forgets = before !== undefined && (erasesCopy || erasesSecret(before.state, after.state, options));
   const entry: NewEntry = {
     atMs: now ?? 0,
     seed: seed ?? 0,
@@ -71,6 +77,7 @@ export function tagWithHistory(
     input: input ?? null,
     undo: before === undefined || forgets ? null : computeDelta(after.state, before.state),
     incarnation: before === undefined && recordsDetails(host) ? (now ?? 0) + (seed ?? 0) : undefined,
+    marks: recordsDetails(host) ? markState(after.state, redaction) : undefined,
     details: {
       ...call,
       previousVersion: before?.version === after.version ? undefined : before?.version,
@@ -80,7 +87,7 @@ export function tagWithHistory(
       isCreated: before === undefined || undefined,
       isDeleted: started?.isDeleted,
       ...(recordsDetails(host) && {
-        digests: returned && digestsOf(returned, before?.state, change, options),
+        digests: returned && digestsOf(returned, before?.state, change, redaction),
         failure: change.failure,
         isIdle: (isUnchanged && isBackgroundNoop(transition, call, work)) || undefined,
         labels: labelsOf(started),
@@ -91,15 +98,47 @@ export function tagWithHistory(
   return withHistory(next.tag, appendEntry(forgets ? withoutStates(history) : history, entry, options));
 }
 
+/** The redaction for everything that a step has received, or has stored in the state `after` it. */
+export function redactionOfStep(
+  current: Stored | undefined,
+  step: Step,
+  options: HistoryOptions,
+  after?: string,
+): Redaction {
+  const { input, effect } = callOf(step);
+  // With `true`, every value would count as a copy, also in the receivers of messages.
+  const sources = Array.isArray(options.redact) ? [input, effect?.meta, storedStateOf(current)?.state, after] : [];
+  return withValues(options, [...secretsOf(step), ...copiesInState(current)], sources);
+}
+
+/** The values to mark in the alarms, messages and effects of a result. */
+export function valuesToMark(
+  current: Stored | undefined,
+  { machine, host, step }: RecordedChange,
+  result: Applied,
+): readonly string[] {
+  const options = historyOptionsOf(machine, host);
+  if (options === undefined || !recordsDetails(host)) return [];
+  return redactionOfStep(current, step, options, result.state).values ?? [];
+}
+
+function copiesInState(current: Stored | undefined): readonly string[] {
+  const marks = stateMarksOf(historyOf(current?.tag));
+  return marks === undefined ? [] : markedValues(storedStateOf(current)?.state ?? "", marks);
+}
+
+function markState(state: string, { redact, values = [] }: Redaction): Marks | undefined {
+  if (values.length === 0) return undefined;
+  return markValues(state, copiesIn(redactFields(state, { redact }), values).slice(0, stateMarksMax));
+}
+
 function digestsOf(
   result: Applied,
   state: string | undefined,
   { host, step }: RecordedChange,
-  options: HistoryOptions,
+  options: Redaction,
 ): Details["digests"] {
   const { input, effect } = callOf(step);
-  // The result may repeat a value that the error of an effect quotes.
-  if (redactQuotes(input, effectInputOf(step), options) !== input) return undefined;
   const receivers = (result.send ?? []).map(({ machine }) => host?.machines.get(machine)?.history);
   return digestResult(result, [input, state, effect?.meta], options, redactionOf(...receivers));
 }

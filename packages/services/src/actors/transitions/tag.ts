@@ -1,6 +1,7 @@
 import type { AlarmRun, Moment, SentMessage, SetAlarm, StartedEffect } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { machinePrefix } from "../../base/instance-register.ts";
+import type { Marks } from "../history/copies.ts";
 import { historyOf, withHistory, withStacks } from "./tag-text.ts";
 
 /** The metadata that is stored with the state of an instance. A writer must preserve the fields it does not change. */
@@ -42,6 +43,8 @@ export interface Origin {
   readonly by?: string;
   /** The W3C `traceparent` of the transition that created a message or effect, if it was sampled. */
   readonly trace?: string;
+  /** The redacted values that its creator has put into it (R40). */
+  readonly redacted?: Marks | undefined;
 }
 
 /** A pending alarm. `set` identifies the operation that set it. */
