@@ -15,6 +15,8 @@ const desktop = { width: 1280, height: 800 };
 /** Each page, with the panel whose presence shows that it has loaded. */
 const pages = [
   ["#code", "Network"],
+  ["#course=majorities/5", "Diagram"],
+  ["#course=highest-ballot/4", "Diagram"],
   ["#lessons", undefined],
   ["#lesson=joint", "Lesson"],
   ["#lesson=witness", "Cluster diagram"],
@@ -28,7 +30,7 @@ describe.each(pages)("accessibility of the page %s", (hash, panel) => {
     const page = await openPage(hash, panel);
     expect(await findUnlabelledControls(page)).toEqual([]);
     if (panel === "Network") await populatePanels(page);
-    if (panel === "Lesson") for (let step = 0; step < 2; step++) await press(page, "Lesson", "Finish step");
+    if (panel === "Lesson") for (let step = 0; step < 2; step++) await press(page, "Lesson", "Play step");
     for (const viewport of [desktop, phone]) {
       await page.setViewportSize(viewport);
       await waitForRepaint(page);

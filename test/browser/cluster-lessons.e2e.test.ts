@@ -7,11 +7,8 @@ import { expectText } from "./support/assertions.ts";
 
 const browserFixture = useBrowser();
 
-it("the duel continues with the ticket lesson, in which both proposers finish", async () => {
-  const page = await browserFixture.visit("#lesson=duel");
-  for (let step = 0; step < 4; step++) await clickLessonButton(page, "Finish step");
-  await clickLessonButton(page, "Next lesson");
-
+it("the ticket lesson shows who holds the reservation, and both proposers finish", async () => {
+  const page = await browserFixture.visit("#lesson=tickets");
   await clickLessonButton(page, "Increment through n1");
   await clickLessonButton(page, "Increment through n2");
   await clickLessonButton(page, "Deliver the accepts of n1");
@@ -19,18 +16,18 @@ it("the duel continues with the ticket lesson, in which both proposers finish", 
     .getByRole("button", { name: /^n1 to n3: ticket/ })
     .waitFor();
   await clickLessonButton(page, "Deliver the ticket, then the accepts of n2");
+  await expectText(page, "Lesson", "n1 n2 waits");
   await clickLessonButton(page, "Let n1 finish");
   await clickLessonButton(page, "Deliver the release");
   await expectText(page, "Lesson", "Goal reached");
   expect(await latestResult(page)).toMatch(/n2\s+2$/);
-
-  await clickLessonButton(page, "Next lesson");
-  await expectText(page, "Lesson", "One round trip");
+  await button(page, "Lesson", "Start again").waitFor();
 });
 
 it("the witness lesson plays a failover and the suspended voter's return, and its run opens in cluster mode", async () => {
-  const page = await browserFixture.visit("#lessons");
-  await page.getByRole("link", { name: /^Two voters and a witness/ }).click();
+  const page = await browserFixture.visit("#lesson=log");
+  for (let step = 0; step < 3; step++) await clickLessonButton(page, "Play step");
+  await clickLessonButton(page, "Next lesson");
 
   await clickLessonButton(page, "Write apple through n1");
   await expectNodes(page, "n1 voter apple", "n2 voter apple", "n3 witness none");

@@ -9,10 +9,11 @@ import { measureLayout } from "./support/layout.ts";
 import { isGoalReached, mainButton } from "./support/lesson.ts";
 
 const browserFixture = useBrowser();
-/** An upper bound on the actions in a lesson, so that the test fails if a lesson never ends. */
-const ACTIONS_MAX = 150;
+/** An upper bound on the steps in a lesson, so that the test fails if a lesson never ends. */
 const STEPS_MAX = 12;
 const LESSONS_MIN = 15;
+/** The last lessons run the production replica, and have their own test file. */
+const CLUSTER_LESSONS = 3;
 const projector = { width: 1280, height: 720 };
 /** The site header has 8 controls, a lesson 6, and the playback of a counterexample 4 more. */
 const CONTROLS_MAX = 14;
@@ -24,7 +25,7 @@ it("every lesson can be completed with the Enter key alone", async () => {
     await openLesson(page, href);
     await mainButton(page).focus();
     for (let count = 0; !(await isGoalReached(page)); count++) {
-      expect(count, `actions of ${href}`).toBeLessThan(ACTIONS_MAX);
+      expect(count, `steps of ${href}`).toBeLessThan(STEPS_MAX);
       await page.keyboard.press("Enter");
       await waitForSearchEnd(page);
     }
@@ -49,7 +50,7 @@ it.each([
         // The diagram is resized one frame after its container.
         await eventually(async () => expect([where, await findLayoutProblems(page, diagramMin)]).toEqual([where, []]));
         if (await isGoalReached(page)) break;
-        await press(page, "Lesson", "Finish step");
+        await press(page, "Lesson", "Play step");
         await waitForSearchEnd(page);
       }
     }
@@ -58,7 +59,7 @@ it.each([
 
 it("a lesson shows the code and all controls on demand, and the Code view keeps two columns", async () => {
   const page = await browserFixture.visit("#lesson=one-proposer", { viewport: projector });
-  await press(page, "Lesson", "Finish step");
+  await press(page, "Lesson", "Play step");
   await press(page, "Diagram", "Show code");
   const waitingAt = region(page, "Engine").getByText("const promises = await ask");
   await eventually(async () => expect((await measureLayout(page)).code).toBeGreaterThan(0.15));
@@ -68,7 +69,7 @@ it("a lesson shows the code and all controls on demand, and the Code view keeps 
 
   await press(page, "Diagram", "All controls");
   await press(page, "Network", "Deliver", "prepare 100 · Lee → A0");
-  await eventually(async () => expect(await mainButton(page).innerText()).toBe("Deliver promise 100 · A0 → Lee"));
+  await eventually(async () => expect(await nextAction(page)).toBe("Deliver promise 100 · A0 → Lee"));
   expect((await measureLayout(page)).code).toBe(0);
 
   await press(page, "Diagram", "Exit lesson");
@@ -83,32 +84,49 @@ it("clicking the highlighted element performs the lesson's next action, and Back
     await region(page, "Diagram")
       .locator(".is-target > .diagram-node, .is-target .diagram-pill")
       .click({ force: true });
-    await eventually(async () => expect(await mainButton(page).innerText()).toBe(next));
+    await eventually(async () => expect(await nextAction(page)).toBe(next));
   }
   await expectText(page, "Diagram", "promised 100");
   await press(page, "Lesson", "Back");
-  await eventually(async () => expect(await mainButton(page).innerText()).toBe("Deliver prepare 100 · Lee → A0"));
+  await eventually(async () => expect(await nextAction(page)).toBe("Deliver prepare 100 · Lee → A0"));
   expect(await panelText(page, "Diagram")).not.toContain("promised 100");
+});
+
+it("the main button animates a whole step, stops at its end, and skips the animation on a second click", async () => {
+  const page = await browserFixture.visit("#lesson=one-proposer", { reducedMotion: "no-preference" });
+  await press(page, "Lesson", "Play step");
+  await expectText(page, "Lesson", "He needs a quorum");
+  // With a fake clock, the animation advances only when the test lets it.
+  await page.clock.install();
+  await page.clock.pauseAt(Date.now() + 3_600_000);
+  expect(await nextAction(page)).toBe("Deliver prepare 100 · Lee → A0");
+  await press(page, "Lesson", "Play step");
+  expect(await nextAction(page)).toBe("Deliver promise 100 · A0 → Lee");
+  await page.clock.runFor(700);
+  expect(await nextAction(page)).toBe("Deliver prepare 100 · Lee → A1");
+  await press(page, "Lesson", "Skip the animation");
+  await page.clock.runFor(2000);
+  expect(await nextAction(page)).toBe("Let Lee continue");
 });
 
 it("the page offers to resume a lesson after the user deviates from it", async () => {
   const page = await browserFixture.visit("#lesson=one-proposer");
-  await press(page, "Lesson", "Finish step");
+  await press(page, "Lesson", "Play step");
   await press(page, "Diagram", "All controls");
   await press(page, "Network", "Drop", "prepare 100 · Lee → A0");
   await press(page, "Lesson", "Resume the lesson");
-  await press(page, "Lesson", "Deliver prepare 100 · Lee → A0");
+  await press(page, "Lesson", "Next action");
   await expectText(page, "Acceptors", "A0 launch 100");
 });
 
 it("a quiz follows the third lesson and explains a wrong answer", async () => {
   const page = await browserFixture.visit("#lesson=lost-accept");
-  while (!(await isGoalReached(page))) await press(page, "Lesson", "Finish step");
+  while (!(await isGoalReached(page))) await press(page, "Lesson", "Play step");
   await press(page, "Lesson", "The proposed value");
   await expectText(page, "Lesson", "Not quite. The value is sent in the accept request.");
   for (const answer of [
     "The number of a proposer's attempt; the higher one wins",
-    "A0 will refuse all ballots below 101",
+    "A1 will refuse all ballots below 101",
     "When a majority has accepted it at the same ballot",
   ]) {
     await press(page, "Lesson", answer);
@@ -118,18 +136,22 @@ it("a quiz follows the third lesson and explains a wrong answer", async () => {
   await expectText(page, "Lesson", "Lesson 4 of");
 });
 
+async function nextAction(page: Page): Promise<string> {
+  return await region(page, "Lesson").locator("[aria-current=step]").innerText();
+}
+
 async function lessonLinks(page: Page): Promise<readonly string[]> {
-  const links = page.getByRole("main").getByRole("list").first().getByRole("link");
+  const links = page.getByRole("list", { name: "Advanced lessons" }).getByRole("link");
   await links.first().waitFor();
   const hrefs = await links.evaluateAll((all) => all.map((link) => link.getAttribute("href") ?? ""));
-  expect(hrefs.length).toBeGreaterThanOrEqual(LESSONS_MIN);
-  return hrefs;
+  expect(hrefs.length).toBeGreaterThanOrEqual(LESSONS_MIN + CLUSTER_LESSONS);
+  return hrefs.slice(0, -CLUSTER_LESSONS);
 }
 
 /** Navigates from the end of one lesson to the start of another, as a reader does. */
 async function openLesson(page: Page, href: string): Promise<void> {
   await page.goto(new URL(href, browserFixture.baseUrl()).href);
-  await button(page, "Lesson", "Finish step").waitFor();
+  await button(page, "Lesson", "Play step").waitFor();
 }
 
 async function waitForSearchEnd(page: Page): Promise<void> {

@@ -6,7 +6,7 @@ import { type Cluster, type ClusterOptions, startCluster } from "@quorate/harnes
 import type { Page } from "playwright-core";
 import { button, deliver, deliverRoundTrips, press, region } from "./support/page-actions.ts";
 import { launchChromium } from "./support/chromium.ts";
-import { isGoalReached, mainButton } from "./support/lesson.ts";
+import { isGoalReached } from "./support/lesson.ts";
 import { recompressPng } from "./support/png.ts";
 import { startSite } from "./support/site.ts";
 import { withClient } from "../cluster/support/cluster-fixture.ts";
@@ -28,7 +28,8 @@ try {
   try {
     await captureView("code", `${site.url}#code`, setUpCodeView, "Network");
     await captureView("space-time", `${site.url}#lesson=conflict`, setUpSpaceTimeView, "Time");
-    await captureView("lesson", `${site.url}#lesson=conflict`, (page) => advanceLesson(page, 19));
+    await captureView("course", `${site.url}#course=highest-ballot/3`, (page) => region(page, "Diagram").waitFor());
+    await captureView("lesson", `${site.url}#lesson=conflict`, (page) => advanceLesson(page, 21));
     await captureView("joint", `${site.url}#lesson=joint`, (page) => advanceLesson(page, 20));
     await captureView("witness", `${site.url}#lesson=witness`, setUpWitnessLesson);
     await captureView("cluster", `${site.url}#cluster`, setUpClusterView);
@@ -89,14 +90,14 @@ async function setUpCodeView(page: Page): Promise<void> {
 }
 
 async function setUpSpaceTimeView(page: Page): Promise<void> {
-  while (!(await isGoalReached(page))) await press(page, "Lesson", "Finish step");
+  while (!(await isGoalReached(page))) await press(page, "Lesson", "Play step");
   await page.getByRole("button", { name: "Exit lesson", exact: true }).click();
   await region(page, "Space-time").evaluate((panel) => panel.scrollIntoView({ block: "end" }));
 }
 
 /** Performs the first actions of a lesson. */
 async function advanceLesson(page: Page, actions: number): Promise<void> {
-  for (let count = 0; count < actions; count++) await mainButton(page).click();
+  for (let count = 0; count < actions; count++) await press(page, "Lesson", "Next action");
   await page.mouse.move(0, 0);
 }
 

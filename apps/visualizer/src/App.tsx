@@ -2,10 +2,9 @@ import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Sharing } from "./cluster/index.tsx";
 import { CodePage } from "./code/CodePage.tsx";
-import { LessonList } from "./code/lesson/LessonList.tsx";
 import { LandingPage } from "./code/panels/LandingPage.tsx";
 import { Page } from "./code/page.ts";
-import { type ClusterLessonEntry, clusterLessons } from "./lessons/index.ts";
+import { type ClusterLessonEntry, clusterLessons } from "./lessons/cluster-lessons.ts";
 import { Lazy } from "./ui/Lazy.tsx";
 import { HelpSheet, Shell } from "./ui/Shell.tsx";
 import { showToast } from "./ui/announce.ts";
@@ -13,6 +12,9 @@ import { type Route, consoleHome, hashOf, parseRoute, replaceHash } from "./ui/r
 import { copyShareLink } from "./ui/share.ts";
 import { labels } from "./ui/labels.ts";
 
+const loadCourse = async () => (await import("./course/CoursePage.tsx")).CoursePage;
+const loadLessonList = async () => (await import("./code/lesson/LessonList.tsx")).LessonList;
+const loadLesson = async () => (await import("./code/LessonPage.tsx")).LessonPage;
 const loadCluster = async () => (await import("./cluster/index.tsx")).ClusterPage;
 const loadClusterLesson = async () => (await import("./cluster/index.tsx")).ClusterLesson;
 const loadTrace = async () => (await import("./cluster/index.tsx")).TracePage;
@@ -57,10 +59,13 @@ function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
       return live === "asking" ? <p class="notice">{labels.loading}</p> : <LandingPage />;
     case "code":
     case "run":
-    case "lesson":
       return <CodePage page={page} route={route} />;
+    case "lesson":
+      return <Lazy key="lesson" load={loadLesson} props={{ page, route }} />;
+    case "course":
+      return <Lazy key="course" load={loadCourse} props={{ route }} />;
     case "lessons":
-      return <LessonList />;
+      return <Lazy key="lessons" load={loadLessonList} props={{}} />;
     case "console":
       return <Lazy key="console" load={loadConsole} props={{ base: "../", route }} />;
     case "cluster":
@@ -93,6 +98,7 @@ async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<v
         sharing.current === undefined ? location.hash : hashOf({ ...route, state: await sharing.current() }),
       );
     case "start":
+    case "course":
     case "lessons":
       return copyShareLink(location.hash);
     case "trace":

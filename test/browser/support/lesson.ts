@@ -1,7 +1,7 @@
 import type { Locator, Page } from "playwright-core";
 import { region, panelText } from "./page-actions.ts";
 
-/** The button that performs the next action of the lesson. */
+/** The button that plays the current step of the lesson. */
 export function mainButton(page: Page): Locator {
   return region(page, "Lesson").locator(".lesson-main").getByRole("button");
 }

@@ -123,6 +123,8 @@ export const labels = {
     disks: "State of each node",
     role: "Role",
     epoch: "Epoch",
+    reservedFor: "Reserved for",
+    waits: (node: string): string => `${node} waits`,
     valueOf: (key: string): string => `Stored ${key}`,
   },
 } as const;

@@ -1,8 +1,9 @@
 import { useSignalEffect } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect } from "preact/hooks";
-import { findLesson } from "../lessons/index.ts";
+import type { Lesson } from "../lessons/index.ts";
 import { Lazy } from "../ui/Lazy.tsx";
+import { showToast } from "../ui/announce.ts";
 import type { Route } from "../ui/routes.ts";
 import { Cards } from "./panels/Cards.tsx";
 import { Feed, SpaceTimePanel } from "./panels/Events.tsx";
@@ -21,11 +22,19 @@ import "./stage.css";
 
 const loadLessonView = async () => (await import("./lesson/LessonView.tsx")).LessonView;
 
+interface Props {
+  readonly page: Page;
+  readonly route: Route;
+  /** The lesson that the route names, if it exists. */
+  readonly requested?: Lesson | undefined;
+}
+
 /** One run, shown either as a lesson or in the two-column Code view. */
-export function CodePage({ page, route }: { readonly page: Page; readonly route: Route }): JSX.Element {
+export function CodePage({ page, route, requested }: Props): JSX.Element {
   useEffect(() => {
     if (route.kind === "run") void page.openLink(route.text);
-    if (route.kind === "lesson") page.beginLesson(route.id);
+    if (requested !== undefined) page.beginLesson(requested);
+    else if (route.kind === "lesson") showToast(labels.noLesson(route.id));
     if (route.kind === "code") page.leaveLesson();
     if (route.kind !== "run") page.restoreDraft();
   }, [page, route]);
@@ -42,7 +51,7 @@ export function CodePage({ page, route }: { readonly page: Page; readonly route:
   const lesson = page.lessonProgress.lesson.value;
   if (lesson !== undefined) return <Lazy load={loadLessonView} props={{ page, lesson }} />;
   // The effect above is about to start the lesson: avoid a flash of the Code view.
-  if (route.kind === "lesson" && findLesson(route.id) !== undefined) return <main />;
+  if (requested !== undefined) return <main />;
   return (
     <main class="code-page" data-shown={page.tab.value}>
       <h1 class="visually-hidden">{labels.title}</h1>

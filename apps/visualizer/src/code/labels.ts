@@ -95,7 +95,7 @@ export const labels = {
   ballotNote: (ballot: number, words: string): string => `Ballot ${ballot}: ${words}.`,
   chosen: "chosen",
   chosenNow: (key: string, value: string, ballot: number, names: string): string =>
-    `Chosen for ${key}: ${value}, accepted by ${names} at ballot ${ballot}.`,
+    `Chosen value of the key “${key}”: ${value}, accepted by ${names} at ballot ${ballot}.`,
   nothingChosen: "No value is chosen yet.",
   launched: "Launched",
   /** Descriptions of the CASPaxos messages. */
@@ -222,15 +222,16 @@ export const labels = {
   brokenMoment: (why: string): string =>
     `Cannot replay the whole run in this link: ${why}. The run is shown up to that point.`,
 
-  productionLessons: "With the production replica",
+  course: "Paxos in ten minutes",
+  courseIntroduction: "Start here. The course assumes no knowledge of distributed systems.",
+  advancedLessons: "Advanced lessons",
   lessonsIntroduction:
-    "Each lesson steps through one scenario on a diagram and builds on the previous ones. In most of them, the generals are proposers that update one shared value.",
+    "Each lesson follows one scenario message by message. In most of them, Lee and Ross are generals who must both sign off on a launch. The last three run the production replica.",
   opening: {
-    question: "Two generals, one missile, three disks and an unreliable network. How do they agree?",
+    question: "Disks fail and messages get lost. How do three servers keep every write?",
     words:
-      "The missile launches once both generals have signed off. Computers crash and messages are delayed or lost, yet an acknowledged sign-off must never disappear. Paxos guarantees that. Step through it one message at a time.",
-    begin: "Start the first lesson",
-    beginTitle: "The first lesson takes about two minutes",
+      "Start with a shopping list on one disk. Watch it lose data in three ways, fix each one, and you have built Paxos.",
+    begin: "Learn Paxos in ten minutes",
     code: "Open the Code view",
     lessons: "All lessons",
   },
@@ -251,12 +252,14 @@ export const labels = {
   legend: { quorum: "quorum", late: "late message" },
   previousEvent: "Previous event",
   nextEvent: "Next event",
-  chosenBriefly: (key: string, value: string): string => `Chosen for ${key}: “${value}”`,
+  chosenBriefly: (key: string | undefined, value: string): string =>
+    `Chosen${key === undefined ? " value" : ` for ${key}`}: “${value}”`,
   goalReached: "Goal reached.",
   goalMissed: "All steps are done, but this run did not reach the goal.",
   lessonDone: "All steps are done.",
-  doStep: "Finish step",
-  doStepTitle: "Perform all remaining actions of this step",
+  playStep: "Play step",
+  skipAnimation: "Skip the animation",
+  nextAction: "Next action",
   stepLeft: "This run has diverged from the lesson, so the next action is not available.",
   beforeYouGo: "Check your understanding",
   tryAgain: "Not quite.",

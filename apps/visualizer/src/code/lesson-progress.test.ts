@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { lessons } from "../lessons/index.ts";
+import { findLesson, lessons } from "../lessons/index.ts";
 import { performInstruction } from "./perform-instruction.ts";
 import { Page } from "./page.ts";
 
@@ -9,7 +9,7 @@ function startFirstLesson(): Page {
   if (lesson === undefined) throw new Error("no lessons");
   const { history } = globalThis as { history?: unknown };
   if (history === undefined) Object.assign(globalThis, { history: { replaceState: () => {} } });
-  page.beginLesson(lesson.id);
+  page.beginLesson(lesson);
   return page;
 }
 
@@ -21,13 +21,12 @@ describe("LessonProgress", () => {
       performInstruction(page, lessonProgress.hint.value);
     expect(lessonProgress.isReached.value).toBe(true);
     expect(lessonProgress.done.value).toBe(lessonProgress.lesson.value?.steps.length);
-    expect(lessonProgress.next.value).toBe(lessons[1]);
   });
 
   it("reaches the goal when each step is performed with a single button press", () => {
     const page = startFirstLesson();
     for (const id of ["one-proposer", "lost-accept", "swaps"]) {
-      page.beginLesson(id);
+      page.beginLesson(findLesson(id) ?? expect.unreachable());
       for (const step of page.lessonProgress.lesson.value?.steps ?? []) {
         expect(page.lessonProgress.isReached.value, step.words).toBe(false);
         page.performStep();
@@ -41,7 +40,7 @@ describe("LessonProgress", () => {
     const { lessonProgress, session } = page;
     // The no-comparison lesson runs a search, which needs a worker.
     for (const { id, steps } of lessons.filter((lesson) => lesson.id !== "no-comparison")) {
-      page.beginLesson(id);
+      page.beginLesson(findLesson(id) ?? expect.unreachable());
       for (const { instructions } of steps) {
         page.performStep();
         const [position, world] = [lessonProgress.position.value, session.world.value];
@@ -51,6 +50,20 @@ describe("LessonProgress", () => {
         expect([lessonProgress.position.value, session.world.value.moment], id).toEqual([position, world.moment]);
       }
       expect(lessonProgress.isReached.value, id).toBe(true);
+    }
+  });
+
+  it("rewinds to the start of the current step, and then to that of the previous one", () => {
+    const page = startFirstLesson();
+    const { done, followed } = page.lessonProgress;
+    page.performStep();
+    page.performStep();
+    page.performStep();
+    page.performNextAction();
+    page.performNextAction();
+    for (const step of [3, 2, 1, 0]) {
+      page.rewindStep();
+      expect([done.value, followed.value]).toEqual([step, 0]);
     }
   });
 
@@ -68,7 +81,7 @@ describe("LessonProgress", () => {
     const page = startFirstLesson();
     page.commands.crash(0);
     expect(page.lessonProgress.followed.value).toBe(0);
-    page.beginLesson(page.lessonProgress.lesson.value?.id ?? "");
+    page.beginLesson(page.lessonProgress.lesson.value ?? expect.unreachable());
     page.commands.start(0);
     expect(page.lessonProgress.followed.value).toBe(1);
   });
@@ -88,9 +101,9 @@ describe("LessonProgress", () => {
     session.drafts.value = typed;
     const [first, second] = lessons;
     if (first === undefined || second === undefined) throw new Error("no lessons");
-    page.beginLesson(first.id);
+    page.beginLesson(first);
     session.perform({ kind: "start", general: 0 });
-    page.beginLesson(second.id);
+    page.beginLesson(second);
     session.perform({ kind: "start", general: 0 });
     const taken = session.run.value;
     page.leaveLesson();

@@ -1,5 +1,6 @@
 import { type ReadonlySignal, type Signal, batch, computed, effect, signal } from "@preact/signals";
-import { type Instruction, type Lesson, type LessonView, lessonAfter, instructionLabel } from "../lessons/index.ts";
+import type { Instruction, Lesson, LessonView } from "../lessons/index.ts";
+import { instructionLabel } from "../lessons/instructions.ts";
 import { announce } from "../ui/announce.ts";
 import type { Verdict } from "../search/index.ts";
 import { findPreset } from "../texts/presets.ts";
@@ -32,10 +33,6 @@ export class LessonProgress {
   readonly position: ReadonlySignal<number> = computed(() => {
     const steps = this.lesson.value?.steps.slice(0, this.done.value) ?? [];
     return steps.reduce((sum, { instructions }) => sum + instructions.length, this.followed.value);
-  });
-  readonly next: ReadonlySignal<Pick<Lesson, "id" | "title"> | undefined> = computed(() => {
-    const { value } = this.lesson;
-    return value && lessonAfter(value.id);
   });
 
   constructor(session: Session, violationSearch: ViolationSearch, verdict: ReadonlySignal<Verdict>) {

@@ -1,6 +1,6 @@
 import { type ReadonlySignal, type Signal, computed, effect, signal } from "@preact/signals";
 import { type Verdict, checkLinearizability } from "../search/index.ts";
-import { findLesson } from "../lessons/index.ts";
+import type { Lesson } from "../lessons/index.ts";
 import { type Run, RunLinkError, decodeRun, encodeRun } from "../run/index.ts";
 import { type Preset, findPreset, presets } from "../texts/presets.ts";
 import { announce, showToast } from "../ui/announce.ts";
@@ -101,16 +101,14 @@ export class Page {
   }
 
   /** Starts a lesson from the beginning and updates the URL. */
-  beginLesson(id: string): void {
-    const lesson = findLesson(id);
-    if (lesson === undefined) return showToast(labels.noLesson(id));
+  beginLesson(lesson: Lesson): void {
     if (this.lessonProgress.lesson.peek() === undefined) this.#beforeLesson = this.#snapshotIfModified();
     this.lessonProgress.leave();
     this.#chosen.value = findPreset(lesson.preset) ?? this.#chosen.peek();
     this.startRun(initialScenarioOf(lesson));
     this.session.selected.value = 0;
     this.lessonProgress.begin(lesson);
-    replaceHash(hashOf({ kind: "lesson", id }));
+    replaceHash(hashOf({ kind: "lesson", id: lesson.id }));
   }
 
   /** Performs the next action of the lesson. */
@@ -122,9 +120,9 @@ export class Page {
   /** Restarts the lesson and replays its first `position` actions, which also discards any deviation from them. */
   rewindLesson(position: number): void {
     const { lesson, hint } = this.lessonProgress;
-    const id = lesson.peek()?.id;
-    if (id === undefined) return;
-    this.beginLesson(id);
+    const active = lesson.peek();
+    if (active === undefined) return;
+    this.beginLesson(active);
     for (
       let next = hint.peek();
       next !== undefined && this.lessonProgress.position.peek() < position;
@@ -132,6 +130,13 @@ export class Page {
     ) {
       if (!performInstruction(this, next)) return;
     }
+  }
+
+  /** Returns to the start of the current step, or from there to the start of the previous one. */
+  rewindStep(): void {
+    const { lesson, done, followed, position } = this.lessonProgress;
+    const previous = lesson.peek()?.steps[done.peek() - 1]?.instructions.length ?? 0;
+    this.rewindLesson(position.peek() - (followed.peek() || previous));
   }
 
   /** Performs the remaining actions of the lesson's current step. */

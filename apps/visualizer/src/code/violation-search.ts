@@ -1,4 +1,5 @@
 import { type Signal, batch, computed, effect, signal, untracked } from "@preact/signals";
+import { prefersReducedMotion } from "../ui/motion.ts";
 import { appendActions, withCursorAt, newRun } from "../run/index.ts";
 import { type Progress, SearchError, type SearchResult, startSearch, findFirstDifference } from "../search/index.ts";
 import { announce } from "../ui/announce.ts";
@@ -126,5 +127,5 @@ export class ViolationSearch {
 
 /** Whether animations may start without a user action. */
 function isAnimationAllowed(): boolean {
-  return "matchMedia" in globalThis && !matchMedia("(prefers-reduced-motion: reduce)").matches;
+  return "matchMedia" in globalThis && !prefersReducedMotion();
 }

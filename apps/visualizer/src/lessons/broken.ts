@@ -109,7 +109,7 @@ const ballotReused: Lesson = {
     },
     {
       words:
-        "Both acceptors report a value accepted at ballot 200, but the lists differ. Ross takes the first one, and the order “attack” is lost.",
+        "Both acceptors report a value accepted at ballot 200, but the lists differ. The highest accepted ballot no longer identifies one value. Ross takes the first, and the order “attack” is lost.",
       instructions: [
         ...completePhase("prepare 501", "Ross", "A0", "A1"),
         ...completePhase("accept 501", "Ross", "A0", "A1"),

@@ -1,4 +1,5 @@
 import { brokenLessons } from "./broken.ts";
+import { clusterLessons } from "./cluster-lessons.ts";
 import { memberLessons } from "./members.ts";
 import { protocolLessons } from "./protocol.ts";
 import { serviceLessons } from "./services.ts";
@@ -7,39 +8,18 @@ import type { Lesson } from "./types.ts";
 export { instructionLabel, type Instruction } from "./instructions.ts";
 export type { Lesson, LessonView, Question } from "./types.ts";
 
-/** All lessons, in the order in which they build on each other. */
+/** The lessons that run displayed source code, in the order in which they build on each other. */
 export const lessons: readonly Lesson[] = [...protocolLessons, ...brokenLessons, ...memberLessons, ...serviceLessons];
 
-/** The lessons that run the production replica instead of displayed source code. Their scripts are in `cluster/lesson`. */
-export const clusterLessons = [
-  {
-    id: "tickets",
-    title: "Tickets end the duel",
-    goal: "Two competing proposers both finish, in the order of their tickets.",
-  },
-  {
-    id: "witness",
-    title: "Two voters and a witness",
-    goal: "The cluster survives the loss of a voter, and no read returns stale data.",
-  },
-  {
-    id: "transactions",
-    title: "Transactions in one round",
-    goal: "Each transfer changes both accounts or neither, even if its proposer crashes.",
-  },
-] as const;
-
-/** An entry of {@link clusterLessons}. */
-export type ClusterLessonEntry = (typeof clusterLessons)[number];
-
-/** The order in which "Next lesson" proceeds. The lesson on tickets continues the duel. */
-const course: readonly Pick<Lesson, "id" | "title">[] = lessons.flatMap((lesson) =>
-  lesson.id === "duel" ? [lesson, ...clusterLessons.filter(({ id }) => id === "tickets")] : [lesson],
-);
+/** All advanced lessons, in the order in which "Next lesson" proceeds. */
+export const lessonOrder: readonly { readonly id: string; readonly title: string; readonly goal: string }[] = [
+  ...lessons.map(({ id, title, goal }) => ({ id, title, goal: goal.words })),
+  ...clusterLessons,
+];
 
 /** The lesson that follows the one with this id, or undefined. */
 export function lessonAfter(id: string): Pick<Lesson, "id" | "title"> | undefined {
-  return course.find((_, index) => course[index - 1]?.id === id);
+  return lessonOrder.find((_, index) => lessonOrder[index - 1]?.id === id);
 }
 
 /** The lesson with this id, or undefined. */

@@ -19,9 +19,19 @@ describe("lessons", () => {
     },
   );
 
-  it("continue from the duel to tickets, and then return to the list's order", () => {
-    const following = ["duel", "tickets", "log", "witness"].map((id) => lessonAfter(id)?.id);
-    expect(following).toEqual(["tickets", "one-round-trip", undefined, undefined]);
+  it("continue to the lessons with the production replica, and end with tickets", () => {
+    const following = ["duel", "log", "witness", "transactions", "tickets"].map((id) => lessonAfter(id)?.id);
+    expect(following).toEqual(["one-round-trip", "witness", "transactions", "tickets", undefined]);
+  });
+
+  it.each(["conflict", "lost-accept", "duel"])("%s gives Lee and Ross different quorums", (id) => {
+    const lesson = findLesson(id) ?? expect.unreachable();
+    const learner = new LessonRunner(lesson);
+    for (const instruction of lesson.steps.flatMap(({ instructions }) => instructions)) learner.perform(instruction);
+    const quorums = learner.view.events.flatMap((event) =>
+      event.kind === "decided" && event.as === "quorum" ? [`${event.general}: ${event.names.join(" ")}`] : [],
+    );
+    expect([...new Set(quorums)]).toEqual(["0: A0 A1", "1: A1 A2"]);
   });
 
   it("are listed in the expected order with unique ids", () => {

@@ -68,7 +68,7 @@ const flatBallots: Lesson = {
     },
     {
       words:
-        "Ross's sign-off has been acknowledged. Lee now repeats his own. The old members refer him to the new set, where A2 still holds Grant's value at ballot 102.",
+        "Ross's sign-off has been acknowledged. Lee now repeats his own. The old members refer him to the new set, where A2 still holds Grant's value. Its ballot, 102, is the highest, so Lee takes it.",
       instructions: [
         ...pressButtons("Lee", "Start", next),
         ...deliverRejections("prepare 200", "Lee", "A0", "A1"),
@@ -91,6 +91,7 @@ const joint: Lesson = {
   id: "joint",
   title: "From three acceptors to five",
   preset: "joint",
+  generals: 3,
   steps: [
     {
       words:
@@ -113,7 +114,26 @@ const joint: Lesson = {
     },
     {
       words:
-        "The responses contain the values that the old set has accepted. Ross copies the latest one to a majority of the new set: three of five.",
+        "Clients keep writing during the change. Grant tries to sign off in epoch 1. A0 and A1 refuse, and tell him the joint configuration.",
+      instructions: [
+        ...pressButtons("Grant", "Start", next),
+        ...deliverRejections("prepare 10102", "Grant", "A0", "A1"),
+        ...pressButtons("Grant", next),
+      ],
+      isDone: (view) => hasSentRequests(view, "Grant", "promise", 2),
+    },
+    {
+      words:
+        "Grant retries in epoch 2. A0 and A1 are a majority of the old set, but he also needs A3 for a majority of the new set.",
+      instructions: [
+        ...completePhase("prepare 20202", "Grant", "A0", "A1", "A3"),
+        ...completePhase("accept 20202", "Grant", "A0", "A1", "A3"),
+      ],
+      isDone: (view) => hasEnded(view, "Grant") && completedOperations(view, "Grant").length > 0,
+    },
+    {
+      words:
+        "Ross copies the value that the old set reported to a majority of the new set: three of five. A3 keeps Grant's value, which has a higher ballot.",
       instructions: [...pressButtons("Ross", next), ...deliverRoundTrip("install", "Ross", "A2", "A3", "A4")],
       isDone: (view) => countOutcomes(view, "Ross", "install", "quorum") > 0,
     },
@@ -123,7 +143,8 @@ const joint: Lesson = {
       isDone: (view) => countOutcomes(view, "Ross", "adopt", "quorum") > 1 && hasSentRequests(view, "Ross", "promise"),
     },
     {
-      words: "Ross signs off using three acceptors that took no part in Lee's write. They still return Lee's sign-off.",
+      words:
+        "Ross asks three acceptors that took no part in Lee's write. He takes the value with the highest accepted ballot, from A3, and finds that Lee and Grant have already launched.",
       instructions: [
         ...completePhase("prepare 30101", "Ross", "A2", "A3", "A4"),
         ...completePhase("accept 30101", "Ross", "A2", "A3", "A4"),

@@ -20,7 +20,7 @@ const oneProposer: Lesson = {
   steps: [
     {
       words:
-        "General Lee wants to sign off on a launch. He is a proposer, and the sign-offs are stored on three acceptors. First he sends each acceptor a prepare request with a ballot, the number of this attempt. It asks them to promise to refuse all lower ballots.",
+        "In these lessons, Lee and Ross are generals, and a launch needs the sign-offs of both. Three acceptors store the sign-offs. Lee starts by sending each a prepare request with ballot 100.",
       instructions: pressButtons("Lee", "Start", next),
       isDone: (view) => hasSentRequests(view, "Lee", "promise"),
     },
@@ -55,31 +55,35 @@ const conflict: Lesson = {
   steps: [
     {
       words:
-        "Lee collects promises for ballot 100, which means attempt 1 of proposer 0. Two proposers never use the same ballot.",
+        "Lee collects promises from A0 and A1 for ballot 100, which means attempt 1 of proposer 0. Two proposers never use the same ballot.",
       instructions: [...pressButtons("Lee", "Start", next), ...completePhase("prepare 100", "Lee", "A0", "A1")],
       isDone: (view) => hasSentRequests(view, "Lee", "accept"),
     },
     {
       words:
-        "Before Lee's accept requests arrive, Ross sends prepare with the higher ballot 101. The same two acceptors promise it.",
-      instructions: [...pressButtons("Ross", "Start", next), ...completePhase("prepare 101", "Ross", "A0", "A1")],
+        "Before Lee's accept requests arrive, Ross sends prepare with the higher ballot 101. A1 and A2 promise it, so his quorum overlaps Lee's at A1.",
+      instructions: [...pressButtons("Ross", "Start", next), ...completePhase("prepare 101", "Ross", "A1", "A2")],
       isDone: (view) => hasSentRequests(view, "Ross", "accept"),
     },
     {
       words:
-        "Lee's accept requests arrive too late: A0 and A1 refuse every ballot below 101. A2 could still accept Lee's value, and another proposer could build on it. The outcome is unknown to Lee, so he retries.",
-      instructions: [...deliverRejections("accept 100", "Lee", "A0", "A1"), ...pressButtons("Lee", next)],
+        "Lee's accept requests arrive too late: A1 and A2 refuse every ballot below 101. A0 still accepts Lee's value, and another proposer could build on it. The outcome is unknown to Lee, so he retries.",
+      instructions: [
+        ...deliverRoundTrip("accept 100", "Lee", "A0"),
+        ...deliverRejections("accept 100", "Lee", "A1", "A2"),
+        ...pressButtons("Lee", next),
+      ],
       isDone: (view) =>
         countOutcomes(view, "Lee", "accept", "refused") > 0 && hasSentRequests(view, "Lee", "promise", 2),
     },
     {
-      words: "Ross still has the highest ballot at A0 and A1, so they accept his value.",
-      instructions: completePhase("accept 101", "Ross", "A0", "A1"),
+      words: "Ross still has the highest ballot at A1 and A2, so they accept his value.",
+      instructions: completePhase("accept 101", "Ross", "A1", "A2"),
       isDone: (view) => hasEnded(view, "Ross"),
     },
     {
       words:
-        "Lee retries with ballot 200. The promises return the accepted value, a list with Ross's name, and Lee adds his own. The replicated variable that holds the list is called a register. Each write computes its new value from the previous one.",
+        "Lee retries with ballot 200. A0 returns Lee's own value, accepted at 100, and A1 returns Ross's, accepted at 101. A proposer takes the value with the highest accepted ballot, so Lee adds his name to Ross's list.",
       instructions: [
         ...completePhase("prepare 200", "Lee", "A0", "A1"),
         ...completePhase("accept 200", "Lee", "A0", "A1"),
@@ -92,7 +96,7 @@ const conflict: Lesson = {
     isReached: (view) => generalOf(view, "Lee").result === "launched" && completedOperations(view, "Ross").length > 0,
   },
   takeaway:
-    "The proposer with the lower ballot must retry, but no chosen value is lost. In “Paxos Made Simple”, one value is chosen forever. Here a later ballot can choose a new value computed from the previous one. This variant is called CASPaxos.",
+    "The proposer with the lower ballot must retry, but no chosen value is lost. In “Paxos Made Simple”, one value is chosen forever. Here a later ballot can choose a new value computed from the previous one. This variant is called CASPaxos, and the replicated variable is called a register.",
 };
 
 const lostAccept: Lesson = {
@@ -107,26 +111,26 @@ const lostAccept: Lesson = {
     },
     {
       words:
-        "Only A0 receives the request. The network drops the other two, and then Lee crashes. Did his sign-off take effect?",
+        "Only A1 receives the request. The network drops the other two, and then Lee crashes. Did his sign-off take effect?",
       instructions: [
-        ...deliver("accept 100 · Lee → A0"),
-        ...drop("accept 100 · Lee → A1", "accept 100 · Lee → A2"),
+        ...deliver("accept 100 · Lee → A1"),
+        ...drop("accept 100 · Lee → A0", "accept 100 · Lee → A2"),
         ...pressButtons("Lee", "Crash"),
       ],
       isDone: (view) =>
-        countDelivered(view, "accept", "Lee", "A0") > 0 &&
+        countDelivered(view, "accept", "Lee", "A1") > 0 &&
         generalOf(view, "Lee").phase === "crashed" &&
         !view.world.network.some(({ handler, from }) => handler === "accept" && from === "Lee"),
     },
     {
       words:
-        "Ross sends prepare to all acceptors. A0 and A1 promise 101, and A0 also reports Lee's value, accepted at ballot 100. Ross cannot tell whether that value was chosen, so he must build on it.",
-      instructions: [...pressButtons("Ross", "Start", next), ...completePhase("prepare 101", "Ross", "A0", "A1")],
+        "Ross sends prepare to all acceptors. A1 and A2 promise 101, and A1 also reports Lee's value, accepted at ballot 100. Ross cannot tell whether that value was chosen, so he must build on it.",
+      instructions: [...pressButtons("Ross", "Start", next), ...completePhase("prepare 101", "Ross", "A1", "A2")],
       isDone: (view) => hasSentRequests(view, "Ross", "accept"),
     },
     {
       words: "Ross's new value includes Lee's sign-off, so both sign-offs are chosen together.",
-      instructions: completePhase("accept 101", "Ross", "A0", "A1"),
+      instructions: completePhase("accept 101", "Ross", "A1", "A2"),
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
@@ -135,7 +139,7 @@ const lostAccept: Lesson = {
     isReached: (view) => generalOf(view, "Ross").result === "launched" && generalOf(view, "Lee").phase === "crashed",
   },
   takeaway:
-    "A write that reaches only a minority has an unknown outcome until the next successful proposer settles it. If A1 and A2 had responded to Ross, Lee's sign-off would have been discarded.",
+    "A write that reaches only a minority has an unknown outcome until the next successful proposer settles it. If A0 and A2 had responded to Ross, Lee's sign-off would have been discarded.",
   questions: firstQuestions,
 };
 
@@ -146,19 +150,19 @@ const duel: Lesson = {
   steps: [
     {
       words:
-        "Both generals collect promises, Lee first. Ross has the higher ballot, so the acceptors will refuse Lee's accept requests.",
+        "Both generals collect promises, Lee first. Ross has the higher ballot, so A1 and A2 will refuse Lee's accept requests.",
       instructions: [
         ...pressButtons("Lee", "Start", next),
         ...completePhase("prepare 100", "Lee", "A0", "A1"),
         ...pressButtons("Ross", "Start", next),
-        ...completePhase("prepare 101", "Ross", "A0", "A1"),
+        ...completePhase("prepare 101", "Ross", "A1", "A2"),
       ],
       isDone: (view) => hasSentRequests(view, "Lee", "accept") && hasSentRequests(view, "Ross", "accept"),
     },
     {
-      words: "Lee is refused and retries with ballot 200, which is higher than Ross's. The acceptors promise it.",
+      words: "Lee is refused and retries with ballot 200, which is higher than Ross's. A0 and A1 promise it.",
       instructions: [
-        ...deliverRejections("accept 100", "Lee", "A0", "A1"),
+        ...deliverRejections("accept 100", "Lee", "A1", "A2"),
         ...pressButtons("Lee", next),
         ...completePhase("prepare 200", "Lee", "A0", "A1"),
       ],
@@ -170,14 +174,14 @@ const duel: Lesson = {
       instructions: [
         ...deliverRejections("accept 101", "Ross", "A0", "A1"),
         ...pressButtons("Ross", next),
-        ...completePhase("prepare 301", "Ross", "A0", "A1"),
+        ...completePhase("prepare 301", "Ross", "A1", "A2"),
       ],
       isDone: (view) => hasSentRequests(view, "Ross", "accept", 2),
     },
     {
       words:
         "The duel ends when one proposer completes both phases without interruption. Let Ross finish before Lee retries.",
-      instructions: completePhase("accept 301", "Ross", "A0", "A1"),
+      instructions: completePhase("accept 301", "Ross", "A1", "A2"),
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
@@ -189,7 +193,7 @@ const duel: Lesson = {
       completedOperations(view, "Ross").length > 0,
   },
   takeaway:
-    "Paxos never loses a chosen value, but it does not guarantee progress under contention. A random backoff helps, but a distant proposer can still lose every time. The next lesson shows how tickets end the duel.",
+    "Paxos never loses a chosen value, but it does not guarantee progress under contention. A random backoff helps, but a distant proposer can still lose every time. The last lesson shows how tickets end the duel.",
 };
 
 const oneRoundTrip: Lesson = {

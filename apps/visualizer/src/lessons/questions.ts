@@ -23,20 +23,20 @@ export const firstQuestions: readonly Question[] = [
     ],
   },
   {
-    prompt: "A0 promised 101 to Ross. What does that mean?",
+    prompt: "A1 promised 101 to Ross. What does that mean?",
     answers: [
       {
-        text: "A0 will accept Ross's value",
+        text: "A1 will accept Ross's value",
         isCorrect: false,
-        why: "Not necessarily. If a prepare with ballot 200 arrives before Ross's accept request, A0 refuses Ross.",
+        why: "Not necessarily. If a prepare with ballot 200 arrives before Ross's accept request, A1 refuses Ross.",
       },
       {
-        text: "A0 has accepted Ross's value",
+        text: "A1 has accepted Ross's value",
         isCorrect: false,
-        why: "A0 has not seen the value yet. Promising is the first phase, and accepting is the second.",
+        why: "A1 has not seen the value yet. Promising is the first phase, and accepting is the second.",
       },
       {
-        text: "A0 will refuse all ballots below 101",
+        text: "A1 will refuse all ballots below 101",
         isCorrect: true,
         why: "A promise guarantees nothing more. It is why Lee's accept request with ballot 100 was refused.",
       },
@@ -58,7 +58,7 @@ export const firstQuestions: readonly Question[] = [
       {
         text: "When one acceptor has written it to its disk",
         isCorrect: false,
-        why: "One acceptor is not enough. Only A0 had Lee's value, so Ross would have missed it if A1 and A2 had responded.",
+        why: "One acceptor is not enough. Only A1 had Lee's value, so Ross would have missed it if A0 and A2 had responded.",
       },
     ],
   },

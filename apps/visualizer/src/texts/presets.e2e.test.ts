@@ -15,6 +15,8 @@ describe("example programs", () => {
     ["plain-types.d.ts", "plain.ts", "swaps.ts"],
     ["plain-types.d.ts", "plain.ts", "fence.ts"],
     ["plain-types.d.ts", "plain.ts", "log.ts"],
+    ["plain-types.d.ts", "plain.ts", "shopping.ts"],
+    ["copies-types.d.ts", "copies.ts", "shopping.ts"],
   ])("%s, %s and %s pass the TypeScript type check together", async (...files) => {
     const flags =
       "--noEmit --strict --target es2024 --lib es2024 --moduleDetection legacy --module nodenext --ignoreConfig";

@@ -14,7 +14,7 @@ describe("example programs", () => {
 
   it.each(
     presets.filter(({ id }) => !["no-comparison", "quorum-of-one", "ballot-reused", "flat-ballots"].includes(id)),
-  )("$id uses the correct engine", ({ engine, rightEngine }) => {
+  )("$id is not a broken variant of another engine", ({ engine, rightEngine }) => {
     expect(engine).toBe(rightEngine);
   });
 

@@ -1,3 +1,4 @@
+import copies from "./shown/copies.ts?raw";
 import engine from "./shown/engine.ts?raw";
 import fence from "./shown/fence.ts?raw";
 import generals from "./shown/generals.ts?raw";
@@ -7,16 +8,17 @@ import members from "./shown/members.ts?raw";
 import operator from "./shown/operator.ts?raw";
 import orders from "./shown/orders.ts?raw";
 import plain from "./shown/plain.ts?raw";
+import shopping from "./shown/shopping.ts?raw";
 import swaps from "./shown/swaps.ts?raw";
 
-/** A named example: either correct source, or broken source that differs from a correct one in a single line. */
+/** A named example: an engine and a machine. A broken Paxos engine differs from a correct one in a single line. */
 export interface Preset {
   readonly id: string;
   readonly title: string;
   /** A description of one or two sentences. */
   readonly words: string;
   readonly engine: string;
-  /** The correct engine to compare with; the preset's own engine if it is not broken. */
+  /** The correct engine to compare with; the preset's own engine unless it is a broken variant of another. */
   readonly rightEngine: string;
   readonly machine: string;
   readonly generals: number;
@@ -34,6 +36,7 @@ const launch = { rightEngine: engine, machine: generals, generals: 2, acceptors:
 const ordering = { ...launch, machine: orders };
 const membership = { engine: members, rightEngine: members, machine: operator, generals: 3, acceptors: 4 };
 const simple = { engine: plain, rightEngine: plain, generals: 2, acceptors: 3 };
+const shoppingOn = (text: string) => ({ ...simple, engine: text, rightEngine: text, machine: shopping });
 
 /** Every preset; the first one is what the page opens with. */
 export const presets: readonly Preset[] = [
@@ -130,6 +133,42 @@ export const presets: readonly Preset[] = [
     title: "The orders as a log",
     words: "Each order is stored in its own write-once register, like a log entry. The engine is correct.",
     machine: log,
+  },
+  {
+    ...shoppingOn(replaceOnce(copies, '["A0", "A1", "A2"]', '["A0"]')),
+    id: "list-one-disk",
+    title: "A list on one disk (unsafe)",
+    words: "Only A0 stores the shopping list.",
+  },
+  {
+    ...shoppingOn(copies),
+    id: "list-copies",
+    title: "A list in three copies (unsafe)",
+    words: "Reads and writes wait for one response, so a read can miss a write.",
+  },
+  {
+    ...shoppingOn(replaceOnce(copies, "names.length >= 1", "2 * names.length > servers.length")),
+    id: "list-majorities",
+    title: "A list with majorities (unsafe)",
+    words: "Reads and writes wait for a majority, but nothing stops an outdated write.",
+  },
+  {
+    ...shoppingOn(plain),
+    id: "list-paxos",
+    title: "A list with Paxos",
+    words: "Lee and Ross add items to a shopping list. The engine is correct.",
+  },
+  {
+    ...shoppingOn(members),
+    id: "list-members",
+    title: "A list with a new member",
+    words: "Ross adds his items and then replaces A0 with A3. The engine is correct.",
+    machine: replaceOnce(
+      shopping,
+      '  return "done";',
+      '  return name === "Ross" ? await change("list", ["A1", "A2", "A3"]) : "done";',
+    ),
+    acceptors: 4,
   },
 ];
 

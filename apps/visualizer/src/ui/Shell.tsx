@@ -62,7 +62,7 @@ export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps)
 
 const sections: readonly { readonly label: string; readonly kinds: readonly Route["kind"][]; readonly to: Route }[] = [
   { label: labels.code, kinds: ["code", "run"], to: { kind: "code" } },
-  { label: labels.lessons, kinds: ["lessons", "lesson"], to: { kind: "lessons" } },
+  { label: labels.lessons, kinds: ["course", "lessons", "lesson"], to: { kind: "lessons" } },
   { label: labels.cluster, kinds: ["cluster"], to: { kind: "cluster", state: "" } },
   { label: labels.trace, kinds: ["trace"], to: { kind: "trace" } },
 ];

@@ -6,6 +6,8 @@ describe("routes", () => {
     { kind: "start" },
     { kind: "code" },
     { kind: "run", text: "AbC_-9" },
+    { kind: "course", step: "" },
+    { kind: "course", step: "promises/3" },
     { kind: "lessons" },
     { kind: "lesson", id: "one-proposer" },
     { kind: "cluster", state: "" },

@@ -4,6 +4,8 @@ export type Route =
   | { readonly kind: "start" }
   | { readonly kind: "code" }
   | { readonly kind: "run"; readonly text: string }
+  /** A step of the first course. An empty or unknown step selects the first. */
+  | { readonly kind: "course"; readonly step: string }
   | { readonly kind: "lessons" }
   | { readonly kind: "lesson"; readonly id: string }
   | { readonly kind: "cluster"; readonly state: string }
@@ -46,6 +48,8 @@ export function parseRoute(hash: string): Route {
       return { kind: "start" };
     case "r":
       return { kind: "run", text: rest };
+    case "course":
+      return { kind: "course", step: rest };
     case "lesson":
       return { kind: "lesson", id: rest };
     case "lessons":
@@ -69,6 +73,8 @@ export function hashOf(route: Route): string {
       return "#code";
     case "run":
       return `#r=${route.text}`;
+    case "course":
+      return route.step === "" ? "#course" : `#course=${route.step}`;
     case "lesson":
       return `#lesson=${route.id}`;
     case "cluster":

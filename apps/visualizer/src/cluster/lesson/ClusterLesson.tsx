@@ -1,9 +1,10 @@
 import { useSignal } from "@preact/signals";
-import type { StageView } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { messageOf } from "@quorate/primitives";
-import { type ClusterLessonEntry, lessonAfter } from "../../lessons/index.ts";
+import { prefersReducedMotion } from "../../ui/motion.ts";
+import type { ClusterLessonEntry } from "../../lessons/cluster-lessons.ts";
+import { lessonAfter } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import { hashOf } from "../../ui/routes.ts";
 import type { Controller } from "../controller.ts";
@@ -13,7 +14,7 @@ import { newPageState } from "../state.ts";
 import { labels } from "../labels.ts";
 import { playStep } from "./play.ts";
 import type { Script, Step } from "./script.ts";
-import { CounterDisks, TransactionDisks, WitnessDisks } from "./tables.tsx";
+import { type DisksProps, CounterDisks, TransactionDisks, WitnessDisks } from "./tables.tsx";
 import { ticketsScript } from "./tickets.ts";
 import { transactionsScript } from "./transactions.ts";
 import { witnessScript } from "./witness.ts";
@@ -26,7 +27,7 @@ const text = labels.lesson;
 interface LessonContent {
   readonly script: Script;
   /** Shows what each node has on its disk. */
-  readonly Disks: (props: { readonly view: StageView }) => JSX.Element;
+  readonly Disks: (props: DisksProps) => JSX.Element;
 }
 
 const contents: Readonly<Record<ClusterLessonEntry["id"], LessonContent>> = {
@@ -72,7 +73,7 @@ export function ClusterLesson({ lesson }: { readonly lesson: ClusterLessonEntry 
             </p>
           )}
           <p class="lesson-words">{step?.text ?? summary}</p>
-          <Disks view={view} />
+          <Disks view={view} controller={controller} />
           <Operations operations={view.operations} />
         </div>
         <div class="lesson-actions">
@@ -153,7 +154,7 @@ function useLessonProgress(controller: Controller, { options, steps }: Script): 
     void playSteps(0, to);
   };
   const playNextStep = (): void => {
-    isAnimated.current = !matchMedia("(prefers-reduced-motion: reduce)").matches;
+    isAnimated.current = !prefersReducedMotion();
     void playSteps(done.peek(), done.peek() + 1);
   };
   useEffect(() => {

@@ -1,17 +1,24 @@
 import type { RegisterView, StageView } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
+import type { Controller } from "../controller.ts";
 import { describeRecord, formatBallot, labels } from "../labels.ts";
 import { RegisterTable } from "../panels/RegisterTable.tsx";
 import { roleOf } from "../roles.ts";
 import { registerOn } from "./script.ts";
-import { counterKey } from "./tickets.ts";
+import { counterKey, reservationsOn } from "./tickets.ts";
 import { accounts } from "./transactions.ts";
 import { lessonKey, storedValue } from "./witness.ts";
 
 const text = labels.lesson;
 
+/** The cluster whose nodes a table shows. */
+export interface DisksProps {
+  readonly view: StageView;
+  readonly controller: Controller;
+}
+
 /** The role, epoch and stored value of each node. */
-export function WitnessDisks({ view }: { readonly view: StageView }): JSX.Element {
+export function WitnessDisks({ view }: DisksProps): JSX.Element {
   return (
     <RegisterTable label={text.disks} columns={[labels.node, text.role, text.epoch, text.valueOf(lessonKey)]}>
       {view.nodes.map(({ name, adopted }) => (
@@ -27,7 +34,7 @@ export function WitnessDisks({ view }: { readonly view: StageView }): JSX.Elemen
 }
 
 /** The accounts and transaction records on each node's disk. */
-export function TransactionDisks({ view }: { readonly view: StageView }): JSX.Element {
+export function TransactionDisks({ view }: DisksProps): JSX.Element {
   return (
     <RegisterTable label={text.disks} columns={[labels.node, ...accounts, labels.record]}>
       {view.nodes.map(({ name, records }) => (
@@ -43,17 +50,22 @@ export function TransactionDisks({ view }: { readonly view: StageView }): JSX.El
   );
 }
 
-/** The promise and the accepted value of the counter on each node's disk. */
-export function CounterDisks({ view }: { readonly view: StageView }): JSX.Element {
+/** The promise and the accepted value of the counter on each node's disk, and who has reserved it there. */
+export function CounterDisks({ view, controller }: DisksProps): JSX.Element {
   return (
-    <RegisterTable label={text.disks} columns={[labels.node, labels.promised, labels.accepted]}>
+    <RegisterTable label={text.disks} columns={[labels.node, labels.promised, labels.accepted, text.reservedFor]}>
       {view.nodes.map(({ name }) => {
         const register = registerOn(view, name, counterKey);
+        const [holder, waiting] = reservationsOn(name, controller.playback?.chronicle.paths ?? []);
         return (
           <tr key={name}>
             <th scope="row">{name}</th>
             <td>{register?.promised === undefined ? labels.nothing : formatBallot(register.promised)}</td>
             <AcceptedValue register={register} />
+            <td>
+              {holder ?? labels.nothing}
+              {waiting !== undefined && <span class="accepted-ballot">{text.waits(waiting)}</span>}
+            </td>
           </tr>
         );
       })}

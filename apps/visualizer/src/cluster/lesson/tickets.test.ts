@@ -4,7 +4,7 @@ import { Controller } from "../controller.ts";
 import { describeMessage } from "../labels.ts";
 import { playScript } from "./play.test-support.ts";
 import { registerOn } from "./script.ts";
-import { counterKey, ticketsScript } from "./tickets.ts";
+import { counterKey, reservationsOn, ticketsScript } from "./tickets.ts";
 
 const controller = new Controller();
 /** The view after each step, starting with the initial one. */
@@ -43,6 +43,17 @@ describe("ticket lesson", () => {
     expect(viewAfter(5).operations).toMatchObject([{ state: "applied" }, { state: "waiting" }]);
     const inFlight = viewAfter(5).frames.flatMap(({ messages }) => messages.map(describeMessage));
     expect(inFlight).toContainEqual(expect.stringMatching(/^release ticket \d+\.\d+ n1$/));
+  });
+
+  it.each([
+    { step: 3, expected: ["n1", "", ""] },
+    { step: 4, expected: ["n1", "n1 n2", "n1"] },
+    { step: 6, expected: ["", "", ""] },
+  ])("shows who has reserved the counter on each node after step $step", async ({ step, expected }) => {
+    const partial = new Controller();
+    await playScript({ ...ticketsScript, steps: ticketsScript.steps.slice(0, step) }, partial);
+    const { paths } = partial.playback?.chronicle ?? expect.unreachable();
+    expect(["n1", "n2", "n3"].map((node) => reservationsOn(node, paths).join(" "))).toEqual(expected);
   });
 
   it("applies each increment once, in ticket order, and violates no invariant", () => {

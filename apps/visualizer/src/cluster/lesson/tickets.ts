@@ -1,8 +1,22 @@
-import type { FrameView, StageView } from "@quorate/simulator/stage";
+import type { FramePath, FrameView, StageView } from "@quorate/simulator/stage";
 import { type Script, type Step, operate } from "./script.ts";
 
 /** The key for which the two proposers compete. */
 export const counterKey = "counter";
+
+/**
+ * The proposers that have reserved the counter on a node, starting with the holder. A view shows only durable state, so
+ * this follows the ticket notices that the node has sent or received.
+ */
+export function reservationsOn(node: string, paths: readonly FramePath[]): readonly string[] {
+  const notices = paths
+    .filter(({ from, to, state }) => from === node || (to === node && state === "arrived"))
+    .flatMap(({ messages }) => messages.filter(({ what }) => what === "ticket"));
+  return [...new Map(notices.map((notice) => [notice.ballot?.by, notice])).values()]
+    .flatMap(({ ballot, isRelease }) => (ballot === undefined || isRelease === true ? [] : [ballot]))
+    .toSorted((a, b) => a.counter - b.counter)
+    .map(({ by }) => by);
+}
 
 type FrameFilter = (frame: FrameView) => boolean;
 
@@ -21,14 +35,14 @@ const isInFlight =
 
 const steps: readonly Step[] = [
   {
-    text: "In plain Paxos the newest prepare wins, so two proposers can interrupt each other forever. Here n1 and n2 start the same duel over one counter. The network holds each message until a step delivers it.",
+    text: "In plain Paxos the newest prepare wins, so two proposers can interrupt each other forever. Here n1 and n2 repeat the duel of lesson 4 over one counter. The network holds each message until a step delivers it.",
     action: "Increment through n1",
     commands: [operate("n1", "increment", counterKey)],
     delivers: withResponses(sentBy("n1", "prepare")),
     isDone: isInFlight(sentBy("n1", "accept")),
   },
   {
-    text: "n1 has promises from a majority, and its accepts are in flight. It has no ticket, because it has had no conflict.",
+    text: "n1 has promises from a majority, and its accepts are in flight. A ballot such as 3.4 n1 means epoch 3, attempt 4, proposer n1. The epoch is the version of the membership, and does not change here.",
     action: "Increment through n2",
     commands: [operate("n2", "increment", counterKey)],
     delivers: withResponses(sentBy("n2", "prepare")),
@@ -54,7 +68,7 @@ const steps: readonly Step[] = [
     isDone: isInFlight(sentBy("n2", "ticket")),
   },
   {
-    text: "n3 refused n2 although it had promised no higher ballot: a reserved key belongs to the oldest ticket. In the duel, n2 would now interrupt n1 with another prepare. Instead it has drawn a younger ticket, and waits.",
+    text: "n3 refused n2 although it had promised no higher ballot: the key is reserved for n1, which has the oldest ticket. In the duel, n2 would now interrupt n1 with another prepare. Instead it has drawn a younger ticket, and waits.",
     action: "Let n1 finish",
     commands: [],
     // With a promise from n2, n1 would adopt the value of n2 and so complete both increments.

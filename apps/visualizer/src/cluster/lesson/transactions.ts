@@ -27,7 +27,7 @@ const steps: readonly Step[] = [
     isDone: isQuiet,
   },
   {
-    text: "Each account holds 100; its ballot is shown below the value. The accepts also obtained promises for the next ballot of n1, so n1 can change these keys again without a prepare.",
+    text: "Each account holds 100; its ballot (epoch, attempt and proposer) is shown below the value. The accepts also obtained promises for the next ballot of n1, so n1 can change these keys again without a prepare.",
     action: "Transfer 10 from alice to bob",
     commands: [transfer(10)],
     isDone: allOperationsFinished,
@@ -49,7 +49,7 @@ const steps: readonly Step[] = [
     ...crashAndIncrement,
   },
   {
-    text: "n2 prepared bob, found the record, reserved both of its keys with a ticket, and prepared them. The transfer had the highest ballot on both, so it might have been chosen: n2 proposed it again and committed it. Then n2 incremented bob. It waited for no lock or timeout.",
+    text: "n2 prepared bob, found the record, reserved both of its keys with a ticket (see the next lesson), and prepared them. The transfer had the highest ballot on both, so it might have been chosen: n2 proposed it again and committed it. Then n2 incremented bob. It waited for no lock or timeout.",
     action: "Restart n1 and reset the accounts",
     setup: restartProposer,
     commands: resetAccounts,

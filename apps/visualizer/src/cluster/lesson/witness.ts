@@ -17,7 +17,7 @@ const hasAdoptedLatestEpoch = ({ nodes, chain }: StageView, ...names: readonly s
 
 const steps: readonly Step[] = [
   {
-    text: "n1 and n2 are voters: they store the data. n3 is a witness: it stores only the configuration, which says who the voters are. All three exchange heartbeats, which are not drawn.",
+    text: "From here on, a node is both proposer and acceptor. n1 and n2 are voters: they store the data. n3 is a witness: it stores only the configuration, which says who the voters are. All three exchange heartbeats, which are not drawn.",
     action: "Write apple through n1",
     commands: [put("n1", "apple")],
     isDone: allOperationsFinished,

@@ -1,6 +1,7 @@
 import type { NodeView, StageView } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { prefersReducedMotion } from "../../ui/motion.ts";
 import { ringPath } from "../../ui/rings.ts";
 import {
   type Line,
@@ -53,7 +54,7 @@ export function Stage({ state, isScripted = false }: StageProps): JSX.Element | 
   const names = view.nodes.map(({ name }) => name);
   const positions = nodePositions(names);
   // With reduced motion, in-flight frames are drawn at fixed queue positions.
-  const isStill = view.mode === "held" || matchMedia("(prefers-reduced-motion: reduce)").matches;
+  const isStill = view.mode === "held" || prefersReducedMotion();
   const visible = isScripted ? view.frames.filter((each) => !isHeartbeat(each)) : view.frames;
   const frames = positionFrames(visible, positions, { ms: controller.drawnMs.value, isHeld: isStill });
 

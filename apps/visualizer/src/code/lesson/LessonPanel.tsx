@@ -1,6 +1,13 @@
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { type Instruction, type Lesson, lessons, instructionLabel } from "../../lessons/index.ts";
+import {
+  type Instruction,
+  type Lesson,
+  lessonAfter,
+  lessonOrder,
+  lessons,
+  instructionLabel,
+} from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import { messageTitle } from "../../world/index.ts";
 import { hasTarget } from "../perform-instruction.ts";
@@ -9,6 +16,7 @@ import { Findings } from "../panels/VerdictPanel.tsx";
 import { describeMessage } from "../sentences.ts";
 import { labels } from "../labels.ts";
 import { Questions } from "./Questions.tsx";
+import { useStepPlayback } from "./use-step-playback.ts";
 
 interface Props {
   readonly page: Page;
@@ -22,7 +30,7 @@ export function LessonPanel({ page, lesson }: Props): JSX.Element {
   return (
     <section class={`panel lesson ${isReached.value ? "is-reached" : ""}`} aria-label={labels.lesson}>
       <header class="lesson-head">
-        <p class="lesson-number">{labels.lessonOf(lessons.indexOf(lesson) + 1, lessons.length)}</p>
+        <p class="lesson-number">{labels.lessonOf(lessons.indexOf(lesson) + 1, lessonOrder.length)}</p>
         <h1>{lesson.title}</h1>
         <ol class="lesson-progress" aria-label={labels.stepOf(at + 1, lesson.steps.length)}>
           {lesson.steps.map((step, index) => (
@@ -91,16 +99,17 @@ function Summary({ lesson }: { readonly lesson: Lesson }): JSX.Element {
   );
 }
 
-/** The main button keeps its place and the focus from one action to the next, so Enter alone plays a lesson. */
+/** The main button keeps its place and the focus from one step to the next, so Enter alone plays a lesson. */
 function Actions({ page, lesson }: Props): JSX.Element {
-  const { hint, isReached, next, position } = page.lessonProgress;
+  const { hint, isReached, position } = page.lessonProgress;
   const instruction = hint.value;
   const isSearching = page.violationSearch.state.value.kind === "running";
   const isOffScript =
     !isReached.value &&
     !isSearching &&
     (instruction === undefined || !hasTarget(page.session.world.value, instruction));
-  const following = next.value;
+  const { isPlaying, play } = useStepPlayback(page);
+  const following = lessonAfter(lesson.id);
   return (
     <div class="lesson-actions">
       {!isReached.value && (
@@ -118,7 +127,7 @@ function Actions({ page, lesson }: Props): JSX.Element {
                 onPress={() => page.rewindLesson(Math.max(0, position.peek() - (instruction === undefined ? 1 : 0)))}
               />
             ) : (
-              <Button kind="primary" label={instructionLabel(instruction)} onPress={() => page.performNextAction()} />
+              <Button kind="primary" label={isPlaying ? labels.skipAnimation : labels.playStep} onPress={play} />
             )}
           </div>
         </>
@@ -127,11 +136,11 @@ function Actions({ page, lesson }: Props): JSX.Element {
         <Button
           label={labels.back}
           reason={position.value === 0 ? labels.reasons.atStart : undefined}
-          onPress={() => page.rewindLesson(position.peek() - 1)}
+          onPress={() => page.rewindStep()}
         />
         {isReached.value ? (
           <>
-            <Button label={labels.lessonAgain} onPress={() => page.beginLesson(lesson.id)} />
+            <Button label={labels.lessonAgain} onPress={() => page.beginLesson(lesson)} />
             <Button
               key="next"
               kind="primary"
@@ -145,10 +154,9 @@ function Actions({ page, lesson }: Props): JSX.Element {
         ) : (
           <Button
             key="step"
-            label={labels.doStep}
-            title={labels.doStepTitle}
+            label={labels.nextAction}
             reason={isOffScript ? labels.stepLeft : isSearching ? labels.reasons.isSearching : undefined}
-            onPress={() => page.performStep()}
+            onPress={() => page.performNextAction()}
           />
         )}
       </div>

@@ -3,14 +3,14 @@ import { labels } from "../labels.ts";
 
 /** The landing view: an introductory question and a way to explore its answer. */
 export function LandingPage(): JSX.Element {
-  const { question, words: story, begin, beginTitle, code, lessons } = labels.opening;
+  const { question, words: story, begin, code, lessons } = labels.opening;
   return (
     <main class="opening">
       <LandingDrawing />
       <h1>{question}</h1>
       <p class="opening-words">{story}</p>
       <p>
-        <a class="button button-primary opening-begin" href="#lesson=one-proposer" title={beginTitle}>
+        <a class="button button-primary opening-begin" href="#course">
           {begin}
         </a>
       </p>

@@ -91,7 +91,7 @@ export function ChosenValues({ page, describe }: ChosenProps): JSX.Element {
         <p key={key}>
           {describe === undefined
             ? labels.chosenNow(key, describeValue(value, 160), ballot, labels.list(names))
-            : labels.chosenBriefly(key, describe(value))}
+            : labels.chosenBriefly(chosen.length > 1 ? key : undefined, describe(value))}
         </p>
       ))}
     </div>

@@ -1,0 +1,73 @@
+import { describe, expect, it } from "vitest";
+import { checkLinearizability } from "../search/verdict.ts";
+import { sceneOf } from "./scene.ts";
+import { chapters } from "./script.ts";
+import { type Slide, buildSlides } from "./slides.ts";
+
+const slides = buildSlides();
+const slideAt = (id: string): Slide => slides.find((slide) => slide.id === id) ?? expect.unreachable(id);
+const endOf = (id: string): Slide => slides.findLast(({ chapter }) => chapter.id === id) ?? expect.unreachable(id);
+const disksOf = (slide: Slide) => sceneOf(slide).servers.map(({ list }) => list.join(" "));
+const lostItemsOf = (slide: Slide) =>
+  sceneOf(slide).clients.flatMap(({ saved }) => saved.filter(({ isLost }) => isLost).map(({ item }) => item));
+
+describe("the first course", () => {
+  it("has at most 40 steps, with captions of at most 17 words", () => {
+    expect(slides.length).toBeLessThanOrEqual(40);
+    expect(slides.map(({ step }) => step.caption).filter((caption) => caption.split(" ").length > 17)).toEqual([]);
+  });
+
+  it("uses no term in a caption before the step that introduces it", () => {
+    for (const term of endOf("join").terms) {
+      const first = slides.find(({ step }) => new RegExp(`\\b${term}(s|d|ed)?\\b`, "i").test(step.caption));
+      expect(first?.step.term).toBe(term);
+    }
+  });
+
+  it("loses an acknowledged write in each chapter without Paxos, and none with it", () => {
+    const losses = slides.flatMap((slide) => lostItemsOf(slide).map((item) => `${slide.id} ${item}`));
+    expect(losses).toEqual(["one-disk/3 tea", "copies/4 tea", "majorities/5 milk"]);
+    const verdicts = ["copies", "majorities", "machine", "join"]
+      .map((id) => endOf(id).result)
+      .map(({ compiled, world }) => checkLinearizability(compiled, world).kind);
+    expect(verdicts).toEqual(["violation", "violation", "linearizable", "linearizable"]);
+  });
+
+  it.each(["majorities/3", "promises/6", "highest-ballot/4"])("shows two different quorums in %s", (id) => {
+    expect(sceneOf(slideAt(id)).groups.map(({ servers }) => servers.join(" "))).toEqual(["A0 A1", "A1 A2"]);
+  });
+
+  it("lets only the acceptor without a higher promise accept the outdated write", () => {
+    expect(sceneOf(endOf("promises")).messages.map(({ label }) => label)).toEqual([
+      "refused 101",
+      "refused 101",
+      "accepted 101",
+    ]);
+    expect(disksOf(endOf("promises"))).toEqual(["tea milk", "tea milk", "tea jam"]);
+  });
+
+  it("returns promises with different values, and builds on the one with the highest accepted ballot", () => {
+    expect(sceneOf(slideAt("highest-ballot/3")).clients[1]).toMatchObject({
+      ballot: 301,
+      replies: [
+        { server: "A1", list: ["tea", "milk"], accepted: 200, isHighest: true },
+        { server: "A2", list: ["tea", "jam"], accepted: 101, isHighest: false },
+      ],
+    });
+    expect(disksOf(endOf("highest-ballot"))).toEqual(["tea milk", "tea milk jam", "tea milk jam"]);
+  });
+
+  it("runs the same state machine in every chapter", () => {
+    const sources = chapters.map(({ id }) => endOf(id).result.compiled.scenario.texts.machine.split("async ")[0]);
+    expect([...new Set(sources)]).toEqual([expect.stringContaining("function add(")]);
+  });
+
+  it("acknowledges a write during the joint configuration, and keeps it on the new members", () => {
+    expect(disksOf(slideAt("join"))).toEqual([...disksOf(endOf("machine")), ""]);
+    const { groups, clients } = sceneOf(slideAt("join/5"));
+    expect(groups.map(({ servers }) => servers.join(" "))).toEqual(["A0 A1 A2", "A1 A2 A3"]);
+    expect(clients[0]?.saved.at(-1)?.item).toBe("oil");
+    expect(sceneOf(endOf("join")).groups).toMatchObject([{ servers: ["A1", "A2", "A3"] }]);
+    expect(disksOf(endOf("join")).at(-1)).toBe("tea milk jam rice oil");
+  });
+});

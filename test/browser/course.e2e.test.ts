@@ -1,0 +1,74 @@
+/// <reference lib="dom" />
+import type { Page } from "playwright-core";
+import { expect, it } from "vitest";
+import { expectText } from "./support/assertions.ts";
+import { useBrowser } from "./support/browser-fixture.ts";
+import { panelText } from "./support/page-actions.ts";
+
+const browserFixture = useBrowser();
+const clicksMax = 40;
+
+it.each([
+  { width: 1280, height: 720 },
+  { width: 390, height: 844 },
+])("the first course takes at most 40 clicks, and every step fits a $width x $height window", async (viewport) => {
+  const page = await browserFixture.visit("", { viewport });
+  await page.getByRole("link", { name: "Learn Paxos in ten minutes" }).click();
+  const next = page.getByRole("button", { name: /^(Next|Next chapter|Advanced lessons)$/ });
+  const diagrams: string[] = [];
+  for (let clicks = 1, label = ""; label !== "Advanced lessons"; clicks++) {
+    expect(clicks).toBeLessThan(clicksMax);
+    label = await next.innerText();
+    expect(await findLayoutProblems(page), page.url()).toEqual([]);
+    diagrams.push(await panelText(page, "Diagram"));
+    await next.click();
+  }
+  expect(diagrams).toContainEqual(expect.stringMatching(/Lee's majority ?: A0, A1 Ross's majority ?: A1, A2/));
+  expect(diagrams).toContainEqual(
+    expect.stringContaining("A1 had tea, milk highest accepted 200 A2 had tea, jam accepted 101"),
+  );
+  await expectText(page, "Lesson", "One proposer");
+});
+
+it("one click animates all messages of a step in order, and Replay repeats them", async () => {
+  const page = await browserFixture.visit("#course", { reducedMotion: "no-preference" });
+  const arrivals = await page.evaluateHandle(() => {
+    const labels: string[] = [];
+    const record = ({ target }: Event) => {
+      if (target instanceof Element && target.matches(".course-message")) labels.push(target.textContent);
+    };
+    document.addEventListener("animationend", record, { capture: true });
+    return labels;
+  });
+  for (const name of ["Next", "Replay"]) {
+    await page.getByRole("button", { name, exact: true }).click();
+    await expectText(page, "Diagram", "Saved tea");
+    expect(await arrivals.evaluate((labels) => labels.splice(0))).toEqual(["read", "reply", "write", "written"]);
+  }
+});
+
+it("a step of the course can be reached with the arrow keys, reloaded, and opened in the Code view", async () => {
+  const page = await browserFixture.visit("#course=no-such-step");
+  await page.getByRole("link", { name: "Majorities overlap" }).click();
+  await page.getByRole("heading", { name: "Majorities overlap" }).waitFor();
+  for (const key of ["ArrowRight", "ArrowLeft", "ArrowLeft"]) await page.keyboard.press(key);
+  await page.waitForURL(/#course=copies\/4$/);
+  await page.reload();
+  await expectText(page, "Diagram", "tea lost");
+  await page.getByRole("button", { name: "Open in Code view" }).click();
+  await expectText(page, "Verdict", "VIOLATION");
+});
+
+async function findLayoutProblems(page: Page): Promise<readonly string[]> {
+  return await page.evaluate(() => {
+    const overflowing = [...document.querySelectorAll("html, .course-client, .course-server, .course-card")].filter(
+      (each) => each.scrollWidth > each.clientWidth || each.scrollHeight > each.clientHeight,
+    );
+    const boxes = [...document.querySelectorAll(".course-message")].map((each) => each.getBoundingClientRect());
+    const overlaps = boxes.some((box, index) => box.left < (boxes[index - 1]?.right ?? 0));
+    return [
+      ...overflowing.map((each) => `${each.className || "the page"} overflows`),
+      ...(overlaps ? ["messages overlap"] : []),
+    ];
+  });
+}
