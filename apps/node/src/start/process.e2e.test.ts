@@ -101,6 +101,14 @@ describe("a single-node cluster", () => {
     expect(await readCommandLine(chosen)).not.toContain("--max-semi-space-size");
   });
 
+  it("sizes the young generation although a preloaded module has opened a file", async () => {
+    const agent = join(folder, "agent.cjs");
+    writeFileSync(agent, 'require("node:fs").openSync(__filename);');
+    const node = startNamedNode("n1", ["--form"], { NODE_OPTIONS: `--require=${agent}` });
+    await node.ready();
+    expect(await readCommandLine(node)).toContain(" --max-semi-space-size=32 ");
+  });
+
   it("does not grow its young generation at startup, but grows it under load", async () => {
     const { httpUrl, grpcUrl } = await startNamedNode("n1", ["--form"]).ready();
     const youngGenerationMebibytes = async (): Promise<number> => {
