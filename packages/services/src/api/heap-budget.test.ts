@@ -5,6 +5,7 @@ import { currentHealth } from "../cluster/health/checks.ts";
 import { grantLease } from "../leases/lease.ts";
 import { acquireLock, releaseLock } from "../locks/lock.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { Deployment } from "./operations/deployment.ts";
 import { holder } from "./operations/locks.ts";
 import { inProcessConnection } from "./rpc/in-process.ts";
 import { RpcServer } from "./rpc/server.ts";
@@ -42,6 +43,17 @@ it("warns of waiting calls before it rejects them, keeps a reserve for workers, 
   await Promise.all(waits);
   expect([warnings(), watchBytesMax()]).toEqual(["", ample]);
 });
+
+it.each(["Stage", "Deploy", "Rollback"] as const)(
+  "admits %s when waiting calls have reached their limit",
+  async (name) => {
+    const { node, server } = await setUp();
+    for (let count = 0; count < 10; count++) node.heap.openCall();
+    const operation = { ...Deployment[name], run: async () => node.heap.sessions.usage.bytes };
+    const call = { name, deadline: Infinity, isClosed: () => false };
+    expect(await server.pipeline.invoke(node, operation as never, { bundle: new Uint8Array() }, call)).toBe(callBytes);
+  },
+);
 
 it("limits watch streams and sessions separately, and frees them with their connection", async () => {
   const { cluster, node, server } = await setUp();

@@ -22,6 +22,8 @@ export interface Operation<Input, Output> extends AccessRule<Input> {
   readonly timeoutMs?: (services: Services) => number;
   /** The operation can block for a long time, so its call gets a cancellation signal. */
   readonly blocks?: true;
+  /** Waits within the memory of sessions, so that the waiting calls of clients cannot prevent it. */
+  readonly isAdministrative?: true;
   /** The input has a field `idempotencyKey`, which the pipeline fills from the call. */
   readonly acceptsIdempotencyKey?: true;
   /** Throws if this node must not pass the call on to a voter. */

@@ -147,7 +147,8 @@ export class Pipeline {
     let release: (() => void) | undefined;
     try {
       // Other calls end within the request timeout, and the replica limits their number.
-      if (operation.blocks) release = this.#services.heap.openCall(isPriorityCall(call.name));
+      if (operation.isAdministrative) release = this.#services.heap.openSession();
+      else if (operation.blocks) release = this.#services.heap.openCall(isPriorityCall(call.name));
     } catch (error) {
       return Promise.reject(toClientError(context, call.name, error));
     }

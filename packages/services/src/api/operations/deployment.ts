@@ -32,6 +32,7 @@ const deployRule = {
   permission: () => administrator,
   needsCaller: true,
   blocks: true,
+  isAdministrative: true,
   timeoutMs: () => deployMsMax,
   // The voter cannot tell who can reach a standby.
   beforeProxying: ({ deployment }: RequestContext) => deployment.requireProtection(),
@@ -54,6 +55,7 @@ export const Deployment: Service<"Deployment"> = {
   Stage: {
     ...reloadRule,
     blocks: true,
+    isAdministrative: true,
     timeoutMs: () => stageMsMax,
     async run(context, { reloadId, force }, { signal }) {
       checkText("reload_id", reloadId, idBytesMax);
