@@ -63,20 +63,20 @@ export function createBundleDeploymentApi(runner: Runner, isEmbedded: boolean): 
           `bundle must be the bytes that \`quorate machines bundle\` writes, got ${describeValue(bundle)}`,
         );
       }
-      const { flags, limits } = splitOptions(options);
+      const { flags, limits } = toFlagsAndLimits(options);
       return decodeResult(await runner.runUnary("machines.deploy", "write", Deploy, { ...flags, bundle }, limits));
     },
     async rollback(options = {}) {
       requireOptionsWith(significant.all, options, ...flagNames, "toFiles", "ifHash");
       const { ifHash } = options;
-      const { flags, limits } = splitOptions(options);
+      const { flags, limits } = toFlagsAndLimits(options);
       const request = { ...flags, ...(ifHash !== undefined && { ifHash: requireText("ifHash", ifHash) }) };
       return decodeResult(await runner.runUnary("machines.rollback", "write", Rollback, request, limits));
     },
   };
 }
 
-function splitOptions(options: RollbackOptions) {
+function toFlagsAndLimits(options: RollbackOptions) {
   const {
     dryRun = false,
     skipCheck = false,

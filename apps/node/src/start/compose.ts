@@ -25,7 +25,7 @@ import { createHostExaminer } from "../diagnostics/host.ts";
 import { describeTrust } from "../diagnostics/security.ts";
 import { createRotatingLookup } from "../net/addresses.ts";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { FailoverMonitor } from "../telemetry/failover-monitor.ts";
+import { FailoverReporter } from "../telemetry/failover-reporter.ts";
 import { type Metrics, createMetrics } from "../telemetry/metrics.ts";
 import { PeerMonitor } from "../telemetry/peer-monitor.ts";
 import { SlowLog } from "../telemetry/slow-log.ts";
@@ -168,13 +168,13 @@ interface DiagnosticSources extends Pick<NodeDependencies, "certificates"> {
 
 function createNodeMetrics(node: Services, options: StartOptions, sources: DiagnosticSources): Metrics {
   const { peers, status, certificates } = sources;
-  const monitor = new FailoverMonitor(node.log);
-  const onConfigAdopted = (): void => monitor.observe(status()?.configuration);
-  // The first role change occurs when the store opens, and gives the failover monitor its initial configuration.
+  const reporter = new FailoverReporter(node.log);
+  const onConfigAdopted = (): void => reporter.observe(status()?.configuration);
+  // The first role change occurs when the store opens, and gives the failover reporter its initial configuration.
   node.role.onChange(onConfigAdopted);
   return createMetrics({
     work: node,
-    roles: { ...node, failovers: () => monitor.failovers, currentHealth: () => status() && currentHealth(node) },
+    roles: { ...node, failovers: () => reporter.failovers, currentHealth: () => status() && currentHealth(node) },
     onAdopted: onConfigAdopted,
     version: node.version,
     status,

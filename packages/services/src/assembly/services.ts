@@ -75,7 +75,7 @@ import { MachineCode, type MachineSource } from "../actors/transitions/machine-c
 import { DeploymentFollower, type DeploymentOptions } from "../deployment/follower.ts";
 import { deploymentsRegister } from "../deployment/store.ts";
 import type { TxnContext } from "../txn/plan.ts";
-import { Reservations } from "../txn/reservations.ts";
+import { RetryReservations } from "../txn/reservations.ts";
 import { DelayedWrites } from "../writes/delayed-writes.ts";
 import { Router } from "../txn/router.ts";
 import type { WatchContext } from "../watch/watch.ts";
@@ -222,7 +222,7 @@ export function createServices(options: ServicesOptions): Services {
     heap: new HeapBudget(base, ttlBytesMax, stored),
     taskErrors: new TaskErrors(base),
     router: new Router(),
-    reservations: new Reservations(clock, () => attached?.intents),
+    reservations: new RetryReservations(clock, () => attached?.intents),
     delayedWrites: new DelayedWrites(clock, () => attached?.intents),
     bulk: new BulkWindows(clock),
     arriving: new ByteBudget(clock, budgets?.arriving ?? defaultBudget),

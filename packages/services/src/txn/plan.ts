@@ -28,13 +28,13 @@ import {
   leaseFullError,
 } from "../leases/attach.ts";
 import { leasePrefix } from "../leases/content.ts";
-import type { Reservations } from "./reservations.ts";
+import type { RetryReservations } from "./reservations.ts";
 import type { Router } from "./router.ts";
 
 /** The dependencies of transactions. */
 export interface TxnContext extends EffectContext {
   readonly router: Router;
-  readonly reservations: Reservations;
+  readonly reservations: RetryReservations;
 }
 
 /** The maximum number of comparisons, and of operations in each list. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { ManualClock } from "../base/manual-clock.test-support.ts";
-import { Reservations, type Retry } from "./reservations.ts";
+import { RetryReservations, type Retry } from "./reservations.ts";
 
 function setUp() {
   const clock = new ManualClock();
-  const reservations = new Reservations(clock);
+  const reservations = new RetryReservations(clock);
   const order: string[] = [];
   /** An attempt on one key that takes 1 ms. Resolves with its start time. */
   const attempt = async (
@@ -81,7 +81,7 @@ it("a retry declares an intent only on the registers that it both compares and w
   const clock = new ManualClock();
   const declared: (readonly string[])[] = [];
   const intent = { declare: (keys: readonly string[]) => void declared.push(keys), withdraw: () => intent.declare([]) };
-  const reservations = new Reservations(clock, () => ({
+  const reservations = new RetryReservations(clock, () => ({
     create: () => intent,
     waitFor: () => undefined,
     isEmpty: true,

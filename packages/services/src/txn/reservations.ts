@@ -47,7 +47,7 @@ export function delayLimitMs(phaseMs: number, remainingMs: number): number {
  * attempt succeeds. A retry waits only for older ones on this node, so waits form no cycle. Other writes also wait for
  * the intents of all nodes. Reservations are advisory: they change the order of writes, never their results.
  */
-export class Reservations {
+export class RetryReservations {
   readonly #clock: Clock;
   readonly #intents: () => Intents | undefined;
   readonly #byId = new Map<string, Reservation>();

@@ -11,7 +11,7 @@ import { topicOf } from "./effect-entries.ts";
 import { isLeaseRecent } from "./worker-lease.ts";
 
 /** The worker and the claim that are reserved for each effect, by its id. */
-type Reservations = Map<string, { readonly worker: LocalWorker; readonly claim: string }>;
+type ReservedWorkers = Map<string, { readonly worker: LocalWorker; readonly claim: string }>;
 
 /** What one run of a change has written. */
 interface Written {
@@ -42,7 +42,7 @@ async function commitAndDeliver<Output extends object>(
   change: Change<Output>,
   commit: (change: Change<Output>) => Promise<Applied<Output>>,
 ): Promise<Applied<Output>> {
-  const reservations: Reservations = new Map();
+  const reservations: ReservedWorkers = new Map();
   // The change may run several times, or on another node. The identity of its output shows which run was chosen.
   const runs = new Map<Output, Written>();
   let applied: Applied<Output> | undefined;
@@ -75,7 +75,7 @@ function claimForWorkers(
   node: EffectContext,
   register: string,
   text: string | undefined,
-  reservations: Reservations,
+  reservations: ReservedWorkers,
 ): Written {
   const tag = parseTag(text);
   if (tag.effects === undefined) return { tag: text, claimed: [] };
@@ -97,7 +97,7 @@ function reserve(
   node: EffectContext,
   register: string,
   effect: PendingEffect,
-  reservations: Reservations,
+  reservations: ReservedWorkers,
 ): string | undefined {
   const { ready, workers } = node.effects;
   const { machine } = instanceOf(register);

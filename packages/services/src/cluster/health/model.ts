@@ -99,17 +99,17 @@ export function assessMembers(configuration: Configuration, facts: MemberFacts):
 export function assessHealth(facts: HealthFacts): Health {
   const { name, condition, status } = facts;
   const { configuration, stage } = status;
-  const copies = findMissingCopies(facts).map((cause) => ({ ...cause, unhealthy: true }));
+  const redundancy = findRedundancyProblems(facts).map((cause) => ({ ...cause, unhealthy: true }));
   if (configuration === undefined || stage.kind !== "member") {
     // A standby needs neither its disk nor its sandbox to relay calls.
     const causes = [describeDisk(name, condition.disk, false), describeSandbox(name, condition)];
-    const problems = [...copies, ...causes.flatMap((cause) => (cause ? [{ ...cause, unhealthy: false }] : []))];
+    const problems = [...redundancy, ...causes.flatMap((cause) => (cause ? [{ ...cause, unhealthy: false }] : []))];
     return { problems, failuresTolerated: undefined, unreachable: [] };
   }
   const { members, tolerated, networkProblems } = assessMembers(configuration, facts);
   const problems = [
     ...members.flatMap((member) => findLocalProblems(member, tolerated)),
-    ...copies,
+    ...redundancy,
     ...findIndexing(facts),
     ...networkProblems,
     ...findCodeDifferences(members),
@@ -190,7 +190,7 @@ function describeSandbox(member: string, { sandbox, deployment }: NodeCondition)
 }
 
 /** While the data has fewer current copies than it should, the next member must not be stopped (R29, R31). */
-function findMissingCopies({ name, members, status }: HealthFacts): readonly Cause[] {
+function findRedundancyProblems({ name, members, status }: HealthFacts): readonly Cause[] {
   const causes: Cause[] = [];
   const advice = "do not stop another member yet";
   const suspended = members.find(({ role }) => role === "suspended");

@@ -2,7 +2,7 @@ import { type Configuration, type Member, findMember, suspendedIn, votersOf } fr
 import type { Logger } from "../base/log.ts";
 
 /** Counts and logs failovers, and logs when a voter that was failed over is no longer suspended. */
-export class FailoverMonitor {
+export class FailoverReporter {
   /** The number of failovers that this process has seen. */
   failovers = 0;
   readonly #log: Pick<Logger, "info" | "warn">;

@@ -1,7 +1,7 @@
 import type { Configuration } from "@quorate/membership";
 import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import { describe, expect, it } from "vitest";
-import { FailoverMonitor } from "./failover-monitor.ts";
+import { FailoverReporter } from "./failover-reporter.ts";
 
 function witnessConfiguration(names: readonly string[], suspended?: string): Configuration {
   const stable = stableConfigurationOf(names);
@@ -16,7 +16,7 @@ function witnessConfiguration(names: readonly string[], suspended?: string): Con
 function observeAll(...configurations: readonly (Configuration | undefined)[]) {
   const lines: string[] = [];
   const recordLine = (...given: readonly unknown[]): void => void lines.push(String(given.at(-1)));
-  const watch = new FailoverMonitor({ info: recordLine, warn: recordLine });
+  const watch = new FailoverReporter({ info: recordLine, warn: recordLine });
   for (const configuration of configurations) watch.observe(configuration);
   return { failovers: watch.failovers, lines };
 }
@@ -24,7 +24,7 @@ function observeAll(...configurations: readonly (Configuration | undefined)[]) {
 const healthy = witnessConfiguration(["a", "b", "w"]);
 const degraded = witnessConfiguration(["a", "b", "w"], "b");
 
-describe("FailoverMonitor", () => {
+describe("FailoverReporter", () => {
   it("counts and logs each failover once, and logs when the suspended voter returns or is removed", () => {
     const suspension = "voter b is suspended; a has the only current copy of the data";
     expect(observeAll(healthy, degraded, degraded, healthy, degraded, witnessConfiguration(["a", "w"]))).toEqual({
