@@ -135,7 +135,7 @@ function buildArgv(name: string, timeout: string): readonly string[] {
 }
 
 it("the --timeout tests cover every command", async () => {
-  const context = { argv: [], env: {} } as unknown as ProcessContext;
+  const context = { argv: [], env: {}, stdout: {}, stderr: {} } as unknown as ProcessContext;
   const program = await buildProgram(createShell(context), context, new Command("start"));
   const leafCommandNames = (command: Command): string[] =>
     command.commands.length === 0 ? [commandName(command)] : command.commands.flatMap(leafCommandNames);
