@@ -55,7 +55,8 @@ const effectRepairs: readonly Repair[] = [
 const pauseRepairs: readonly Repair[] = [
   {
     name: "pause",
-    description: "hold the alarms, outgoing messages and waiting effects of an instance; calls run until an alarm is due",
+    description:
+      "hold the alarms, outgoing messages and waiting effects of an instance; calls run until an alarm is due",
     unchanged: "the instance is already paused",
     run: (instances, machine, id) => instances.pause(machine, id),
   },
