@@ -39,7 +39,7 @@ export const outcomes: readonly Mutant[] = [
         to: '      if (presence.kind === "in" && doubt.attempts.length === 0) {',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(2),
   },
   {
     name: "unknown-presence-is-not-in",
