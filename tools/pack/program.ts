@@ -1,5 +1,5 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { captureOutput } from "../run.ts";
 import { type Manifest, root, workspacePackages } from "../workspace.ts";
 
@@ -17,12 +17,24 @@ export async function unpackProgram(tarball: string, folder: string): Promise<vo
   for (const name of Object.keys(manifest.dependencies ?? {})) {
     if (!existsSync(join(modules, name))) copyPackage(findInWorkspace(name), name, modules, modules);
   }
-  // The bundled `@quorate/etcd` imports the program by name, which resolves only if a package manager has installed it.
-  const alias = join(modules, manifest.name);
-  mkdirSync(alias, { recursive: true });
-  const { name, version } = manifest;
-  writeFileSync(join(alias, "package.json"), JSON.stringify({ name, version, type: "module", exports: "./index.js" }));
-  writeFileSync(join(alias, "index.js"), 'export * from "../../../dist/index.js";\n');
+  writeAlias(manifest, join(modules, manifest.name));
+}
+
+/**
+ * Writes a package that re-exports each entry point of the program. The bundled `@quorate/etcd` imports them by name,
+ * which otherwise resolves only if a package manager has installed the program.
+ */
+function writeAlias({ name, version, exports: entryPoints = {} }: Manifest, folder: string): void {
+  mkdirSync(folder, { recursive: true });
+  const exports: Record<string, string> = {};
+  for (const [subpath, conditions] of Object.entries(entryPoints)) {
+    const { default: target } = conditions as { readonly default?: string };
+    if (target === undefined) continue;
+    const file = `./${subpath === "." ? "index" : subpath.slice(2).replaceAll("/", "-")}.js`;
+    exports[subpath] = file;
+    writeFileSync(join(folder, file), `export * from "${posix.join("../../..", target)}";\n`);
+  }
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ name, version, type: "module", exports }));
 }
 
 /**
