@@ -37,9 +37,9 @@ export function withValues(
       return [];
     }
   });
+  const values = [...new Set([...known, ...named])].slice(0, valuesMax);
   // A string may itself contain JSON.
-  const forms = [...known, ...named].flatMap((value) => [value, escapeJson(value)]);
-  return { ...options, values: [...new Set(forms)].slice(0, valuesMax) };
+  return { ...options, values: [...new Set([...values, ...values.map(escapeJson)])] };
 }
 
 /** The redaction for an alarm, message or effect, and for the errors and results that may quote it. */

@@ -4,7 +4,7 @@ import { phaseLatencyMs } from "../../base/deadline.ts";
 import { localIndex } from "../../base/local-index.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
 import { Scheduler } from "../../base/scheduler.ts";
-import type { TaskErrors } from "../../base/task-errors.ts";
+import { TaskErrors } from "../../base/task-errors.ts";
 import { recordFailure } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { outdatedRetryMs } from "../transitions/retry-delays.ts";
@@ -87,7 +87,7 @@ export class MessageDispatcher {
   }
 
   /** Starts delivering. `rank` returns this node's rank among the voters, or undefined while it is not a voter. */
-  begin(node: MachineContext, rank: () => number | undefined, errors: TaskErrors): void {
+  begin(node: MachineContext, rank: () => number | undefined, errors: TaskErrors = new TaskErrors(node)): void {
     const index = localIndex(node);
     this.#node = node;
     this.#loader = new RouteLoader(this.#clock, this.#routes, index, errors);
