@@ -76,6 +76,15 @@ export const localIndex: readonly Mutant[] = [
     killer: byTest(`${replica}/indexing/window.test.ts`, "loses no entry"),
   },
   {
+    name: "locks-age-only-in-window",
+    rule: "R23",
+    breaks: "a backlog of abandoned locks waits again for each index window",
+    rewrites: [
+      { file: `${replica}/transactions/recovery.ts`, from: "isOwn === undefined ? lastWrittenAtMs : ", to: "" },
+    ],
+    killer: byTest(`${replica}/transactions/transactions.test.ts`, "after one wait"),
+  },
+  {
     name: "queue-head-passes-new-entry",
     rule: "R46",
     breaks: "reads skip an entry that was added during an earlier read",

@@ -10,7 +10,7 @@ export interface TransactionRecoveryOptions {
   readonly registerOf: (key: string) => Promise<Register | undefined>;
   /** Whether the local store is a member. A removed store keeps its stale locks forever. */
   readonly isMember: () => boolean;
-  readonly index: Pick<LocalIndex, "openWindow" | "count">;
+  readonly index: Pick<LocalIndex, "openWindow" | "count" | "subscribe">;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -41,16 +41,24 @@ export class TransactionRecovery {
   readonly #options: TransactionRecoveryOptions;
   readonly #tracked = new Map<string, TrackedRegister>();
   readonly #window: IndexWindow;
+  readonly #unsubscribe: () => void;
   #cancel: (() => void) | undefined;
   #isStopped = false;
 
   constructor(options: TransactionRecoveryOptions) {
     this.#options = options;
-    this.#window = options.index.openWindow({
+    const { index, clock, random } = options;
+    let lastWrittenAtMs = clock.now();
+    this.#unsubscribe = index.subscribe(replicaQueues.transactions, ({ kind }) => {
+      if (kind !== "removed") lastWrittenAtMs = clock.now();
+    });
+    this.#window = index.openWindow({
       queue: replicaQueues.transactions,
       // The wait restarts when one transaction replaces another, because a busy key may never be unlocked.
-      onEnter: ({ key, position }) => {
-        this.#tracked.set(key, { position, dueAtMs: options.clock.now() + abandonedDelayMs(options.random) });
+      onEnter: ({ key, position }, isOwn) => {
+        // An entry that was read from the store has aged there. A backlog would otherwise take one wait per window.
+        const sinceMs = isOwn === undefined ? lastWrittenAtMs : clock.now();
+        this.#tracked.set(key, { position, dueAtMs: sinceMs + abandonedDelayMs(random) });
         this.#scheduleCheck();
       },
       onLeave: ({ key }) => this.#tracked.delete(key),
@@ -63,6 +71,7 @@ export class TransactionRecovery {
   }
 
   stop(): void {
+    this.#unsubscribe();
     this.#window.close();
     this.#isStopped = true;
     this.#cancel?.();

@@ -12,7 +12,7 @@ export function createLockingTransactions(
     proposer: { ...proposer, checkOverload: () => undefined, isContended: () => false },
     currentConfiguration: { configuration: undefined },
     host: { records: { unfinishedKeyCount: 0 } },
-    index: { openWindow: () => ({ close: () => {} }), count: () => 0 },
+    index: { subscribe: () => () => {}, openWindow: () => ({ close: () => {} }), count: () => 0 },
     cachedRegisterOf: () => undefined,
     registerOf: () => Promise.resolve(undefined),
     read: () => Promise.resolve(undefined),

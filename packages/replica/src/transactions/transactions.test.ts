@@ -152,6 +152,20 @@ describe("a transaction", () => {
     });
   });
 
+  it("is aborted in the background after one wait, even if its locks exceed the index window", async () => {
+    const failpoint = (name: string): Promise<void> =>
+      name === "txn-held" ? new Promise(() => {}) : Promise.resolve();
+    const cluster = await start(5, { firstLevel: lockingLevel, limits: { windowEntriesMax: 2 }, failpoint });
+    const [n1, n2] = cluster.nodes as [TestNode, TestNode];
+    const keys = ["a", "b", "c", "d", "e", "f", "g", "h"];
+    void n1.replica.transact(keys, transfer("a", "b"), cluster.now() + 5_000).catch(() => {});
+    await cluster.until("all keys are locked", () => n2.replica.status().held === keys.length);
+    n1.crash();
+    await cluster.pause(4_900);
+    expect(n2.replica.status().held).toBe(keys.length);
+    await cluster.until("all keys are unlocked", () => n2.replica.status().held === 0, 4_000);
+  });
+
   it("completes before a drain of its node ends", async () => {
     const cluster = await start(9, { firstLevel: lockingLevel });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
