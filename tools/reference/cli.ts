@@ -1,10 +1,26 @@
 import { startCommand } from "../../apps/node/src/cli/commands/start.ts";
 import { buildProgram } from "../../apps/node/src/cli/program.ts";
 import { type ProcessContext, createShell } from "../../apps/node/src/cli/shell.ts";
-import { environmentName, flags } from "../../apps/node/src/start/settings/flags.ts";
+import { flags } from "../../apps/node/src/start/settings/flags.ts";
 import { code, renderPage, escapeMarkdown, renderTable } from "./markdown.ts";
 
 type Command = ReturnType<typeof startCommand>;
+type Parameter = readonly [name: string, description: string];
+
+/** A flag that this many subcommands describe in the same words is documented once. */
+const sharedFlagUsesMin = 4;
+
+const commandsByTopic: Readonly<Record<string, readonly string[]>> = {
+  "Running a node": ["start", "dev"],
+  Keys: ["get", "put", "del", "cas", "watch", "txn"],
+  "Locks and leases": ["lock", "elect", "lease"],
+  "State machines": ["execute", "state", "wait", "history", "instances", "failures", "machines"],
+  "Membership and upgrades": ["member", "reconfig", "autopilot", "upgrade"],
+  Diagnosis: ["doctor", "endpoint", "explain"],
+  "Backup and migration": ["backup", "rescue", "export", "import"],
+  Security: ["cert", "auth", "user", "role", "token", "whoami"],
+  Other: ["completion", "version"],
+};
 
 function nameOf(command: Command): string {
   return command.parent === null ? command.name() : `${nameOf(command.parent)} ${command.name()}`;
@@ -18,7 +34,11 @@ function formatSentence(text: string): string {
   return escapeMarkdown(`${text.charAt(0).toUpperCase()}${text.slice(1)}`);
 }
 
-function flagRows(command: Command): readonly (readonly [flag: string, description: string])[] {
+function renderParameters(parameters: readonly Parameter[]): string {
+  return parameters.map(([name, description]) => `- ${name}: ${description}`).join("\n");
+}
+
+function flagRows(command: Command): readonly Parameter[] {
   const help = command.createHelp();
   return help
     .visibleOptions(command)
@@ -33,61 +53,79 @@ function epilogueOf(command: Command): string {
   return epilogue === "" ? "" : `\`\`\`text\n${epilogue}\n\`\`\``;
 }
 
-function commandSection(command: Command, globalFlags: ReadonlySet<string>): readonly string[] {
+function isIn(parameters: readonly Parameter[], [name, description]: Parameter): boolean {
+  return parameters.some((other) => other[0] === name && other[1] === description);
+}
+
+function findSharedFlags(commands: readonly Command[]): readonly Parameter[] {
+  const uses = Map.groupBy(commands.flatMap(flagRows), (flag) => flag.join());
+  return [...uses.values()].flatMap((same) => (same.length >= sharedFlagUsesMin ? same.slice(0, 1) : []));
+}
+
+function commandSection(command: Command): readonly string[] {
   const help = command.createHelp();
   const heading = `${command.parent?.parent === null ? "##" : "###"} ${nameOf(command)}`;
   if (command.name() === "start") return [heading, "Runs a node. See [Server flags](server-flags.md)."];
-  const parameters = [
-    ...help
-      .visibleArguments(command)
-      .map((argument) => [code(argument.name()), escapeMarkdown(help.argumentDescription(argument))]),
-    ...flagRows(command).filter((row) => !globalFlags.has(row.join())),
-  ];
+  const positionals = help
+    .visibleArguments(command)
+    .map((argument): Parameter => [code(argument.name()), escapeMarkdown(help.argumentDescription(argument))]);
+  const usageRepeatsHeading = command.registeredArguments.length === 0 && command.aliases().length === 0;
+  const accepted = flagRows(command);
+  const takesServerFlags = flags.every(({ name }) => command.options.some(({ long }) => long === `--${name}`));
+  const describedElsewhere = [...globalFlags, ...sharedFlags, ...(takesServerFlags ? flagRows(startCommand()) : [])];
+  const shared = accepted.filter((flag) => isIn(sharedFlags, flag)).map(([name]) => name);
   return [
     heading,
     formatSentence(command.description()),
-    `Usage: ${code(help.commandUsage(command))}`,
-    renderTable(["Argument or flag", "Description"], parameters),
+    usageRepeatsHeading ? "" : `Usage: ${code(help.commandUsage(command))}`,
+    renderParameters([...positionals, ...accepted.filter((flag) => !isIn(describedElsewhere, flag))]),
+    shared.length === 0 ? "" : `[Shared flags](#shared-flags): ${shared.join(", ")}`,
+    takesServerFlags ? "It also takes the [server flags](server-flags.md) that configure a node." : "",
     epilogueOf(command),
   ];
+}
+
+function renderIndex(): string {
+  const listed = new Set(Object.values(commandsByTopic).flat());
+  const missing = program.commands.find((command) => !listed.has(command.name()));
+  if (missing !== undefined) throw new Error(`add the subcommand ${missing.name()} to commandsByTopic`);
+  const rows = Object.entries(commandsByTopic).map(([topic, names]) => [
+    topic,
+    names.map((name) => `[${code(name)}](#quorate-${name})`).join(", "),
+  ]);
+  return renderTable(["Topic", "Subcommands"], rows);
 }
 
 // No subcommand runs, so the program writes nothing and needs no client.
 const surroundings = { argv: [], env: {}, stdout: {}, stderr: {} } as unknown as ProcessContext;
 const program = await buildProgram(createShell(surroundings), surroundings, startCommand());
+const globalFlags = flagRows(program);
+const sharedFlags = findSharedFlags(descendantsOf(program)).filter((flag) => !isIn(globalFlags, flag));
 
 /** The reference of all subcommands, with the same text as `--help`. */
 export function renderCliPage(): string {
-  const globalFlags = flagRows(program);
-  const listed = new Set(globalFlags.map((row) => row.join()));
-  const link = (command: Command): string => `[${code(command.name())}](#quorate-${command.name()})`;
   return renderPage([
     "# Command-line reference",
-    renderTable(
-      ["Subcommand", "Description"],
-      program.commands.map((command) => [link(command), formatSentence(command.summary() || command.description())]),
-    ),
+    renderIndex(),
     "## Global flags",
     "These flags go before or after the subcommand. They do not apply to `start` and `dev`. Put a value that begins with a dash after `--`.",
-    renderTable(["Flag", "Description"], globalFlags),
+    renderParameters(globalFlags),
     "An error is three lines on stderr (problem, subject, next step), or one object with `-w json`. See [exit codes](errors.md#exit-codes).",
-    ...descendantsOf(program).flatMap((command) => commandSection(command, listed)),
+    "## Shared flags",
+    "Each subcommand lists those that it takes.",
+    renderParameters(sharedFlags),
+    ...descendantsOf(program).flatMap(commandSection),
   ]);
 }
 
 /** The reference of the flags of `quorate start`. */
 export function renderServerFlagsPage(): string {
   const start = startCommand();
-  const variables = new Map(flags.map(({ name }) => [`--${name}`, code(environmentName(name))]));
-  const rows = start.options.map((option) => [
-    code(option.flags),
-    variables.get(option.long ?? "") ?? "",
-    escapeMarkdown(option.description),
-  ]);
+  const rows = start.options.map((option) => [code(option.flags), escapeMarkdown(option.description)]);
   return renderPage([
     "# Server flags",
-    "The flags of `quorate start`.",
-    renderTable(["Flag", "Environment variable", "Description"], rows),
+    "The flags of `quorate start`. As an environment variable, `--listen-url` is `QUORATE_LISTEN_URL`.",
+    renderTable(["Flag", "Description"], rows),
     epilogueOf(start),
   ]);
 }
