@@ -10,3 +10,7 @@ it("membership changes during partial partitions and slow disks leave a serving 
   }
   expect(events).toEqual(expect.arrayContaining(["change UNSAFE_RECONFIG", "change accepted with faults"]));
 }, 120_000);
+
+it("a change that races with a slow failover leaves the cluster serving", async () => {
+  expect((await runOperatorSeed(12_205_354)).violation).toBeUndefined();
+});

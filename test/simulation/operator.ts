@@ -25,6 +25,8 @@ interface OperatorResult {
 
 const changesPerSeed = 2;
 const runMsMax = 600_000;
+/** The time to end a change and to fail over, if the disk of the witness is slow too. */
+const failoverMsMax = 30_000;
 const writeTimeoutMs = 3 * defaultReplicaLimits.roundMs;
 /** Each exceeds the timeout of a round. */
 const slowSyncsMs = [1_200, 2_000, 20_000];
@@ -93,8 +95,9 @@ class Operator {
     if (this.#simulation.plan.witness) await time.sleep(writeTimeoutMs);
     if (!(await this.#isServing())) return this.#count("cluster not serving at first");
     for (let change = 0; change < changesPerSeed; change++) {
+      const wasFailoverDue = this.#isFailoverDue();
       await this.#changeMembers(this.#stream.pick(this.#voters()));
-      if (!(await this.#isServing()))
+      if (!(await this.#isServing()) && !(wasFailoverDue && (await this.#servesAfterFailover())))
         return this.#report("a change that was not forced leaves a serving cluster serving");
     }
   }
@@ -170,6 +173,20 @@ class Operator {
         return true;
     }
     return false;
+  }
+
+  /** Until one of two voters is suspended for its slow disk, some writes time out even without a change. */
+  #isFailoverDue(): boolean {
+    const [voters, hasWitness] = [this.#voters(), this.#members().some(({ role }) => role === "witness")];
+    return hasWitness && voters.length === 2 && voters.some(({ disk }) => disk.slowSyncMs !== undefined);
+  }
+
+  async #servesAfterFailover(): Promise<boolean> {
+    const { time } = this.#simulation;
+    this.#count("change raced with a failover");
+    const deadline = time.nowMs + failoverMsMax;
+    while (this.#isFailoverDue() && time.nowMs < deadline) await time.sleep(writeTimeoutMs);
+    return await this.#isServing();
   }
 
   #voters(): readonly Node[] {
