@@ -64,6 +64,6 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     for (const file of [before, after]) await cli(resolveCliScript(), "backup", "inspect", file);
     const restoring = cluster.spawn("restored", ["--form", "--restore", after], { script });
     expect((await restoring.exited).code).not.toBe(0);
-    expect(restoring.logs().join("\n")).toContain("the backup has format 4");
+    expect(restoring.logs().join("\n")).toContain("the backup has format 5");
   });
 });

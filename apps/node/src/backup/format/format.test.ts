@@ -1,3 +1,4 @@
+import { newestLevel } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
 import type { BackupMetadata } from "./metadata.ts";
 import { type Entry, decodeBlock, encodeBlock } from "./block.ts";
@@ -23,10 +24,10 @@ const entries: readonly Entry[] = [
 ];
 const passphrase = Buffer.from("open sesame");
 
-async function writeBackup(secret?: Uint8Array, content = entries): Promise<Buffer> {
+async function writeBackup(secret?: Uint8Array, content = entries, level = 4): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   const sink = { write: async (bytes: Uint8Array) => void chunks.push(bytes) };
-  const writer = await BackupWriter.begin(sink, metadata, secret, 4);
+  const writer = await BackupWriter.begin(sink, metadata, secret, level);
   await writer.add(content);
   await writer.end();
   return Buffer.concat(chunks);
@@ -104,10 +105,16 @@ describe("backup file format", () => {
     }
   });
 
+  it("has a new format for each level from 4, so that an older release rejects it", async () => {
+    const levels = Array.from({ length: newestLevel }, (_, index) => index + 1);
+    const files = await Promise.all(levels.map((level) => writeBackup(undefined, entries, level)));
+    expect(files.map((file) => Number(file.toString("latin1", 15, 16)))).toEqual([1, 1, 1, 2, 3, 4, 5]);
+  });
+
   it("rejects trailing data, a newer format and a file that is not a backup", async () => {
     const file = await writeBackup();
     expect(await rejectionReasonOf(readBackup(Buffer.concat([file, file])))).toBe("DAMAGED");
-    const newer = Buffer.concat([Buffer.from("quorate backup 5\n"), file.subarray(17)]);
+    const newer = Buffer.concat([Buffer.from("quorate backup 6\n"), file.subarray(17)]);
     expect(await rejectionReasonOf(readBackup(newer))).toBe("NEWER_FORMAT");
     expect(await rejectionReasonOf(readBackup(Buffer.from("SQLite format 3\0 and so on")))).toBe("NOT_A_BACKUP");
   });

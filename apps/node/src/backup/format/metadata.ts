@@ -3,17 +3,16 @@ import { tryOrUndefined } from "../../base/try.ts";
 import type { BackupDeployment } from "./deployed-code.ts";
 
 /** The newest backup format. This release reads it and every earlier one. */
-export const newestFormat = 4;
+export const newestFormat = 5;
 
 /**
  * Returns the backup format for a cluster at this format level. All formats have the same layout. They exist so that an
  * older release rejects registers that it would misread: 0.2.0 would misread the TTLs and locks of level 4, 0.3.0
- * the pending work of level 5, and 0.4.0 the paused instances and deployed code of level 6.
+ * the pending work of level 5, 0.4.0 the paused instances and deployed code of level 6, and 0.5.0 the held messages
+ * of level 7.
  */
 export function backupFormatForLevel(level: number): number {
-  if (level >= 6) return 4;
-  if (level === 5) return 3;
-  return level === 4 ? 2 : 1;
+  return Math.min(Math.max(1, level - 2), newestFormat);
 }
 
 /** The start of every backup, which identifies the file type. */
