@@ -158,8 +158,16 @@ export class Journal {
     return "placed";
   }
 
-  /** Returns the number of the next batch, which a concurrent writer may take first. */
-  async findEnd(options: CallOptions): Promise<number> {
+  /** Returns the number of the first batch, and a number after every batch that was appended before the call. */
+  async readRange(options: CallOptions): Promise<{ readonly begin: number; readonly end: number }> {
+    const end = await this.findEnd(options);
+    // A concurrent trim may have deleted the last batches before they were listed.
+    const { begin } = await this.readBounds(options);
+    return { begin, end: Math.max(begin, end) };
+  }
+
+  /** Returns the number of the next batch. A concurrent append or trim can make it too low. */
+  private async findEnd(options: CallOptions): Promise<number> {
     const { begin, reached } = await this.readBounds(options);
     let end = Math.max(begin, reached);
     for await (const key of this.client.listKeys(this.listOptionsFrom(end, options))) end = this.numberOf(key) + 1;

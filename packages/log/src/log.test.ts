@@ -210,6 +210,20 @@ describe("a trimmed log", () => {
     expect(await openLog<Note>(cluster.client(), "notes").append(["next"])).toEqual({ position: 3_000 });
   });
 
+  it.each([
+    ["bounds", (log: Log<Note>) => log.bounds(), { begin: 1_000, end: 1_000 }],
+    ["trim", (log: Log<Note>) => log.trim(1_000), { begin: 1_000 }],
+  ])("finds its end in %s while another client trims the last batch", async (_, call, expected) => {
+    const cluster = new FakeCluster();
+    const [client, other] = [cluster.client(), openLog<Note>(cluster.client(), "notes")];
+    await other.append(createEvents(1));
+    async function* listKeys(options?: ListOptions): AsyncGenerator<string, void> {
+      await other.trim(1_000);
+      yield* client.listKeys(options);
+    }
+    expect(await call(openLog<Note>({ ...client, listKeys }, "notes"))).toEqual(expected);
+  });
+
   it("fails reads before its start with LOG_TRIMMED, including reads in progress", async () => {
     const log = openLog<Note>(new FakeCluster().client(), "notes");
     const large = "x".repeat(1_000_000);

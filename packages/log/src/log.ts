@@ -83,8 +83,7 @@ export function logOf<Event>(journal: Journal): Log<Event> {
     async trim(before, options = {}) {
       checkOptions("idempotent", options);
       const number = batchOf(requirePosition("before", before));
-      const { begin } = await journal.readBounds(options);
-      const end = number > begin ? await journal.findEnd(options) : begin;
+      const { begin, end } = await journal.readRange(options);
       if (number > end)
         throw invalidArgument(`before must be at most ${positionOf(end)}, the end of log ${name}, got ${before}`);
       await journal.trim(Math.max(begin, number), options);
@@ -92,8 +91,8 @@ export function logOf<Event>(journal: Journal): Log<Event> {
     },
     async bounds(options = {}) {
       checkOptions("get", options);
-      const { begin } = await journal.readBounds(options);
-      return { begin: positionOf(begin), end: positionOf(await journal.findEnd(options)) };
+      const { begin, end } = await journal.readRange(options);
+      return { begin: positionOf(begin), end: positionOf(end) };
     },
   };
 }
