@@ -33,6 +33,8 @@ export async function swapAddresses(options: ActorOptions): Promise<void> {
     members.filter((node) => node !== absent),
   );
   if (absent === undefined) return;
+  // The restart after an earlier crash may have been due meanwhile.
+  if (absent.owner.alive) cluster.crash(absent, "it gets a new address");
   absent.address = `sim://moved-${absent.name}`;
   absent.staysDown = false;
   cluster.start(absent);
