@@ -33,6 +33,20 @@ describe("invariant: responses belong to the adopted epoch", () => {
     expect(invariant.onSent?.(rejection, new ClusterObserver(), false)).toContain("responded conflict for epoch 3");
   });
 
+  it("reports a notification only if the renewal that it names arrived after the adoption", () => {
+    const [invariant, observer] = [responsesMatchAdoptedEpoch(), new ClusterObserver()];
+    observer.stores.set(store, storeAtEpoch(4));
+    const renewal = { kind: "follow", from: "a", end: "b", number: 2 } as const;
+    invariant.onArrived?.(frameAtEpoch(3, { kind: "question", attempt: 9, body: renewal }), storeAtEpoch(4));
+    const notify = (number: number) => {
+      const body = { kind: "told", number, after: 0, upTo: 0, keys: [], ballots: [] } as const;
+      const frame = frameAtEpoch(3, { kind: "answer", attempt: 9, process: requester, body });
+      return invariant.onSent?.(frame, observer, false);
+    };
+    expect(notify(1)).toBeUndefined();
+    expect(notify(2)).toContain("responded told for epoch 3");
+  });
+
   it("allows a response to a request that arrived before the adoption, even if a duplicate arrived after it", () => {
     const invariant = responsesMatchAdoptedEpoch();
     const request = prepare();

@@ -34,8 +34,8 @@ export function responsesMatchAdoptedEpoch(): Invariant {
       }
       // A duplicate of a frame that was already processed, in the same batch as the adoption (R4).
       if (inTime.get(frame) === id) return;
-      for (const { kind, attempt } of messages) {
-        const request = `${from.process} ${attempt} ${id}`;
+      for (const { kind, attempt, body } of messages) {
+        const request = `${from.process} ${attempt} ${id}${renewalOf(body)}`;
         if (kind === "question" && !heartbeats.has(request)) late.add(request);
       }
     },
@@ -45,11 +45,16 @@ export function responsesMatchAdoptedEpoch(): Invariant {
         if (!isRegisterResponse(message)) continue;
         // Data saved for a backup snapshot belongs to the snapshot's epoch, regardless of the current one (R25).
         if (observer.questionOf(message.process, message.attempt)?.kind === "cut") continue;
-        const isLate = late.has(`${message.process} ${message.attempt} ${from.store}`);
+        const isLate = late.has(`${message.process} ${message.attempt} ${from.store}${renewalOf(message.body)}`);
         if (epoch > adopted || isLate)
           return `${from.node} responded ${message.body.kind} for epoch ${epoch}, but its adopted epoch is ${adopted}`;
       }
       return undefined;
     },
   };
+}
+
+/** The renewals of a subscription share one attempt number, and each notification names the last one served. */
+function renewalOf(body: Frame["messages"][number]["body"]): string {
+  return body.kind === "follow" || body.kind === "told" ? ` ${body.number}` : "";
 }
