@@ -1,7 +1,7 @@
 import { clusterTime } from "../../base/cluster-time.ts";
 import { readRegister } from "../../kv/kv.ts";
 import { redactInput } from "../failures/redact.ts";
-import { redactJson, redactText, redactionOf, redactionOfWork } from "../history/redact.ts";
+import { redactText, redactionOf, redactionOfWork } from "../history/redact.ts";
 import { listedNamesOf } from "../history/xstate.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { sortAlarms } from "../transitions/due-alarm.ts";
@@ -64,8 +64,7 @@ export function listEffects({ machines }: MachineContext, machine: string, tag: 
     const redaction = redactionOfWork(effect, options);
     const redact = (text: string): string => redactText(text, [input, meta], redaction);
     return {
-      ...effect,
-      input: redactJson(input, redaction),
+      ...redactInput(effect, options),
       name: names[index] ?? effect.name,
       stack: stack && redact(stack),
       ...(error && { error: redact(error) }),
