@@ -16,6 +16,8 @@ export interface MarkedWork {
 export const placeholder = "[redacted]";
 /** The number of values that one step looks for. Each costs a scan of its input, state and work. */
 export const valuesMax = 256;
+/** A value may be marked twice: as it is, and escaped inside nested JSON. */
+export const marksMax: number = 2 * valuesMax;
 /** A shorter value must be a whole word, because it occurs in IDs and times by chance. */
 const substringLengthMin = 6;
 const scalarPattern = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;

@@ -1,6 +1,6 @@
 import { invalidArgument } from "../../base/error.ts";
 import { keyBytesMax } from "../../base/context.ts";
-import { valuesMax } from "../history/copies.ts";
+import { marksMax } from "../history/copies.ts";
 import { type Tag, isObject } from "../transitions/tag.ts";
 
 // Pure functions that validate the instance metadata (tag) of a backup entry that a client supplies. Readers of stored
@@ -32,10 +32,10 @@ const token: Check = [
   (value) => typeof value === "string" && /^[\w.-]{1,64}$/.test(value),
 ];
 const marks: Check = [
-  `at most ${valuesMax} pairs of a position and a length`,
+  `at most ${marksMax} pairs of a position and a length`,
   (value) =>
     Array.isArray(value) &&
-    value.length <= valuesMax &&
+    value.length <= marksMax &&
     value.every((mark) => Array.isArray(mark) && mark.length === 2 && mark.every(integerAtLeast(0)[1])),
 ];
 
