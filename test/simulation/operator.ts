@@ -186,7 +186,7 @@ class Operator {
     this.#count("change raced with a failover");
     const deadline = time.nowMs + failoverMsMax;
     while (this.#isFailoverDue() && time.nowMs < deadline) await time.sleep(writeTimeoutMs);
-    return await this.#isServing();
+    return this.#members().some(({ role }) => role === "suspended") && (await this.#isServing());
   }
 
   #voters(): readonly Node[] {
