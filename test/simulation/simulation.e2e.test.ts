@@ -31,13 +31,19 @@ it("the client simulation finds no violation in 200 seeds, which exercise every 
     /^worker: close \d+, crash/m,
     /^deployment: rollback \d+, step \d+, with pending work/m,
     /^reload: .*of one node/m,
-    /^large: change followed \d+, lease abandoned \d+, lease revoked \d+, lease succeeded/m,
+    /^large: change followed \d+, .*lease succeeded/m,
     /^contended: transaction/m,
   ]) {
     expect(output).toMatch(expected);
   }
   // A history that the checker cannot decide proves nothing, so that must stay rare.
   expect(Number(/^history: decided (\d+)/m.exec(output)?.[1])).toBeGreaterThanOrEqual(190);
+});
+
+// 200 seeds have about eight large leases, so an arbitrary range may lack one of the two endings.
+it("the client simulation both abandons and revokes large leases", async () => {
+  const output = await simulate("--from", "32", "--seeds", "4", "--jobs", "1");
+  expect(output).toMatch(/^large: .*lease abandoned \d+, lease revoked \d+, lease succeeded/m);
 });
 
 it("the client simulation finds no violation in etcd gateways, whose logs are checkpointed and swept", async () => {
