@@ -30,8 +30,8 @@ export interface FailoverLimits {
 
 /**
  * The number of timeouts after which a voter that is receiving copies counts as unreachable, although its own messages
- * still arrive. Heartbeats queue behind the copies on a slow link or disk, so a single timeout would abort every
- * attempt (W9).
+ * still arrive or the first connection to it is being opened. Heartbeats queue behind the copies and the handshakes on
+ * a slow link or disk, so a single timeout would abort every attempt (W9).
  */
 const copyTimeouts = 5;
 
@@ -89,6 +89,8 @@ export interface FailoverInput {
   readonly answered: ReadonlySet<StoreId>;
   /** Returns whether any message of a member has arrived within the failover timeout. */
   readonly isSending: (store: StoreId) => boolean;
+  /** Returns whether no message of a member has arrived since this node started. Default: false. */
+  readonly isConnecting?: (store: StoreId) => boolean;
   /** Returns the last reported condition of a member, including this one. */
   readonly conditionOf: (store: StoreId) => Condition;
   /** Whether this node is coordinating a membership change. */
@@ -157,7 +159,7 @@ export function stepFailover(before: FailoverState, input: FailoverInput, limits
     return { state: { ...state, contactMs: 0, returns: returns + 1 }, action: { kind: "return", peer: returning } };
   }
   const unreachable = unreachableMembersOf(state, limits).filter(
-    (store) => !mayBeDelayedByCopies(store, state, input, limits),
+    (store) => !mayBeDelayedByJoining(store, state, input, limits),
   );
   return { state, action: chooseRecoveryAction(input, unreachable) };
 }
@@ -166,15 +168,18 @@ function copyRecipientsOf(configuration: Configuration): readonly StoreId[] {
   return configuration.kind === "joint" ? storesIn(votersIn(joiningMembersOf(configuration))) : [];
 }
 
-/** Returns whether the copies queued for an added or returning voter can explain its missing heartbeat responses. */
-function mayBeDelayedByCopies(
+/**
+ * Returns whether queued copies or a first connection can explain the missing heartbeat responses of an added or
+ * returning voter. The coordinator has probed that voter, so it still detects a failure within one timeout.
+ */
+function mayBeDelayedByJoining(
   store: StoreId,
   { silentMs }: FailoverState,
-  { configuration, isSending }: FailoverInput,
+  { configuration, isSending, isConnecting }: FailoverInput,
   { timeoutMs }: FailoverLimits,
 ): boolean {
   if (!copyRecipientsOf(configuration).includes(store)) return false;
-  return isSending(store) && (silentMs.get(store) ?? 0) < copyTimeouts * timeoutMs;
+  return (isSending(store) || isConnecting?.(store) === true) && (silentMs.get(store) ?? 0) < copyTimeouts * timeoutMs;
 }
 
 /**

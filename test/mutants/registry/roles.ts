@@ -40,6 +40,13 @@ export const roles: readonly Mutant[] = [
     killer: byTest(changesTest, "completes if a voter dies between the commit and its adoption"),
   },
   {
+    name: "first-connection-counts-as-outage",
+    rule: "W9",
+    breaks: "a voter aborts a change because its first connection to the added voter takes over one failover timeout",
+    rewrites: [{ file: policy, from: " || isConnecting?.(store) === true", to: "" }],
+    killer: byTest(changesTest, "takes two failover timeouts to connect to the added one"),
+  },
+  {
     name: "witness-forgets-batches",
     rule: "R19",
     breaks: "a witness keeps the voters' batch numbers only in memory",

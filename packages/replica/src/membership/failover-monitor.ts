@@ -155,6 +155,7 @@ export class FailoverMonitor {
       answered: this.#answered,
       isSending: (store: StoreId) =>
         clock.now() - (peers.lastFrameAtMs(store) ?? Number.NEGATIVE_INFINITY) < limits.timeoutMs,
+      isConnecting: (store: StoreId) => peers.lastFrameAtMs(store) === undefined,
       conditionOf: this.#conditionOf,
       isCoordinating: reconfigurations.progress !== undefined || this.#running.has("return"),
     };
@@ -181,8 +182,9 @@ export class FailoverMonitor {
     const cause = `${action.peer.node} ${outageDescriptions[action.outage]}`;
     if (action.kind === "abort") {
       this.#logOnce(`aborting the membership change of epoch ${configuration.epoch}: ${cause}`);
-      const reason = `because ${cause}, and writes need it during the change`;
-      if (reconfigurations.abort(reason) === undefined) await reconfigurations.resume(current, true);
+      const takeover = reconfigurations.progress === undefined ? reconfigurations.resume(current, false) : undefined;
+      void reconfigurations.abort(`because ${cause}, and writes need it during the change`);
+      if (takeover !== undefined) this.#options.narrate(describeChangeResult(await takeover));
       return;
     }
     this.#logOnce(`proposing a failover from epoch ${configuration.epoch}: ${cause}`);

@@ -88,6 +88,24 @@ describe.each(["copy", "identity"] as const)("a membership change with the catch
   });
 });
 
+/** Starts to replace b with c through a. Until `reconnect`, b and c exchange no messages, and the copy cannot finish. */
+async function replaceVoterBeforeItConnects() {
+  const cluster = await startWitnessCluster(13);
+  const { a, b, w, network } = cluster;
+  await cluster.put(a, "k", "1");
+  const c = await cluster.add("c");
+  network.cut(b.address, c.address);
+  network.filter((frame) => (containsKind(frame, "scan") ? "drop" : "deliver"));
+  const replaced = changeMembersTo(a, [a, c, w]);
+  replaced.catch(() => {});
+  await cluster.untilLayout("joint", b);
+  const reconnect = (): void => {
+    network.heal();
+    network.filter(() => "deliver");
+  };
+  return { cluster, replaced, reconnect };
+}
+
 describe("a membership change with a witness", () => {
   it("replaces a failed witness, and the new one takes part in the next failover", async () => {
     const cluster = await startWitnessCluster(3);
@@ -146,6 +164,23 @@ describe("a membership change with a witness", () => {
       message: expect.stringContaining("must restore or remove the suspended voter"),
     });
     expect(epochOf(a)).toBe(epoch);
+  });
+
+  it("completes if the other voter takes two failover timeouts to connect to the added one", async () => {
+    const { cluster, replaced, reconnect } = await replaceVoterBeforeItConnects();
+    await cluster.pause(2 * failoverMs);
+    reconnect();
+    await replaced;
+    expect(describeRoles(cluster.a)).toBe("a c w:witness");
+  });
+
+  it("is aborted with the cause if the other voter cannot connect to the added one at all", async () => {
+    const { cluster, replaced } = await replaceVoterBeforeItConnects();
+    await expect(replaced).rejects.toThrow("aborted");
+    await cluster.put(cluster.b, "k", "2");
+    await cluster.until("b logs the cause", () =>
+      JSON.stringify(cluster.b.events).includes("aborted because c is unreachable"),
+    );
   });
 
   it("is aborted and followed by a failover if its coordinator dies", async () => {
