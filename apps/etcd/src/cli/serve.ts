@@ -91,7 +91,6 @@ export async function runGateway(
       peerUrl: backend.forwardingUrlOf?.(clientUrls) ?? (clientUrls[0] as string),
       transport: peers.send,
       isCongested: () => server.buffers.isCongested,
-      isBuildingResponse: () => server.isBuildingResponse,
       onError: (task, error) => failures.record(task, error),
       async report() {
         const problems = [...(await findResourceProblems(gateway, budget)), ...failures.problems];

@@ -1,15 +1,17 @@
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { Semaphore } from "@quorate/primitives";
 import type { Logger } from "pino";
 import type { Credentials } from "../gateway/api.ts";
 import { Pacer } from "../gateway/pacer.ts";
+import { type LargeMessage, type Part, partCostBytes } from "../wire/codec.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import { methods } from "../wire/methods.ts";
 import type { BufferBudget, BufferHolder } from "./buffer-budget.ts";
 import type { CallMetrics, MethodMetrics } from "./call-metrics.ts";
 import { healthMethods } from "./grpc-health.ts";
 import type { Rpc, StreamHandler, UnaryHandler } from "./rpcs.ts";
-import { Slicer } from "./slicer.ts";
 
 /** One call in the encoding of gRPC or the JSON API. */
 export interface Channel {
@@ -24,9 +26,9 @@ export interface Channel {
   read(chunk: Buffer): Iterable<Uint8Array>;
   /** The request of a unary call without input, if that is allowed. */
   readonly defaultRequest?: Uint8Array;
-  /** Converts a unary response to this encoding, if that is too slow for `write`, which then gets the result. */
-  convertInParts?(response: Uint8Array): Iterable<string> | undefined;
-  write(response: Uint8Array, converted?: Buffer): void;
+  write(response: Uint8Array): void;
+  /** Starts the response of a unary call, and returns the function that writes its parts. */
+  startParts(byteLength: number): (part: Part) => void;
   end(error: EtcdError | undefined): void;
 }
 
@@ -76,13 +78,14 @@ const stopped = etcdError("stopped");
 
 /** Runs calls, and limits their number and memory. */
 export class Calls {
-  readonly slicer: Slicer = new Slicer();
   readonly #callsMax: number;
   readonly #budget: BufferBudget;
   readonly #metrics: CallMetrics;
   readonly #log: Logger;
   readonly #open = new Set<Call>();
   readonly #inputPacer = new Pacer();
+  /** Large responses share one part per turn of the event loop, so that writes and keepalives continue. */
+  readonly #partTurns = new Semaphore(1);
   #onDrained: (() => void) | undefined;
 
   constructor(callsMax: number, budget: BufferBudget, metrics: CallMetrics, log: Logger) {
@@ -140,10 +143,33 @@ export class Calls {
   async #runUnary(call: Call, handle: UnaryHandler): Promise<void> {
     const request = await this.#readRequest(call);
     if (call.isEnded) return;
-    const result = await handle(request, call.ending);
-    const response = result instanceof Uint8Array ? result : await this.slicer.join(result, call.ending.signal);
-    const parts = call.channel.convertInParts?.(response);
-    this.#write(call, response, parts && (await this.slicer.join(parts, call.ending.signal)));
+    const response = await handle(request, call.ending);
+    if (response instanceof Uint8Array) this.#write(call, response);
+    else await this.#writeParts(call, response);
+  }
+
+  /** Encodes a response only as fast as the client reads it, so that it never exists as a whole. */
+  async #writeParts(call: Call, { byteLength, costBytes, parts }: LargeMessage): Promise<void> {
+    if (call.isEnded) return;
+    const write = call.channel.startParts(byteLength);
+    let writtenCostBytes = partCostBytes;
+    for (const part of parts) {
+      write(part);
+      call.metrics.sentBytes += part.bytes.length;
+      if ((writtenCostBytes += part.costBytes) < partCostBytes) continue;
+      writtenCostBytes = 0;
+      this.#budget.update(call, costBytes);
+      await this.#drained(call);
+      await this.#partTurns.run(() => nextTurn());
+      if (call.isEnded) return;
+    }
+    this.#account(call);
+  }
+
+  /** Resolves when the client has room for more output, or the call has ended. */
+  async #drained(call: Call): Promise<void> {
+    const [{ output }, { signal }] = [call.channel, call.ending];
+    if (output.writableNeedDrain) await once(output, "drain", { signal }).catch(() => this.#end(call, cancelled));
   }
 
   /** Uses events, which cost much less than an async iterator. */
@@ -196,9 +222,7 @@ export class Calls {
         this.#write(call, response);
         return !output.writableNeedDrain;
       },
-      drained: async () => {
-        if (output.writableNeedDrain) await once(output, "drain", { signal }).catch(() => this.#end(call, cancelled));
-      },
+      drained: () => this.#drained(call),
       fail: (error) => this.#fail(call, error),
     });
   }
@@ -222,10 +246,10 @@ export class Calls {
     }
   }
 
-  #write(call: Call, response: Uint8Array, converted?: Buffer): void {
+  #write(call: Call, response: Uint8Array): void {
     if (call.isEnded) return;
     call.metrics.sentBytes += response.length;
-    call.channel.write(response, converted);
+    call.channel.write(response);
     this.#account(call);
   }
 

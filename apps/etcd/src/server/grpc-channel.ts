@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from
 import { gunzipSync } from "node:zlib";
 import { messageOf, timerMsMax } from "@quorate/primitives";
 import type { Credentials } from "../gateway/api.ts";
+import { type Part, noBytes } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Channel } from "./calls.ts";
 import { FrameReader, frame } from "./grpc-frames.ts";
@@ -46,10 +47,14 @@ export class GrpcChannel implements Channel {
   }
 
   write(response: Uint8Array): void {
-    const stream = this.output;
-    if (stream.closed || stream.destroyed) return;
-    if (!stream.headersSent) stream.respond(responseHeaders, responseOptions);
-    stream.write(frame(response));
+    this.#writeBytes(frame(response));
+  }
+
+  startParts(byteLength: number): (part: Part) => void {
+    const prefix = frame(noBytes);
+    prefix.writeUInt32BE(byteLength, 1);
+    this.#writeBytes(prefix);
+    return ({ bytes }) => this.#writeBytes(bytes);
   }
 
   end(error: EtcdError | undefined): void {
@@ -63,6 +68,13 @@ export class GrpcChannel implements Channel {
     };
     if (stream.headersSent) stream.on("wantTrailers", sendStatus).end();
     else sendStatus();
+  }
+
+  #writeBytes(bytes: Uint8Array): void {
+    const stream = this.output;
+    if (stream.closed || stream.destroyed || bytes.length === 0) return;
+    if (!stream.headersSent) stream.respond(responseHeaders, responseOptions);
+    stream.write(bytes);
   }
 
   #decompress(message: Buffer): Buffer {

@@ -1,11 +1,12 @@
 import { STATUS_CODES } from "node:http";
 import type { Readable, Writable } from "node:stream";
 import type { Credentials } from "../gateway/api.ts";
+import type { Part } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Rpc } from "./rpcs.ts";
 import type { Channel } from "./calls.ts";
 import { messageTooLarge } from "./grpc-frames.ts";
-import { fromJson, jsonPartBytes, toJson, toJsonParts } from "./json-codec.ts";
+import { JsonPartConverter, fromJson, toJson } from "./json-codec.ts";
 import { type Exchange, respond } from "./listener.ts";
 
 /** The HTTP status for each gRPC code. */
@@ -55,13 +56,17 @@ export class JsonChannel implements Channel {
     if (this.bufferedBytes > 2 * this.#maxBytes) throw messageTooLarge(this.bufferedBytes, 2 * this.#maxBytes);
   }
 
-  convertInParts(response: Uint8Array): Iterable<string> | undefined {
-    return response.length > jsonPartBytes ? toJsonParts(this.#rpc.method.response.type, response) : undefined;
+  startParts(): (part: Part) => void {
+    const converter = new JsonPartConverter();
+    this.#exchange.writeHead(200, { "content-type": jsonType });
+    this.#hasResponded = true;
+    this.output.write("{");
+    return (part) => void this.output.write(converter.convert(part));
   }
 
-  write(response: Uint8Array, converted?: Buffer): void {
+  write(response: Uint8Array): void {
     const { type } = this.#rpc.method.response;
-    if ("unary" in this.#rpc) respond(this.#exchange, 200, converted ?? toJson(type, response), jsonType);
+    if ("unary" in this.#rpc) respond(this.#exchange, 200, toJson(type, response), jsonType);
     else {
       if (!this.#hasResponded) this.#exchange.writeHead(200, { "content-type": jsonType });
       this.output.write(`{"result":${toJson(type, response)}}\n`);

@@ -1,6 +1,6 @@
 import { messageOf } from "@quorate/primitives";
 import protobuf, { type Field, type Type } from "protobufjs";
-import { asBuffer } from "../wire/codec.ts";
+import { type Part, asBuffer } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
 
 type Fields = Record<string, unknown>;
@@ -19,29 +19,24 @@ export function toJson(type: Type, message: Uint8Array): string {
   return JSON.stringify(encodeBytes(type.toObject(type.decode(message), { longs: String, enums: String })));
 }
 
-/** The most protobuf data that {@link toJsonParts} converts at once, unless a single value is larger. */
-export const jsonPartBytes: number = 256 * 1_024;
+/** Converts the parts of one message to the result of {@link toJson}, after its opening brace. */
+export class JsonPartConverter {
+  /** The last field of each message that has not ended. */
+  readonly #lastFields: (Field | undefined)[] = [undefined];
 
-/** Yields the result of {@link toJson} in parts. The items of a repeated field must be adjacent. */
-export function* toJsonParts(type: Type, message: Uint8Array): Generator<string> {
-  if (message.length <= jsonPartBytes) return yield toJson(type, message);
-  const reader = protobuf.Reader.create(message);
-  let previous: Field | undefined;
-  while (reader.pos < reader.len) {
-    const [start, tag] = [reader.pos, reader.uint32()];
-    const field = type.fieldsById[tag >>> 3] as Field;
-    const { name, repeated, resolvedType } = field;
-    const opening = `"${name}":${repeated ? "[" : ""}`;
-    if (previous === undefined) yield `{${opening}`;
-    else yield field === previous ? "," : `${previous.repeated ? "]" : ""},${opening}`;
-    previous = field;
-    if (resolvedType instanceof protobuf.Type) yield* toJsonParts(resolvedType, reader.bytes());
-    else {
-      const alone = toJson(type, message.subarray(start, reader.skipType(tag & 7).pos));
-      yield alone.slice(1 + opening.length, repeated ? -2 : -1);
-    }
+  convert(part: Part): string {
+    const previous = this.#lastFields.pop();
+    const closing = previous?.repeated === true ? "]" : "";
+    if (part.kind === "end") return `${closing}}`;
+    const { field, bytes } = part;
+    const opening = `"${field.name}":${field.repeated ? "[" : ""}`;
+    const prefix = field === previous ? "," : previous === undefined ? opening : `${closing},${opening}`;
+    this.#lastFields.push(field);
+    if (part.kind === "values")
+      return prefix + toJson(field.parent as Type, bytes).slice(1 + opening.length, field.repeated ? -2 : -1);
+    this.#lastFields.push(undefined);
+    return `${prefix}{`;
   }
-  yield previous?.repeated === true ? "]}" : "}";
 }
 
 /** Replaces byte fields with base64. The encoder of protobufjs is in JavaScript, and takes seconds for a large range. */

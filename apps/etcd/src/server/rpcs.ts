@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { CallContext, Gateway } from "../gateway/api.ts";
-import { type Codec, type Sparse, noBytes } from "../wire/codec.ts";
-import type { DeleteRangeResponse, RangeResponse, TxnResponse } from "../wire/messages.ts";
+import { type Codec, type LargeMessage, type Sparse, noBytes } from "../wire/codec.ts";
 import { type Method, methods } from "../wire/methods.ts";
 import { checkHealth, healthMethods, watchHealth } from "./grpc-health.ts";
 
@@ -17,8 +16,7 @@ export interface Stream extends CallContext {
   fail(error: unknown): void;
 }
 
-/** Resolves with the response, or with the parts of a large one, which are encoded as they are read. */
-export type UnaryHandler = (request: Uint8Array, context: CallContext) => Promise<Uint8Array | Iterable<Uint8Array>>;
+export type UnaryHandler = (request: Uint8Array, context: CallContext) => Promise<Uint8Array | LargeMessage>;
 export type StreamHandler = (stream: Stream) => Promise<void>;
 
 /** A method and its handler for encoded messages. */
@@ -32,7 +30,6 @@ export type Rpc = {
 /** Requests of one stream overlap, so that they can share a round trip to the cluster. */
 const pendingRequestsMax = 1_024;
 const pendingBytesMax = 64 * 1_024;
-const keysAtOnceMax = 4_096;
 
 /** The methods that a gateway serves, by gRPC path. */
 export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
@@ -45,7 +42,7 @@ export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
         method,
         async unary(request, context) {
           const response = await call(method.request.decode(request) as never, context);
-          return method.response[countKeys(response) > keysAtOnceMax ? "encodeParts" : "encode"](response);
+          return method.response.encodeLazily(response);
         },
       };
     }),
@@ -79,18 +76,6 @@ function serverStreaming<Request, Response>(
       }
     },
   };
-}
-
-function countKeys({
-  kvs,
-  prevKvs,
-  responses,
-}: Partial<RangeResponse & DeleteRangeResponse & TxnResponse> = {}): number {
-  const nested = responses?.reduce(
-    (sum, op) => sum + countKeys(op.responseRange ?? op.responseDeleteRange ?? op.responseTxn),
-    0,
-  );
-  return nested ?? (kvs ?? prevKvs)?.length ?? 0;
 }
 
 async function serveWatch(gateway: Gateway, stream: Stream): Promise<void> {

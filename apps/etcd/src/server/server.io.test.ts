@@ -26,10 +26,27 @@ function useFakeTimers(...toFake: ("performance" | "setTimeout" | "clearTimeout"
   onTestFinished(() => void vi.useRealTimers());
 }
 
+/** A range of 16 values of 1 MB, which reports how many of them have been encoded. */
+function largeRange() {
+  const [value, reads] = [Buffer.alloc(1_000_000, "v"), Array.from({ length: 16 }, () => 0)];
+  const fields = { key, createRevision: 1, modRevision: 1, version: 1, lease: 0n };
+  const kvs = reads.map((_, index) => ({
+    ...fields,
+    get value() {
+      reads[index] = (reads[index] ?? 0) + 1;
+      return value;
+    },
+  }));
+  // Measuring the response reads each value once.
+  const countEncoded = (): number => reads.filter((count) => count > 1).length;
+  return { response: { header, kvs, more: false, count: kvs.length }, countEncoded };
+}
+
 /** A gateway whose watch sends large responses for as long as there is room. */
 function fakeGateway() {
   const state = { sent: 0, closed: 0, loseLeader: (): void => {} };
   const put = vi.fn<Calls["put"]>(async () => ({ header }));
+  const range = vi.fn<Calls["range"]>(async () => largeRange().response);
   const leaseKeepAlive = vi.fn<Calls["leaseKeepAlive"]>(async ({ id }) => ({ header, id, ttl: 5 }));
   const servePeer = vi.fn<Gateway["servePeer"]>(async (request) => request);
   const watch: Gateway["watch"] = (sink) => {
@@ -46,7 +63,7 @@ function fakeGateway() {
   const onLeaderLost = (listener: () => void) => (state.loseLeader = listener);
   const checkHealth = async ({ serializable }: HealthCheck) => (serializable ? undefined : "RAFT NO LEADER");
   const gateway = {
-    calls: { put, leaseKeepAlive },
+    calls: { put, range, leaseKeepAlive },
     streamingCalls: {},
     hasLeader: true,
     metrics: { writerChanges: 2, failedCommands: 3 },
@@ -55,7 +72,7 @@ function fakeGateway() {
     onLeaderLost,
     checkHealth,
   };
-  return { gateway, state, put, leaseKeepAlive, servePeer };
+  return { gateway, state, put, range, leaseKeepAlive, servePeer };
 }
 
 async function start(limits?: CallLimits) {
@@ -169,6 +186,35 @@ describe("gRPC", () => {
     await eventually(() => expect(state.closed).toBe(1));
   });
 
+  it("encodes a large response only as its client reads it, and serves other calls meanwhile", async () => {
+    const { call, open, range } = await start();
+    const { response, countEncoded } = largeRange();
+    range.mockResolvedValueOnce(response);
+    const { stream, status } = open(methods.range.path);
+    await once(stream.end(frame(putRequest)), "response");
+    for (let calls = 0; calls < 20; calls++) expect(await call()).toBe("0");
+    expect(countEncoded()).toBe(2);
+    const [received] = new FrameReader(2 ** 30).push(await buffer(stream));
+    expect([await status, countEncoded()]).toEqual(["0", 16]);
+    expect(received?.message.equals(methods.range.response.encode(response))).toBe(true);
+  });
+
+  it("resets the first of five unread large responses, and stops encoding one whose client leaves", async () => {
+    const { call, open, range } = await start({ calls: 9, bufferedBytes: 8_000_000 });
+    const reads = [];
+    for (const { response, countEncoded } of Array.from({ length: 5 }, largeRange)) {
+      range.mockResolvedValueOnce(response);
+      const { stream, status } = open(methods.range.path);
+      await once(stream.end(frame(putRequest)), "response");
+      await eventually(() => expect(countEncoded()).toBe(2));
+      reads.push({ stream, status, countEncoded });
+    }
+    expect(await reads[0]?.status).toBe("reset");
+    for (const { stream } of reads) stream.close(http2.constants.NGHTTP2_CANCEL);
+    for (let calls = 0; calls < 20; calls++) expect(await call()).toBe("0");
+    expect(reads.map(({ countEncoded }) => countEncoded())).toEqual([2, 2, 2, 2, 2]);
+  });
+
   it("resets the most stalled call when the buffers are full, and limits the number of calls", async () => {
     const { call, open, state } = await start({ calls: 6, bufferedBytes: 900_000 });
     const watches = Array.from({ length: 5 }, () => open(methods.watch.path));
@@ -238,6 +284,14 @@ describe("HTTP", () => {
   ])("rejects the body %s", async (body, message) => {
     const { post } = await start();
     expect(await post("/v3/kv/put", body)).toBe(`400 ${JSON.stringify({ error: message, code: 3, message })}`);
+  });
+
+  it("sends a large response as one JSON object", async () => {
+    const { post } = await start();
+    const [status, body] = (await post("/v3/kv/range", "{}")).split(" ");
+    const { kvs, count } = JSON.parse(body ?? "") as { kvs: { value: string }[]; count: string };
+    const expected = Buffer.alloc(1_000_000, "v").toString("base64");
+    expect([status, count, kvs.filter(({ value }) => value === expected).length]).toEqual(["200", "16", 16]);
   });
 
   it("rejects endless bodies, browsers and other methods", async () => {

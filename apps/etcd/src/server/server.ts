@@ -76,10 +76,6 @@ export class Server {
     );
   }
 
-  get isBuildingResponse(): boolean {
-    return this.#calls.slicer.isBusy;
-  }
-
   /** Call it after listening, because a gateway needs its own URL to open. Until then, only monitoring works. */
   serve(gateway: Gateway): void {
     this.#gateway = gateway;

@@ -14,10 +14,37 @@ export interface Codec<Message> {
   /** The reflected type, which has the field names of the schema. */
   readonly type: Type;
   readonly encode: (message: Sparse<Message>) => Uint8Array;
-  /** Yields the result of `encode` in parts, each of which takes little time. Some are empty. */
-  readonly encodeParts: (message: Sparse<Message>) => Iterable<Uint8Array>;
+  /** Like `encode`, but a large message is not copied: its parts are encoded as they are read. */
+  readonly encodeLazily: (message: Sparse<Message>) => Uint8Array | LargeMessage;
   /** Fills in default values, and throws an `EtcdError` for malformed input. Byte fields are views of the input. */
   readonly decode: (bytes: Uint8Array) => Message;
+}
+
+/** A message that is encoded in parts, because a copy would take too much time and memory. */
+export interface LargeMessage {
+  readonly byteLength: number;
+  /** The memory that the message can keep in use until its last part is read. */
+  readonly costBytes: number;
+  /** Their bytes add up to the encoded message. The last part ends it. */
+  readonly parts: Iterable<Part>;
+}
+
+/** Some values of one field, the start of a message in that field, or the end of the current message. */
+export type Part = { readonly bytes: Uint8Array; readonly costBytes: number } & (
+  | { readonly kind: "values" | "start"; readonly field: Field }
+  | { readonly kind: "end" }
+);
+
+/** A part ends with the value that reaches this cost. */
+export const partCostBytes: number = 2 ** 20;
+/** An item of a list takes about as much time and memory as this many bytes. */
+const itemCostBytes = 256;
+
+/** Collects the results of measuring a message. */
+interface Measurement {
+  items: number;
+  /** The sizes of the messages that can be split, so that each is measured once, however deeply it is nested. */
+  readonly sizes: Map<Fields, number>;
 }
 
 type Fields = Record<string, unknown>;
@@ -28,9 +55,12 @@ interface ValueCodec {
   readonly message?: MessageCodec;
   read(reader: Reader, depth: number): unknown;
   write(writer: Writer, value: never): unknown;
+  /** The number of bytes that `write` adds. */
+  size(value: never, measurement: Measurement): number;
 }
 
 interface FieldCodec extends ValueCodec {
+  readonly reflected: Field;
   readonly name: string;
   readonly tag: number;
   readonly repeated: boolean;
@@ -44,7 +74,15 @@ const noItems: readonly unknown[] = Object.freeze([]);
 const [varint, delimited] = [0, 2];
 /** Whether a command is valid must not depend on the size of a gateway's stack. */
 const depthMax = 512;
-const itemsPerPart = 512;
+
+/** A negative number is extended to 64 bits. */
+function varintSize(value: number): number {
+  let size = value < 0 ? 10 : 1;
+  for (let limit = 128; value >= limit; limit *= 128) size++;
+  return size;
+}
+
+const withLength = (bytes: number): number => varintSize(bytes) + bytes;
 
 /** Larger magnitudes saturate, which preserves their order relative to every real revision, count and TTL. */
 function readNumber(reader: Reader): number {
@@ -61,15 +99,45 @@ function idCodec(unsigned: boolean): ValueCodec {
       return (BigInt(unsigned ? high >>> 0 : high) << 32n) | BigInt(low >>> 0);
     },
     write: (writer, id: bigint) => writer.int64({ low: Number(id & 0xffffffffn), high: Number(id >> 32n), unsigned }),
+    size: (id: bigint) => Math.ceil(BigInt.asUintN(64, id).toString(2).length / 7),
   };
 }
 
-const integer: ValueCodec = { wireType: varint, zero: 0, read: readNumber, write: (to, value) => to.int64(value) };
-const scalars: Record<string, ValueCodec> = {
-  bool: { wireType: varint, zero: false, read: (from) => from.bool(), write: (to, value) => to.bool(value) },
-  bytes: { wireType: delimited, zero: noBytes, read: (from) => from.bytes(), write: (to, value) => to.bytes(value) },
-  string: { wireType: delimited, zero: "", read: (from) => from.string(), write: (to, value) => to.string(value) },
+const integer: ValueCodec = {
+  wireType: varint,
+  zero: 0,
+  read: readNumber,
+  write: (to, value) => to.int64(value),
+  size: varintSize,
 };
+const scalars: Record<string, ValueCodec> = {
+  bool: {
+    wireType: varint,
+    zero: false,
+    read: (from) => from.bool(),
+    write: (to, value) => to.bool(value),
+    size: () => 1,
+  },
+  bytes: {
+    wireType: delimited,
+    zero: noBytes,
+    read: (from) => from.bytes(),
+    write: (to, value) => to.bytes(value),
+    size: (value: Uint8Array) => withLength(value.length),
+  },
+  string: {
+    wireType: delimited,
+    zero: "",
+    read: (from) => from.string(),
+    write: (to, value) => to.string(value),
+    size: (value) => withLength(Buffer.byteLength(value)),
+  },
+};
+
+/** Whether a field that is not repeated is encoded. Default values are omitted. */
+function isPresent({ oneof, zero }: FieldCodec, value: unknown): boolean {
+  return oneof !== undefined || (zero === noBytes ? (value as Uint8Array).length > 0 : value !== zero);
+}
 
 /** Converts `range_end` to `rangeEnd`, and `grantedTTL` to `grantedTtl`. */
 function propertyName(name: string): string {
@@ -86,12 +154,15 @@ function valueCodec({ name, type, long, resolvedType }: Field, known: Map<Type, 
     message: codec,
     read: (reader, depth) => codec.read(reader, reader.uint32() + reader.pos, depth + 1),
     write: (writer, message) => codec.write(writer.fork(), message).ldelim(),
+    size: (message, measurement) => withLength(codec.measure(message, measurement)),
   };
 }
 
 class MessageCodec {
   readonly #fields = new Map<number, FieldCodec>();
   readonly #defaults: Fields;
+  /** Whether it has fields that are messages. Any other message is small, unless it is a whole response. */
+  readonly #isSplittable: boolean;
 
   constructor(type: Type, known: Map<Type, MessageCodec>) {
     known.set(type, this);
@@ -100,12 +171,14 @@ class MessageCodec {
       const [name, oneof] = [propertyName(field.name), field.partOf?.oneof.map(propertyName)];
       this.#fields.set(field.id, {
         ...value,
+        reflected: field,
         name,
         oneof,
         tag: field.id * 8 + value.wireType,
         repeated: field.repeated,
       });
     }
+    this.#isSplittable = [...this.#fields.values()].some((field) => field.message !== undefined);
     const plain = [...this.#fields.values()].filter(({ oneof }) => oneof === undefined);
     this.#defaults = Object.fromEntries(plain.map(({ name, repeated, zero }) => [name, repeated ? noItems : zero]));
   }
@@ -115,27 +188,43 @@ class MessageCodec {
       const value = message[field.name];
       if (value === undefined) continue;
       if (field.repeated) for (const item of value as never[]) field.write(writer.uint32(field.tag), item);
-      else if (field.oneof || (field.zero === noBytes ? (value as Uint8Array).length > 0 : value !== field.zero)) {
-        field.write(writer.uint32(field.tag), value as never);
-      }
+      else if (isPresent(field, value)) field.write(writer.uint32(field.tag), value as never);
     }
     return writer;
   }
 
-  *writeParts(message: Fields): Generator<Uint8Array> {
-    for (const { name, tag, repeated, message: codec } of this.#fields.values()) {
-      const value = message[name];
+  /** Returns the size of the encoded message. */
+  measure(message: Fields, measurement: Measurement): number {
+    let bytes = 0;
+    for (const field of this.#fields.values()) {
+      const value = message[field.name];
       if (value === undefined) continue;
-      const items = (repeated ? value : [value]) as Fields[];
-      if (codec !== undefined && [...codec.#fields.values()].some((field) => field.message)) {
-        for (const item of items) yield* withLength(tag, codec.writeParts(item));
+      if (field.repeated) {
+        measurement.items += (value as never[]).length;
+        for (const item of value as never[]) bytes += varintSize(field.tag) + field.size(item, measurement);
+      } else if (isPresent(field, value)) bytes += varintSize(field.tag) + field.size(value as never, measurement);
+    }
+    if (this.#isSplittable) measurement.sizes.set(message, bytes);
+    return bytes;
+  }
+
+  *writeParts(message: Fields, measurement: Measurement): Generator<Part> {
+    for (const field of this.#fields.values()) {
+      const value = message[field.name];
+      if (value === undefined || !(field.repeated || isPresent(field, value))) continue;
+      const [items, codec] = [(field.repeated ? value : [value]) as never[], field.message];
+      if (codec === undefined || !codec.#isSplittable) {
+        yield* writeValues(field, items);
         continue;
       }
-      for (let start = 0; start < items.length; start += itemsPerPart) {
-        const part = repeated ? items.slice(start, start + itemsPerPart) : value;
-        yield this.write(protobuf.Writer.create(), { [name]: part }).finish();
+      for (const item of items) {
+        const size = measurement.sizes.get(item) as number;
+        const bytes = protobuf.Writer.create().uint32(field.tag).uint32(size).finish();
+        yield { kind: "start", field: field.reflected, bytes, costBytes: itemCostBytes };
+        yield* codec.writeParts(item, measurement);
       }
     }
+    yield { kind: "end", bytes: noBytes, costBytes: 0 };
   }
 
   read(reader: Reader, end: number, depth: number): Fields {
@@ -167,16 +256,18 @@ class MessageCodec {
   }
 }
 
-/** A nested message starts with its length, so its parts are held back until all are known. */
-function* withLength(tag: number, parts: Iterable<Uint8Array>): Generator<Uint8Array> {
-  const held: Uint8Array[] = [];
-  for (const part of parts) {
-    if (part.length > 0) held.push(part);
-    yield noBytes;
+function* writeValues(field: FieldCodec, items: readonly never[]): Generator<Part> {
+  const unused = { items: 0, sizes: new Map() };
+  for (let next = 0; next < items.length; ) {
+    const writer = protobuf.Writer.create();
+    let costBytes = 0;
+    while (next < items.length && costBytes < partCostBytes) {
+      const item = items[next++] as never;
+      field.write(writer.uint32(field.tag), item);
+      costBytes += itemCostBytes + field.size(item, unused);
+    }
+    yield { kind: "values", field: field.reflected, bytes: writer.finish(), costBytes };
   }
-  const length = held.reduce((sum, part) => sum + part.length, 0);
-  yield protobuf.Writer.create().uint32(tag).uint32(length).finish();
-  yield* held;
 }
 
 /** Parses a schema, and returns a function that looks up the codec of a message. */
@@ -186,10 +277,17 @@ export function parseCodecs(schema: string): <Message>(name: string) => Codec<Me
   return <Message>(name: string): Codec<Message> => {
     const type = root.lookupType(name);
     const codec = new MessageCodec(type, known);
+    const encode = (message: unknown) => codec.write(protobuf.Writer.create(), message as Fields).finish();
     return {
       type,
-      encode: (message) => codec.write(protobuf.Writer.create(), message as Fields).finish(),
-      encodeParts: (message) => codec.writeParts(message as Fields),
+      encode,
+      encodeLazily(message) {
+        const measurement = { items: 0, sizes: new Map() };
+        const byteLength = codec.measure(message as Fields, measurement);
+        const costBytes = byteLength + itemCostBytes * measurement.items;
+        if (costBytes <= partCostBytes) return encode(message);
+        return { byteLength, costBytes, parts: codec.writeParts(message as Fields, measurement) };
+      },
       decode(bytes) {
         try {
           return codec.read(protobuf.Reader.create(asBuffer(bytes)), bytes.length, 0) as Message;
