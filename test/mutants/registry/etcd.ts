@@ -113,6 +113,15 @@ export const etcd: readonly Mutant[] = [
     killer: byTest(logTests, "outpaces the writes"),
   },
   {
+    name: "etcd-read-skips-large-entries",
+    rule: "E3",
+    breaks: "a read is answered once it has found the end of the log, before the large entries are applied",
+    rewrites: [
+      { file: `${source}/log/reader.ts`, from: "await this.#applyThrough(await finding);", to: "await finding;" },
+    ],
+    killer: byClientSimulation(8_000_001),
+  },
+  {
     name: "etcd-no-reload-after-sweep",
     rule: "E4",
     breaks: "a gateway that lags behind a sweep keeps its state",

@@ -22,7 +22,11 @@ export class Reader {
   readonly #state: AnyState;
   readonly #storage: Storage;
   readonly #createMachine: () => StateMachine<unknown>;
-  #running: Promise<unknown> = Promise.resolve();
+  /** Settles when the last search for the end has. */
+  #searching: Promise<unknown> = Promise.resolve();
+  #downloading: Promise<void> | undefined;
+  /** A position that is known to be written. The state is behind it until the large entries have been downloaded. */
+  #end = 0;
   #next: Promise<void> | undefined;
   #lastStart = 0;
   /** Set from the start of a load until the end of the log is found. */
@@ -38,13 +42,16 @@ export class Reader {
 
   /** Applies every entry that was committed before the call. Callers share only a read that has not started (E3). */
   sync(): Promise<void> {
-    this.#next ??= this.#running.then(async () => {
+    this.#next ??= this.#searching.then(async () => {
       // Requests that have already arrived share the read.
       await new Promise((resolve) => setImmediate(resolve));
       this.#next = undefined;
-      const reading = this.#readToEnd();
-      this.#running = reading.catch(() => undefined);
-      await reading;
+      const finding = this.#findEnd();
+      this.#searching = finding.catch(() => undefined);
+      await this.#applyThrough(await finding);
+      this.syncedAt = timers.now();
+      this.#rebuild = undefined;
+      this.#nextPauseRequestAt = undefined;
     });
     return this.#next;
   }
@@ -60,24 +67,48 @@ export class Reader {
     state.writerPosition = position;
   }
 
-  async #readToEnd(): Promise<void> {
+  /**
+   * Returns the last written position, and applies the small entries on the way. It skips the large ones: a busy writer
+   * adds them as fast as they can be downloaded, so the search might never find an empty position.
+   */
+  async #findEnd(): Promise<number> {
     const state = this.#state;
+    const start = Math.max(this.#end, state.position);
     // While the log grows, a reader of one position at a time might never find an empty one.
-    let count = state.position === this.#lastStart ? 1 : 2;
-    this.#lastStart = state.position;
+    let count = start === this.#lastStart ? 1 : 2;
+    this.#lastStart = start;
     for (; ; count = Math.min(concurrentEntries, count * 4)) {
-      const first = state.position + 1;
-      const reads = Array.from({ length: count }, (_, index) => this.#storage.readEntry(first + index));
-      for (const [index, entry] of (await Promise.all(reads)).entries()) {
-        if (entry === undefined) {
-          this.syncedAt = timers.now();
-          this.#rebuild = undefined;
-          this.#nextPauseRequestAt = undefined;
-          return;
-        }
-        if (entry === "trimmed") await this.#restoreThrough(first + index);
-        else state.apply(first + index, entry);
+      const first = Math.max(this.#end, state.position) + 1;
+      const reads = Array.from({ length: count }, (_, index) => this.#storage.readSlot(first + index));
+      for (const [index, slot] of (await Promise.all(reads)).entries()) {
+        const position = first + index;
+        if (slot === undefined) return position - 1;
+        this.#end = position;
+        if (slot === "trimmed") await this.#applyThrough(position);
+        else if (slot instanceof Uint8Array) state.apply(position, slot);
       }
+    }
+  }
+
+  async #applyThrough(position: number): Promise<void> {
+    while (this.#state.position < position)
+      await (this.#downloading ??= this.#download().finally(() => (this.#downloading = undefined)));
+  }
+
+  /** Applies the next of the entries that the search has skipped. */
+  async #download(): Promise<void> {
+    const state = this.#state;
+    const [first, length] = [state.position + 1, Math.min(concurrentEntries, this.#end - state.position)];
+    // The entries usually arrive from the writer first if the nodes are busy.
+    const read = (position: number) => this.#storage.readEntry(position, () => state.position < position);
+    const reads = Array.from({ length }, (_, index) => read(first + index));
+    for (const [index, entry] of (await Promise.all(reads)).entries()) {
+      const position = first + index;
+      if (position <= state.position) continue;
+      if (entry === undefined)
+        throw new LogError("format", "not-applied", `the log is corrupt: entry ${position} is missing`);
+      if (entry === "trimmed") await this.#restoreThrough(position);
+      else state.apply(position, entry);
     }
   }
 

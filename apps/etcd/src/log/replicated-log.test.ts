@@ -315,6 +315,61 @@ it("a distant gateway forwards to a busy writer", async () => {
   await settle(busy);
 });
 
+it("a read does not wait for the large entries that are written while it downloads earlier ones", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 200, segmentBytes: 1_000_000 });
+  const downloadMs = 500;
+  logs.intercept = (call, run) => {
+    if (call.startsWith("b peer")) return Promise.reject(new Error("unreachable"));
+    return call.startsWith("b get log/entries") ? sleep(timers, downloadMs).then(run) : run();
+  };
+  const name = "n".repeat(200);
+  const writes = { acknowledged: 0, areOver: false };
+  const writing = (async () => {
+    for (; !writes.areOver; await sleep(timers, 150)) writes.acknowledged = await submit(a, `+${name}`);
+  })();
+  // The window of concurrent downloads opens one step at a time.
+  await vi.advanceTimersByTimeAsync(10_000);
+  try {
+    for (let reads = 0; reads < 20; reads++) {
+      const [{ acknowledged }, startedAt] = [writes, timers.now()];
+      await settle(b.sync());
+      expect(b.machine.values.get(name)).toBeGreaterThanOrEqual(acknowledged);
+      // One download that has begun, and one of the entries that it lacks.
+      expect(timers.now() - startedAt).toBeLessThan(2.2 * downloadMs);
+    }
+  } finally {
+    writes.areOver = true;
+    await settle(writing);
+  }
+});
+
+it("a read stops downloading a large entry that has arrived from the writer", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 200, segmentBytes: 1_000_000 });
+  const name = "n".repeat(2_000);
+  let chunksRead = 0;
+  logs.intercept = (call, run) => {
+    if (call.startsWith("b peer")) return sleep(timers, 100).then(run);
+    if (!call.startsWith("b get log/entries")) return run();
+    chunksRead++;
+    return sleep(timers, 1_000).then(run);
+  };
+  await settle(submit(a, `+${name}`).then(() => Promise.all([b.sync(), submit(b, "+small")])));
+  expect([b.machine.values.get(name), chunksRead]).toEqual([1, 1]);
+});
+
+it("a read that cannot download an entry fails, and the next one applies it", async () => {
+  const name = "n".repeat(200);
+  logs.intercept = (call, run) =>
+    /^b (peer|get log\/entries)/.test(call) ? Promise.reject(clientError("NO_QUORUM")) : run();
+  await settle(submit(a, `+${name}`).then(() => submit(a, "+small")));
+  await expect(settle(b.sync())).rejects.toMatchObject({ reason: "storage" });
+  logs.intercept = (call, run) => (call.startsWith("b peer") ? Promise.reject(clientError("NO_QUORUM")) : run());
+  await settle(b.sync());
+  expect(b.machine.values).toEqual(a.machine.values);
+});
+
 it("loads a checkpoint over a link that carries one chunk a second", async () => {
   await settle(repeat(a, 30, (index) => `+${String(index).repeat(400)}`));
   let idleAt = 0;

@@ -29,6 +29,9 @@ export const defaultSizes: LogSizes = { ringSize: 512, chunkBytes: 512 * 1_024, 
 /** The position that a register of the ring holds or is reserved for. */
 export type Slot = Awaited<ReturnType<RingRepair["inspect"]>>;
 
+/** An entry, the blob that holds a large one, or the fact that it was discarded. */
+type SlotContent = Uint8Array | BlobRef | "trimmed";
+
 /** The registers of a log: the ring of entries, immutable blobs, and the manifest. It rejects with the client's errors. */
 export class Storage {
   readonly sizes: LogSizes;
@@ -54,10 +57,19 @@ export class Storage {
     this.#options = { signal };
   }
 
-  /** Resolves with undefined if the position has not been written. */
-  async readEntry(position: number): Promise<Uint8Array | "trimmed" | undefined> {
+  /**
+   * Resolves with undefined if the position has not been written. The download of a large entry stops, as if it had been
+   * trimmed, once `isNeeded` returns false.
+   */
+  async readEntry(position: number, isNeeded?: () => boolean): Promise<Uint8Array | "trimmed" | undefined> {
+    const content = await this.readSlot(position);
+    return content && (await this.#entryOf(content, isNeeded));
+  }
+
+  /** Like {@link readEntry}, but it does not download a large entry. */
+  async readSlot(position: number): Promise<SlotContent | undefined> {
     const slot = await this.#ring.read(position, this.#options).catch(catchTrimmed);
-    return slot && (await this.#entryIn(slot));
+    return slot && contentOf(slot);
   }
 
   /** Resolves with the entry at the position, which another gateway may have written first. */
@@ -68,7 +80,7 @@ export class Storage {
     const stored = await this.#ring.write(position, slot, { ...this.#options, timeoutMs }).catch(catchTrimmed);
     if (stored === slot && entry.length <= retainedBytesMax)
       this.#smallEntries.set(position % this.sizes.ringSize, position);
-    return stored === slot ? entry : await this.#entryIn(stored);
+    return stored === slot ? entry : await this.#entryOf(contentOf(stored));
   }
 
   /** Frees the space of the entries up to `through`, and prepares their registers for the positions after `end`. */
@@ -159,8 +171,8 @@ export class Storage {
   }
 
   /** Resolves with undefined if the blob has been deleted. */
-  readBlob(blob: BlobRef): Promise<Uint8Array | undefined> {
-    return this.#readChunks(blob, (key) => this.#client.get(key, this.#options));
+  readBlob(blob: BlobRef, isNeeded = (): boolean => true): Promise<Uint8Array | undefined> {
+    return this.#readChunks(blob, async (key) => (isNeeded() ? await this.#client.get(key, this.#options) : undefined));
   }
 
   /**
@@ -217,10 +229,9 @@ export class Storage {
     return Array.from({ length: this.sizes.ringSize }, (_, index) => position + 1 + index);
   }
 
-  async #entryIn(slot: Uint8Array | "trimmed"): Promise<Uint8Array | "trimmed"> {
-    if (slot === "trimmed") return slot;
-    const content = slotCodec.decode(slot);
-    return "key" in content ? ((await this.readBlob(content)) ?? "trimmed") : content;
+  async #entryOf(content: SlotContent, isNeeded?: () => boolean): Promise<Uint8Array | "trimmed"> {
+    if (content === "trimmed" || content instanceof Uint8Array) return content;
+    return (await this.readBlob(content, isNeeded)) ?? "trimmed";
   }
 
   async #readChunks(blob: BlobRef, read: (key: string) => Promise<Entry | undefined>): Promise<Uint8Array | undefined> {
@@ -236,6 +247,10 @@ export class Storage {
   #keysOf({ key, chunks }: BlobRef): string[] {
     return Array.from({ length: chunks }, (_, index) => `${this.#prefix}${key}/${index}`);
   }
+}
+
+function contentOf(slot: Uint8Array | "trimmed"): SlotContent {
+  return slot === "trimmed" ? slot : slotCodec.decode(slot);
 }
 
 export function randomId(): string {
