@@ -1,16 +1,17 @@
 import { actorSuite } from "./actors/suite.ts";
 import { growthSizes, growthSuite } from "./growth/suite.ts";
 import { changeSuite } from "./scenarios/change.ts";
+import { contentionSuites } from "./scenarios/contention.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
 import { faultsSuite } from "./scenarios/faults.ts";
 import { historySuite, retryingSuite } from "./scenarios/instances.ts";
 import { handoverSuite, reclaimSuite } from "./scenarios/locks.ts";
 import { memorySuite } from "./scenarios/memory.ts";
 import { idleSuite, messageSuites } from "./scenarios/messages.ts";
+import { regionsSuite } from "./scenarios/regions.ts";
 import { repairSuite } from "./scenarios/repair.ts";
 import { replicationSuite } from "./scenarios/replication.ts";
 import { watchSuite } from "./scenarios/watches.ts";
-import { wideAreaSuite } from "./scenarios/wide-area.ts";
 import type { Suite } from "./suite.ts";
 import { applicationSuites, gatewaySuite } from "./workloads/applications.ts";
 import { membersSuite, scaleSuite, witnessSuite } from "./workloads/cluster-variants.ts";
@@ -26,7 +27,8 @@ export function listSuites({
   hasGateway,
 }: Readonly<Record<"isFull" | "hasGateway", boolean>>): readonly Suite[] {
   const longSuites = [
-    wideAreaSuite,
+    regionsSuite,
+    ...contentionSuites,
     membersSuite,
     handoverSuite,
     reclaimSuite(100_000),

@@ -10,8 +10,10 @@ import { totalBalance } from "./generators/transfer.ts";
 import { startWatchers } from "./generators/watchers.ts";
 import { growthSuite } from "./growth/suite.ts";
 import { readMachineFacts } from "./report/machine-facts.ts";
+import { contentionSuites } from "./scenarios/contention.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
 import { historySuite, retryingSuite } from "./scenarios/instances.ts";
+import { nearestRoundTripMs, regions, regionsSuite } from "./scenarios/regions.ts";
 import type { Cell, Deployment } from "./suite.ts";
 import { resolveSystem } from "./systems.ts";
 import { applicationSuites } from "./workloads/applications.ts";
@@ -71,6 +73,23 @@ it("the Go client measures large puts on members", async ({ skip }) => {
   await expectMeasured(await deployStore(contextFor("member")), stockLargeSuite.cells.map(shrink));
 });
 
+it.for(["current", "member", "etcd"])(
+  "on %s, a lock waits for two round trips in every region",
+  async (name, { skip }) => {
+    skip(name === "etcd" && tools.etcd === undefined, "etcd is not installed");
+    const deployment = await regionsSuite.deploy(contextFor(name));
+    const { metrics, errors } = await deployment.measure(
+      regionsSuite.cells.find(({ id }) => id === "regions/lock")!,
+      run,
+    );
+    expect(errors).toEqual({});
+    // Timers may fire up to a millisecond early in each direction.
+    for (const region of regions)
+      expect(metrics[`${region}MeanMs`]).toBeGreaterThan(2 * (nearestRoundTripMs[region] - 3));
+    expect(metrics["W2DistantLeaderMs"] ?? Infinity).toBeGreaterThan(2 * nearestRoundTripMs.SEA);
+  },
+);
+
 describe.for(["current", "etcd"])("on %s", (name) => {
   beforeEach(({ skip }) => skip(name === "etcd" && tools.etcd === undefined, "etcd is not installed"));
 
@@ -80,6 +99,16 @@ describe.for(["current", "etcd"])("on %s", (name) => {
     const cells = all.filter(({ operation }) => operation !== "list").map(shrink);
     const distinct = new Map(cells.map((cell) => [`${cell.client} ${cell.operation}`, cell]));
     await expectMeasured(await deployStore(contextFor(name), { machine: "tally" }), [...distinct.values()]);
+  });
+
+  it("every group of callers in the contention workloads completes operations", async () => {
+    const [lan] = contentionSuites;
+    const deployment = await lan!.deploy(contextFor(name));
+    for (const cell of lan!.cells) {
+      const { metrics, errors } = await deployment.measure(cell, run);
+      expect(errors, cell.id).toEqual({});
+      for (const group of cell.groups) expect(metrics[`${group.name}MeanMs`], cell.id).toBeGreaterThan(0);
+    }
   });
 
   it("the Go client measures its cells, and counts missing keys and gRPC errors as failures", async ({ skip }) => {

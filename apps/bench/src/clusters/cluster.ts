@@ -29,6 +29,8 @@ export interface StoreCluster extends AsyncDisposable {
   readonly gatewayPids?: readonly number[];
   /** The leader, or the first node if the system has no leader. */
   leader(): Promise<StoreNode>;
+  /** Makes the node with this index the leader. Only etcd has it. */
+  readonly moveLeader?: (index: number) => Promise<void>;
   /** Stops the nodes and removes their data. */
   close(): Promise<void>;
 }

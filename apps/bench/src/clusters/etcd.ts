@@ -1,5 +1,5 @@
 import { createTempDirectory, formatExit, formatLastLogLines, spawnEtcd } from "@quorate/harness";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import type { IStatusResponse } from "etcd3";
 import { connectEtcd, etcd } from "../etcd/api.ts";
 import { type ClusterOptions, defaultMembers, type StoreCluster, type StoreNode, toStoreNode } from "./cluster.ts";
@@ -31,7 +31,15 @@ export async function startEtcd({ members = defaultMembers, proxies }: ClusterOp
     throw new Error(`etcd did not start: ${String(error)}\n${logs}`, { cause: error });
   }
   const leader = (): Promise<StoreNode> => eventually("etcd to elect a leader", () => findLeader(nodes));
-  return { system: "etcd", nodes, leader, close, [Symbol.asyncDispose]: close };
+  const moveLeader = async (index: number): Promise<void> => transferLeadership(await leader(), nodes[index]);
+  return { system: "etcd", nodes, leader, moveLeader, close, [Symbol.asyncDispose]: close };
+}
+
+async function transferLeadership(leader: StoreNode, target: StoreNode | undefined): Promise<void> {
+  const targetID = target && (await fetchStatus(target))?.header.member_id;
+  if (targetID === undefined) throw new Error(`cannot move etcd's leader to ${target?.name}: it does not respond`);
+  const connection = connectEtcd(leader.endpoint);
+  await connection.call(etcd.MoveLeader, { targetID }, hangMs).finally(() => connection.close());
 }
 
 async function findLeader(nodes: readonly StoreNode[]): Promise<StoreNode | undefined> {

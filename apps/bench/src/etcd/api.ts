@@ -17,6 +17,7 @@ export interface EtcdMethods {
   readonly Put: Method<Rpc.IPutRequest, object>;
   readonly Txn: Method<Rpc.ITxnRequest, Rpc.ITxnResponse>;
   readonly Watch: Method<Rpc.IWatchRequest, Rpc.IWatchResponse>;
+  readonly MoveLeader: Method<Rpc.IMoveLeaderRequest, object>;
   readonly Status: Method<object, Rpc.IStatusResponse>;
 }
 

@@ -11,6 +11,7 @@ export async function createDriver({
   endpoints,
   clientModule,
   markerTtlSeconds,
+  discovery = true,
 }: DriverOptions): Promise<Driver> {
   const [first] = endpoints;
   if (first === undefined) throw new Error("at least one endpoint is required");
@@ -18,5 +19,6 @@ export async function createDriver({
   if (kind === "etcd") return createEtcdDriver(first);
   if (kind === "etcd3") return createEtcd3Driver(endpoints, markerTtlSeconds);
   const { connect } = await importClient(clientModule);
-  return createSessionDriver(connect({ endpoints, timeoutMs: OPERATION_TIMEOUT_MS, directWrites: kind === "direct" }));
+  const directWrites = kind === "direct";
+  return createSessionDriver(connect({ endpoints, timeoutMs: OPERATION_TIMEOUT_MS, directWrites, discovery }));
 }

@@ -10,6 +10,15 @@ export interface Driver {
   readonly putWithTtl?: (key: string, value: Buffer) => Promise<void>;
   /** Puts several keys in one transaction, without reading them. Only the client library drivers have it. */
   readonly putAll?: (keys: readonly string[], value: Buffer) => Promise<void>;
+  /** Leases that last for {@link TTL_SECONDS}. Only the client library drivers have them. */
+  readonly leases?: {
+    grant(): Promise<string>;
+    put(key: string, value: Buffer, lease: string): Promise<void>;
+  };
+  /** Acquires a free lock and releases it. Only the client library drivers have it. */
+  readonly lockAndUnlock?: (name: string) => Promise<void>;
+  /** Reads existing keys atomically. Only the client library drivers have it. */
+  readonly snapshot?: (keys: readonly string[]) => Promise<void>;
   /** A linearizable read of an existing key. */
   get(key: string): Promise<void>;
   /**
@@ -68,6 +77,8 @@ export interface DriverOptions {
   readonly endpoints: readonly string[];
   /** The URL of a build's `@quorate/client` module. */
   readonly clientModule: string | undefined;
+  /** For `@quorate/client`: whether it may move to other nodes than the endpoints. Default: true. */
+  readonly discovery?: boolean;
   /** For `etcd3`: the lifetime of the marker keys of idempotent puts. By default they never expire. */
   readonly markerTtlSeconds?: number;
 }

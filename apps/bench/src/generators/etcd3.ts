@@ -17,6 +17,11 @@ export function createEtcd3Driver(endpoints: readonly string[], markerTtlSeconds
   const put = async (key: string, value: Buffer): Promise<void> => {
     await client.put(key).value(value);
   };
+  const grant = async (): Promise<string> => (await client.leaseClient.leaseGrant({ TTL: TTL_SECONDS })).ID;
+  const putWithLease = async (key: string, value: Buffer, lease: string): Promise<void> => {
+    await client.put(key).value(value).lease(lease);
+  };
+  let lockLease: Promise<string> | undefined;
   let markerLease: { readonly second: number; readonly granted: Promise<{ readonly ID: string }> } | undefined;
   /** The markers of each second share a lease, which is the cheapest way to expire them in etcd. */
   const currentMarkerLease = async (TTL: number): Promise<string> => {
@@ -50,9 +55,20 @@ export function createEtcd3Driver(endpoints: readonly string[], markerTtlSeconds
         .commit();
       if (!succeeded) throw new Error("duplicate marker");
     },
-    async putWithTtl(key, value) {
-      const { ID } = await client.leaseClient.leaseGrant({ TTL: TTL_SECONDS });
-      await client.put(key).value(value).lease(ID);
+    putWithTtl: async (key, value) => await putWithLease(key, value, await grant()),
+    leases: { grant, put: putWithLease },
+    // The library's own lock also grants and revokes a lease each time.
+    async lockAndUnlock(name) {
+      const [key, lease] = [`locks/${name}`, await (lockLease ??= grant())];
+      const { succeeded } = await client.if(key, "Create", "==", 0).then(client.put(key).lease(lease)).commit();
+      if (!succeeded) throw new Error("the lock is held");
+      await client.delete().key(key);
+    },
+    async snapshot(keys) {
+      const { responses } = await client.kv.txn({
+        success: await Promise.all(keys.map((key) => client.get(key).op())),
+      });
+      if (responses.some(({ response_range: { kvs } }) => kvs.length === 0)) throw new Error("missing");
     },
     async putAll(keys, value) {
       const success = await Promise.all(keys.map((key) => client.put(key).value(value).op()));

@@ -16,7 +16,13 @@ export type Operation =
   | "idempotent"
   /** A put with a TTL. */
   | "expiring"
+  /** A put with the lease that all callers share. */
+  | "leased"
+  /** Acquiring a lock that is free, and releasing it. */
+  | "lock"
   | "get"
+  /** An atomic read of all keys of the load. */
+  | "snapshot"
   | "modify"
   /** Nine gets for each put. */
   | "mixed"

@@ -67,6 +67,7 @@ interface State {
   readonly value: Buffer;
   /** Undefined during the warm-up. */
   recorder: Recorder | undefined;
+  lease?: Promise<string>;
   ended: boolean;
 }
 
@@ -154,6 +155,16 @@ async function performOperation(driver: Driver, state: State): Promise<number | 
       return await reportZeroRetries(driver.putOnce?.(key, value, randomUUID()) ?? throwUnsupported(operation));
     case "expiring":
       return await reportZeroRetries(driver.putWithTtl?.(key, value) ?? throwUnsupported(operation));
+    case "leased": {
+      const leases = driver.leases ?? throwUnsupported(operation);
+      return await reportZeroRetries(leases.put(key, value, await (state.lease ??= leases.grant())));
+    }
+    case "lock":
+      return await reportZeroRetries(driver.lockAndUnlock?.(key) ?? throwUnsupported(operation));
+    case "snapshot": {
+      const all = Array.from({ length: keys.count }, (_, index) => formatKey(keys, index));
+      return await reportZeroRetries(driver.snapshot?.(all) ?? throwUnsupported(operation));
+    }
     case "dated":
       return await reportZeroRetries(driver.put(key, withTimestamp(value)));
     case "get":

@@ -18,6 +18,16 @@ export function createSessionDriver(client: Client): Driver {
       // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
       await client.txn({ then: keys.map((key) => ({ put: { key, value } })) });
     },
+    leases: {
+      grant: async () => (await client.leases.grant(TTL_SECONDS * 1_000)).id,
+      put: async (key, value, lease) => void (await client.put(key, value, { lease })),
+    },
+    async lockAndUnlock(name) {
+      await (await client.lock(name)).release();
+    },
+    async snapshot(keys) {
+      if ((await client.snapshot(keys)).includes(undefined)) throw new Error("missing");
+    },
     async get(key) {
       if ((await client.get(key)) === undefined) throw new Error("missing");
     },

@@ -2,7 +2,7 @@ import { actorSuite } from "../actors/suite.ts";
 import { limitMiB } from "../growth/sized-cluster.ts";
 import { growthSizes, growthSuite } from "../growth/suite.ts";
 import { messageSuites } from "../scenarios/messages.ts";
-import { nearestRoundTripMs, regions } from "../scenarios/wide-area.ts";
+import { nearestRoundTripMs, regions, regionsSuite } from "../scenarios/regions.ts";
 
 /** Identifies a measured value. */
 export interface Figure {
@@ -62,6 +62,13 @@ const growthGoals = growthSizes
     })),
   ]);
 
+/** Bounds the mean latency in each region, relative to etcd's with its leader in the best one. */
+function regionGoals(maxOf: (cell: string, region: (typeof regions)[number]) => number): Goal[] {
+  return regionsSuite.cells.flatMap(({ id: cell }) =>
+    regions.map((region) => ({ cell, metric: `${region}MeanMs`, over: etcd, max: maxOf(cell, region) })),
+  );
+}
+
 /** The report shows the goals whose figures were measured. */
 export const goals: readonly Goal[] = [
   ...Object.entries(throughputOverEtcd).map(([cell, min]) => ({ cell, over: etcd, min })),
@@ -87,7 +94,9 @@ export const goals: readonly Goal[] = [
     { cell: "faults", metric: `${fault}ExcessGapMs`, max: 100 },
     { cell: "faults", metric: `${fault}Failed`, max: 0 },
   ]),
-  ...regions.map((region) => ({ cell: "wide-area", metric: `${region}P50Ms`, max: 1.1 * nearestRoundTripMs(region) })),
+  ...regions.map((name) => ({ cell: "regions/modify", metric: `${name}MeanMs`, max: 1.1 * nearestRoundTripMs[name] })),
+  // Only in its leader's region does etcd take one round trip to the nearest majority.
+  ...regionGoals((cell, region) => (cell.includes("shared") ? 2.1 : region === "W2" ? 1.25 : 1)),
   ...messageSuites
     .flatMap(({ cells }) => cells)
     .map(({ id }) => ({ cell: id, variant: "messages", over: { variant: "transactions" }, min: 0.5 })),
@@ -115,4 +124,5 @@ export const memberGoals: readonly Goal[] = [
   ...["stock/put-1", "stock/get-1", "stock/large"].map((cell) => ({ cell, over: etcd, min: 0.6 })),
   { cell: "stock/large", metric: "failed", max: 0 },
   { cell: "stock/memory", metric: "loadedMiB", over: etcd, max: 4 },
+  ...regionGoals((cell) => (cell === "regions/get" || cell === "regions/list" ? 1.25 : 2.1)),
 ];

@@ -1,61 +1,67 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { Network } from "@quorate/harness/network";
-import type { StoreCluster } from "../clusters/cluster.ts";
-import { startStore } from "../clusters/start.ts";
-import { driverOptions } from "../generators/driver.ts";
-import { startGenerator } from "../generators/generator.ts";
-import { VALUE_BYTES } from "../generators/load.ts";
-import type { Measurement } from "../samples/sample.ts";
+import type { Operation } from "../generators/load.ts";
 import { sumErrors } from "../samples/statistics.ts";
-import type { DeployContext, Run, Suite } from "../suite.ts";
+import type { Suite } from "../suite.ts";
+import { type CallerGroup, type GroupCell, deployAtDistances } from "./caller-groups.ts";
 
 /** The regions of the CASPaxos paper: West US 2, West Central US, Southeast Asia. Each has one node, in this order. */
 export const regions = ["W2", "WC", "SEA"] as const;
 
-type Region = (typeof regions)[number];
+/** As the paper measured them. */
+const roundTrips = [21.8, 169, 189.2] as const;
 
-/** Round trips between regions in ms, as the paper measured them. */
-const roundTrips: readonly (readonly [one: Region, other: Region, ms: number])[] = [
-  ["W2", "WC", 21.8],
-  ["W2", "SEA", 169],
-  ["WC", "SEA", 189.2],
-];
+/** The round trip from each region to the nearest other one, in ms. */
+export const nearestRoundTripMs = { W2: roundTrips[0], WC: roundTrips[0], SEA: roundTrips[1] } as const;
 
-/** The round trip from a region to the nearest other one, in ms. */
-export function nearestRoundTripMs(region: Region): number {
-  return Math.min(...roundTrips.filter(([one, other]) => one === region || other === region).map(([, , ms]) => ms));
+/** One caller in each region. */
+function callers(operation: Operation, keys: number, hasOwnKeys: boolean): readonly CallerGroup[] {
+  return regions.map((name, node) => ({ name, operation, keys, hasOwnKeys, callers: 1, nodes: [node] }));
 }
 
-const SETTLE_MS = 5_000;
+const own = (operation: Operation, keys = 1) => callers(operation, keys, true);
+const shared = (operation: Operation, keys: number) => callers(operation, keys, false);
+const writer = (keys: number): CallerGroup => ({ name: "writer", operation: "put", keys, callers: 1, nodes: [0] });
 
-/** One node and one client in each of three distant regions. Each client repeatedly modifies its own key. */
-export const wideAreaSuite: Suite = {
-  cells: [{ id: "wide-area", title: "read-modify-write from three regions, 21.8, 169 and 189.2 ms apart" }],
-  supports: ["quorate", "etcd"],
-  timing: () => ({ jitWarmUpMs: 0, warmUpMs: 5_000, measureMs: 20_000 }),
-  deploy: async (context) => ({ measure: (_cell, run) => measureRegions(context, run) }),
+const workloads: Readonly<Record<string, readonly [title: string, ...groups: CallerGroup[]]>> = {
+  put: ["puts of an own key", ...own("put")],
+  get: ["gets of an own key", ...own("get")],
+  modify: ["read-modify-writes of an own key", ...own("modify")],
+  "first-put": ["puts of new keys", ...own("create")],
+  "shared-50": ["puts of 50 shared keys", ...shared("put", 50)],
+  "shared-1": ["puts of one shared key", ...shared("put", 1)],
+  "get-written": ["gets of a key that is being written", ...shared("get", 1), writer(1)],
+  list: ["lists of 50 keys", ...shared("all", 50)],
+  "list-written": ["lists of 50 keys that are being written", ...shared("all", 50), writer(50)],
+  txn: ["transactions that put two own keys", ...own("txn", 2)],
+  idempotent: ["idempotent puts of an own key", ...own("idempotent")],
+  lock: ["acquiring and releasing an own lock", ...own("lock")],
 };
 
-async function measureRegions({ system, log }: DeployContext, run: Run): Promise<Measurement> {
-  using proxies = new Network();
-  await using cluster = await startStore(system, { proxies, machine: "tally" });
-  applyRegionDelays(cluster, proxies);
-  await sleep(SETTLE_MS);
-  if (system.kind === "etcd") log(`etcd's leader is in ${regions[cluster.nodes.indexOf(await cluster.leader())]}`);
-  const load = { ...run, operation: "modify", pace: { kind: "closed", inFlight: 1 }, valueBytes: VALUE_BYTES } as const;
-  const metrics: Record<string, number> = {};
-  const reports = cluster.nodes.map(async (node, index) => {
-    await using generator = await startGenerator([driverOptions(system, "session", [node])]);
-    const [report] = await generator.run({ ...load, keys: { prefix: node.name, count: 1 } });
-    metrics[`${regions[index]}P50Ms`] = report.latencies.p50Ms;
-    metrics[`${regions[index]}P99Ms`] = report.latencies.p99Ms;
-    metrics[`${regions[index]}Operations`] = report.operations;
-    return report;
-  });
-  return { errors: sumErrors(await Promise.all(reports)), metrics };
-}
-
-function applyRegionDelays({ nodes }: StoreCluster, proxies: Network): void {
-  const nodeNameInRegion = (region: Region): string => nodes[regions.indexOf(region)]?.name ?? "";
-  for (const [one, other, ms] of roundTrips) proxies.delay(nodeNameInRegion(one), nodeNameInRegion(other), ms / 2);
-}
+/** One node and one caller in each of three distant regions. etcd runs with its leader in the worst and the best one. */
+export const regionsSuite: Suite<GroupCell> = {
+  cells: Object.entries(workloads).map(([name, [title, ...groups]]) => ({
+    id: `regions/${name}`,
+    title: `${title}, from three regions ${roundTrips.join(", ")} ms apart`,
+    groups,
+  })),
+  supports: ["quorate", "etcd", "gateway"],
+  timing: ({ measureMs }) => ({ repetitions: 1, jitWarmUpMs: 0, warmUpMs: measureMs, measureMs: 2 * measureMs }),
+  async deploy(context) {
+    const { cluster, ...deployment } = await deployAtDistances(context, roundTrips);
+    const { moveLeader } = cluster;
+    if (moveLeader === undefined) return deployment;
+    const measureWithLeaderIn = async (
+      region: (typeof regions)[number],
+      ...args: Parameters<typeof deployment.measure>
+    ) => {
+      await moveLeader(regions.indexOf(region));
+      return await deployment.measure(...args);
+    };
+    return {
+      async measure(cell, run) {
+        const [worst, best] = [await measureWithLeaderIn("SEA", cell, run), await measureWithLeaderIn("W2", cell, run)];
+        const distant = regions.map((name) => [`${name}DistantLeaderMs`, worst.metrics[`${name}MeanMs`] ?? 0] as const);
+        return { metrics: { ...best.metrics, ...Object.fromEntries(distant) }, errors: sumErrors([worst, best]) };
+      },
+    };
+  },
+};
