@@ -13,12 +13,16 @@ export type Work = (client: ConnectedClient, stream: Stream, sleep: (ms: number)
 
 export interface Setting {
   readonly seed?: number;
+  /** Default: 3. */
+  readonly voters?: number;
   /** Machines to serve besides those of the workloads. */
   readonly machines?: readonly AnyMachine[];
   readonly roundTripMs?: number;
   readonly isSlowFromStart?: boolean;
   /** The index of the only node whose links are slow. They are slow from the start. */
   readonly distantNode?: number;
+  /** Whether the replicas have the limits of a real node instead of the simulator's tiny ones. */
+  readonly hasDefaultLimits?: boolean;
   /** The default timeout of the clients. */
   readonly timeoutMs?: number;
 }
@@ -37,7 +41,7 @@ const likeProduction = {
   cachedPromises: 1_000,
 };
 
-/** Runs a script on three healthy nodes in virtual time, with a client at each node. It replaces globals meanwhile. */
+/** Runs a script on healthy nodes in virtual time, with a client at each node. It replaces globals meanwhile. */
 export async function withHealthyCluster(
   {
     seed = 5,
@@ -46,6 +50,8 @@ export async function withHealthyCluster(
     timeoutMs = longTimeoutMs,
     distantNode,
     isSlowFromStart = distantNode !== undefined,
+    hasDefaultLimits = distantNode !== undefined,
+    voters,
   }: Setting,
   script: (simulation: Simulation, processes: readonly ClientProcess[]) => Promise<void>,
 ): Promise<void> {
@@ -53,11 +59,18 @@ export async function withHealthyCluster(
   const latencyOf = (...ends: readonly string[]): number =>
     distantNode === undefined || ends.includes(cluster.nodes[distantNode]?.name ?? "") ? roundTripMs / 2 : 0;
   const simulation: Simulation = new Simulation(seed, {
-    plan: { ...plan.cluster, ...(roundTripMs > 0 && likeProduction), changes: 0, forwarding: true, faults: noFaults },
+    plan: {
+      ...plan.cluster,
+      ...(roundTripMs > 0 && likeProduction),
+      ...(voters && { nodes: voters }),
+      changes: 0,
+      forwarding: true,
+      faults: noFaults,
+    },
     guestOf: (name, clock) => ({
       ...nodes.start(name, clock, network, (replica) => replica),
       // With the tiny pages of the simulator, a list would need many more round trips.
-      ...(distantNode !== undefined && {
+      ...(hasDefaultLimits && {
         limits: { ...defaultReplicaLimits, retainedLinks: simulation.plan.retainedLinks },
       }),
     }),

@@ -42,7 +42,7 @@ const slowScenarioFiles = [
   "packages/membership/src/coordinator/coordinator.random.test.ts",
   "packages/xstate/src/differential*.test.ts",
   "apps/node/src/backup/format/format.test.ts",
-  "test/simulation/{contention,operator,simulation}.test.ts",
+  "test/simulation/{contention,costs,operator,simulation}.test.ts",
 ];
 
 const smokeFiles = [
