@@ -12,6 +12,7 @@ type Operation = (client: ConnectedClient, name: string, other: ConnectedClient)
 const leaseMs = 3_600_000;
 const deposit = { id: 1, amount: 1 };
 const putBoth = (client: ConnectedClient, name: string) =>
+  // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
   client.txn({ then: ["a", "b"].map((suffix) => ({ put: { key: `${name}/${suffix}`, value: "v" } })) });
 
 /** An operation on keys that the node has written before. */

@@ -102,9 +102,9 @@ describe.for(["current", "etcd"])("on %s", (name) => {
   });
 
   it("every group of callers in the contention workloads completes operations", async () => {
-    const [lan] = contentionSuites;
-    const deployment = await lan!.deploy(contextFor(name));
-    for (const cell of lan!.cells) {
+    const lan = contentionSuites.at(0)!;
+    const deployment = await lan.deploy(contextFor(name));
+    for (const cell of lan.cells) {
       const { metrics, errors } = await deployment.measure(cell, run);
       expect(errors, cell.id).toEqual({});
       for (const group of cell.groups) expect(metrics[`${group.name}MeanMs`], cell.id).toBeGreaterThan(0);

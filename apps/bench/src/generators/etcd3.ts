@@ -17,11 +17,6 @@ export function createEtcd3Driver(endpoints: readonly string[], markerTtlSeconds
   const put = async (key: string, value: Buffer): Promise<void> => {
     await client.put(key).value(value);
   };
-  const grant = async (): Promise<string> => (await client.leaseClient.leaseGrant({ TTL: TTL_SECONDS })).ID;
-  const putWithLease = async (key: string, value: Buffer, lease: string): Promise<void> => {
-    await client.put(key).value(value).lease(lease);
-  };
-  let lockLease: Promise<string> | undefined;
   let markerLease: { readonly second: number; readonly granted: Promise<{ readonly ID: string }> } | undefined;
   /** The markers of each second share a lease, which is the cheapest way to expire them in etcd. */
   const currentMarkerLease = async (TTL: number): Promise<string> => {
@@ -55,15 +50,7 @@ export function createEtcd3Driver(endpoints: readonly string[], markerTtlSeconds
         .commit();
       if (!succeeded) throw new Error("duplicate marker");
     },
-    putWithTtl: async (key, value) => await putWithLease(key, value, await grant()),
-    leases: { grant, put: putWithLease },
-    // The library's own lock also grants and revokes a lease each time.
-    async lockAndUnlock(name) {
-      const [key, lease] = [`locks/${name}`, await (lockLease ??= grant())];
-      const { succeeded } = await client.if(key, "Create", "==", 0).then(client.put(key).lease(lease)).commit();
-      if (!succeeded) throw new Error("the lock is held");
-      await client.delete().key(key);
-    },
+    ...createLeaseOperations(client),
     async snapshot(keys) {
       const { responses } = await client.kv.txn({
         success: await Promise.all(keys.map((key) => client.get(key).op())),
@@ -85,5 +72,24 @@ export function createEtcd3Driver(endpoints: readonly string[], markerTtlSeconds
     },
     transfer: (accounts) => update(accounts, applyTransfer),
     close: () => client.close(),
+  };
+}
+
+function createLeaseOperations(client: Etcd3): Pick<Driver, "putWithTtl" | "leases" | "lockAndUnlock"> {
+  const grant = async (): Promise<string> => (await client.leaseClient.leaseGrant({ TTL: TTL_SECONDS })).ID;
+  const putWithLease = async (key: string, value: Buffer, lease: string): Promise<void> => {
+    await client.put(key).value(value).lease(lease);
+  };
+  let lockLease: Promise<string> | undefined;
+  return {
+    putWithTtl: async (key, value) => await putWithLease(key, value, await grant()),
+    leases: { grant, put: putWithLease },
+    // The library's own lock also grants and revokes a lease each time.
+    async lockAndUnlock(name) {
+      const [key, lease] = [`locks/${name}`, await (lockLease ??= grant())];
+      const { succeeded } = await client.if(key, "Create", "==", 0).then(client.put(key).lease(lease)).commit();
+      if (!succeeded) throw new Error("the lock is held");
+      await client.delete().key(key);
+    },
   };
 }
