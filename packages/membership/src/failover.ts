@@ -89,7 +89,7 @@ export interface FailoverInput {
   readonly answered: ReadonlySet<StoreId>;
   /** Returns whether any message of a member has arrived within the failover timeout. */
   readonly isSending: (store: StoreId) => boolean;
-  /** Returns whether no message of a member has arrived since this node started. Default: false. */
+  /** Returns whether this node, which ran when the change began, has never had a message of a member. Default: false. */
   readonly isConnecting?: (store: StoreId) => boolean;
   /** Returns the last reported condition of a member, including this one. */
   readonly conditionOf: (store: StoreId) => Condition;

@@ -47,6 +47,19 @@ export const roles: readonly Mutant[] = [
     killer: byTest(changesTest, "takes two failover timeouts to connect to the added one"),
   },
   {
+    name: "restarted-voter-awaits-first-connection",
+    rule: "W9",
+    breaks: "a voter that restarts during a change waits several failover timeouts for a voter that is down",
+    rewrites: [
+      {
+        file: "packages/replica/src/membership/failover-monitor.ts",
+        from: "configuration.epoch !== this.#firstEpoch && ",
+        to: "",
+      },
+    ],
+    killer: byTest(changesTest, "if the sole voter restarts during a return"),
+  },
+  {
     name: "witness-forgets-batches",
     rule: "R19",
     breaks: "a witness keeps the voters' batch numbers only in memory",

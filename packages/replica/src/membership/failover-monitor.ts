@@ -51,6 +51,8 @@ const outageDescriptions: Readonly<Record<Outage, string>> = {
  */
 export class FailoverMonitor {
   readonly #options: FailoverMonitorOptions;
+  /** The epoch of the configuration with which this process started. */
+  readonly #firstEpoch: number | undefined;
   #state: FailoverState;
   #heartbeats: readonly OpenAttempt[] = [];
   #answered = new Set<StoreId>();
@@ -65,6 +67,7 @@ export class FailoverMonitor {
 
   constructor(options: FailoverMonitorOptions) {
     this.#options = options;
+    this.#firstEpoch = options.currentConfiguration.configuration?.epoch;
     this.#state = initialFailoverState(options.clock.now());
     options.currentConfiguration.onAdopted(() => this.#restartHeartbeats());
     // The first heartbeat waits until all parts of the replica exist, because its frame is built from them.
@@ -155,7 +158,9 @@ export class FailoverMonitor {
       answered: this.#answered,
       isSending: (store: StoreId) =>
         clock.now() - (peers.lastFrameAtMs(store) ?? Number.NEGATIVE_INFINITY) < limits.timeoutMs,
-      isConnecting: (store: StoreId) => peers.lastFrameAtMs(store) === undefined,
+      // After a restart during the change, no running node may have probed the added voter.
+      isConnecting: (store: StoreId) =>
+        configuration.epoch !== this.#firstEpoch && peers.lastFrameAtMs(store) === undefined,
       conditionOf: this.#conditionOf,
       isCoordinating: reconfigurations.progress !== undefined || this.#running.has("return"),
     };

@@ -183,6 +183,21 @@ describe("a membership change with a witness", () => {
     );
   });
 
+  it("is aborted without waiting for a first connection if the sole voter restarts during a return", async () => {
+    const cluster = await startWitnessCluster(14);
+    const { a, b, network } = cluster;
+    b.crash();
+    await cluster.put(a, "k", "1");
+    network.filter((frame) => (containsKind(frame, "scan") ? "drop" : "deliver"));
+    await b.restart();
+    await cluster.untilLayout("joint", a);
+    for (const node of [a, b]) node.crash();
+    await a.restart();
+    // The restarted store does not vote for two of these timeouts (R19).
+    await cluster.pause(3 * failoverMs);
+    expect(describeRoles(a)).toBe(withoutB);
+  });
+
   it("is aborted and followed by a failover if its coordinator dies", async () => {
     const cluster = await startWitnessCluster(6);
     const { a, b } = cluster;
