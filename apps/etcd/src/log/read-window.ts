@@ -10,8 +10,10 @@ export class ReadWindow {
   #limit = 1;
   #running = 0;
 
-  async run<Result>(read: () => Promise<Result>): Promise<Result> {
+  /** Resolves with undefined if the read is no longer needed when its turn comes. */
+  async run<Result>(read: () => Promise<Result>, isNeeded?: () => boolean): Promise<Result | undefined> {
     while (this.#running >= this.#limit) await this.#freed.wait(Number.POSITIVE_INFINITY);
+    if (isNeeded?.() === false) return undefined;
     this.#running++;
     const startedAt = timers.now();
     try {

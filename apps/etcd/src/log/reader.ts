@@ -99,17 +99,28 @@ export class Reader {
   async #download(): Promise<void> {
     const state = this.#state;
     const [first, length] = [state.position + 1, Math.min(concurrentEntries, this.#end - state.position)];
-    // The entries usually arrive from the writer first if the nodes are busy.
-    const read = (position: number) => this.#storage.readEntry(position, () => state.position < position);
-    const reads = Array.from({ length }, (_, index) => read(first + index));
-    for (const [index, entry] of (await Promise.all(reads)).entries()) {
-      const position = first + index;
-      if (position <= state.position) continue;
-      if (entry === undefined)
-        throw new LogError("format", "not-applied", `the log is corrupt: entry ${position} is missing`);
-      if (entry === "trimmed") await this.#restoreThrough(position);
-      else state.apply(position, entry);
+    let isOver = false;
+    const reads = Array.from({ length }, (_, index) =>
+      // The entries usually arrive from the writer first if the nodes are busy.
+      this.#storage.readEntry(first + index, () => !isOver && state.position < first + index),
+    );
+    // A failure is thrown below, unless an earlier one ends the loop.
+    for (const read of reads) read.catch(() => undefined);
+    try {
+      for (const [index, read] of reads.entries()) {
+        if (state.position < first + index) await this.#applyDownloaded(first + index, await read);
+      }
+    } finally {
+      isOver = true;
     }
+  }
+
+  async #applyDownloaded(position: number, entry: Uint8Array | "trimmed" | undefined): Promise<void> {
+    if (position <= this.#state.position) return;
+    if (entry === undefined)
+      throw new LogError("format", "not-applied", `the log is corrupt: entry ${position} is missing`);
+    if (entry === "trimmed") await this.#restoreThrough(position);
+    else this.#state.apply(position, entry);
   }
 
   /** Moves the state past a trimmed position. */

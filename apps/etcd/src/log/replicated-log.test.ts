@@ -359,6 +359,20 @@ it("a read stops downloading a large entry that has arrived from the writer", as
   expect([b.machine.values.get(name), chunksRead]).toEqual([1, 1]);
 });
 
+it("a read keeps the large entries that it has downloaded before one fails", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 200, segmentBytes: 1_000_000 });
+  const name = "n".repeat(200);
+  const release = logs.hold(/^b /);
+  await settle(repeat(a, 10, () => `+${name}`));
+  // The first entry is the small one of `start`, so this is the sixth large one.
+  const failing = /^b (peer|get log\/entries\/7-)/;
+  logs.intercept = (call, run) => (failing.test(call) ? Promise.reject(clientError("NO_QUORUM")) : run());
+  release();
+  await expect(settle(b.sync())).rejects.toMatchObject({ reason: "storage" });
+  expect(b.machine.values.get(name)).toBe(5);
+});
+
 it("a read that cannot download an entry fails, and the next one applies it", async () => {
   const name = "n".repeat(200);
   logs.intercept = (call, run) =>

@@ -171,8 +171,8 @@ export class Storage {
   }
 
   /** Resolves with undefined if the blob has been deleted. */
-  readBlob(blob: BlobRef, isNeeded = (): boolean => true): Promise<Uint8Array | undefined> {
-    return this.#readChunks(blob, async (key) => (isNeeded() ? await this.#client.get(key, this.#options) : undefined));
+  readBlob(blob: BlobRef, isNeeded?: () => boolean): Promise<Uint8Array | undefined> {
+    return this.#readChunks(blob, (key) => this.#client.get(key, this.#options), isNeeded);
   }
 
   /**
@@ -234,9 +234,15 @@ export class Storage {
     return (await this.readBlob(content, isNeeded)) ?? "trimmed";
   }
 
-  async #readChunks(blob: BlobRef, read: (key: string) => Promise<Entry | undefined>): Promise<Uint8Array | undefined> {
+  async #readChunks(
+    blob: BlobRef,
+    read: (key: string) => Promise<Entry | undefined>,
+    isNeeded?: () => boolean,
+  ): Promise<Uint8Array | undefined> {
     const window = this.#windows[blob.key.startsWith("entries/") ? "entries" : "segments"];
-    const chunks = await mapConcurrently(this.#keysOf(blob), concurrentChunks, (key) => window.run(() => read(key)));
+    const chunks = await mapConcurrently(this.#keysOf(blob), concurrentChunks, (key) =>
+      window.run(() => read(key), isNeeded),
+    );
     return chunks.every((chunk) => chunk !== undefined) ? Buffer.concat(chunks.map(({ value }) => value)) : undefined;
   }
 

@@ -76,7 +76,9 @@ export class JsonChannel implements Channel {
 
   end(error: EtcdError | undefined): void {
     if (this.output.writableEnded || this.output.destroyed) return;
-    if (this.#hasResponded) this.output.end(error && formatStreamError(error));
+    // The status of a large response has been sent, so only a reset shows that it is incomplete.
+    if (this.#hasResponded && error !== undefined && "unary" in this.#rpc) this.output.destroy(error);
+    else if (this.#hasResponded) this.output.end(error && formatStreamError(error));
     else if (error === undefined) respond(this.#exchange, 200, "", jsonType);
     else if ("stream" in this.#rpc)
       respond(this.#exchange, httpStatuses[error.code] ?? 500, formatStreamError(error), jsonType);

@@ -294,6 +294,21 @@ describe("HTTP", () => {
     expect([status, count, kvs.filter(({ value }) => value === expected).length]).toEqual(["200", "16", 16]);
   });
 
+  it("does not end a large response as if it were complete after an error", async () => {
+    const { post, range } = await start();
+    const { response } = largeRange();
+    let reads = 0;
+    const failsWhenEncoded = {
+      ...response.kvs.at(0)!,
+      get version() {
+        if (++reads > 1) throw new TypeError("a bug");
+        return 1;
+      },
+    };
+    range.mockResolvedValueOnce({ ...response, kvs: [...response.kvs, failsWhenEncoded] });
+    await expect(post("/v3/kv/range", "{}")).rejects.toThrow("terminated");
+  });
+
   it("rejects endless bodies, browsers and other methods", async () => {
     const { post, put } = await start();
     expect(await post("/v3/kv/put", "{".repeat(1_200_000))).toMatch(/^429 /);

@@ -1,0 +1,24 @@
+import { expect, it } from "vitest";
+import { ReadWindow } from "./read-window.ts";
+
+/** Starts reads that never end, and returns how many of them the window admits. */
+function countAdmitted(window: ReadWindow): number {
+  let admitted = 0;
+  for (let reads = 0; reads < 100; reads++) void window.run(() => new Promise(() => void admitted++));
+  return admitted;
+}
+
+it.each([
+  ["grows with each fast read", true, 6],
+  ["does not grow with reads that are no longer needed", false, 1],
+])("the window %s", async (_, isNeeded, limit) => {
+  const window = new ReadWindow();
+  const read = () =>
+    window.run(
+      async () => "read",
+      () => isNeeded,
+    );
+  const results = await Promise.all(Array.from({ length: 5 }, read));
+  expect(new Set(results)).toEqual(new Set([isNeeded ? "read" : undefined]));
+  expect(countAdmitted(window)).toBe(limit);
+});
