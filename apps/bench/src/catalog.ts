@@ -27,8 +27,6 @@ export function listSuites({
   hasGateway,
 }: Readonly<Record<"isFull" | "hasGateway", boolean>>): readonly Suite[] {
   const longSuites = [
-    regionsSuite,
-    ...contentionSuites,
     membersSuite,
     handoverSuite,
     reclaimSuite(100_000),
@@ -49,6 +47,8 @@ export function listSuites({
     watchSuite,
     ...messageSuites,
     historySuite(1_000),
+    regionsSuite,
+    ...contentionSuites,
     witnessSuite,
     failoverSuite,
     faultsSuite,

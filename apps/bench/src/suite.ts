@@ -52,6 +52,8 @@ export interface Suite<Workload extends Cell = Cell> {
   /** In the order of measurement. */
   readonly cells: readonly Workload[];
   readonly supports: readonly System["kind"][];
+  /** Systems of those kinds that it does not support, by name. */
+  readonly except?: readonly string[];
   /** Configurations that are compared with each other. Each runs on its own cluster of each system. */
   readonly variants?: readonly string[];
   /** Whether all repetitions use the same clusters, because these take long to prepare. */

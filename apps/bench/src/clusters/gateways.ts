@@ -6,7 +6,6 @@ import { startQuorate } from "./quorate.ts";
 
 /** Starts a quorate cluster with an etcd gateway beside each node. The endpoints are those of the gateways. */
 export async function startGateways(system: System, options: ClusterOptions): Promise<StoreCluster> {
-  if (options.proxies !== undefined) throw new Error("standalone gateways cannot be delayed; compare `member` instead");
   const cluster = await startQuorate(system, options);
   const gatewayPids: number[] = [];
   const nodes: StoreNode[] = [];

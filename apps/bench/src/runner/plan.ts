@@ -23,8 +23,8 @@ export function buildPlan(given: Arguments, tools: Tools): Plan {
   const { mode, compare, only } = given;
   const isComparison = compare.length > 0;
   const systems = isComparison ? compare : ["current", ...(tools.etcd === undefined ? [] : ["etcd"])];
-  const isSupported = ({ supports }: Suite): boolean =>
-    (isComparison ? compare : ["current"]).every((name) => supports.includes(kindOf(name)));
+  const isSupported = ({ supports, except = [] }: Suite): boolean =>
+    (isComparison ? compare : ["current"]).every((name) => supports.includes(kindOf(name)) && !except.includes(name));
   const available = listSuites({ isFull: mode === "full", hasGateway: systems.map(kindOf).includes("gateway") }).filter(
     isSupported,
   );

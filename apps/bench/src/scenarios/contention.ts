@@ -31,6 +31,6 @@ export const contentionSuites: readonly Suite<GroupCell>[] = Object.entries(netw
   })),
   supports: ["quorate", "etcd"],
   // Across a distance, the nodes mostly wait, and few calls finish.
-  timing: ({ measureMs }) => (network === "lan" ? {} : { jitWarmUpMs: 0, measureMs: 4 * measureMs }),
+  timing: ({ measureMs }) => (network === "lan" ? {} : { repetitions: 2, jitWarmUpMs: 0, measureMs: 4 * measureMs }),
   deploy: (context) => deployAtDistances(context, roundTrips),
 }));

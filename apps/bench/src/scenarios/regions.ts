@@ -44,6 +44,8 @@ export const regionsSuite: Suite<GroupCell> = {
     groups,
   })),
   supports: ["quorate", "etcd", "gateway"],
+  // The traffic between standalone gateways would not be delayed.
+  except: ["gateway"],
   timing: ({ measureMs }) => ({ repetitions: 1, jitWarmUpMs: 0, warmUpMs: measureMs, measureMs: 2 * measureMs }),
   async deploy(context) {
     const { cluster, ...deployment } = await deployAtDistances(context, roundTrips);
