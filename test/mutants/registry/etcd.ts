@@ -132,7 +132,7 @@ export const etcd: readonly Mutant[] = [
         to: "this.#state.position === 0",
       },
     ],
-    killer: byClientSimulation(8_000_005),
+    killer: byClientSimulation(8_000_006),
   },
   {
     name: "etcd-expiry-ignores-renewal",
@@ -286,14 +286,14 @@ export const etcd: readonly Mutant[] = [
         to: "return { steps: later.filter(({ key }) => storedSegments.has(key)),",
       },
     ],
-    killer: byClientSimulation(13_000_003),
+    killer: byClientSimulation(13_000_001),
   },
   {
     name: "etcd-rescue-keeps-orphaned-keys",
     rule: "E10",
     breaks: "a key whose lease was lost never expires",
     rewrites: [{ file: `${source}/store/repair-partial.ts`, from: "!state.leases.has(id)", to: "false" }],
-    killer: byClientSimulation(13_000_047),
+    killer: byClientSimulation(13_000_001),
   },
   {
     name: "etcd-rescue-applies-lost-entry",
