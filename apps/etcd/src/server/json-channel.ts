@@ -104,6 +104,8 @@ class ObjectSplitter {
     const text = chunk.toString("latin1");
     let start = 0;
     for (let index = 0; index < text.length; index++) {
+      // Nearly all of a large request is in strings, and this loop would take longer than the rest of the call.
+      if (this.#state === "string") index = skipStringContent(text, index);
       const character = text.charAt(index);
       if (this.#depth === 0 && character !== "{") {
         if (!" \t\r\n".includes(character))
@@ -121,4 +123,12 @@ class ObjectSplitter {
     }
     this.pending += text.slice(start);
   }
+}
+
+const quoteOrBackslash = /["\\]/g;
+
+/** Returns the index of the next quote or backslash, or the length of the text. */
+function skipStringContent(text: string, index: number): number {
+  quoteOrBackslash.lastIndex = index;
+  return quoteOrBackslash.exec(text)?.index ?? text.length;
 }

@@ -84,15 +84,18 @@ function readValue(field: Field, value: unknown): unknown {
 
 function readBytes(field: Field, value: unknown): Buffer {
   if (Array.isArray(value) && value.every((byte) => byte === (byte & 0xff))) return Buffer.from(value);
-  // The `base64` command wraps its output.
-  const text = typeof value === "string" ? value.replaceAll(/[\r\n]/g, "") : undefined;
-  if (
-    text !== undefined &&
-    /^[\w+/-]*={0,2}$/.test(text) &&
-    (text.endsWith("=") ? text.length % 4 === 0 : text.length % 4 !== 1)
-  )
-    return Buffer.from(text, "base64");
+  if (typeof value === "string") {
+    const bytes = Buffer.from(value, "base64");
+    // Encoding it again recognizes the usual form several times faster than the pattern does.
+    if (bytes.toString("base64") === value || isBase64(value)) return bytes;
+  }
   throw mismatch(field, "base64", value);
+}
+
+function isBase64(value: string): boolean {
+  // The `base64` command wraps its output.
+  const text = value.replaceAll(/[\r\n]/g, "");
+  return /^[\w+/-]*={0,2}$/.test(text) && (text.endsWith("=") ? text.length % 4 === 0 : text.length % 4 !== 1);
 }
 
 function readInteger(field: Field, value: unknown): protobuf.Long {
