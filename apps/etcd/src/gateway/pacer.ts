@@ -1,4 +1,4 @@
-const bytesPerTurn = 4 * 2 ** 20;
+const bytesPerTurn = 2 ** 20;
 // Work slows to about 12 MiB/s during congestion. If it stopped, slow clients could block all others.
 const congestedIntervalMs = 10;
 const congestedBytesPerTurn = 128 * 1_024;
@@ -8,7 +8,8 @@ export const keyCostBytes = 256;
 
 /**
  * Spreads the building of responses over turns of the event loop. A burst that is answered at once would delay writes
- * and keepalives, and overflow the server's buffers before any client could read.
+ * and keepalives, and overflow the server's buffers before any client could read. Work beyond a turn's budget is repaid
+ * by the following turns: a write needs about ten turns, which must not all be long ones.
  */
 export class Pacer {
   readonly #isCongested: () => boolean;
@@ -31,7 +32,7 @@ export class Pacer {
     this.#isScheduled = true;
     setImmediate(() => {
       if (!this.#isCongested()) this.#startTurn(bytesPerTurn);
-      else setTimeout(() => this.#startTurn(this.#budgetBytes + congestedBytesPerTurn), congestedIntervalMs);
+      else setTimeout(() => this.#startTurn(congestedBytesPerTurn), congestedIntervalMs);
     });
   }
 
@@ -44,8 +45,8 @@ export class Pacer {
     this.#waiting.delete(task);
   }
 
-  #startTurn(budgetBytes: number): void {
-    this.#budgetBytes = budgetBytes;
+  #startTurn(addedBytes: number): void {
+    this.#budgetBytes = Math.min(bytesPerTurn, this.#budgetBytes + addedBytes);
     for (const task of this.#waiting) {
       if (!this.hasBudget) break;
       this.#waiting.delete(task);
