@@ -42,6 +42,21 @@ describe("KV", () => {
     },
   );
 
+  it("transactions of several small ranges cannot starve a large range", async () => {
+    await put(a, "k", 1_000_000);
+    await put(a, "small", 50_000);
+    const { encode, decode } = methods.range.request;
+    const [large, small] = ["k", "small"].map((name) => decode(encode({ key: bytes(name), serializable: true })));
+    const txn = { compare: [], success: [{ requestRange: small! }, { requestRange: small! }], failure: [] };
+    let isAnswered = false;
+    for (let turn = 0; turn < 20; turn++) {
+      await Promise.all(Array.from({ length: 100 }, () => a.calls.txn(txn)));
+      if (turn === 0) void a.calls.range(large!).then(() => (isAnswered = true));
+      await advance(1);
+    }
+    expect(isAnswered).toBe(true);
+  });
+
   it("a read-only transaction sees another gateway's write without a log entry", async () => {
     const b = await cluster.open("b");
     const revision = await put(a, "k");

@@ -26,7 +26,8 @@ export function kvCalls(
 ): Pick<Calls, "range" | "put" | "deleteRange" | "txn" | "compact"> {
   const mustWait = (range: RangeRequest | undefined): boolean =>
     !pacer.hasBudget && range !== undefined && isLarge(replica, range);
-  const charge = (bytes: number): void => pacer.spend(bytes > smallRangeBytes ? bytes : 0);
+  // Reads that run without a budget must not add to the debt, or they could starve the ones that wait.
+  const charge = (bytes: number): void => pacer.spend(pacer.hasBudget && bytes > smallRangeBytes ? bytes : 0);
   return {
     async range(request, context) {
       validateRange(request);
