@@ -36,6 +36,8 @@ export class Http2Call implements Call {
   private readonly events: Http2CallEvents;
   private readonly stream: ClientHttp2Stream | undefined;
   private readonly frames = new FrameReader(rejectCompressed);
+  /** Node.js defers the event for the response headers to the next tick, so data can overtake it on a busy connection. */
+  private readonly earlyChunks: Buffer[] = [];
   private httpStatus: number | undefined;
   private trailers: IncomingHttpHeaders | undefined;
   private fault: Error | undefined;
@@ -82,6 +84,7 @@ export class Http2Call implements Call {
       this.events.responded(headers);
       // A trailers-only response carries its status in the headers.
       if (headers["grpc-status"] !== undefined) this.trailers = headers;
+      for (const chunk of this.earlyChunks.splice(0)) this.receive(chunk);
     });
     stream.on("trailers", (trailers) => (this.trailers = trailers));
     stream.on("data", (chunk: Buffer) => this.receive(chunk));
@@ -97,6 +100,7 @@ export class Http2Call implements Call {
   }
 
   private receive(chunk: Buffer): void {
+    if (this.httpStatus === undefined) this.earlyChunks.push(chunk);
     if (this.fault !== undefined || this.httpStatus !== 200) return;
     try {
       for (const { message } of this.frames.push(chunk)) this.events.message(message);
