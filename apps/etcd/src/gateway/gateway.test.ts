@@ -46,12 +46,13 @@ describe("KV", () => {
     await put(a, "k", 1_000_000);
     await put(a, "small", 50_000);
     const { encode, decode } = methods.range.request;
-    const [large, small] = ["k", "small"].map((name) => decode(encode({ key: bytes(name), serializable: true })));
-    const txn = { compare: [], success: [{ requestRange: small! }, { requestRange: small! }], failure: [] };
+    const rangeOf = (name: string) => decode(encode({ key: bytes(name), serializable: true }));
+    const [large, small] = [rangeOf("k"), rangeOf("small")];
+    const txn = { compare: [], success: [{ requestRange: small }, { requestRange: small }], failure: [] };
     let isAnswered = false;
     for (let turn = 0; turn < 20; turn++) {
       await Promise.all(Array.from({ length: 100 }, () => a.calls.txn(txn)));
-      if (turn === 0) void a.calls.range(large!).then(() => (isAnswered = true));
+      if (turn === 0) void a.calls.range(large).then(() => (isAnswered = true));
       await advance(1);
     }
     expect(isAnswered).toBe(true);

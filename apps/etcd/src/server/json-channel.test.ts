@@ -7,7 +7,8 @@ import { JsonChannel } from "./json-channel.ts";
 function readKeys(body: string, chunkBytes = Buffer.byteLength(body)): string[] {
   const [input, stream] = [Buffer.from(body), new PassThrough()];
   const exchange = { method: "POST", url: "/", headers: {}, input: stream, output: stream, writeHead() {} };
-  const channel = new JsonChannel(exchange, { method: methods.put, unary: Promise.reject }, 1_000, undefined);
+  const rpc = { method: methods.put, unary: () => Promise.resolve(new Uint8Array()) };
+  const channel = new JsonChannel(exchange, rpc, 1_000, undefined);
   const requests = [...input.keys()].flatMap((index) => [
     ...channel.read(input.subarray(index * chunkBytes, (index + 1) * chunkBytes)),
   ]);
