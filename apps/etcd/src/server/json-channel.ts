@@ -129,6 +129,8 @@ const quoteOrBackslash = /["\\]/g;
 
 /** Returns the index of the next quote or backslash, or the length of the text. */
 function skipStringContent(text: string, index: number): number {
+  // A search costs more than a character of the loop, so a run of escapes avoids it.
+  if (text[index] === "\\") return index;
   quoteOrBackslash.lastIndex = index;
-  return quoteOrBackslash.exec(text)?.index ?? text.length;
+  return quoteOrBackslash.test(text) ? quoteOrBackslash.lastIndex - 1 : text.length;
 }
