@@ -9,7 +9,7 @@ export const keyCostBytes = 256;
 /**
  * Spreads the building of responses over turns of the event loop. A burst that is answered at once would delay writes
  * and keepalives, and overflow the server's buffers before any client could read. Work beyond a turn's budget is repaid
- * by the following turns: a write needs about ten turns, which must not all be long ones.
+ * by the following turns: a write needs several turns, which must not all be long ones.
  */
 export class Pacer {
   readonly #isCongested: () => boolean;
