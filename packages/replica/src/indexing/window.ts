@@ -1,5 +1,4 @@
 import { Timer, timerMsMax } from "@quorate/primitives";
-import { BTreeEx } from "sorted-btree/extended/index.js";
 import type { IndexChange, IndexEntry, IndexWindow, IndexWindowOptions } from "../api/local-index.ts";
 import type { Clock } from "../api/ports.ts";
 import { compareKeys } from "../encoding/keys.ts";
@@ -16,7 +15,8 @@ export interface WindowOptions extends IndexWindowOptions {
 
 /** A pass over a span of positions, and the entries that it holds. */
 class Pass {
-  readonly entries = new BTreeEx<string, IndexEntry>(undefined, compareKeys);
+  /** They are sorted only when the pass overflows, because keeping them in order would slow down every write. */
+  readonly entries = new Map<string, IndexEntry>();
   /** The positions that the pass has yet to read. */
   unread: Span = { from: "", end: "" };
   /** During a read, the changes that it may miss. */
@@ -29,6 +29,8 @@ class Pass {
 
 /** Bounds how long one page blocks the event loop. */
 const pageEntriesMax = 1_000;
+/** What remains of a pass that overflows. The room that it gains pays for the sort. */
+const retainedShare = 3 / 4;
 
 /**
  * Implements {@link IndexWindow} with two passes, so that neither kind of entry starves the other. The main pass reads
@@ -141,26 +143,27 @@ export class QueueWindow implements IndexWindow {
     this.#dropped = undefined;
   }
 
-  #holderOf(position: string): Pass["entries"] | Map<string, IndexEntry> | undefined {
+  #holderOf(position: string): Map<string, IndexEntry> | undefined {
     if (this.#postponed.has(position)) return this.#postponed;
     if (this.#main.entries.has(position)) return this.#main.entries;
     return this.#retry.entries.has(position) ? this.#retry.entries : undefined;
   }
 
-  /** Adds an entry that the pass will not read. A full pass gives up its last entry, and reads it again later. */
+  /** Adds an entry that the pass will not read. A full pass gives up its last entries, and reads them again later. */
   #admit(pass: Pass, entry: IndexEntry, isOwn: boolean | undefined): void {
     const { entries, unread } = pass;
     if (!isBelow(entry.position, unread.from)) return;
     entries.set(entry.position, entry);
-    if (entries.size > this.#options.entriesMax) {
+    const { entriesMax, onEnter, onLeave } = this.#options;
+    if (entries.size > entriesMax) {
       // The retry pass may still hold entries of its previous span, so it gives up the new one.
-      const last = pass === this.#main ? (entries.get(entries.maxKey() as string) as IndexEntry) : entry;
-      entries.delete(last.position);
-      pass.unread = { from: last.position, end: unread.end };
-      if (last === entry) return;
-      this.#options.onLeave(last, false);
+      const last = pass === this.#main ? sortEntries(entries).slice(Math.ceil(entriesMax * retainedShare)) : [entry];
+      for (const { position } of last) entries.delete(position);
+      pass.unread = { from: (last[0] as IndexEntry).position, end: unread.end };
+      for (const each of last) if (each !== entry && !this.#isClosed) onLeave(each, false);
+      if (last.includes(entry)) return;
     }
-    if (this.#isStarted) this.#options.onEnter(entry, isOwn);
+    if (this.#isStarted) onEnter(entry, isOwn);
   }
 
   #refill(): void {
@@ -195,6 +198,10 @@ export class QueueWindow implements IndexWindow {
     pass.missed = undefined;
     this.#refill();
   }
+}
+
+function sortEntries(entries: ReadonlyMap<string, IndexEntry>): readonly IndexEntry[] {
+  return [...entries.values()].toSorted((a, b) => compareKeys(a.position, b.position));
 }
 
 /** Returns the current entries of a span in order, given a page and the changes since it was requested. */
