@@ -130,6 +130,25 @@ describe.each([80, 300])("12 callers on 10 keys with round trips of %i ms", (rou
   });
 });
 
+it.each<[string, Work]>([
+  ["gets", (client) => client.get("k0")],
+  ["lists", (client) => Array.fromAsync(client.list({ prefix: "k" }))],
+])("%s of keys that are being written take one round trip, and do not slow the writer", async (_, read) => {
+  const roundTripMs = 80;
+  let inserted = 0;
+  const overwrite: Work = (client) => client.put("k0", "v");
+  const insert: Work = (client) => client.put(`k0/${inserted++}`, "v");
+  const callers = [overwrite, read, read, insert, read, read];
+  const latencies = await measureLatencies(callers, 50 * roundTripMs, {
+    roundTripMs,
+    isSlowFromStart: true,
+    hasDefaultLimits: true,
+  });
+  // The first put of a key takes two round trips.
+  const roundTrips = latencies.map((each) => Math.round((each.at(-2) ?? 0) / roundTripMs));
+  expect(roundTrips).toEqual([1, 1, 1, 2, 1, 1]);
+});
+
 it("a transfer that lost time at its own node is not overtaken by younger retries at the coordinator", async () => {
   const callers = [...repeat(9, transfer), ...repeat(3, snapshot)];
   const latencies = await measureLatencies(callers, 40 * 80, { seed: 65, roundTripMs: 80, isSlowFromStart: true });

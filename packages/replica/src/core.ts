@@ -41,6 +41,7 @@ import { createLockedReader } from "./list/locked-reader.ts";
 import { SnapshotReads } from "./list/snapshot-reads.ts";
 import { findTailStart } from "./cache/ranges/last-part.ts";
 import type { KeyRange } from "./api/listing.ts";
+import { createLateVote } from "./proposer/late-vote.ts";
 import { Reader } from "./proposer/reader.ts";
 import { ForwardReceiver } from "./forward-receiver.ts";
 import { ConfigurationRegister } from "./membership/register.ts";
@@ -347,10 +348,11 @@ function createServingParts({ commands, onRelay, watchBytesMax }: ReplicaOptions
   });
   const waitForUnlock = transactions.waitForUnlock.bind(transactions);
   const { pendingOperationsMax: pendingMax, hasPriority } = limits;
-  const reader = new Reader({ ...shared, proposer, pendingMax, hasPriority, isSpaceLow, waitForUnlock });
+  const lateVote = createLateVote(shared);
+  const reader = new Reader({ ...shared, proposer, lateVote, pendingMax, hasPriority, isSpaceLow, waitForUnlock });
   const estimateTailStart = (range: KeyRange, entriesMax: number) =>
     findTailStart(store, range, { entriesMax, bytesMax: limits.pageBytesMax });
-  const lister = new Lister({ ...shared, reader, estimateTailStart });
+  const lister = new Lister({ ...shared, reader, lateVote, estimateTailStart });
   const readLocked = createLockedReader({ transactions, reader });
   return {
     bounds,

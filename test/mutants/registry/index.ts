@@ -35,6 +35,7 @@ import { listing } from "./listing.ts";
 import { lockFallback } from "./lock-fallback.ts";
 import { tickets } from "./tickets.ts";
 import { lockFreeReads } from "./lock-free-reads.ts";
+import { lateVotes } from "./late-votes.ts";
 import { localIndex } from "./local-index.ts";
 import { locks } from "./locks.ts";
 import { machines } from "./machines.ts";
@@ -118,6 +119,7 @@ export const mutants: readonly Mutant[] = [
   ...locks,
   ...ttl,
   ...dueTimes,
+  ...lateVotes,
   ...localIndex,
   ...batchedExpiry,
   ...archive,

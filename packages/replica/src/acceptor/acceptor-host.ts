@@ -28,6 +28,7 @@ import { SeenBatches } from "./seen-batches.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
 import { type AcceptorTables, type BatchIndexer, PendingBatch } from "./pending-batch.ts";
+import { RecentVotes } from "./recent-votes.ts";
 import { Reservations } from "./reservations.ts";
 import { RecordTable } from "./record-table.ts";
 import { type TransactionBody, voteOnTransaction } from "./transaction-vote.ts";
@@ -104,6 +105,7 @@ export class AcceptorHost {
   /** The recent deletions in this store. */
   readonly deletions: Deletions = new Deletions();
   readonly reservations: Reservations;
+  readonly recentVotes: RecentVotes;
   readonly #options: AcceptorHostOptions;
   readonly #cache: RegisterCache;
   readonly #ranges: RangeCache;
@@ -143,6 +145,7 @@ export class AcceptorHost {
     this.#registers = options.head.registers;
     const bytesMax = options.cachedRegistersBytesMax;
     this.#cache = new RegisterCache(bytesMax, options.packedRegistersBytesMax);
+    this.recentVotes = new RecentVotes(options.clock, this.#cache);
     // Memory used by the range cache is subtracted from the register cache.
     this.#ranges = new RangeCache(bytesMax / rangeCacheDivisor, (bytes) => this.#cache.setLimit(bytesMax - bytes));
     this.#queue = new RequestQueue(options.waitingBytesMax);
@@ -461,7 +464,9 @@ export class AcceptorHost {
       if (isReserved(key)) continue;
       this.#ranges.written(key, register);
       this.deletions.onWritten(key, register);
-      onWritten(key, register, pending.replaced.get(key));
+      const previous = pending.replaced.get(key);
+      this.recentVotes.onWritten(key, register, previous);
+      onWritten(key, register, previous);
     }
     // Run the callbacks after `onWritten`, so that a new subscriber's acknowledgement covers the whole batch (R22).
     pending.runDurableCallbacks();

@@ -5,6 +5,7 @@ import type { KeyRange, ListQuery, Listing } from "../api/listing.ts";
 import { currentOf } from "../encoding/envelope.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { cursorBefore, keyAfter } from "../encoding/ranges.ts";
+import type { LateVote } from "../proposer/late-vote.ts";
 import { decodeOrThrow } from "../proposer/reader.ts";
 import { DeletedRuns, type DeletedRunsOptions } from "./deleted-runs.ts";
 import { type PassRequest, requestQuorumPages } from "./page-requests.ts";
@@ -13,6 +14,7 @@ import { type ScannedKey, type PassResult, mergeQuorumPages } from "./pass.ts";
 
 export interface ListerOptions extends DeletedRunsOptions {
   readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
+  readonly lateVote: LateVote;
   /** Estimates from the local store where the last entries of a range start. Default: the start of the range. */
   readonly estimateTailStart?: (range: KeyRange, entriesMax: number) => Promise<string>;
 }
@@ -166,14 +168,20 @@ export class Lister {
       const upTo = cursorBefore(run.end);
       if (compareKeys(upTo, from) >= 0) return { found: [], upTo };
     }
-    const { epoch } = this.#options.currentConfiguration.context();
+    const asked = this.#options.currentConfiguration.dataQuorumContext();
     const pass = await this.scanQuorum(range, request, deadline);
     this.#deletedRuns.record(
       pass.found,
       { from, end: pass.upTo === undefined ? range.end : keyAfter(pass.upTo) },
-      epoch,
+      asked.context.epoch,
     );
-    return pass;
+    if (pass.found.every(({ holders }) => holders === undefined)) return pass;
+    const addLateVote = async ({ key, ballot, holders, value }: ScannedKey): Promise<ScannedKey> => ({
+      key,
+      ballot,
+      value: holders === undefined ? value : await this.#options.lateVote(asked, key, { ballot, holders }, deadline),
+    });
+    return { found: await Promise.all(pass.found.map(addLateVote)), upTo: pass.upTo };
   }
 
   /**

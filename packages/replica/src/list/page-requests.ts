@@ -84,7 +84,8 @@ function buildScanRequest({ after, end, entriesMax }: PassRequest, values: boole
  * Builds a scan request that asks whether a store has the same keys and ballots as this page, within the page's range.
  */
 function buildChecksumRequest({ keys, end, sum }: ScanPage, part: PassRequest): ScanBody {
-  const covered = { ...part, end: end === undefined ? part.end : keyAfter(end), entriesMax: Math.max(1, keys.length) };
+  // A store with newer keys would cut the last page short at the local number of keys, which costs a round trip.
+  const covered = end === undefined ? part : { ...part, end: keyAfter(end), entriesMax: Math.max(1, keys.length) };
   return { ...buildScanRequest(covered, false), ...(sum === undefined ? {} : { sum }) };
 }
 

@@ -1,13 +1,5 @@
 import type { ScanPage } from "@quorate/membership";
-import {
-  type Ballot,
-  type Quorum,
-  type StoreId,
-  compareBallots,
-  isQuorum,
-  maxBallot,
-  sameBallot,
-} from "@quorate/synod";
+import { type Ballot, type Quorum, type StoreId, isQuorum, maxBallot, sameBallot } from "@quorate/synod";
 import type { KeyRange } from "../api/listing.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { findFirstIndex } from "../encoding/search.ts";
@@ -17,6 +9,8 @@ export interface ScannedKey {
   readonly key: string;
   /** The highest ballot at which any store accepted a value. */
   readonly ballot: Ballot;
+  /** The stores that reported that ballot. Present only if the pages differ and the value is undefined. */
+  readonly holders?: readonly StoreId[];
   /**
    * A value that was chosen at some moment during the scan. Undefined if the stores disagree or the ballot is not
    * trusted; the key must then be read individually.
@@ -75,9 +69,7 @@ export function mergeQuorumPages(
     if (end !== undefined && compareKeys(key, end) >= 0) break;
     if (least !== undefined && compareKeys(key, least) > 0) break;
     const holders = cursors.filter(({ page, at }) => page.keys[at] === key);
-    if (compareKeys(key, from) >= 0) {
-      found.push({ key, ballot: holders.map(ballotOf).reduce(maxBallot), value: findChosenValue(holders, context) });
-    }
+    if (compareKeys(key, from) >= 0) found.push(mergeKey(key, holders, context));
     for (const cursor of holders) cursor.at++;
   }
   return { found, upTo: coversRange ? undefined : least, stores };
@@ -123,19 +115,14 @@ function lowestKey(cursors: readonly Cursor[]): string | undefined {
   return least;
 }
 
-/** Returns the local store's value if a quorum holds it at the highest ballot seen, and that ballot is trusted. */
-function findChosenValue(holders: readonly Cursor[], context: Context): Uint8Array | undefined {
-  const { self, quorum } = context;
-  const local = holders.find(({ store }) => store === self);
-  const ballot = local && ballotOf(local);
-  if (local === undefined || ballot === undefined || !isTrusted(ballot, context)) return undefined;
-  const agreeing = holders.filter((each) => sameBallot(ballotOf(each), ballot));
-  if (agreeing.length < holders.length && holders.some((each) => compareBallots(ballotOf(each), ballot) > 0)) {
-    return undefined;
-  }
-  const stores = agreeing.map(({ store }) => store);
-  const isChosen = isQuorum(quorum, stores);
-  return isChosen ? local.page.values?.[local.at] : undefined;
+/** The key has the local store's value if a quorum holds that at the highest ballot seen, and the ballot is trusted. */
+function mergeKey(key: string, cursors: readonly Cursor[], context: Context): ScannedKey {
+  const ballot = cursors.map(ballotOf).reduce(maxBallot);
+  const highest = cursors.filter((cursor) => sameBallot(ballotOf(cursor), ballot));
+  const holders = highest.map(({ store }) => store);
+  const local = highest.find(({ store }) => store === context.self);
+  const isChosen = local !== undefined && isTrusted(ballot, context) && isQuorum(context.quorum, holders);
+  return isChosen ? { key, ballot, value: local.page.values?.[local.at] } : { key, ballot, holders, value: undefined };
 }
 
 function ballotOf({ page, at }: Cursor): Ballot {

@@ -29,6 +29,13 @@ export interface QuorumContext {
   readonly gate?: Gate;
 }
 
+/** The highest accepted ballot among the replies of a quorum. */
+export interface HighestBallot {
+  readonly ballot: Ballot;
+  /** The stores that reported it. */
+  readonly holders: readonly StoreId[];
+}
+
 /** The result of a Paxos phase, or `late` if it timed out. */
 export type InTime<Verdict> = Exclude<Verdict, { readonly kind: "pending" }> | { readonly kind: "late" };
 

@@ -45,3 +45,18 @@ it("a phase that ends while its request is still being sent leaves no pending re
   expect(await rounds.read(quorumContext, "k", { deadline: 1_000, cached: undefined })).toEqual({ kind: "unsettled" });
   expect(pendingRequests).toBe(0);
 });
+
+it("a read reports no highest ballot unless a quorum has replied with a ballot", async () => {
+  const stores = ["a", "b", "c"] as StoreId[];
+  const accepted = { epoch: 1, counter: 5, proposer: "other" as ProposerId };
+  const { rounds } = createRounds((_, __, ___, onAnswer) => {
+    onAnswer("b" as StoreId, { kind: "observed", accepted, value: Uint8Array.of(1) });
+    for (const from of ["a", "c"]) onAnswer(from as StoreId, { kind: "refused", why: "not-voting", detail: "" });
+    return () => {};
+  });
+  const reading = rounds.read({ ...quorumContext, quorum: quorumOf(stores) }, "k", {
+    deadline: 1_000,
+    cached: undefined,
+  });
+  expect(await reading).toEqual({ kind: "unsettled" });
+});

@@ -2,6 +2,7 @@ import { Timer } from "@quorate/primitives";
 import {
   type AcceptVerdict,
   type Accepted,
+  type Answer,
   type Ballot,
   type Collected,
   type Commit,
@@ -15,17 +16,22 @@ import {
   type PrepareVerdict,
   type Promised,
   type PromisedAll,
+  type Quorum,
   type ReadVerdict,
+  type Refused,
   type Report,
   type StoreId,
   type Register,
   acceptVerdict,
   commitVerdict,
   formatBallot,
+  isQuorum,
   isZeroBallot,
+  maxBallot,
   prepareAllVerdict,
   prepareVerdict,
   readVerdict,
+  sameBallot,
 } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
@@ -36,6 +42,7 @@ import { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import {
   type QuorumContext,
   type Gate,
+  type HighestBallot,
   type InTime,
   type PhaseRule,
   Phase,
@@ -49,6 +56,9 @@ import type { Tickets } from "./tickets.ts";
 export interface CollectVerdict {
   readonly kind: "pending" | "answered";
 }
+
+/** The verdict of a quorum read. If a quorum has replied without agreeing, it has their highest ballot. */
+export type ReadResult = ReadVerdict | { readonly kind: "unsettled"; readonly highest: HighestBallot };
 
 const late = { kind: "late" } as const;
 
@@ -156,7 +166,7 @@ export class Rounds {
    * Runs a quorum read, until `deadline` or the phase timeout. If this process already has a value, the stores only
    * confirm its ballot, because a ballot identifies one value (R15).
    */
-  read(quorumContext: QuorumContext, key: string, readOptions: ReadOptions): Promise<InTime<ReadVerdict>> {
+  read(quorumContext: QuorumContext, key: string, readOptions: ReadOptions): Promise<InTime<ReadResult>> {
     const { deadline, cached, needsAllMembers, onResponse } = readOptions;
     const { gate } = quorumContext;
     if (gate?.isOpen === false)
@@ -287,6 +297,18 @@ function isComplete({ accepted, value, record, previous }: Report, isRecovery: b
   return record === undefined || (value !== undefined && (record.isCommitted || previous !== undefined));
 }
 
+/** Undefined unless a quorum has reported its ballots, because a higher one might already be chosen. */
+function findHighestBallot(
+  quorum: Quorum,
+  responses: readonly Answer<Observed | Refused>[],
+): HighestBallot | undefined {
+  const reports = responses.filter((response): response is Answer<Observed> => response.reply.kind === "observed");
+  const reporters = reports.map(({ from }) => from);
+  if (!isQuorum(quorum, reporters)) return undefined;
+  const ballot = reports.map(({ reply }) => reply.accepted).reduce(maxBallot);
+  return { ballot, holders: reports.filter(({ reply }) => sameBallot(reply.accepted, ballot)).map(({ from }) => from) };
+}
+
 /** The placeholder for `cancel` until the request is sent. */
 function noop(): void {}
 
@@ -309,8 +331,8 @@ interface PhaseRules {
   readonly accept: PhaseRule<Accepted | Conflict, AcceptVerdict>;
   readonly prepareAll: (keyCount: number, isRecovery: boolean) => PhaseRule<PromisedAll | Conflict, PrepareAllVerdict>;
   readonly commit: PhaseRule<Committed | Conflict, CommitVerdict>;
-  readonly read: PhaseRule<Observed, ReadVerdict>;
-  readonly thoroughRead: PhaseRule<Observed, ReadVerdict>;
+  readonly read: PhaseRule<Observed, ReadResult>;
+  readonly thoroughRead: PhaseRule<Observed, ReadResult>;
   readonly collect: PhaseRule<Collected | Kept, CollectVerdict>;
 }
 
@@ -322,8 +344,11 @@ function createPhaseRules(ballots: Ballots): PhaseRules {
     body.kind === "conflict" && ballots.observeBallot(body.highest);
   const read: PhaseRules["read"] = {
     counts: (body): body is Observed => body.kind === "observed" && ballots.observeBallot(body.accepted),
-    verdict: ({ quorum, since, trustedSince = since, context }, responses) =>
-      readVerdict(quorum, context.epoch, responses, trustedSince),
+    verdict: ({ quorum, since, trustedSince = since, context }, responses) => {
+      const verdict = readVerdict(quorum, context.epoch, responses, trustedSince);
+      const highest = verdict.kind === "unsettled" ? findHighestBallot(quorum, responses) : undefined;
+      return highest === undefined ? verdict : { kind: "unsettled", highest };
+    },
   };
   const prepare: PhaseRules["prepare"] = {
     counts: (body): body is Promised | Conflict =>

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import { OperationError } from "../api/error.ts";
 import type { ResponseBody } from "../api/frame.ts";
+import { buildChangeEntries, memberOf } from "../test-support/acceptor.test-support.ts";
 import { type ScriptedMember, startScriptedMember } from "../test-support/scripted.test-support.ts";
 
 let node: ScriptedMember;
@@ -32,10 +33,10 @@ const promisedReply = (envelope: Envelope): ResponseBody => ({
 const read = (timeoutMs = 10_000) => node.replica.read("k", node.clock.now() + timeoutMs);
 
 /** Puts a value into this node's own store. */
-async function store(envelope: Envelope, link = node.last): Promise<void> {
+async function store(envelope: Envelope, link = node.last, key = "k"): Promise<void> {
   node.request(node.b, link, {
     kind: "accept",
-    key: "k",
+    key,
     ballot: envelope.ballot,
     value: encodeEnvelope(envelope),
     next: undefined,
@@ -122,6 +123,102 @@ describe("R8: a read that falls back to a full Paxos round", () => {
     const [toB] = await node.take("accept");
     node.respond(toB, { kind: "accepted", nextPromised: true });
     expect((await seen).output).toBe(7);
+  });
+});
+
+describe("R49: a read that counts a late vote of the local store", () => {
+  const [older, newer, newest] = [20, 30, 40].map((counter) => envelopeWith(counter, ballotAt(counter))) as [
+    Envelope,
+    Envelope,
+    Envelope,
+  ];
+  const roundTripMs = 100;
+  const hasStartedRound = async () => (await node.take("prepare")).length > 0;
+
+  /** Starts a read that the local store answers with the older value. `reply` delivers a distant store's response. */
+  async function startRead() {
+    await store(older);
+    const result = read().catch((error: unknown) => error);
+    const [toB] = await node.take("confirm");
+    await node.clock.advance(roundTripMs);
+    const reply = async (envelope: Envelope) => {
+      node.respond(toB, observedReply(envelope));
+      await node.clock.settle();
+    };
+    return { result, reply };
+  }
+
+  it("returns the newer value if the vote precedes the reply, even if it has been overwritten", async () => {
+    const { result, reply } = await startRead();
+    await store(newer);
+    await store(newest);
+    await reply(newer);
+    expect(await hasStartedRound()).toBe(false);
+    expect(await result).toMatchObject({ payload: Uint8Array.of(30) });
+  });
+
+  it("waits for a vote that follows the reply, until it is durable", async () => {
+    const { result, reply } = await startRead();
+    let isAnswered = false;
+    void result.then(() => (isAnswered = true));
+    await reply(newer);
+    const release = node.store.block("write");
+    await store(newer);
+    expect(isAnswered).toBe(false);
+    release();
+    expect(await hasStartedRound()).toBe(false);
+    expect(await result).toMatchObject({ payload: Uint8Array.of(30) });
+  });
+
+  it("runs a round if no vote arrives within half a round trip", async () => {
+    const { reply } = await startRead();
+    await reply(newer);
+    expect(await hasStartedRound()).toBe(false);
+    await node.clock.advance(roundTripMs / 2);
+    expect(await hasStartedRound()).toBe(true);
+  });
+
+  it("does not count a higher ballot", async () => {
+    const { reply } = await startRead();
+    await store(newest);
+    await reply(newer);
+    expect(await hasStartedRound()).toBe(true);
+  });
+
+  it("does not count the same ballot of another key", async () => {
+    const { reply } = await startRead();
+    for (const envelope of [newer, newest]) await store(envelope, node.last, "other");
+    await store(newest);
+    await reply(newer);
+    expect(await hasStartedRound()).toBe(true);
+  });
+
+  it("does not count the local store twice", async () => {
+    await store(newer);
+    void read().catch(() => {});
+    const [toB] = await node.take("confirm");
+    node.respond(toB, observedReply(older));
+    expect(await hasStartedRound()).toBe(true);
+  });
+
+  it("does not count a ballot from before the last change of members", async () => {
+    const copied = envelopeWith(7, ballotAt(20, 1));
+    void read().catch(() => {});
+    const [toB] = await node.take("read");
+    await node.clock.advance(roundTripMs);
+    node.respond(toB, observedReply(copied));
+    expect(await hasStartedRound()).toBe(true);
+  });
+
+  it("does not count a value that arrives after another change has begun", async () => {
+    const { reply } = await startRead();
+    await reply(newer);
+    const { joint } = buildChangeEntries(node.last, [node.self, node.b, memberOf("d")]);
+    node.request(node.b, joint, { kind: "adopt", links: [joint] });
+    const copies = { keys: ["k"], ballots: [newer.ballot], values: [encodeEnvelope(newer)] };
+    const responses = node.request(node.b, joint, { kind: "fill", copies });
+    expect(await hasStartedRound()).toBe(true);
+    expect(responses).toEqual([{ kind: "filled", refused: [] }]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { messageOf } from "@quorate/primitives";
-import { type ReadVerdict, type StoreId, isQuorum } from "@quorate/synod";
+import { type StoreId, isQuorum } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Current } from "../api/change.ts";
 import { type Delays, reportSlowOperation } from "../api/delays.ts";
@@ -8,17 +8,19 @@ import { notAppliedError } from "../api/error.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { Proposer } from "./proposer.ts";
-import type { InTime } from "../peers/phase.ts";
-import type { ReadOptions, Rounds } from "../peers/rounds.ts";
+import type { InTime, QuorumContext } from "../peers/phase.ts";
+import type { ReadOptions, ReadResult, Rounds } from "../peers/rounds.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import { LockedBy } from "../operations/operation.ts";
 import { isAdmitted } from "./admission.ts";
+import type { LateVote } from "./late-vote.ts";
 
 export interface ReaderOptions {
   readonly host: Pick<AcceptorHost, "cachedRegisterOf">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext">;
   readonly rounds: Pick<Rounds, "read">;
   readonly proposer: Pick<Proposer, "read">;
+  readonly lateVote: LateVote;
   readonly clock: Clock;
   readonly observe: Observer;
   /** The maximum number of pending reads. Further reads are rejected with OVERLOADED. */
@@ -61,7 +63,7 @@ export class Reader {
     delays?: Delays,
     readBehindLock?: (lock: Lock) => Promise<{ readonly current: Current | undefined } | undefined>,
   ): Promise<Current | undefined> {
-    const { pendingMax, hasPriority, clock } = this.#options;
+    const { pendingMax, hasPriority, clock, currentConfiguration, lateVote } = this.#options;
     if (!isAdmitted(this.#pending, pendingMax, hasPriority, key)) {
       const detail = `too many pending reads (${this.#pending}, limit ${pendingMax}); try again`;
       throw notAppliedError("OVERLOADED", detail);
@@ -70,12 +72,19 @@ export class Reader {
     this.#pending++;
     try {
       for (;;) {
+        const asked = currentConfiguration.dataQuorumContext();
         const verdict = await (this.#options.isSpaceLow()
           ? this.#quorumReadWithRetries(key, deadline)
-          : this.#quorumRead(key, deadline));
+          : this.#quorumRead(asked, key, deadline));
+        const value =
+          "highest" in verdict
+            ? await lateVote(asked, key, verdict.highest, deadline)
+            : verdict.kind === "value"
+              ? verdict.value
+              : undefined;
         const found =
-          verdict.kind === "value" || verdict.kind === "absent"
-            ? this.#completeRead(verdict.kind === "value" ? verdict.value : undefined, startedAt)
+          value !== undefined || verdict.kind === "absent"
+            ? this.#completeRead(value, startedAt)
             : await this.#readWithRound(key, deadline);
         if (!(found instanceof LockedBy)) return found;
         const known = readBehindLock && (await readBehindLock(found.lock));
@@ -110,12 +119,17 @@ export class Reader {
     return output instanceof LockedBy ? output : output && copyCurrent(output);
   }
 
-  #quorumRead(key: string, deadline: number, onResponse?: ReadOptions["onResponse"]): Promise<InTime<ReadVerdict>> {
-    const { host, rounds, currentConfiguration } = this.#options;
+  #quorumRead(
+    asked: QuorumContext,
+    key: string,
+    deadline: number,
+    onResponse?: ReadOptions["onResponse"],
+  ): Promise<InTime<ReadResult>> {
+    const { host, rounds } = this.#options;
     const cached = host.cachedRegisterOf(key);
     const options =
       onResponse === undefined ? { deadline, cached } : { deadline, cached, needsAllMembers: true, onResponse };
-    return rounds.read(currentConfiguration.dataQuorumContext(), key, options);
+    return rounds.read(asked, key, options);
   }
 
   /**
@@ -123,12 +137,12 @@ export class Reader {
    * the space reserved for deletes. So this waits for all members and retries on timeouts, and falls back only if the
    * members really disagree.
    */
-  async #quorumReadWithRetries(key: string, deadline: number): Promise<InTime<ReadVerdict>> {
+  async #quorumReadWithRetries(key: string, deadline: number): Promise<InTime<ReadResult>> {
     const { currentConfiguration, clock } = this.#options;
     for (let left = quorumReadRetriesMax; ; left--) {
       const responders: StoreId[] = [];
       const onResponse = (store: StoreId, counts: boolean) => void (counts && responders.push(store));
-      const verdict = await this.#quorumRead(key, deadline, onResponse);
+      const verdict = await this.#quorumRead(currentConfiguration.dataQuorumContext(), key, deadline, onResponse);
       const lacksQuorum =
         verdict.kind === "late" && !isQuorum(currentConfiguration.dataQuorumContext().quorum, responders);
       if (!lacksQuorum || left === 0 || clock.now() >= deadline) return verdict;

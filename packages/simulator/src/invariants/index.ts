@@ -17,6 +17,7 @@ import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
 import { promisesNeverDecrease } from "./promises-never-decrease.ts";
 import { reportedPromisesAreKept } from "./reported-promises-are-kept.ts";
+import { resultsAreChosen } from "./results-are-chosen.ts";
 import { revisionsIncrease } from "./revisions-increase.ts";
 import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, witnessStoresNoData } from "./roles.ts";
 import { ticketsBlockOnlyCompetitors } from "./tickets.ts";
@@ -56,6 +57,7 @@ export function allInvariants(retainedLinks: number): readonly Invariant[] {
     responsesMatchAdoptedEpoch(),
     onlyReplicatedTombstonesAreCollected(),
     revisionsIncrease(),
+    resultsAreChosen(),
     framesAreValid(),
     lineageMatchesHistory(),
     retirementMatchesHistory(),

@@ -32,5 +32,5 @@ export interface Invariant {
   /** Called when a membership change returns this configuration to an administrator. */
   readonly onReconfigured?: (configuration: Configuration, observer: ClusterObserver) => string | undefined;
   /** Called when a client receives a result. */
-  readonly onClientResult?: (result: ClientResult) => string | undefined;
+  readonly onClientResult?: (result: ClientResult, observer: ClusterObserver) => string | undefined;
 }

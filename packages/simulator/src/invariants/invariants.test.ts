@@ -10,6 +10,7 @@ import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
 import { promisesNeverDecrease } from "./promises-never-decrease.ts";
+import { resultsAreChosen } from "./results-are-chosen.ts";
 import { revisionsIncrease } from "./revisions-increase.ts";
 import { votesMatchAdoptedEpoch } from "./votes-match-adopted-epoch.ts";
 
@@ -249,6 +250,7 @@ describe("invariant: only members vote", () => {
 });
 
 describe("invariant: revisions increase", () => {
+  const { observer } = new InvariantHarness(revisionsIncrease());
   const result = { key: "k", content: "v", isNew: false };
 
   it.each([
@@ -273,23 +275,42 @@ describe("invariant: revisions increase", () => {
       "revision 1.5.p.0 of k was returned after 1.5.p.0 had been observed",
     ],
   ])("reports %s", (_, more, problem) => {
-    expect(revisionsIncrease().onClientResult?.({ ...result, ...more })).toBe(problem);
+    expect(revisionsIncrease().onClientResult?.({ ...result, ...more }, observer)).toBe(problem);
   });
 
   it("allows a newer revision, a repeated read of the same revision, and an absent key", () => {
     const { onClientResult } = revisionsIncrease();
-    expect(onClientResult?.({ ...result, revision: "1.10.p.0", since: "1.9.q.3", isNew: true })).toBeUndefined();
-    expect(onClientResult?.({ ...result, revision: "1.10.p.0", since: "1.10.p.0" })).toBeUndefined();
-    expect(onClientResult?.({ ...result, revision: undefined, since: "1.10.p.0" })).toBeUndefined();
+    expect(
+      onClientResult?.({ ...result, revision: "1.10.p.0", since: "1.9.q.3", isNew: true }, observer),
+    ).toBeUndefined();
+    expect(onClientResult?.({ ...result, revision: "1.10.p.0", since: "1.10.p.0" }, observer)).toBeUndefined();
+    expect(onClientResult?.({ ...result, revision: undefined, since: "1.10.p.0" }, observer)).toBeUndefined();
   });
 
   it("reports one revision that is returned with two different values", () => {
     const { onClientResult } = revisionsIncrease();
-    onClientResult?.({ ...result, revision: "1.1.p.0", since: undefined });
-    expect(onClientResult?.({ ...result, content: "w", revision: "1.1.p.0", since: undefined })).toMatch(
+    onClientResult?.({ ...result, revision: "1.1.p.0", since: undefined }, observer);
+    expect(onClientResult?.({ ...result, content: "w", revision: "1.1.p.0", since: undefined }, observer)).toMatch(
       "two different values",
     );
   });
+});
+
+it("invariant: a client sees a revision only once a quorum has accepted its ballot", () => {
+  const harness = new InvariantHarness(resultsAreChosen());
+  const check = (revision: string) =>
+    resultsAreChosen().onClientResult?.(
+      { key: "k", revision, content: "v", since: undefined, isNew: false },
+      harness.observer,
+    );
+  for (const node of ["a", "b"]) harness.adopt(node, buildHistory("a", "b"));
+  for (const node of ["a", "b"]) harness.write(node, { k: register(ballot(3, 5), ballot(3, 5), "one") });
+  harness.write("a", { k: register(ballot(3, 6), ballot(3, 6), "two") });
+  expect(["3.4.p.0", "3.5.p.7", "3.6.p.0"].map(check)).toEqual([
+    undefined,
+    undefined,
+    "revision 3.6.p.0 of k was returned, but the highest chosen ballot is 3.5.p",
+  ]);
 });
 
 describe("invariant: ballot counters and listings are valid", () => {

@@ -108,7 +108,7 @@ export class InvariantMonitor {
     if (told.isNew && told.revision !== undefined && !told.revision.endsWith(".0")) {
       this.reach("several operations shared a round");
     }
-    this.#check(({ onClientResult }) => onClientResult?.(told));
+    this.#check(({ onClientResult }) => onClientResult?.(told, this.witness));
   }
 
   reach(situation: Situation): void {

@@ -1,0 +1,53 @@
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
+
+const replica = "packages/replica/src";
+const [lateVote, recentVotes] = [`${replica}/proposer/late-vote.ts`, `${replica}/acceptor/recent-votes.ts`];
+const readerTests = `${replica}/proposer/reader.test.ts`;
+
+/** Mutants of reads that count a late vote of the local store. */
+export const lateVotes: readonly Mutant[] = [
+  {
+    name: "late-vote-without-quorum",
+    rule: "R49",
+    breaks: "a read returns a value that only the local store has accepted",
+    rewrites: [{ file: lateVote, from: "!isQuorum(quorum, [...holders, self])", to: "false" }],
+    killer: bySimulator(1),
+  },
+  {
+    name: "late-vote-without-replies",
+    rule: "R49",
+    breaks: "a read counts an overwritten vote although no quorum has shown that nothing newer is chosen",
+    rewrites: [
+      { file: `${replica}/peers/rounds.ts`, from: "!isQuorum(quorum, reporters)", to: "reports.length === 0" },
+    ],
+    killer: byTest(`${replica}/peers/rounds-stubbed.test.ts`, "reports no highest ballot"),
+  },
+  {
+    name: "late-vote-for-higher-ballot",
+    rule: "R49",
+    breaks: "a higher ballot in the local store counts as a vote",
+    rewrites: [{ file: recentVotes, from: "sameBallot(decided.accepted, ballot)", to: "true" }],
+    killer: byTest(readerTests, "does not count a higher ballot"),
+  },
+  {
+    name: "late-vote-for-other-key",
+    rule: "R49",
+    breaks: "a vote for another key of a transaction counts",
+    rewrites: [{ file: recentVotes, from: "this.#overwrittenKeys[at] === key", to: "true" }],
+    killer: byTest(readerTests, "of another key"),
+  },
+  {
+    name: "late-vote-for-old-ballot",
+    rule: "R49",
+    breaks: "a ballot from before a change of members gets a late vote",
+    rewrites: [{ file: lateVote, from: "ballot.epoch < since || ", to: "" }],
+    killer: byTest(readerTests, "from before the last change"),
+  },
+  {
+    name: "late-vote-from-copy",
+    rule: "R49",
+    breaks: "a value that a later change copies to the local store counts as a vote",
+    rewrites: [{ file: lateVote, from: "?.id === context.configuration", to: " !== undefined" }],
+    killer: byTest(readerTests, "after another change has begun"),
+  },
+];
