@@ -116,9 +116,7 @@ export const etcd: readonly Mutant[] = [
     name: "etcd-read-skips-large-entries",
     rule: "E3",
     breaks: "a read is answered once it has found the end of the log, before the large entries are applied",
-    rewrites: [
-      { file: `${source}/log/reader.ts`, from: "await this.#applyThrough(await finding);", to: "await finding;" },
-    ],
+    rewrites: [{ file: `${source}/log/reader.ts`, from: "await this.#applyThrough(end);", to: "" }],
     killer: byClientSimulation(8_000_001),
   },
   {

@@ -1,11 +1,16 @@
+import { Semaphore, withTimeout } from "@quorate/primitives";
 import { LogError, type StateMachine } from "./api.ts";
 import { type Changes, type Manifest, type Segment, entryCodec, segmentCodec } from "./format.ts";
 import type { AnyState } from "./local-state.ts";
 import type { Storage } from "./storage.ts";
-import { timers } from "./timing.ts";
+import { RoundTime, timers } from "./timing.ts";
 
 const concurrentEntries = 32;
 const concurrentSegments = 4;
+/** A distant gateway spreads this many searches over a round trip, so that no read waits long for its own to start. */
+const concurrentSearches = 8;
+/** Between near nodes, a read gains little from starting earlier, and more searches would reduce the throughput. */
+const searchIntervalMsMin = 5;
 /** How often a load that makes progress asks the writer to pause its sweep. */
 const pauseRequestMs = 1_000;
 
@@ -22,13 +27,17 @@ export class Reader {
   readonly #state: AnyState;
   readonly #storage: Storage;
   readonly #createMachine: () => StateMachine<unknown>;
-  /** Settles when the last search for the end has. */
-  #searching: Promise<unknown> = Promise.resolve();
+  readonly #searches = new Semaphore(concurrentSearches);
+  readonly #searchTime = new RoundTime();
+  /** The latest search for the end, until it settles. */
+  #searching: { readonly done: Promise<unknown>; readonly startedAt: number } | undefined;
   #downloading: Promise<void> | undefined;
   /** A position that is known to be written. The state is behind it until the large entries have been downloaded. */
   #end = 0;
   #next: Promise<void> | undefined;
   #lastStart = 0;
+  /** How far the end was from the start of the last search. */
+  #lastDistance = 0;
   /** Set from the start of a load until the end of the log is found. */
   #nextPauseRequestAt: number | undefined;
   /** Kept after a failed read, so that the next attempt continues it. */
@@ -42,17 +51,7 @@ export class Reader {
 
   /** Applies every entry that was committed before the call. Callers share only a read that has not started (E3). */
   sync(): Promise<void> {
-    this.#next ??= this.#searching.then(async () => {
-      // Requests that have already arrived share the read.
-      await new Promise((resolve) => setImmediate(resolve));
-      this.#next = undefined;
-      const finding = this.#findEnd();
-      this.#searching = finding.catch(() => undefined);
-      await this.#applyThrough(await finding);
-      this.syncedAt = timers.now();
-      this.#rebuild = undefined;
-      this.#nextPauseRequestAt = undefined;
-    });
+    this.#next ??= this.#searches.run(() => this.#search()).then((end) => this.#catchUp(end));
     return this.#next;
   }
 
@@ -67,27 +66,65 @@ export class Reader {
     state.writerPosition = position;
   }
 
+  async #search(): Promise<number> {
+    if (this.#searching !== undefined) {
+      const intervalMs = Math.max(searchIntervalMsMin, this.#searchTime.averageMs / concurrentSearches);
+      await withTimeout(timers, this.#searching.startedAt + intervalMs - timers.now(), this.#searching.done);
+    }
+    // Requests that have already arrived share the read.
+    await new Promise((resolve) => setImmediate(resolve));
+    this.#next = undefined;
+    const [startedAt, finding] = [timers.now(), this.#findEnd()];
+    const search = (this.#searching = { done: finding.catch(() => undefined), startedAt });
+    try {
+      return await finding;
+    } finally {
+      if (this.#searching === search) this.#searching = undefined;
+    }
+  }
+
+  async #catchUp(end: number): Promise<void> {
+    await this.#applyThrough(end);
+    this.syncedAt = timers.now();
+    // A later search may be loading a checkpoint.
+    if (this.#state.position < this.#end) return;
+    this.#rebuild = undefined;
+    this.#nextPauseRequestAt = undefined;
+  }
+
   /**
    * Returns the last written position, and applies the small entries on the way. It skips the large ones: a busy writer
    * adds them as fast as they can be downloaded, so the search might never find an empty position.
    */
   async #findEnd(): Promise<number> {
-    const state = this.#state;
-    const start = Math.max(this.#end, state.position);
-    // While the log grows, a reader of one position at a time might never find an empty one.
-    let count = start === this.#lastStart ? 1 : 2;
+    const start = Math.max(this.#end, this.#state.position);
+    // While the log grows, the first reads should already reach beyond its end.
+    let count = Math.max(start === this.#lastStart ? 1 : 2, 2 * this.#lastDistance + 1);
     this.#lastStart = start;
-    for (; ; count = Math.min(concurrentEntries, count * 4)) {
-      const first = Math.max(this.#end, state.position) + 1;
-      const reads = Array.from({ length: count }, (_, index) => this.#storage.readSlot(first + index));
-      for (const [index, slot] of (await Promise.all(reads)).entries()) {
-        const position = first + index;
-        if (slot === undefined) return position - 1;
-        this.#end = position;
-        if (slot === "trimmed") await this.#applyThrough(position);
-        else if (slot instanceof Uint8Array) state.apply(position, slot);
-      }
+    for (; ; count *= 4) {
+      const end = await this.#readAhead(Math.min(concurrentEntries, count));
+      if (end === undefined) continue;
+      this.#lastDistance = end - start;
+      return end;
     }
+  }
+
+  /** Reads the next positions at once. Resolves with the one before the first that is empty. */
+  async #readAhead(count: number): Promise<number | undefined> {
+    const [state, startedAt] = [this.#state, timers.now()];
+    const first = Math.max(this.#end, state.position) + 1;
+    const reads = Array.from({ length: count }, (_, index) => this.#storage.readSlot(first + index));
+    // A failure is thrown below, unless an earlier position ends the loop.
+    for (const read of reads) read.catch(() => undefined);
+    for (const [index, read] of reads.entries()) {
+      const [position, slot] = [first + index, await read];
+      if (index === 0) this.#searchTime.record(timers.now() - startedAt);
+      if (slot === undefined) return position - 1;
+      this.#end = Math.max(this.#end, position);
+      if (slot === "trimmed") await this.#applyThrough(position);
+      else if (slot instanceof Uint8Array) state.apply(position, slot);
+    }
+    return undefined;
   }
 
   async #applyThrough(position: number): Promise<void> {

@@ -315,6 +315,51 @@ it("a distant gateway forwards to a busy writer", async () => {
   await settle(busy);
 });
 
+it.each([
+  ["an idle log", 0],
+  ["a log that grows by eight entries per round trip", 8],
+])("each read of %s takes a distant gateway about one round trip", async (_, entriesPerRoundTrip) => {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 1_000_000 });
+  const roundTripMs = 200;
+  const travel = () => sleep(timers, roundTripMs / 2);
+  logs.intercept = (call, run) => (call.startsWith("b ") ? travel().then(run).finally(travel) : run());
+  const writes = { acknowledged: 0, areOver: entriesPerRoundTrip === 0 };
+  const writing = (async () => {
+    for (; !writes.areOver; await sleep(timers, roundTripMs / entriesPerRoundTrip))
+      writes.acknowledged = await submit(a, "+n");
+  })();
+  await settle(b.sync().then(() => b.sync()));
+  const read = async (index: number) => {
+    await sleep(timers, 37 * index);
+    const [{ acknowledged }, startedAt] = [writes, timers.now()];
+    await b.sync();
+    expect(b.machine.values.get("n") ?? 0).toBeGreaterThanOrEqual(acknowledged);
+    return timers.now() - startedAt;
+  };
+  const durations = await settle(Promise.all(Array.from({ length: 50 }, (__, index) => read(index))));
+  writes.areOver = true;
+  await settle(writing);
+  expect(Math.max(...durations)).toBeLessThan(1.25 * roundTripMs);
+});
+
+it("reads that get no response start a limited number of searches", async () => {
+  let searches = 0;
+  const { promise, resolve } = Promise.withResolvers<void>();
+  await settle(b.sync());
+  logs.intercept = (call, run) => {
+    if (!call.startsWith("b get")) return run();
+    searches++;
+    return promise.then(run);
+  };
+  const reads = Array.from({ length: 100 }, (_, index) => sleep(timers, 20 * index).then(() => b.sync()));
+  await vi.advanceTimersByTimeAsync(2_000);
+  const started = searches;
+  resolve();
+  await settle(Promise.all(reads));
+  expect(started).toBe(8);
+});
+
 it("a read does not wait for the large entries that are written while it downloads earlier ones", async () => {
   await settle(logs.close());
   await start({ ringSize: 512, chunkBytes: 200, segmentBytes: 1_000_000 });

@@ -30,6 +30,10 @@ export class Condition {
 export class RoundTime {
   #averageMs = 0;
 
+  get averageMs(): number {
+    return this.#averageMs;
+  }
+
   /** A duration that the operation rarely exceeds. */
   boundMs(minMs: number, maxMs: number): number {
     return Math.min(maxMs, Math.max(minMs, 8 * this.#averageMs));
