@@ -28,6 +28,8 @@ export class Reader {
   readonly #storage: Storage;
   readonly #createMachine: () => StateMachine<unknown>;
   readonly #searches = new Semaphore(concurrentSearches);
+  /** Searches that need more than one round trip take turns. Otherwise each would fetch the whole backlog. */
+  readonly #widening = new Semaphore(1);
   readonly #searchTime = new RoundTime();
   /** The latest search for the end, until it settles. */
   #searching: { readonly done: Promise<unknown>; readonly startedAt: number } | undefined;
@@ -38,6 +40,8 @@ export class Reader {
   #lastStart = 0;
   /** How far the end was from the start of the last search. */
   #lastDistance = 0;
+  /** The size of the entries that the last round trip fetched. */
+  #lastBytes = 0;
   /** Set from the start of a load until the end of the log is found. */
   #nextPauseRequestAt: number | undefined;
   /** Kept after a failed read, so that the next attempt continues it. */
@@ -69,7 +73,10 @@ export class Reader {
   async #search(): Promise<number> {
     if (this.#searching !== undefined) {
       const intervalMs = Math.max(searchIntervalMsMin, this.#searchTime.averageMs / concurrentSearches);
-      await withTimeout(timers, this.#searching.startedAt + intervalMs - timers.now(), this.#searching.done);
+      // Overlapping searches fetch the same entries, which a slow link can afford only if they are small.
+      const isHeavy = this.#lastBytes > this.#storage.sizes.chunkBytes;
+      const { done, startedAt } = this.#searching;
+      await (isHeavy ? done : withTimeout(timers, startedAt + intervalMs - timers.now(), done));
     }
     // Requests that have already arrived share the read.
     await new Promise((resolve) => setImmediate(resolve));
@@ -99,13 +106,17 @@ export class Reader {
   async #findEnd(): Promise<number> {
     const start = Math.max(this.#end, this.#state.position);
     // While the log grows, the first reads should already reach beyond its end.
-    let count = Math.max(start === this.#lastStart ? 1 : 2, 2 * this.#lastDistance + 1);
+    const count = Math.max(start === this.#lastStart ? 1 : 2, 2 * this.#lastDistance + 1);
     this.#lastStart = start;
-    for (; ; count *= 4) {
-      const end = await this.#readAhead(Math.min(concurrentEntries, count));
-      if (end === undefined) continue;
-      this.#lastDistance = end - start;
-      return end;
+    const end = (await this.#readAhead(count)) ?? (await this.#widening.run(() => this.#widen(count)));
+    this.#lastDistance = end - start;
+    return end;
+  }
+
+  async #widen(lastCount: number): Promise<number> {
+    for (let count = 4 * lastCount; ; count *= 4) {
+      const end = await this.#readAhead(count);
+      if (end !== undefined) return end;
     }
   }
 
@@ -113,12 +124,16 @@ export class Reader {
   async #readAhead(count: number): Promise<number | undefined> {
     const [state, startedAt] = [this.#state, timers.now()];
     const first = Math.max(this.#end, state.position) + 1;
-    const reads = Array.from({ length: count }, (_, index) => this.#storage.readSlot(first + index));
+    const reads = Array.from({ length: Math.min(concurrentEntries, count) }, (_, index) =>
+      this.#storage.readSlot(first + index),
+    );
     // A failure is thrown below, unless an earlier position ends the loop.
     for (const read of reads) read.catch(() => undefined);
+    let bytes = 0;
     for (const [index, read] of reads.entries()) {
       const [position, slot] = [first + index, await read];
       if (index === 0) this.#searchTime.record(timers.now() - startedAt);
+      this.#lastBytes = bytes += slot instanceof Uint8Array ? slot.length : 0;
       if (slot === undefined) return position - 1;
       this.#end = Math.max(this.#end, position);
       if (slot === "trimmed") await this.#applyThrough(position);

@@ -343,6 +343,27 @@ it.each([
   expect(Math.max(...durations)).toBeLessThan(1.25 * roundTripMs);
 });
 
+it("concurrent reads at a lagging gateway fetch most entries only once", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 1_000, segmentBytes: 1_000_000 });
+  const [entries, name] = [100, "n".repeat(800)];
+  const release = logs.hold(/^b /);
+  await settle(repeat(a, entries, () => `+${name}`));
+  let fetched = 0;
+  logs.intercept = async (call, run) => {
+    if (!call.startsWith("b ")) return await run();
+    if (call.startsWith("b peer")) throw new Error("unreachable");
+    const position = Number(/ring\/(\d+)/.exec(call)?.[1]);
+    if (position <= a.status.position) fetched++;
+    return await sleep(timers, 200).then(run);
+  };
+  const reads = Array.from({ length: 50 }, (_, index) => sleep(timers, 20 * index).then(() => b.sync()));
+  await settle(Promise.all(reads));
+  release();
+  expect(b.machine.values.get(name)).toBe(entries);
+  expect(fetched).toBeLessThan(1.5 * entries);
+});
+
 it("reads that get no response start a limited number of searches", async () => {
   let searches = 0;
   const { promise, resolve } = Promise.withResolvers<void>();
