@@ -10,12 +10,8 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "a listing trusts the local store regardless of the other stores",
     rewrites: [
-      { file, from: "compareBallots(ballotOf(each), ballot) > 0", to: "each === undefined" },
-      {
-        file,
-        from: "  return isChosen ? local.page.values?.[local.at] : undefined;",
-        to: "  return local.page.values?.[local.at];",
-      },
+      { file, from: "highest.find(", to: "cursors.find(" },
+      { file, from: " && isQuorum(context.quorum, holders)", to: "" },
     ],
     killer: bySimulator(3),
   },

@@ -43,8 +43,8 @@ export const transactionRecords: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/list/pass.ts",
-        from: "isChosen ? local.page.values?.[local.at] : undefined",
-        to: "local.page.values?.[local.at]",
+        from: " && isQuorum(context.quorum, holders)",
+        to: "",
       },
     ],
     killer: byTest(attemptTests, "is not listed by a node"),
