@@ -27,6 +27,7 @@ export interface RestateInstallation {
 const releaseCommits: ReadonlyMap<string, string> = new Map([
   ["0.3.0", "6ac90b2f"],
   ["0.4.0", "cea0216f"],
+  ["0.5.0", "2a953a33"],
 ]);
 const repository = resolve(import.meta.dirname, "../../..");
 /** The cache is outside the repository, where the workspace's tools would find a second copy of every package. */
