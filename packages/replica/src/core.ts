@@ -195,6 +195,7 @@ function createAcceptor(
     state: opened.indexState,
     indexer: options.attention?.indexer,
     process: ballots.proposer,
+    cachedEntriesMax: index.windowEntriesMax,
     onChanges: (changes) => index.onChanges(changes),
   });
   const host: AcceptorHost = new AcceptorHost({

@@ -191,6 +191,8 @@ class LevelStore implements AcceptorStore {
     const sequence = ++opened.sequence;
     opened.hasIndexGuards ||= batch.index !== undefined;
     const { registersTotal } = batch;
+    // Index records are not part of `registersTotal`, so they would look like overwritten registers.
+    const records = changes.length - (batch.index?.length ?? 0);
     await this.#enqueueChange(async () => {
       const isCompactionDue = opened.reserve.accountForWrite(bytes);
       // A write that runs out of space would leave LevelDB unusable.
@@ -201,7 +203,7 @@ class LevelStore implements AcceptorStore {
       this.#compactor.onWritten(changes);
       // While space is low, only the reserve decides when LevelDB writes tables.
       if (opened.reserve.spaceState === "ample")
-        opened.engine.flushIfOverwritten(changes.length, bytes, registersTotal);
+        opened.engine.flushIfOverwritten(records, bytes, registersTotal);
     });
     return sequence;
   }

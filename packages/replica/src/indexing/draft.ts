@@ -1,11 +1,17 @@
 import type { CountdownClock, IndexChange, IndexEntry, IndexItem, StoredCountdown } from "../api/local-index.ts";
 import { createEntry } from "./positions.ts";
 
-/** The entries of one register before and after a write. */
-export interface ItemsChange {
+/** What the index holds for one register. */
+export interface Indexed {
+  /** By position. */
+  readonly entries: ReadonlyMap<string, WeightedEntry>;
+  readonly countdown: StoredCountdown | undefined;
+}
+
+/** A register's items after a write. */
+export interface ItemsWrite {
   readonly key: string;
-  readonly before: readonly IndexItem[];
-  readonly after: readonly IndexItem[];
+  readonly items: readonly IndexItem[];
   readonly isOwn: boolean;
 }
 
@@ -13,6 +19,8 @@ interface WeightedEntry {
   readonly entry: IndexEntry;
   readonly weight: number;
 }
+
+export const notIndexed: Indexed = { entries: new Map(), countdown: undefined };
 
 /** The key of the record that holds the order of a register's countdown, which the register does not determine. */
 export function countdownKeyOf(key: string): string {
@@ -47,14 +55,10 @@ export class IndexDraft {
     return this.#startsCountdown;
   }
 
-  /** Adds the difference between a register's old and new entries. `countdownRecord` is its record in the store. */
-  add({ key, before, after, isOwn }: ItemsChange, countdownRecord?: string): void {
-    // A build may have started the countdown in this same batch.
-    const old = before.some(hasCountdown)
-      ? decodeCountdown(this.records.get(countdownKeyOf(key)) ?? countdownRecord)
-      : undefined;
-    const previous = entriesOf(key, before, old?.order);
-    const next = entriesOf(key, after, this.#updateCountdown(key, old, after));
+  /** Adds the difference between a register's old and new entries, and returns the new ones. */
+  add({ key, items, isOwn }: ItemsWrite, { entries: previous, countdown: old }: Indexed): Indexed {
+    const countdown = this.#updateCountdown(key, old, items);
+    const next = entriesOf(key, items, countdown?.order);
     for (const [position, { entry, weight }] of previous) {
       this.#grow(entry.queue, -weight);
       if (!next.has(position)) this.#record({ kind: "removed", entry, isOwn });
@@ -64,17 +68,17 @@ export class IndexDraft {
       const data = previous.get(position)?.entry.data;
       if (data !== entry.data) this.#record({ kind: data === undefined ? "added" : "updated", entry, isOwn });
     }
+    return { entries: next, countdown };
   }
 
-  /** Returns the order of the register's countdown, if it has one. */
-  #updateCountdown(key: string, old: StoredCountdown | undefined, items: readonly IndexItem[]): number | undefined {
+  #updateCountdown(key: string, old: Indexed["countdown"], items: readonly IndexItem[]): Indexed["countdown"] {
     const countdown = items.find(hasCountdown)?.countdown;
-    if (countdown?.renewal === old?.renewal) return old?.order;
+    if (countdown?.renewal === old?.renewal) return old;
     if (countdown === undefined) return void this.records.set(countdownKeyOf(key), undefined);
     const order = Math.min(Math.ceil(this.#clock?.dueOf(key, countdown) ?? Infinity), Number.MAX_SAFE_INTEGER);
     this.records.set(countdownKeyOf(key), JSON.stringify([order, countdown.renewal]));
     this.#startsCountdown = true;
-    return order;
+    return { order, renewal: countdown.renewal };
   }
 
   #record(change: IndexChange): void {
@@ -91,6 +95,7 @@ export class IndexDraft {
 
 /** Returns a register's entries by position. */
 export function entriesOf(key: string, items: readonly IndexItem[], due = 0): ReadonlyMap<string, WeightedEntry> {
+  if (items.length === 0) return notIndexed.entries;
   const entries = new Map<string, WeightedEntry>();
   for (const { queue, group = "", order = 0, id = "", data = "", weight = 1, countdown } of items) {
     const entry = createEntry({ queue, group, order: countdown === undefined ? order : due, key, id, data });

@@ -1,9 +1,19 @@
 import { type ProposerId, type Register, sameBallot } from "@quorate/synod";
 import type { BatchIndexer, PendingBatch } from "../acceptor/pending-batch.ts";
-import type { IndexChange, Indexer } from "../api/local-index.ts";
+import type { IndexChange, IndexItem, Indexer } from "../api/local-index.ts";
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
+import { ClockCache } from "../cache/clock-cache.ts";
 import { MemoryIndexRecords } from "../memory/index-records.ts";
-import { IndexDraft, type ItemsChange, countdownKeyOf, hasCountdown } from "./draft.ts";
+import {
+  IndexDraft,
+  type Indexed,
+  type ItemsWrite,
+  countdownKeyOf,
+  decodeCountdown,
+  entriesOf,
+  hasCountdown,
+  notIndexed,
+} from "./draft.ts";
 import { itemsOfRegister } from "./items.ts";
 import { spanOf } from "./positions.ts";
 import {
@@ -22,6 +32,8 @@ export interface StoredIndexOptions {
   readonly state: IndexState;
   readonly indexer: Indexer | undefined;
   readonly process: ProposerId;
+  /** The cache of recent entries holds about this many. */
+  readonly cachedEntriesMax: number;
   readonly onChanges: (changes: readonly IndexChange[]) => void;
 }
 
@@ -38,8 +50,17 @@ export interface BuildStep {
   readonly isCheckpoint: boolean;
 }
 
+/** A write whose old entries depend on a countdown record that is not cached. */
+interface UnreadCountdown {
+  readonly write: ItemsWrite;
+  readonly before: readonly IndexItem[];
+}
+
 /** An empty queue keeps its records unless there are more queues than this, because most fill again soon. */
 const retainedQueuesMax = 1024;
+
+/** The heap of a cached entry without its strings, and of a typical one with them. */
+const entryBytes = { fixed: 600, typical: 800 };
 
 /** Keeps the index of one store equal to the entries of its registers, batch by batch (R46). */
 export class StoredIndex implements BatchIndexer {
@@ -50,6 +71,8 @@ export class StoredIndex implements BatchIndexer {
   /** The counts that the current batch changes. Undefined removes the queue. */
   readonly #newCounts = new Map<string, number | undefined>();
   readonly #observers = new Set<Map<string, Register | undefined>>();
+  /** The entries of recently written registers, so that the next write need not decode the old value or read the index. */
+  readonly #recent: ClockCache<Indexed>;
   #draft: IndexDraft | undefined;
   #build: BuildState;
   #savedBuild: BuildState;
@@ -59,6 +82,7 @@ export class StoredIndex implements BatchIndexer {
     this.#options = options;
     this.records = storesIndex(store) ? store : new MemoryIndexRecords();
     this.#counts = new Map(state.counts);
+    this.#recent = new ClockCache(entryBytes.typical * options.cachedEntriesMax);
     this.#build = state.build;
     this.#savedBuild = state.build;
     indexer?.countdowns?.resume(state.stamp);
@@ -91,8 +115,8 @@ export class StoredIndex implements BatchIndexer {
     const draft = this.#openDraft();
     for (const key of outdatedRecords) draft.records.set(key, undefined);
     for (const [key, register] of registers ?? []) {
-      const after = itemsOfRegister(indexer, key, register);
-      if (after.length > 0) draft.add({ key, before: [], after, isOwn: false });
+      const items = itemsOfRegister(indexer, key, register);
+      if (items.length > 0) draft.add({ key, items, isOwn: false }, notIndexed);
     }
     this.#build = next;
     const needsWrite = !(this.records instanceof MemoryIndexRecords) && (isCheckpoint || draft.records.size > 0);
@@ -104,16 +128,17 @@ export class StoredIndex implements BatchIndexer {
 
   extend(batch: StoreBatch, replaced: Registers): StoreBatch | Promise<StoreBatch> {
     const { indexer, process } = this.#options;
-    const countdowns: ItemsChange[] = [];
+    const countdowns: UnreadCountdown[] = [];
     for (const [key, register] of batch.registers) {
       const previous = replaced.get(key);
       if (!isCovered(this.#build, key) || hasSameValue(previous, register)) continue;
-      const before = itemsOfRegister(indexer, key, previous);
-      const after = itemsOfRegister(indexer, key, register);
-      if (before.length === 0 && after.length === 0) continue;
-      const change = { key, before, after, isOwn: register?.accepted.proposer === process };
-      if (before.some(hasCountdown)) countdowns.push(change);
-      else this.#openDraft().add(change);
+      const items = itemsOfRegister(indexer, key, register);
+      const cached = this.#recent.get(key);
+      const before = cached === undefined ? itemsOfRegister(indexer, key, previous) : undefined;
+      if (before?.length === 0 && items.length === 0) continue;
+      const write = { key, items, isOwn: register?.accepted.proposer === process };
+      if (before?.some(hasCountdown)) countdowns.push({ write, before });
+      else this.#addWrite(write, cached ?? { entries: entriesOf(key, before ?? []), countdown: undefined });
     }
     return countdowns.length === 0 ? this.#addDraftTo(batch) : this.#extendWithCountdowns(batch, countdowns);
   }
@@ -123,10 +148,23 @@ export class StoredIndex implements BatchIndexer {
     this.#publish();
   }
 
-  async #extendWithCountdowns(batch: StoreBatch, changes: readonly ItemsChange[]): Promise<StoreBatch> {
-    const records = await this.records.getIndex(changes.map(({ key }) => countdownKeyOf(key)));
-    changes.forEach((change, at) => this.#openDraft().add(change, records[at]));
+  async #extendWithCountdowns(batch: StoreBatch, unread: readonly UnreadCountdown[]): Promise<StoreBatch> {
+    const records = await this.records.getIndex(unread.map(({ write }) => countdownKeyOf(write.key)));
+    for (const [at, { write, before }] of unread.entries()) {
+      // A build may have started the countdown in this same batch.
+      const countdown = decodeCountdown(this.#draft?.records.get(countdownKeyOf(write.key)) ?? records[at]);
+      this.#addWrite(write, { entries: entriesOf(write.key, before, countdown?.order), countdown });
+    }
     return this.#addDraftTo(batch);
+  }
+
+  #addWrite(write: ItemsWrite, previous: Indexed): void {
+    const next = this.#openDraft().add(write, previous);
+    let bytes = 0;
+    for (const { entry } of next.entries.values())
+      bytes += entryBytes.fixed + 2 * (entry.position.length + entry.data.length);
+    if (bytes === 0) this.#recent.delete(write.key);
+    else this.#recent.set(write.key, next, bytes);
   }
 
   #openDraft(): IndexDraft {
