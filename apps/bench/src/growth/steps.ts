@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { QuorateError } from "@quorate/client";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { job } from "../machines/backlog.ts";
 import type { Metrics } from "../samples/sample.ts";
@@ -32,6 +33,20 @@ export const steps: Readonly<Record<string, Step>> = {
     run: (cluster, size) => cluster.measure(size, () => expectCount(cluster.client.list({ prefix: "key/" }), size)),
   },
   watch: { title: "a watch of N/5 keys", needs: ["put"], run: watchPrefix },
+  "large-watch": {
+    title: "a watch of N keys, which may be refused",
+    needs: ["put"],
+    run: (cluster) => watchOrBeRefused(cluster, ["key/"]),
+  },
+  "small-watches": {
+    title: "N/100 watches that start together, and may be refused",
+    needs: ["put"],
+    run: (cluster, size) =>
+      watchOrBeRefused(
+        cluster,
+        Array.from({ length: size / 100 }, (_, at) => `key/0/${size / 10 + 5 * at}`),
+      ),
+  },
   backup: { title: "a backup of N keys", needs: ["put"], run: readBackup },
   alarms: calls("N instances with a sleeping alarm", 1, ({ client }, at) =>
     client.machine(job, `alarm/${at}`).execute("sleep", dayMs),
@@ -103,18 +118,42 @@ async function waitForZero(cluster: SizedCluster, gauge: string): Promise<void> 
   }
 }
 
+/** Returns the number of keys that a watch delivers before `synced`. */
+async function countInitialKeys(events: AsyncIterator<{ readonly type: string }>): Promise<number> {
+  let count = 0;
+  for (let next = await events.next(); !next.done && next.value.type !== "synced"; next = await events.next())
+    if (next.value.type === "put") count++;
+  return count;
+}
+
 async function watchPrefix(cluster: SizedCluster, size: number): Promise<Metrics> {
-  const events = cluster.client.watch({ prefix: "key/0/" })[Symbol.asyncIterator]();
+  const events = cluster.client.watch({ prefix: "key/0/" });
   try {
     // The watch stays open until the heap has been measured.
     return await cluster.measure(size / 5, async () => {
-      let count = 0;
-      for (let next = await events.next(); !next.done && next.value.type !== "synced"; next = await events.next())
-        if (next.value.type === "put") count++;
+      const count = await countInitialKeys(events);
       if (count !== size / 5) throw new Error(`expected ${size / 5} watched keys, got ${count}`);
     });
   } finally {
-    await events.return?.();
+    events.close();
+  }
+}
+
+/** Omits the CPU time, because a refusal and a served watch are not the same work. */
+async function watchOrBeRefused(cluster: SizedCluster, prefixes: readonly string[]): Promise<Metrics> {
+  const watches = prefixes.map((prefix) => cluster.client.watch({ prefix }));
+  let refused = 0;
+  const countRefusal = (error: unknown): void => {
+    if ((error as QuorateError).reason !== "OVERLOADED") throw error;
+    refused++;
+  };
+  try {
+    const { nodeMicros: _, ...metrics } = await cluster.measure(watches.length, () =>
+      Promise.all(watches.map((events) => countInitialKeys(events).catch(countRefusal))),
+    );
+    return { ...metrics, served: watches.length - refused, refused };
+  } finally {
+    for (const events of watches) events.close();
   }
 }
 
