@@ -62,6 +62,13 @@ export const localIndex: readonly Mutant[] = [
     killer: byTest(`${replica}/indexing/replica-index.test.ts`, "restarts a countdown only"),
   },
   {
+    name: "cached-entries-outlive-removal",
+    rule: "R46",
+    breaks: "a write is compared with cached entries that an earlier write has removed",
+    rewrites: [{ file: `${replica}/indexing/stored-index.ts`, from: "this.#recent.delete(write.key);", to: "return;" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "reads a countdown from the store only"),
+  },
+  {
     name: "window-misses-changes",
     rule: "R46",
     breaks: "a window ignores the changes during a read",

@@ -19,6 +19,7 @@ class Stores {
   /** The time between reading a page of registers and returning it. */
   listMs = 0;
   listed = 0;
+  indexReads = 0;
   onWritten: (batch: StoreBatch) => void = () => {};
 
   readonly wrap = (store: AcceptorStore): AcceptorStore => ({
@@ -34,7 +35,10 @@ class Stores {
     room: () => this.room,
     erase: () => store.erase(),
     close: () => store.close(),
-    ...(this.hasIndex && { listIndex: store.listIndex!.bind(store), getIndex: store.getIndex!.bind(store) }),
+    ...(this.hasIndex && {
+      listIndex: store.listIndex!.bind(store),
+      getIndex: (keys) => store.getIndex!(keys).finally(() => this.indexReads++),
+    }),
   });
 }
 
@@ -149,6 +153,28 @@ describe("the stored index", () => {
     stores.onWritten = (batch) => batches.push(batch);
     for (const key of ["first", "second"]) await cluster.put(node, key, "y");
     expect(batches.map(({ index = [], meta }) => [...index, ...meta])).toEqual([[], []]);
+  });
+
+  it("reads a countdown from the store only if the register was not written recently", async () => {
+    const { stores, time, put, page, ready, restart, verify } = await start();
+    const renew = async (renewal: string) => {
+      [time.nowMs, stores.indexReads] = [time.nowMs + 100, 0];
+      await put("a", { queue, countdown: { ttlMs: 5, renewal } });
+      return [stores.indexReads, ...(await page()).map(({ order }) => order)];
+    };
+    expect([await renew("1"), await renew("2")]).toEqual([
+      [0, 105],
+      [0, 205],
+    ]);
+    await restart();
+    await ready();
+    expect([await renew("2"), await renew("3")]).toEqual([
+      [1, 205],
+      [0, 405],
+    ]);
+    await put("a");
+    expect(await renew("3")).toEqual([0, 505]);
+    await verify();
   });
 
   it("omits an entry with a field of the wrong type, and keeps the node running", async () => {
