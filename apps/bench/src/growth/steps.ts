@@ -80,11 +80,21 @@ function createValue(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(100));
 }
 
+/** `call` must be idempotent. It is repeated after a timeout, so that one stall does not discard an hour of steps. */
 function calls(title: string, divisor: number, call: (cluster: SizedCluster, at: number) => Promise<unknown>): Step {
   return {
     title,
-    run: (cluster, size) =>
-      cluster.measure(size / divisor, () => repeat(cluster, size / divisor, (at) => call(cluster, at))),
+    async run(cluster, size) {
+      let timeouts = 0;
+      const callAgain = (at: number, error: unknown) => {
+        if ((error as QuorateError).outcome !== "unknown") throw error;
+        timeouts++;
+        return call(cluster, at);
+      };
+      const task = () =>
+        repeat(cluster, size / divisor, (at) => call(cluster, at).catch((error) => callAgain(at, error)));
+      return { ...(await cluster.measure(size / divisor, task)), timeouts };
+    },
   };
 }
 

@@ -53,6 +53,7 @@ const growthGoals = growthSizes
   .flatMap(({ id: cell, step }): Goal[] => [
     { cell, variant: "whole", metric: "peakAnonymousMiB", max: limitMiB },
     { cell, variant: "whole", metric: "afterReadyMs", max: 2_000 },
+    { cell, variant: "whole", metric: "timeouts", max: 0 },
     ...["nodeMicros", "resumeMs", ...(step === "idle" ? ["heapMiB"] : [])].map((metric) => ({
       cell,
       variant: "whole",
