@@ -113,6 +113,13 @@ export const etcd: readonly Mutant[] = [
     killer: byTest(logTests, "outpaces the writes"),
   },
   {
+    name: "etcd-read-reuses-earlier-end",
+    rule: "E3",
+    breaks: "a search relies on an empty position that was read before it started",
+    rewrites: [{ file: `${source}/log/reader.ts`, from: "this.#found.roundTrip > earlier", to: "earlier > 0" }],
+    killer: byTest(logTests, "the entries of a burst"),
+  },
+  {
     name: "etcd-read-skips-large-entries",
     rule: "E3",
     breaks: "a read is answered once it has found the end of the log, before the large entries are applied",

@@ -37,6 +37,9 @@ export class Reader {
   /** A position that is known to be written. The state is behind it until the large entries have been downloaded. */
   #end = 0;
   #next: Promise<void> | undefined;
+  /** The number of round trips that searches have started, and the last one that found the end. */
+  #roundTrips = 0;
+  #found = { roundTrip: 0, end: 0 };
   #lastStart = 0;
   /** How far the end was from the start of the last search. */
   #lastDistance = 0;
@@ -108,12 +111,15 @@ export class Reader {
     // While the log grows, the first reads should already reach beyond its end.
     const count = Math.max(start === this.#lastStart ? 1 : 2, 2 * this.#lastDistance + 1);
     this.#lastStart = start;
-    const end = (await this.#readAhead(count)) ?? (await this.#widening.run(() => this.#widen(count)));
+    const earlier = this.#roundTrips;
+    const end = (await this.#readAhead(count)) ?? (await this.#widening.run(() => this.#widen(count, earlier)));
     this.#lastDistance = end - start;
     return end;
   }
 
-  async #widen(lastCount: number): Promise<number> {
+  /** Another search may have found the end meanwhile, with a read that is not among the `earlier` ones (E3). */
+  async #widen(lastCount: number, earlier: number): Promise<number> {
+    if (this.#found.roundTrip > earlier) return this.#found.end;
     for (let count = 4 * lastCount; ; count *= 4) {
       const end = await this.#readAhead(count);
       if (end !== undefined) return end;
@@ -122,7 +128,7 @@ export class Reader {
 
   /** Reads the next positions at once. Resolves with the one before the first that is empty. */
   async #readAhead(count: number): Promise<number | undefined> {
-    const [state, startedAt] = [this.#state, timers.now()];
+    const [state, startedAt, roundTrip] = [this.#state, timers.now(), ++this.#roundTrips];
     const first = Math.max(this.#end, state.position) + 1;
     const reads = Array.from({ length: Math.min(concurrentEntries, count) }, (_, index) =>
       this.#storage.readSlot(first + index),
@@ -134,7 +140,10 @@ export class Reader {
       const [position, slot] = [first + index, await read];
       if (index === 0) this.#searchTime.record(timers.now() - startedAt);
       this.#lastBytes = bytes += slot instanceof Uint8Array ? slot.length : 0;
-      if (slot === undefined) return position - 1;
+      if (slot === undefined) {
+        this.#found = { roundTrip, end: position - 1 };
+        return position - 1;
+      }
       this.#end = Math.max(this.#end, position);
       if (slot === "trimmed") await this.#applyThrough(position);
       else if (slot instanceof Uint8Array) state.apply(position, slot);

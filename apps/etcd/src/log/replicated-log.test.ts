@@ -343,6 +343,27 @@ it.each([
   expect(Math.max(...durations)).toBeLessThan(1.25 * roundTripMs);
 });
 
+it("reads at a distant gateway share the search for the entries of a burst", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 512, segmentBytes: 1_000_000 });
+  const [roundTripMs, entries] = [200, 3];
+  logs.intercept = async (call, run) => {
+    if (!call.startsWith("b ")) return await run();
+    if (call.startsWith("b peer")) throw new Error("unreachable");
+    return await sleep(timers, roundTripMs).then(run);
+  };
+  await settle(b.sync());
+  await settle(repeat(a, entries, () => "+x"));
+  const read = async () => {
+    const startedAt = timers.now();
+    await b.sync();
+    expect(b.machine.values.get("x")).toBe(entries);
+    return timers.now() - startedAt;
+  };
+  const durations = await settle(Promise.all(Array.from({ length: 8 }, (_, at) => sleep(timers, 25 * at).then(read))));
+  expect(Math.max(...durations)).toBeLessThan(2.25 * roundTripMs);
+});
+
 it("concurrent reads at a lagging gateway fetch most entries only once", async () => {
   await settle(logs.close());
   await start({ ringSize: 512, chunkBytes: 1_000, segmentBytes: 1_000_000 });
