@@ -101,9 +101,11 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     "@quorate/client": ["ExecuteArguments"],
     "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
     "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
-    // The simulator gained a situation for the memory limit of watches.
+    // The peer protocol gained the message `acceptIf`.
+    "@quorate/replica": ["RequestBody"],
+    // The simulator gained situations for the memory limit of watches, and for conditional accepts.
     "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner", "Situation"],
-    "@quorate/protos": ["WireReader", "WireWriter"],
+    "@quorate/protos": ["WireReader", "WireWriter", "PeerMessage__Output"],
   },
 };
 

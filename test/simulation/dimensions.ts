@@ -1,4 +1,4 @@
-import { type Stream, streamOf } from "@quorate/simulator/services";
+import { type Stream, distantNodesOf, streamOf } from "@quorate/simulator/services";
 
 // The simulation parameters that are too costly to enable for every seed. Each is drawn from its own random stream, so
 // that it combines with every workload and fault, and with the others.
@@ -65,10 +65,11 @@ export function randomPlanVariations(seed: number): Dimensions {
   };
 }
 
-/** Overrides for the replica simulator's plan: the memory for promises (M13) and watches, and power cuts. */
+/** Overrides for the replica simulator's plan: distance (R50), memory for promises (M13) and watches, and power cuts. */
 export function randomReplicaConditions(seed: number): Readonly<Record<string, number>> {
   const stream = streamOf(seed).fork("replica conditions");
   return {
+    ...distantNodesOf(seed),
     ...(stream.chance(0.4) && { volatilePromiseBytes: stream.pick([0, 1000, 200]) }),
     ...(stream.chance(0.1) && { powerCuts: 0.02 }),
     watchBytes: stream.fork("watch bytes").pick([0, 0, 0, 0, 0, 0, 14_000, 28_000]),

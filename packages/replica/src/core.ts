@@ -20,6 +20,7 @@ import { newId } from "./encoding/ids.ts";
 import type { ReplicaIndex } from "./indexing/replica-index.ts";
 import { type IndexState, openIndexState, storesIndex } from "./indexing/state.ts";
 import { StoredIndex } from "./indexing/stored-index.ts";
+import { ConditionalAccepts } from "./peers/conditional-accepts.ts";
 import { Exchange } from "./peers/exchange.ts";
 import { Forwarder } from "./forwarding/forwarder.ts";
 import { PeerChannelReceiver } from "./forwarding/peer-channel-receiver.ts";
@@ -284,7 +285,7 @@ function createVotingParts(
   const [latencyMs, quorumContext] = [() => rounds.latencyMs, () => currentConfiguration.dataQuorumContext()];
   const ticketsOptions = { ...base, exchange, peers, reservations: host.reservations, quorumContext, latencyMs };
   const tickets = new Tickets(ticketsOptions);
-  const rounds: Rounds = new Rounds({ ...base, exchange, tickets });
+  const rounds: Rounds = new Rounds({ ...base, exchange, peers, tickets });
   currentConfiguration.onAdopted((entry) => rounds.endStalePhases(entry.configuration.id));
   return {
     ...base,
@@ -295,6 +296,7 @@ function createVotingParts(
     currentConfiguration,
     restartCheck,
     rounds,
+    conditionalAccepts: new ConditionalAccepts({ ...base, peers, rounds, currentConfiguration }),
     tickets,
     intents: new TicketIntents(ticketsOptions, () => currentConfiguration.configuration !== undefined),
     phaseMs: () => rounds.phaseMs,

@@ -61,6 +61,10 @@ export function dispatchFrame(core: Core, frame: Frame, inbound: PeerConnection)
       core.channelReceiver.receive(frame, body, createResponder(inbound));
       continue;
     }
+    if (body.kind === "acceptIf") {
+      host.submit(header, body.accept, frame.from.node, createResponder(inbound), body.conditions);
+      continue;
+    }
     if (body.kind !== "forward") {
       host.submit(header, body, frame.from.node, createResponder(inbound));
       continue;

@@ -41,6 +41,7 @@ export { brandError } from "@quorate/primitives";
 export { LostDataError, OperationError, type Outcome, type Reason } from "./api/error.ts";
 export type {
   ResponseBody,
+  ConditionalAcceptBody,
   ControlBody,
   FencedBody,
   ForwardBody,

@@ -30,7 +30,7 @@ export { findIndexMismatch } from "./indexing/verify.ts";
 export { MemoryIndexRecords } from "./memory/index-records.ts";
 export { RegisterCache } from "./cache/register-cache.ts";
 export { PendingBatch } from "./acceptor/pending-batch.ts";
-export { vote } from "./acceptor/vote.ts";
+export { checkConditionalAccept, vote } from "./acceptor/vote.ts";
 export { Draft } from "./transactions/draft.ts";
 export {
   type Locked,

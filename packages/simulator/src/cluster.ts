@@ -27,12 +27,14 @@ export interface ClusterOptions {
   /** Delivers frames. If undefined, the network applies its own delay. */
   readonly carry?: Carry | undefined;
   readonly guestOf?: GuestOf;
+  /** The peer protocol version of the nodes that run this release. Default: the newest. */
+  readonly protocol?: number;
   /** Returns the address that a node advertises; `sim://NAME` by default. */
   readonly addressOf?: ((node: string) => string) | undefined;
 }
 
 /** Options for an actor that operates on the cluster. Each actor has its own random stream. */
-export interface ActorOptions extends Omit<ClusterOptions, "carry" | "guestOf" | "addressOf"> {
+export interface ActorOptions extends Omit<ClusterOptions, "carry" | "guestOf" | "addressOf" | "protocol"> {
   readonly cluster: Cluster;
 }
 
@@ -59,6 +61,7 @@ export class Cluster {
       time,
       stream: stream.fork("network"),
       delayMs: plan.delayMs,
+      latencyMs: plan.latencyMs,
       carry,
       faults: () => this.#faults,
       onFault: (kind) => watch.fault(kind, "network"),
@@ -228,7 +231,7 @@ export class Cluster {
     const mayBeEarlier = !hasRecordsLevel(node.disk.image) && !hasRecordsLevel(watch.witness.latest);
     node.isEarlier = mayBeEarlier && stream.fork(`release ${owner.name}`).chance(plan.earlier);
     if (node.isEarlier) watch.witness.earlierNodes.add(node.name);
-    const protocol = node.isEarlier ? leastPeerProtocol : newestPeerProtocol;
+    const protocol = node.isEarlier ? leastPeerProtocol : (this.#options.protocol ?? newestPeerProtocol);
     const clock = time.clockFor(owner, clockOffsetOf(owner));
     const { opened, ...ports } = guestOf?.(node.name, clock) ?? {};
     node.disk.indexer = "attention" in ports ? ports.attention?.indexer : undefined;
@@ -330,7 +333,7 @@ export class Cluster {
   }
 }
 
-interface RunSettings extends Pick<ClusterOptions, "carry" | "guestOf" | "addressOf"> {
+interface RunSettings extends Pick<ClusterOptions, "carry" | "guestOf" | "addressOf" | "protocol"> {
   readonly settle?: Settle | undefined;
   readonly traceEvents?: number | undefined;
 }

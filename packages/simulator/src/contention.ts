@@ -36,9 +36,9 @@ export class Contention {
 
   constructor(options: ContentionOptions) {
     this.#options = options;
-    const { roundMs, timeScale, delayMs, syncMs } = options.plan;
+    const { roundMs, timeScale, delayMs, latencyMs, syncMs } = options.plan;
     this.#distanceMs = Math.floor(Math.min(roundMs / 6, 20 * timeScale));
-    this.#roundTripMs = 2 * (this.#distanceMs + delayMs) + syncMs;
+    this.#roundTripMs = 2 * (this.#distanceMs + latencyMs + delayMs) + syncMs;
   }
 
   /** Resolves with false if the earlier phases have left a cluster to which the time limits do not apply. */

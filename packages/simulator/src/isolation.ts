@@ -2,6 +2,7 @@ import { votersOf } from "@quorate/membership";
 import { type Frame, type Message, isReserved } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, sameBallot, zeroBallot } from "@quorate/synod";
+import { withoutConditions } from "./invariants/proposed-values.ts";
 import type { ActorOptions } from "./cluster.ts";
 import { hasRecordsLevel } from "./invariants/mixed-versions.ts";
 import { type ProposedValue, requestedBallotsOf } from "./invariants/proposed-values.ts";
@@ -130,7 +131,8 @@ export class Isolation {
 }
 
 function findAcceptRequests({ messages }: Frame): readonly Accept[] {
-  return messages.flatMap(({ body }): readonly Accept[] => {
+  return messages.flatMap((message): readonly Accept[] => {
+    const body = withoutConditions(message.body);
     if (body.kind === "accept") return isReserved(body.key) ? [] : [{ ...body, kind: valueKindOf(body.value) }];
     if (body.kind !== "acceptAll" && body.kind !== "commit") return [];
     const kind = body.kind === "commit" ? "commit" : "proposal";

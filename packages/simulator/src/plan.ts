@@ -1,5 +1,5 @@
 import { defaultRetainedEntries } from "@quorate/membership";
-import type { Stream } from "./random.ts";
+import { type Stream, streamOf } from "./random.ts";
 
 /** Relative frequencies of the operations that simulated clients send. */
 export interface Mix {
@@ -96,6 +96,8 @@ export interface Plan {
   readonly deadlineMs: number;
   readonly mix: Mix;
   readonly delayMs: number;
+  /** The time that is added to the delay of every frame. From 5 ms on, nodes use conditional accepts (R50). */
+  readonly latencyMs?: number;
   readonly syncMs: number;
   readonly roundMs: number;
   readonly watchMs: number;
@@ -215,6 +217,7 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     deadlineMs: shape.pick([150, 400, 800]),
     mix: randomMix(stream.fork("mix")),
     delayMs: shape.pick([1, 2, 4, 12]),
+    latencyMs: 0,
     syncMs: shape.pick([0, 1, 1, 4]),
     roundMs: shape.pick([60, 120, 250]),
     watchMs: shape.pick([200, 400, 700]),
@@ -280,6 +283,18 @@ export function withWitness(plan: CompletePlan, stream: Stream): CompletePlan {
     // Only an unresponsive voter causes a failover.
     storm: { ...plan.storm, [stream.pick(["crash", "pause", "cut", "partition"])]: 3 },
   };
+}
+
+/** Lower seeds keep their schedules, because mutants and regression tests name them. */
+const firstDistantSeed = 80_000_000;
+
+/**
+ * Returns the plan fields of the seeds whose three nodes are just far enough apart to use conditional accepts (R50):
+ * every odd seed from 80,000,000 on. The longest delay stays within that of the other seeds.
+ */
+export function distantNodesOf(seed: number): Pick<CompletePlan, "nodes" | "latencyMs" | "delayMs"> | undefined {
+  if (seed < firstDistantSeed || seed % 2 === 0) return undefined;
+  return { nodes: 3, latencyMs: 5, delayMs: streamOf(seed).fork("distant nodes").pick([1, 2, 4, 7]) };
 }
 
 /** Adds isolations, a slow network or transactions at the size limit to a fraction of the plans. */

@@ -18,6 +18,7 @@ import { validatePlan } from "./plan-with.ts";
 import {
   type Plan,
   type CompletePlan,
+  distantNodesOf,
   generatePlan,
   addContentionConditions,
   addEarlierReleases,
@@ -74,7 +75,10 @@ export function planOfSeed(seed: number): CompletePlan {
   const stream = streamOf(seed);
   // 14,000 bytes hold one watch of a few keys, and 28,000 bytes hold two.
   const watchBytes = stream.fork("tight watch memory").pick([0, 0, 0, 0, 14_000, 28_000]);
-  const plan = { ...votersOnlyPlanOf(seed), watchBytes, addressMistakes: stream.fork("addresses").chance(0.2) };
+  const near = { ...votersOnlyPlanOf(seed), watchBytes, addressMistakes: stream.fork("addresses").chance(0.2) };
+  const distant = distantNodesOf(seed);
+  // Only transactions leave the records that a conditional accept must check (M16).
+  const plan = distant && stream.fork("distant transfers").chance(0.5) ? { ...near, ...distant, transfers: 60 } : { ...near, ...distant };
   const layout = seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan;
   const extreme = addExtremeConditions(layout, stream.fork("extremes"));
   return addContentionConditions(

@@ -33,6 +33,13 @@ export {
   zeroBallot,
 } from "./ballot.ts";
 export { type BallotSource, drawBallot, isAbsurdCounter, observeCounter } from "./ballot-source.ts";
+export {
+  type Condition,
+  type ConditionalSlot,
+  allowsConditionalAccepts,
+  checkConditions,
+  conditionOf,
+} from "./condition.ts";
 export type { Brand, ProposerId, StoreId } from "./ids.ts";
 export {
   type Commit,

@@ -89,7 +89,8 @@ function hasAccepted({ register }: Slot, ballot: Ballot): boolean {
   return register !== undefined && sameBallot(register.accepted, ballot);
 }
 
-function conflictOf(slots: readonly Slot[]): Conflict {
+/** Returns the refusal of a request for these registers, with their highest promise. */
+export function conflictOf(slots: readonly Slot[]): Conflict {
   const promises = slots.map(({ register, floor }) => register?.promised ?? floor);
   return { kind: "conflict", highest: promises.reduce(maxBallot, zeroBallot) };
 }

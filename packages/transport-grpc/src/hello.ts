@@ -23,7 +23,7 @@ export interface Hello extends PeerIdentity {
 }
 
 /** The highest peer protocol version that the codec implements. A literal, because the replica may be a later release. */
-export const codecProtocol = 7;
+export const codecProtocol = 8;
 
 const helloKey = "quorate-hello-bin";
 

@@ -4,6 +4,7 @@
 export type { AbortRequest, AbortRequest__Output as AbortRequestReceived } from "./quorate/v1/AbortRequest.ts";
 export type { AbortResponse, AbortResponse__Output as AbortResponseReceived } from "./quorate/v1/AbortResponse.ts";
 export type { Absent, Absent__Output as AbsentReceived } from "./quorate/v1/Absent.ts";
+export type { AcceptCondition, AcceptCondition__Output as AcceptConditionReceived } from "./quorate/v1/AcceptCondition.ts";
 export type { Accepted, Accepted__Output as AcceptedReceived } from "./quorate/v1/Accepted.ts";
 export type { Accepts, Accepts__Output as AcceptsReceived } from "./quorate/v1/Accepts.ts";
 export type { AlarmsRequest, AlarmsRequest__Output as AlarmsRequestReceived } from "./quorate/v1/AlarmsRequest.ts";
@@ -46,6 +47,7 @@ export type { Compare, Compare__Output as CompareReceived } from "./quorate/v1/C
 export type { CompareAndSetRequest, CompareAndSetRequest__Output as CompareAndSetRequestReceived } from "./quorate/v1/CompareAndSetRequest.ts";
 export type { CompareAndSetResponse, CompareAndSetResponse__Output as CompareAndSetResponseReceived } from "./quorate/v1/CompareAndSetResponse.ts";
 export type { Compared, Compared__Output as ComparedReceived } from "./quorate/v1/Compared.ts";
+export type { ConditionalAccept, ConditionalAccept__Output as ConditionalAcceptReceived } from "./quorate/v1/ConditionalAccept.ts";
 export type { Configuration, Configuration__Output as ConfigurationReceived } from "./quorate/v1/Configuration.ts";
 export type { ConfigurationLink, ConfigurationLink__Output as ConfigurationLinkReceived } from "./quorate/v1/ConfigurationLink.ts";
 export type { ConfigurationLinks, ConfigurationLinks__Output as ConfigurationLinksReceived } from "./quorate/v1/ConfigurationLinks.ts";
@@ -106,6 +108,7 @@ export type { InstanceRequest, InstanceRequest__Output as InstanceRequestReceive
 export type { JointSets, JointSets__Output as JointSetsReceived } from "./quorate/v1/JointSets.ts";
 export type { KVClient, KVDefinition, KVHandlers } from "./quorate/v1/KV.ts";
 export type { KeyPage, KeyPage__Output as KeyPageReceived } from "./quorate/v1/KeyPage.ts";
+export type { KeyProposal, KeyProposal__Output as KeyProposalReceived } from "./quorate/v1/KeyProposal.ts";
 export type { KeyReport, KeyReport__Output as KeyReportReceived } from "./quorate/v1/KeyReport.ts";
 export type { LeaseClient, LeaseDefinition, LeaseHandlers } from "./quorate/v1/Lease.ts";
 export type { LeaseGrantRequest, LeaseGrantRequest__Output as LeaseGrantRequestReceived } from "./quorate/v1/LeaseGrantRequest.ts";

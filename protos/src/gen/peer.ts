@@ -3,6 +3,7 @@ import type { MessageTypeDefinition } from '@grpc/proto-loader';
 
 import type { AbortRequest as _quorate_v1_AbortRequest, AbortRequest__Output as _quorate_v1_AbortRequest__Output } from './quorate/v1/AbortRequest.ts';
 import type { AbortResponse as _quorate_v1_AbortResponse, AbortResponse__Output as _quorate_v1_AbortResponse__Output } from './quorate/v1/AbortResponse.ts';
+import type { AcceptCondition as _quorate_v1_AcceptCondition, AcceptCondition__Output as _quorate_v1_AcceptCondition__Output } from './quorate/v1/AcceptCondition.ts';
 import type { Accepted as _quorate_v1_Accepted, Accepted__Output as _quorate_v1_Accepted__Output } from './quorate/v1/Accepted.ts';
 import type { Accepts as _quorate_v1_Accepts, Accepts__Output as _quorate_v1_Accepts__Output } from './quorate/v1/Accepts.ts';
 import type { Announcement as _quorate_v1_Announcement, Announcement__Output as _quorate_v1_Announcement__Output } from './quorate/v1/Announcement.ts';
@@ -16,6 +17,7 @@ import type { ClusterClient as _quorate_v1_ClusterClient, ClusterDefinition as _
 import type { Collect as _quorate_v1_Collect, Collect__Output as _quorate_v1_Collect__Output } from './quorate/v1/Collect.ts';
 import type { Compare as _quorate_v1_Compare, Compare__Output as _quorate_v1_Compare__Output } from './quorate/v1/Compare.ts';
 import type { Compared as _quorate_v1_Compared, Compared__Output as _quorate_v1_Compared__Output } from './quorate/v1/Compared.ts';
+import type { ConditionalAccept as _quorate_v1_ConditionalAccept, ConditionalAccept__Output as _quorate_v1_ConditionalAccept__Output } from './quorate/v1/ConditionalAccept.ts';
 import type { Configuration as _quorate_v1_Configuration, Configuration__Output as _quorate_v1_Configuration__Output } from './quorate/v1/Configuration.ts';
 import type { ConfigurationLink as _quorate_v1_ConfigurationLink, ConfigurationLink__Output as _quorate_v1_ConfigurationLink__Output } from './quorate/v1/ConfigurationLink.ts';
 import type { ConfigurationLinks as _quorate_v1_ConfigurationLinks, ConfigurationLinks__Output as _quorate_v1_ConfigurationLinks__Output } from './quorate/v1/ConfigurationLinks.ts';
@@ -34,6 +36,7 @@ import type { Frame as _quorate_v1_Frame, Frame__Output as _quorate_v1_Frame__Ou
 import type { Hello as _quorate_v1_Hello, Hello__Output as _quorate_v1_Hello__Output } from './quorate/v1/Hello.ts';
 import type { JointSets as _quorate_v1_JointSets, JointSets__Output as _quorate_v1_JointSets__Output } from './quorate/v1/JointSets.ts';
 import type { KeyPage as _quorate_v1_KeyPage, KeyPage__Output as _quorate_v1_KeyPage__Output } from './quorate/v1/KeyPage.ts';
+import type { KeyProposal as _quorate_v1_KeyProposal, KeyProposal__Output as _quorate_v1_KeyProposal__Output } from './quorate/v1/KeyProposal.ts';
 import type { KeyReport as _quorate_v1_KeyReport, KeyReport__Output as _quorate_v1_KeyReport__Output } from './quorate/v1/KeyReport.ts';
 import type { Level as _quorate_v1_Level, Level__Output as _quorate_v1_Level__Output } from './quorate/v1/Level.ts';
 import type { ListKeys as _quorate_v1_ListKeys, ListKeys__Output as _quorate_v1_ListKeys__Output } from './quorate/v1/ListKeys.ts';
@@ -87,6 +90,7 @@ export interface ProtoGrpcType {
     v1: {
       AbortRequest: MessageTypeDefinition<_quorate_v1_AbortRequest, _quorate_v1_AbortRequest__Output>
       AbortResponse: MessageTypeDefinition<_quorate_v1_AbortResponse, _quorate_v1_AbortResponse__Output>
+      AcceptCondition: MessageTypeDefinition<_quorate_v1_AcceptCondition, _quorate_v1_AcceptCondition__Output>
       Accepted: MessageTypeDefinition<_quorate_v1_Accepted, _quorate_v1_Accepted__Output>
       Accepts: MessageTypeDefinition<_quorate_v1_Accepts, _quorate_v1_Accepts__Output>
       Announcement: MessageTypeDefinition<_quorate_v1_Announcement, _quorate_v1_Announcement__Output>
@@ -100,6 +104,7 @@ export interface ProtoGrpcType {
       Collect: MessageTypeDefinition<_quorate_v1_Collect, _quorate_v1_Collect__Output>
       Compare: MessageTypeDefinition<_quorate_v1_Compare, _quorate_v1_Compare__Output>
       Compared: MessageTypeDefinition<_quorate_v1_Compared, _quorate_v1_Compared__Output>
+      ConditionalAccept: MessageTypeDefinition<_quorate_v1_ConditionalAccept, _quorate_v1_ConditionalAccept__Output>
       Configuration: MessageTypeDefinition<_quorate_v1_Configuration, _quorate_v1_Configuration__Output>
       ConfigurationLink: MessageTypeDefinition<_quorate_v1_ConfigurationLink, _quorate_v1_ConfigurationLink__Output>
       ConfigurationLinks: MessageTypeDefinition<_quorate_v1_ConfigurationLinks, _quorate_v1_ConfigurationLinks__Output>
@@ -118,6 +123,7 @@ export interface ProtoGrpcType {
       Hello: MessageTypeDefinition<_quorate_v1_Hello, _quorate_v1_Hello__Output>
       JointSets: MessageTypeDefinition<_quorate_v1_JointSets, _quorate_v1_JointSets__Output>
       KeyPage: MessageTypeDefinition<_quorate_v1_KeyPage, _quorate_v1_KeyPage__Output>
+      KeyProposal: MessageTypeDefinition<_quorate_v1_KeyProposal, _quorate_v1_KeyProposal__Output>
       KeyReport: MessageTypeDefinition<_quorate_v1_KeyReport, _quorate_v1_KeyReport__Output>
       Level: MessageTypeDefinition<_quorate_v1_Level, _quorate_v1_Level__Output>
       ListKeys: MessageTypeDefinition<_quorate_v1_ListKeys, _quorate_v1_ListKeys__Output>

@@ -1676,7 +1676,7 @@ export const schema: Namespace = {
             },
             "PeerMessage": {
               "oneofs": {
-                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released", "relay", "relayed", "prepareAll", "promisedAll", "acceptAll", "commit", "committed", "forget", "records", "recordPage", "ticket" ] }
+                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released", "relay", "relayed", "prepareAll", "promisedAll", "acceptAll", "commit", "committed", "forget", "records", "recordPage", "ticket", "acceptIf" ] }
               },
               "fields": {
                 "attempt": { "type": "double", "id": 1 },
@@ -1738,7 +1738,8 @@ export const schema: Namespace = {
                 "forget": { "type": "Forget", "id": 57 },
                 "records": { "type": "ListRecords", "id": 58 },
                 "recordPage": { "type": "RecordPage", "id": 59 },
-                "ticket": { "type": "Ticket", "id": 60 }
+                "ticket": { "type": "Ticket", "id": 60 },
+                "acceptIf": { "type": "ConditionalAccept", "id": 61 }
               }
             },
             "Nothing": {
@@ -1848,6 +1849,30 @@ export const schema: Namespace = {
                 "values": { "rule": "repeated", "type": "bytes", "id": 7 },
                 "previous": { "rule": "repeated", "type": "bytes", "id": 8 },
                 "committed": { "type": "bool", "id": 9 }
+              }
+            },
+            "ConditionalAccept": {
+              "oneofs": {
+                "proposal": { "oneof": [ "accept", "acceptAll" ] }
+              },
+              "fields": {
+                "accept": { "type": "KeyProposal", "id": 1 },
+                "acceptAll": { "type": "Proposal", "id": 2 },
+                "conditions": { "rule": "repeated", "type": "AcceptCondition", "id": 3 }
+              }
+            },
+            "KeyProposal": {
+              "fields": {
+                "key": { "type": "string", "id": 1 },
+                "ballot": { "type": "Ballot", "id": 2 },
+                "value": { "type": "bytes", "id": 3 },
+                "next": { "type": "uint64", "id": 4 }
+              }
+            },
+            "AcceptCondition": {
+              "fields": {
+                "base": { "type": "Ballot", "id": 1 },
+                "needsMark": { "type": "bool", "id": 2 }
               }
             },
             "Forget": {

@@ -33,7 +33,7 @@ import { Reservations } from "./reservations.ts";
 import { RecordTable } from "./record-table.ts";
 import { type TransactionBody, voteOnTransaction } from "./transaction-vote.ts";
 import { VolatilePromises } from "./volatile-promises.ts";
-import { type Vote, estimateRequestBytes, dropUnusedPromises, isReadOnlyRequest, serveRead, vote } from "./vote.ts";
+import { type Vote, checkConditionalAccept, estimateRequestBytes, dropUnusedPromises, isReadOnlyRequest, serveRead, vote } from "./vote.ts";
 import {
   type QueuedPeerRequest,
   type QueueEntry,
@@ -200,6 +200,11 @@ export class AcceptorHost {
     return (this.#options.store.room?.() ?? "ample") !== "ample";
   }
 
+  /** The typical duration of a sync, or the age of the running one if that is longer. */
+  get syncMs(): number {
+    return this.#diskProbes.syncMs;
+  }
+
   /** How many snapshots the store holds for backups (R25). */
   get snapshots(): number {
     return this.#backupSnapshots.size;
@@ -282,20 +287,21 @@ export class AcceptorHost {
 
   /**
    * Queues a request. `respond` is called once all earlier steps are durable, possibly synchronously. It is never
-   * called if the queue is full or the host stops.
+   * called if the queue is full or the host stops. `conditions` make an accept conditional (R50).
    */
   submit(
     header: FrameHeader,
     body: FencedBody | ControlBody,
     from: string,
     respond: (body: ResponseBody) => void,
+    conditions?: QueuedPeerRequest["conditions"],
   ): void {
     const cachedResponse = this.#running || this.#stopped ? undefined : this.#tryReadFromCache(header, body);
     if (cachedResponse !== undefined) return respond(cachedResponse);
     const bytes = estimateRequestBytes(body);
     // Reservations bypass the queue, so by the time of the vote the sender may have released its own.
     const blocker = this.reservations.check(body);
-    if (this.#queue.hasCapacity(bytes)) this.#enqueue({ kind: "asked", header, body, from, respond, bytes, blocker });
+    if (this.#queue.hasCapacity(bytes)) this.#enqueue({ kind: "asked", header, body, from, respond, bytes, blocker, conditions });
   }
 
   /** Durably changes the store's identity record, in order with the queued requests. */
@@ -455,6 +461,7 @@ export class AcceptorHost {
     const extended = batchIndexer?.extend(votes, pending.replaced) ?? votes;
     const batch = extended instanceof Promise ? await extended : extended;
     if (this.#stopped) return;
+    this.#diskProbes.begin(startedAt);
     this.#durable = await store.write(batch);
     this.#diskProbes.record(startedAt);
     if (this.#stopped) return;
@@ -473,7 +480,7 @@ export class AcceptorHost {
     observe({ kind: "batch-synced", operations, durationMs: clock.now() - startedAt });
   }
 
-  #step(pending: PendingBatch, { header, body, from, respond, blocker }: QueuedPeerRequest): Vote {
+  #step(pending: PendingBatch, { header, body, from, respond, blocker, conditions }: QueuedPeerRequest): Vote {
     const rejection = this.#fence.check(header, body);
     // Two configurations have the same epoch, which is fatal (R3).
     if (rejection instanceof Error) throw rejection;
@@ -481,6 +488,10 @@ export class AcceptorHost {
     const diskFull = checkDiskSpace(this.#options.store.room?.() ?? "ample", body, pending);
     if (diskFull !== undefined) return diskFull;
     if (blocker !== undefined) return { kind: "conflict", highest: blocker };
+    if (conditions !== undefined && (body.kind === "accept" || body.kind === "acceptAll")) {
+      const conflict = checkConditionalAccept(pending, body, conditions);
+      if (conflict !== undefined) return conflict;
+    }
     switch (body.kind) {
       case "adopt":
         return this.#adopt(pending, header.cluster, body.links);

@@ -1,5 +1,5 @@
 import type { Ballot, Register } from "@quorate/synod";
-import type { ResponseBody, ControlBody, FencedBody, FrameHeader } from "../api/frame.ts";
+import type { ResponseBody, ConditionalAcceptBody, ControlBody, FencedBody, FrameHeader } from "../api/frame.ts";
 import { configurationKey } from "../encoding/keys.ts";
 import type { AcceptorStore } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
@@ -18,6 +18,8 @@ export interface QueuedPeerRequest {
   readonly respond: (body: ResponseBody) => void;
   /** The ticket that had priority over the request when it arrived (R39). */
   readonly blocker?: Ballot | undefined;
+  /** Present if `body` is an accept that the store may handle only if it meets these conditions (R50). */
+  readonly conditions?: ConditionalAcceptBody["conditions"] | undefined;
   /** The approximate memory that the request occupies while it is queued, in bytes. */
   readonly bytes: number;
 }

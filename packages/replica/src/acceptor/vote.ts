@@ -2,8 +2,10 @@ import { type Configuration, isValidSuccessor, type ConfigurationEntry, supports
 import {
   type AcceptorStep,
   type Ballot,
+  type Conflict,
   type Register,
   accept,
+  checkConditions,
   collect,
   dropPromise,
   installChosen,
@@ -13,7 +15,7 @@ import {
   zeroBallot,
 } from "@quorate/synod";
 import { encodeConfiguration } from "../encoding/configuration-codec.ts";
-import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
+import type { ResponseBody, ConditionalAcceptBody, ControlBody, FencedBody } from "../api/frame.ts";
 import { isTombstone } from "../encoding/envelope.ts";
 import { storeCatchUpCopies } from "./copies.ts";
 import { transactionBytes } from "../encoding/transaction-record.ts";
@@ -61,6 +63,22 @@ export function vote(
     default:
       return unreachable(body);
   }
+}
+
+/** Returns the refusal of a conditional accept, or undefined if the store must handle it as an ordinary one (R50). */
+export function checkConditionalAccept(
+  pending: PendingBatch,
+  body: ConditionalAcceptBody["accept"],
+  conditions: ConditionalAcceptBody["conditions"],
+): Conflict | undefined {
+  return checkConditions(
+    requiredKeysOf(body).map((key, at) => {
+      const slot = pending.slot(key);
+      const record = pending.records.reportOn(key, slot.register?.accepted ?? zeroBallot)?.record;
+      const ballot = body.kind === "accept" ? body.ballot : (body.ballots[at] as Ballot);
+      return { ...slot, record, ballot, condition: conditions[at] };
+    }),
+  );
 }
 
 /** The read-only register requests. */

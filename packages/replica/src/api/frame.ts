@@ -12,6 +12,7 @@ import type {
   Collected,
   Commit,
   Committed,
+  Condition,
   Conflict,
   Kept,
   MultiProposal,
@@ -302,8 +303,20 @@ export interface TicketBody {
   readonly ttlMs: number;
 }
 
+/**
+ * An accept for which only the sender's store has promised some keys (R50). A store that meets the conditions handles
+ * `accept` as usual, and any other replies with `conflict`.
+ */
+export interface ConditionalAcceptBody {
+  readonly kind: "acceptIf";
+  /** The proposal, for one key or for all keys of a transaction. */
+  readonly accept: Extract<FencedBody, { readonly kind: "accept" | "acceptAll" }>;
+  /** The condition of each of its keys, or undefined for a key whose ballot a quorum has promised. */
+  readonly conditions: readonly (Condition | undefined)[];
+}
+
 /** The body of any request in the peer protocol. */
-export type RequestBody = FencedBody | ControlBody | ForwardBody | RelayBody | TicketBody;
+export type RequestBody = FencedBody | ConditionalAcceptBody | ControlBody | ForwardBody | RelayBody | TicketBody;
 
 /** The body of any reply in the peer protocol. */
 export type ResponseBody =
@@ -442,6 +455,7 @@ export const requestKinds: Readonly<Record<RequestBody["kind"], RequestKind>> = 
   forget: { since: 6, isWritten: false },
   records: { since: 6, isWritten: false },
   ticket: { since: 7, isWritten: false },
+  acceptIf: { since: 8, isWritten: true },
 };
 
 /** Every response kind, and the peer protocol version that introduced it. */

@@ -5,6 +5,8 @@
 export const placementTuning = {
   /** The round-trip time up to which a member is near. Forwarding to it costs less than competing with it for ballots. */
   nearMs: 10,
+  /** Conditional accepts add up to this many serial syncs, so they are used only if a round trip takes longer (R50). */
+  syncsPerRoundTripMin: 2,
   /** Something is slow if it takes this many times as long as expected. */
   slowFactor: 2,
   /** How long a member's shortest round trip, or its timeout, is remembered. */

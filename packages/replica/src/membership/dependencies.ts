@@ -4,6 +4,7 @@ import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
 import type { Delays } from "../api/delays.ts";
 import type { ReplicaLimits, ReplicaOptions } from "../api/replica.ts";
+import type { ConditionalAccepts } from "../peers/conditional-accepts.ts";
 import type { Exchange } from "../peers/exchange.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { Rounds } from "../peers/rounds.ts";
@@ -24,6 +25,7 @@ export interface Dependencies
   readonly exchange: Exchange;
   readonly peers: Peers;
   readonly rounds: Rounds;
+  readonly conditionalAccepts: ConditionalAccepts;
   readonly tickets: Tickets;
   readonly currentConfiguration: CurrentConfiguration;
   readonly changeAssessor?: ReplicaOptions["changeAssessor"];

@@ -1,4 +1,4 @@
-import type { Ballot } from "@quorate/synod";
+import type { Ballot, Condition } from "@quorate/synod";
 import { type ReceivedBatch, type BatchStep, applyReceivedBatches } from "./received-batch.ts";
 import type { Envelope } from "../encoding/envelope.ts";
 import type { Operation } from "./key-queue.ts";
@@ -11,6 +11,8 @@ export interface BaseState {
   readonly envelope: Envelope | undefined;
   readonly floor: Ballot;
   readonly overlapsSince?: number | undefined;
+  /** Present if only the local store has promised the ballot (R50). */
+  readonly condition?: Condition;
 }
 
 /**

@@ -3,6 +3,7 @@ import { BoundedMap } from "@quorate/primitives";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type {
   ResponseBody,
+  ConditionalAcceptBody,
   ControlBody,
   FencedBody,
   ForwardBody,
@@ -106,7 +107,7 @@ export class Exchange {
   request(
     members: readonly Member[],
     context: Context,
-    body: FencedBody | ControlBody,
+    body: FencedBody | ConditionalAcceptBody | ControlBody,
     onResponse: OnResponse,
   ): () => void {
     const { self } = this.#options;
@@ -117,7 +118,8 @@ export class Exchange {
       if (member.store !== self) this.#sendToMember(member, this.#headerTo(member.store, context), request);
     }
     // The local store comes last, so that the remote stores work in parallel with it.
-    if (stores.includes(self)) this.#sendToSelf(attempt, this.#headerTo(self, context), body);
+    if (stores.includes(self) && body.kind !== "acceptIf")
+      this.#sendToSelf(attempt, this.#headerTo(self, context), body);
     return () => void this.#pending.delete(attempt);
   }
 

@@ -1,7 +1,7 @@
 import type { Member } from "@quorate/membership";
 import type { Answer, Observed, Quorum, Refused, StoreId, Ballot } from "@quorate/synod";
 import type { Context } from "./exchange.ts";
-import type { ResponseBody } from "../api/frame.ts";
+import type { ConditionalAcceptBody, ResponseBody } from "../api/frame.ts";
 import type { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import type { Clock } from "../api/ports.ts";
 
@@ -54,6 +54,10 @@ export function lacksQuorum(verdict: { readonly kind: string; readonly highest?:
 
 /** Overrides of the defaults that client operations use. */
 export interface PhaseOptions {
+  /** Makes an accept conditional (R50). */
+  readonly conditions?: ConditionalAcceptBody["conditions"];
+  /** Whether the phase asks only the local store, so that it says nothing about the network or the other members. */
+  readonly isLocal?: boolean;
   /** The phase's timeout. Default: the round timeout, extended while phases are slow. */
   readonly timeoutMs?: number;
   /** Ends the phase without a verdict when it resolves. */

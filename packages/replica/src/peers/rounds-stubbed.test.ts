@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { Ballots } from "../acceptor/ballots.ts";
 import type { Exchange } from "./exchange.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
+import { Peers } from "./peers.ts";
 import type { QuorumContext } from "./phase.ts";
 import { Rounds } from "./rounds.ts";
 
@@ -20,7 +21,7 @@ const quorumContext: QuorumContext = {
 function createRounds(request: Exchange["request"]) {
   const clock = createManualClock();
   const ballots = new Ballots("p" as ProposerId, 0, () => {});
-  return { clock, ballots, rounds: new Rounds({ exchange: { request }, ballots, clock, roundMs }) };
+  return { clock, ballots, rounds: new Rounds({ self: store, peers: new Peers(), exchange: { request }, ballots, clock, roundMs }) };
 }
 
 it("timeouts of garbage collection phases do not lengthen the timeout of client phases", async () => {

@@ -30,12 +30,14 @@ import {
   maxBallot,
   prepareAllVerdict,
   prepareVerdict,
+  quorumOf,
   readVerdict,
   sameBallot,
 } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
-import type { Exchange } from "./exchange.ts";
+import { ConditionalDelivery, type DeliveryOptions } from "./conditional-delivery.ts";
+import type { Exchange, OnResponse } from "./exchange.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { AdaptiveTimeout } from "./adaptive-timeout.ts";
@@ -69,11 +71,17 @@ const late = { kind: "late" } as const;
 export class Rounds {
   /** When a phase last timed out after a whole round time without a quorum. */
   timedOutAtMs: number = Number.NEGATIVE_INFINITY;
+  /** Whether the last phase reached a quorum, or lost to another proposer. */
+  hadQuorum = true;
+  readonly #self: StoreId;
+  readonly #peers: DeliveryOptions["peers"];
   readonly #exchange: Pick<Exchange, "request">;
   readonly #clock: Clock;
   readonly #ballots: Ballots;
   readonly #onFatal: ((error: Error) => void) | undefined;
   readonly #timeouts: AdaptiveTimeout;
+  /** Takes the samples of local phases, which would distort the latencies of the others. */
+  readonly #localTimeouts: AdaptiveTimeout;
   readonly #rules: PhaseRules;
   readonly #delays: Delays | undefined;
   readonly #tickets: Pick<Tickets, "onPhase" | "onNoQuorum"> | undefined;
@@ -83,6 +91,8 @@ export class Rounds {
   #stopped = false;
 
   constructor(options: {
+    readonly self: StoreId;
+    readonly peers: DeliveryOptions["peers"];
     readonly exchange: Pick<Exchange, "request">;
     readonly ballots: Ballots;
     readonly clock: Clock;
@@ -91,6 +101,8 @@ export class Rounds {
     readonly tickets?: Pick<Tickets, "onPhase" | "onNoQuorum">;
     readonly onFatal?: (error: Error) => void;
   }) {
+    this.#self = options.self;
+    this.#peers = options.peers;
     this.#ballots = options.ballots;
     this.#onFatal = options.onFatal;
     this.#tickets = options.tickets;
@@ -98,6 +110,7 @@ export class Rounds {
     this.#exchange = options.exchange;
     this.#clock = options.clock;
     this.#timeouts = new AdaptiveTimeout(options.roundMs);
+    this.#localTimeouts = new AdaptiveTimeout(options.roundMs);
     this.#rules = createPhaseRules(options.ballots);
     this.#timer = new Timer(options.clock, () => this.#timeOutDuePhases());
   }
@@ -144,9 +157,23 @@ export class Rounds {
     return this.#phase(quorumContext, { kind: "prepareAll", keys, ballot, transaction }, rule, {});
   }
 
-  acceptAll(quorumContext: QuorumContext, proposal: MultiProposal): Promise<InTime<AcceptVerdict>> {
+  /** Asks only the local store for a promise (R50). It gets as long as a prepare phase with a quorum would take. */
+  prepareLocally(
+    quorumContext: QuorumContext,
+    keys: readonly string[],
+    ballot: Ballot,
+    roundTripMs: number,
+  ): Promise<InTime<PrepareAllVerdict>> {
+    const members = quorumContext.members.filter(({ store }) => store === this.#self);
+    const local = { ...quorumContext, members, quorum: quorumOf([this.#self]) };
+    const body = { kind: "prepareAll", keys, ballot, transaction: undefined } as const;
+    const timeoutMs = Math.min(this.#timeouts.roundMs, Math.ceil(Math.max(roundTripMs, this.latencyMs)));
+    return this.#phase(local, body, this.#rules.prepareAll(keys.length, false), { isLocal: true, timeoutMs });
+  }
+
+  acceptAll(quorumContext: QuorumContext, proposal: MultiProposal, options: PhaseOptions = {}): Promise<InTime<AcceptVerdict>> {
     for (const ballot of proposal.ballots) this.#checkBallot(quorumContext, ballot, proposal.next);
-    return this.#phase(quorumContext, { kind: "acceptAll", ...proposal }, this.#rules.accept, {});
+    return this.#phase(quorumContext, { kind: "acceptAll", ...proposal }, this.#rules.accept, options);
   }
 
   commit(quorumContext: QuorumContext, { id, keys, ballots, next }: Commit): Promise<InTime<CommitVerdict>> {
@@ -223,15 +250,13 @@ export class Rounds {
       );
     }
     return new Promise((resolve) => {
-      let cancel = noop;
-      const phase = new Phase(quorumContext, rule, this.#timeouts, this.#clock, options, (ended, verdict) => {
-        cancel();
+      let cancel: (isWon?: boolean) => void = noop;
+      const timeouts = options.isLocal === true ? this.#localTimeouts : this.#timeouts;
+      const phase = new Phase(quorumContext, rule, timeouts, this.#clock, options, (ended, verdict) => {
+        cancel(verdict.kind === "won");
         this.#open.delete(ended);
         if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#reportSlowPhase(ended, body);
-        // Background work that makes way for an operation must not release that operation's keys.
-        if (lacksQuorum(verdict) && !ended.isInterrupted) this.#tickets?.onNoQuorum(body);
-        if (verdict.kind === "late" && body.kind !== "collect" && ended.tookMs >= this.#timeouts.roundMs)
-          this.timedOutAtMs = this.#clock.now();
+        if (options.isLocal !== true) this.#recordEnd(ended, body, verdict, options);
         resolve(verdict);
       });
       if (this.#delays?.isDetailed === true) phase.responseTimesMs = [];
@@ -239,12 +264,51 @@ export class Rounds {
       this.#timer.fireBy(phase.dueMs);
       void options.until?.then(() => phase.interrupt());
       this.#tickets?.onPhase(body);
-      cancel = this.#exchange.request(quorumContext.members, quorumContext.context, body, (from, reply) => {
+      cancel = this.#send(quorumContext, body, options, (from, reply) => {
         if (phase.recordResponse(from, reply)) this.#timer.fireBy(phase.dueMs);
       });
       // The local store may have replied synchronously and ended the phase.
       if (phase.isOver) cancel();
     });
+  }
+
+  #recordEnd(
+    { isInterrupted, tookMs }: Pick<Phase<never, never>, "isInterrupted" | "tookMs">,
+    body: FencedBody,
+    verdict: { readonly kind: string },
+    { until }: PhaseOptions,
+  ): void {
+    // Background work that makes way for an operation must not release that operation's keys.
+    if (lacksQuorum(verdict) && !isInterrupted) this.#tickets?.onNoQuorum(body);
+    if (body.kind === "collect") return;
+    if (verdict.kind === "late" && tookMs >= this.#timeouts.roundMs) this.timedOutAtMs = this.#clock.now();
+    // Background work may wait for all members.
+    if (until === undefined) this.hadQuorum = !lacksQuorum(verdict);
+  }
+
+  /** Sends the request of a phase, and returns the function to call at its end. */
+  #send(
+    quorumContext: QuorumContext,
+    body: FencedBody,
+    { conditions }: PhaseOptions,
+    onResponse: OnResponse,
+  ): (isWon?: boolean) => void {
+    if (conditions === undefined || (body.kind !== "accept" && body.kind !== "acceptAll"))
+      return this.#exchange.request(quorumContext.members, quorumContext.context, body, onResponse);
+    const options = { self: this.#self, peers: this.#peers, exchange: this.#exchange, quorumContext, onResponse };
+    const delivery = new ConditionalDelivery(options, { kind: "acceptIf", accept: body, conditions });
+    return (isWon) => {
+      if (isWon !== true || delivery.isComplete) return delivery.cancel();
+      // The farther store has yet to reply, and needs the ordinary accept if it refuses.
+      const end = (): void => {
+        delivery.cancel();
+        this.#open.delete(waiting);
+      };
+      const waiting = { quorumContext, dueMs: this.#clock.now() + this.#timeouts.roundMs, timeOut: end, end };
+      delivery.onResponse = () => void (delivery.isComplete && end());
+      this.#open.set(waiting, true);
+      this.#timer.fireBy(waiting.dueMs);
+    };
   }
 
   /**

@@ -5,8 +5,11 @@ import { estimateResultBytes } from "../operations/received-batch.ts";
 /** The fixed overhead of a message, excluding its strings and bytes. */
 const overheadBytes = 256;
 
+/** A base ballot and a flag, with their framing. */
+const conditionBytes = 32;
+
 /** Returns a conservative estimate of a message's encoded size, in bytes. */
-export function weightOf({ body }: Message): number {
+export function weightOf({ body }: Pick<Message, "body">): number {
   // Frequent messages are estimated without traversing all their fields.
   switch (body.kind) {
     case "accept":
@@ -17,6 +20,8 @@ export function weightOf({ body }: Message): number {
       return overheadBytes + 4 * body.key.length;
     case "acceptAll":
       return overheadBytes + transactionBytes(body.keys, body.values, body.previous);
+    case "acceptIf":
+      return weightOf({ body: body.accept }) + conditionBytes * body.conditions.length;
     case "prepareAll":
     case "commit":
       return overheadBytes + transactionBytes(body.keys);

@@ -11,6 +11,7 @@ const distanceRequest = encodeText("\u0000quorate/quorum-distance");
 
 export interface DistancesOptions
   extends Pick<Dependencies, "self" | "peers" | "clock" | "currentConfiguration" | "latencyMs"> {
+  readonly conditionalAccepts: Pick<Dependencies["conditionalAccepts"], "areWorthwhile">;
   /** Sends a request over the peer channel. */
   readonly request: (store: StoreId, request: Uint8Array) => Promise<Uint8Array | undefined>;
 }
@@ -57,9 +58,11 @@ export class Distances {
 
   /** Whether forwarding a write to the member that holds its key's promise is faster than taking the key over. */
   isWorthForwardingTo(store: StoreId): boolean {
-    const { self, peers } = this.#options;
+    const { self, peers, conditionalAccepts } = this.#options;
     const owner = peers.roundTripMsOf(store);
     if (owner === undefined || isNear(owner)) return owner !== undefined;
+    // Taking the key over then needs only one round trip to the nearest voter (R50).
+    if (conditionalAccepts.areWorthwhile()) return false;
     const others = this.#voters().flatMap((voter) => (voter === self ? [] : [this.#distanceTo(voter)]));
     const forwarded = peers.forwardLatencyOf(store).leastMs;
     return isWorthForwarding({ owner, forwarded, own: this.#ownQuorumDistance(), others });

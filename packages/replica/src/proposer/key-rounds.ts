@@ -35,7 +35,7 @@ export interface KeyRoundsOptions extends Dependencies {
   readonly promises: PromiseCache;
   readonly settlement: Settlement;
   readonly forwarder: Pick<Forwarder, "awaitReplies">;
-  readonly placement: Pick<NodePlacement, "recordWrite">;
+  readonly placement: Pick<NodePlacement, "recordWrite" | "isContended">;
   readonly dominantOwner: Pick<DominantOwner, "recordLocalRound">;
   readonly numbers: OperationCounter;
   /** Schedules the recovery of a transaction that a prepare phase found unfinished (M6). */
@@ -101,9 +101,11 @@ export class KeyRounds {
   /**
    * Obtains a promise and the register's value, from the local store or by a prepare phase, then continues the round.
    */
-  async #acquirePromise(queue: KeyQueue, quorumContext: QuorumContext): Promise<RoundEnd> {
-    const recovered = await this.#recoverPromise(queue, quorumContext);
-    if (recovered !== undefined) return this.#continueRound(queue, quorumContext, recovered);
+  async #acquirePromise(queue: KeyQueue, quorumContext: QuorumContext, needsQuorum = false): Promise<RoundEnd> {
+    let local = await this.#recoverPromise(queue, quorumContext);
+    if (local === undefined && !needsQuorum && this.#prefersConditionalAccept(queue, quorumContext))
+      local = await this.#promiseLocally(queue, quorumContext);
+    if (local !== undefined) return this.#continueRound(queue, quorumContext, local);
     const arrived = new Set<Operation | ReceivedBatch>([...queue.operations, ...queue.batches]);
     const base = await this.#prepare(queue, quorumContext);
     return typeof base === "string"
@@ -140,6 +142,8 @@ export class KeyRounds {
     // If the register is absent, nothing is written and nothing is in doubt, the promises suffice: skip the accept
     // phase.
     if (base.envelope === undefined && !round.changed && !operations.some(hasUnknownOutcome)) {
+      // One store does not prove that the key is absent (R50).
+      if (base.condition !== undefined) return this.#acquirePromise(queue, quorumContext, true);
       // Only operations that arrived before the prepare may skip the accept phase, because the promises prove nothing
       // about a later time (R16).
       const precedesPrepare = (waiting: Operation | ReceivedBatch): boolean => arrived?.has(waiting) === true;
@@ -228,6 +232,25 @@ export class KeyRounds {
     return recovered && baseStateOf(recovered);
   }
 
+  /** Retries, identity rounds, lock steps and competitors suggest that the local value is stale (R50). */
+  #prefersConditionalAccept({ key, failures, operations }: KeyQueue, quorumContext: QuorumContext): boolean {
+    const { conditionalAccepts, placement } = this.#options;
+    if (failures > 0 || !conditionalAccepts.areWorthwhile(quorumContext)) return false;
+    return operations.every(isNewWrite) && !placement.isContended(key);
+  }
+
+  async #promiseLocally({ key }: KeyQueue, quorumContext: QuorumContext): Promise<BaseState | undefined> {
+    const { ballots, promises, conditionalAccepts } = this.#options;
+    const ballot = ballots.draw(quorumContext.context.epoch);
+    // The local register is about to look like that of an evicted promise, which a quorum has given.
+    promises.drop(key);
+    const [base] = (await conditionalAccepts.promise(quorumContext, [key], ballot)) ?? [];
+    if (base === undefined) return undefined;
+    const { value, floor, condition } = base;
+    const { overlapsSince } = quorumContext;
+    return { ballot, envelope: value && decodeEnvelope(value), floor, overlapsSince, condition };
+  }
+
   /** Runs the prepare phase, which also returns the register's value. */
   async #prepare(queue: KeyQueue, quorumContext: QuorumContext): Promise<BaseState | Exclude<RoundEnd, "chosen">> {
     const { ballots, rounds, promises } = this.#options;
@@ -251,7 +274,7 @@ export class KeyRounds {
   /** Runs the accept phase. It is not `async`, to avoid extra promises on the hot path. */
   #propose(queue: KeyQueue, quorumContext: QuorumContext, base: BaseState, round: Batch): Promise<RoundEnd> {
     const { ballots, rounds } = this.#options;
-    const { ballot } = base;
+    const { ballot, condition } = base;
     const { operations, own } = round;
     for (let index = 0; index < operations.length; index++) {
       const operation = operations[index];
@@ -265,7 +288,7 @@ export class KeyRounds {
     this.#reportAttempt(ballot, round);
     const next = ballots.draw(quorumContext.context.epoch);
     const proposal = { ballot, value: encodeEnvelope(round.envelope), next };
-    const accepting = rounds.accept(quorumContext, queue.key, proposal);
+    const accepting = rounds.accept(quorumContext, queue.key, proposal, condition && { conditions: [condition] });
     if (queue.isSlow) runSpeculatively(queue, round, this.#options.clock);
     return accepting.then((verdict) => {
       queue.onArrival = undefined;
@@ -361,6 +384,10 @@ export class KeyRounds {
     const declined = new Set(batches.flatMap(({ kind, batch }) => (kind === "declined" ? [batch] : [])));
     this.#options.settlement.decline(queue, (batch) => declined.has(batch));
   }
+}
+
+function isNewWrite(operation: Operation): boolean {
+  return operation.kind === "change" && operation.transactionStep === undefined && !hasUnknownOutcome(operation);
 }
 
 /** Repair waits for all members only while no other work needs the key, for which a majority must suffice (R29). */

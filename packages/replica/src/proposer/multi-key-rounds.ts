@@ -2,6 +2,8 @@ import { type ConfigurationId, supports, storesIn } from "@quorate/membership";
 import { Timer } from "@quorate/primitives";
 import {
   type Ballot,
+  type Condition,
+  type Found,
   type MultiProposal,
   type RecordSummary,
   type StoreId,
@@ -9,9 +11,10 @@ import {
   planRecovery,
   sameBallot,
 } from "@quorate/synod";
-import { absentEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
+import { absentEnvelope, encodeEnvelope, hasTransactionState } from "../encoding/envelope.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 import { type FailedVerdict, type QuorumContext, competitorOf } from "../peers/phase.ts";
+import type { NodePlacement } from "../placement/placement.ts";
 import type { Ticket } from "../operations/ticket.ts";
 import { type RoundEnd, countersToSkip } from "./backoff.ts";
 import type { Claim } from "./claims.ts";
@@ -19,13 +22,17 @@ import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
 
 export interface MultiKeyRoundsOptions extends Dependencies {
   readonly promises: PromiseCache;
+  readonly placement: Pick<NodePlacement, "isContended">;
   readonly claim: (keys: readonly string[]) => Promise<Claim | undefined>;
 }
 
 type RecordName = Pick<RecordSummary, "id" | "keys">;
 
 /** A promise for one key, with the value to build on. An absent key has an empty envelope. */
-export type Base = Pick<CachedPromise, "ballot" | "value">;
+export interface Base extends Pick<CachedPromise, "ballot" | "value"> {
+  /** Present if only the local store has promised the ballot (R50). */
+  readonly condition?: Condition;
+}
 
 /** The result of {@link MultiKeyRounds.obtainPromises}. */
 export type Promises =
@@ -86,6 +93,10 @@ export class MultiKeyRounds {
       bases = await Promise.all(bases.map(async (base, at) => base ?? this.#recoverPromise(keys[at] as string, epoch)));
     const missing = keys.filter((_, at) => bases[at] === undefined);
     if (missing.length === 0) return { kind: "promised", bases: bases as Base[] };
+    if (losses === 0 && this.#prefersConditionalAccept(quorumContext, keys)) {
+      const local = await this.#promiseLocally(quorumContext, missing);
+      if (local !== undefined) return fillBases(bases, local);
+    }
     const ballot = this.#drawPrepareBallot(epoch, missing, losses);
     const verdict = await rounds.prepareAll(quorumContext, missing, ballot);
     if (verdict.kind === "too-large") return verdict;
@@ -94,17 +105,15 @@ export class MultiKeyRounds {
     const records = found.flatMap(({ unfinished }) => unfinished ?? []);
     if (records.length > 0)
       return { kind: "unfinished", records, keys: missing.filter((_, at) => found[at]?.unfinished !== undefined) };
-    const prepared = found.map(({ value, floor }) => ({
-      ballot,
-      value: value ?? encodeEnvelope(absentEnvelope({ floor, epoch, overlapsSince: quorumContext.overlapsSince })),
-    }));
-    let next = 0;
-    return { kind: "promised", bases: bases.map((base) => base ?? (prepared[next++] as Base)) };
+    const prepared = found.map((each) => ({ ballot, value: valueOf(quorumContext, each) }));
+    return fillBases(bases, prepared);
   }
 
   /** Runs the accept phase. Unless the proposal is chosen, its outcome is unknown (R16). */
-  async accept(quorumContext: QuorumContext, proposal: MultiProposal): Promise<RoundEnd> {
-    const verdict = await this.#options.rounds.acceptAll(quorumContext, proposal);
+  async accept(quorumContext: QuorumContext, proposal: MultiProposal, bases: readonly Base[] = []): Promise<RoundEnd> {
+    const conditions = bases.map(({ condition }) => condition);
+    const options = conditions.some((condition) => condition !== undefined) ? { conditions } : {};
+    const verdict = await this.#options.rounds.acceptAll(quorumContext, proposal, options);
     if (verdict.kind === "won") return "chosen";
     // The ballots must not be reused (R15).
     this.#dropPromises(proposal.keys);
@@ -205,6 +214,20 @@ export class MultiKeyRounds {
     return verdict.kind === "won" ? "chosen" : this.#recordFailure("accept", verdict);
   }
 
+  /** A refused accept leaves its transaction in doubt, and so costs far more than a refused prepare (M7). */
+  #prefersConditionalAccept(quorumContext: QuorumContext, keys: readonly string[]): boolean {
+    const { conditionalAccepts, placement } = this.#options;
+    return conditionalAccepts.areWorthwhile(quorumContext) && !keys.some((key) => placement.isContended(key));
+  }
+
+  async #promiseLocally(quorumContext: QuorumContext, keys: readonly string[]): Promise<readonly Base[] | undefined> {
+    const ballot = this.#drawPrepareBallot(quorumContext.context.epoch, keys, 0);
+    const local = await this.#options.conditionalAccepts.promise(quorumContext, keys, ballot);
+    // The caller would wait for a lock that only this store may still have.
+    if (local?.some(({ value }) => value !== undefined && hasTransactionState(value)) === true) return undefined;
+    return local?.map((base) => ({ ballot, value: valueOf(quorumContext, base), condition: base.condition }));
+  }
+
   async #recoverPromise(key: string, epoch: number): Promise<Base | undefined> {
     const { host, promises } = this.#options;
     return promises.isRecoverable(key) ? promises.recover(key, await host.loadRegister(key), epoch) : undefined;
@@ -249,4 +272,14 @@ export class MultiKeyRounds {
     const cancel = exchange.request(members, context, { kind: "forget", ids }, () => {});
     cancel();
   }
+}
+
+function valueOf({ context, overlapsSince }: QuorumContext, found: Pick<Found, "value" | "floor">): Uint8Array {
+  return found.value ?? encodeEnvelope(absentEnvelope({ floor: found.floor, epoch: context.epoch, overlapsSince }));
+}
+
+/** Fills the gaps in `bases` with the promises that were obtained for them, in order. */
+function fillBases(bases: readonly (Base | undefined)[], obtained: readonly Base[]): Promises {
+  let next = 0;
+  return { kind: "promised", bases: bases.map((base) => base ?? (obtained[next++] as Base)) };
 }

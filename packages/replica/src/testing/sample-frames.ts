@@ -173,6 +173,23 @@ const requests: Samples<RequestBody> = {
     { kind: "acceptAll", ...highTransaction, values: [empty], previous: [empty], next: highBallot },
     { kind: "acceptAll", ...highTransaction, values: [empty], previous: undefined, next: highBallot },
   ],
+  acceptIf: [
+    {
+      kind: "acceptIf",
+      accept: { kind: "acceptAll", ...transaction, values: [value, empty], previous: [empty, value], next },
+      conditions: [undefined, { base: highBallot, needsMark: true }],
+    },
+    {
+      kind: "acceptIf",
+      accept: { kind: "accept", key: keys[1], ballot, value, next },
+      conditions: [{ base: zeroBallot, needsMark: false }],
+    },
+    {
+      kind: "acceptIf",
+      accept: { kind: "accept", key: keys[3], ballot: highBallot, value: empty, next: undefined },
+      conditions: [{ base: ballot, needsMark: false }],
+    },
+  ],
   commit: [
     { kind: "commit", ...transaction, next },
     { kind: "commit", ...highTransaction, next: highBallot },

@@ -124,7 +124,7 @@ export class ProposalAttempt implements CommitAttempt {
     }
     const next = ballots.draw(quorumContext.context.epoch);
     const proposal = { id: this.#id, keys, ballots: bases.map(({ ballot }) => ballot), values, previous, next };
-    const end = await proposer.multiKey.accept(quorumContext, proposal);
+    const end = await proposer.multiKey.accept(quorumContext, proposal, bases);
     if (end === "chosen") {
       this.#chosen = proposal;
       observe({

@@ -22,7 +22,7 @@ import {
 import type { Disk, DurableBatch, Image, Write } from "../world/disk.ts";
 import { textOf } from "../text.ts";
 import { choosesData, expectedRegisterQuorum, survivorOf } from "./layout.ts";
-import { proposedValuesOf } from "./proposed-values.ts";
+import { proposedValuesOf, withoutConditions } from "./proposed-values.ts";
 import { TransactionLedger } from "./transaction-ledger.ts";
 
 /** The register that holds the configuration. */
@@ -197,7 +197,7 @@ export class ClusterObserver {
     this.#proposerStores.set(from.process, from.store);
     for (const message of messages) {
       if (message.kind !== "question") continue;
-      const { body } = message;
+      const body = withoutConditions(message.body);
       if (body.kind === "ticket") this.tickets.add(formatBallot(body.ticket));
       this.transactions.onRequest(body, from.store);
       if (body.kind === "accept" && body.key === configurationKey) this.#recordProposal(body.value, from.store);
@@ -221,7 +221,7 @@ export class ClusterObserver {
     }
   }
 
-  /** Returns the request that `process` sent with this attempt number, to match a response to it. */
+  /** Returns the request that `process` sent with this attempt number, without the conditions of an accept. */
   questionOf(process: string, attempt: number): RequestBody | undefined {
     return this.#requests.get(process)?.[attempt];
   }

@@ -4,7 +4,7 @@ import { type Ballot, type StoreId, formatBallot } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 import { choosesData } from "./layout.ts";
 import type { ClusterObserver } from "./cluster-observer.ts";
-import { proposedValuesOf } from "./proposed-values.ts";
+import { proposedValuesOf, withoutConditions } from "./proposed-values.ts";
 import { firstProblem } from "../collections.ts";
 
 /** A value of a key that a store has proposed or accepted. */
@@ -64,7 +64,7 @@ export function commitRecordsAreChosen(): Invariant {
     onSent: ({ from, messages }, observer) =>
       firstProblem(messages, (message) => {
         const isAccepted = message.kind === "answer" && message.body.kind === "accepted";
-        const body = isAccepted ? observer.questionOf(message.process, message.attempt) : message.body;
+        const body = isAccepted ? observer.questionOf(message.process, message.attempt) : withoutConditions(message.body);
         if (body?.kind !== "accept" && body?.kind !== "acceptAll") return undefined;
         // A proposal keeps the commit records of its keys, so it may be what gets one chosen.
         return firstProblem(proposedValuesOf(body), (proposed) =>

@@ -2,6 +2,7 @@ import { responsesMatchAdoptedEpoch } from "./responses-match-adopted-epoch.ts";
 import { catchUpIsComplete } from "./catch-up-is-complete.ts";
 import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
 import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
+import { conditionalAcceptsCompleteTheirPrepare } from "./conditional-accepts.ts";
 import { configurationsAreChosen } from "./configurations-are-chosen.ts";
 import { onlyFinishedTransactionsAreCopied } from "./copies-are-finished.ts";
 import { durableBeforeResponse } from "./durable-before-response.ts";
@@ -44,6 +45,7 @@ import { votesMatchAdoptedEpoch } from "./votes-match-adopted-epoch.ts";
 export function allInvariants(retainedLinks: number): readonly Invariant[] {
   return [
     oneValuePerBallot(),
+    conditionalAcceptsCompleteTheirPrepare(),
     oneConfigurationPerEpoch(),
     configurationsAreChosen(),
     promisesNeverDecrease(),

@@ -9,6 +9,7 @@ const recordsLevel = 5;
 const recordKinds: ReadonlySet<Message["body"]["kind"]> = new Set<Message["body"]["kind"]>([
   "prepareAll",
   "acceptAll",
+  "acceptIf",
   "commit",
   "forget",
   "records",

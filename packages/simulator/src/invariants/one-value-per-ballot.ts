@@ -26,7 +26,7 @@ export function oneValuePerBallot(): Invariant {
       firstProblem(writes, ([key, , after]) => after && checkValue(key, after.accepted, after.value)),
     onSent: ({ messages }) =>
       firstProblem(messages, ({ body }) => {
-        if (body.kind === "accept" || body.kind === "acceptAll")
+        if (body.kind === "accept" || body.kind === "acceptAll" || body.kind === "acceptIf")
           return firstProblem(proposedValuesOf(body), ({ key, ballot, value }) => checkValue(key, ballot, value));
         if (body.kind !== "fill") return undefined;
         const { keys, ballots, values: copies } = body.copies;

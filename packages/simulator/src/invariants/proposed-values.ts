@@ -1,4 +1,4 @@
-import type { Message } from "@quorate/replica";
+import type { ConditionalAcceptBody, Message } from "@quorate/replica";
 import { type Ballot, sameBallot, zeroBallot } from "@quorate/synod";
 import type { Write } from "../world/disk.ts";
 
@@ -11,8 +11,16 @@ export interface ProposedValue {
 
 const none: readonly never[] = [];
 
+/** Returns the accept that a conditional accept carries, and any other body unchanged. */
+export function withoutConditions<Body extends Message["body"]>(
+  body: Body,
+): Exclude<Body, ConditionalAcceptBody> | ConditionalAcceptBody["accept"] {
+  return body.kind === "acceptIf" ? body.accept : (body as Exclude<Body, ConditionalAcceptBody>);
+}
+
 /** Returns the values that a message asks a store to accept, for one key or for all keys of a transaction. */
 export function proposedValuesOf(body: Message["body"]): readonly ProposedValue[] {
+  if (body.kind === "acceptIf") return proposedValuesOf(body.accept);
   if (body.kind === "accept") return [body];
   if (body.kind !== "acceptAll") return none;
   const { keys, ballots, values } = body;

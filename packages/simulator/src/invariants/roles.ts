@@ -18,6 +18,7 @@ const bulkKinds: ReadonlySet<RequestBody["kind"]> = new Set<RequestBody["kind"]>
   "relay",
   "prepareAll",
   "acceptAll",
+  "acceptIf",
   "commit",
   "forget",
 ]);

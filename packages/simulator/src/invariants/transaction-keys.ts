@@ -4,7 +4,10 @@ import type { Invariant } from "./invariant.ts";
 import { type ProposedValue, newValueOf, proposedValuesOf } from "./proposed-values.ts";
 import type { TransactionLedger } from "./transaction-ledger.ts";
 
-/** Returns the hooks that check each value for a key of any transaction, when it first appears in a frame or on a disk. */
+/**
+ * Returns the hooks that check each value for a key of any transaction, when it first appears in a frame or on a disk.
+ * A conditional accept may be built on a stale value, so it is checked only when a store accepts it (R50).
+ */
 export function onTransactionKeys(
   check: (proposed: ProposedValue, ledger: TransactionLedger) => string | undefined,
 ): Pick<Invariant, "onSent" | "onDurable"> {
@@ -17,9 +20,12 @@ export function onTransactionKeys(
     return check(proposed, ledger);
   };
   return {
-    onSent: ({ messages }, { transactions }) => {
-      for (const { body } of messages) {
-        if (body.kind !== "accept" && body.kind !== "acceptAll") continue;
+    onSent: ({ messages }, observer) => {
+      const { transactions } = observer;
+      for (const message of messages) {
+        const isVote = message.kind === "answer" && message.body.kind === "accepted";
+        const body = isVote ? observer.questionOf(message.process, message.attempt) : message.body;
+        if (body?.kind !== "accept" && body?.kind !== "acceptAll") continue;
         const problem = firstProblem(proposedValuesOf(body), (proposed) => checkOnce(proposed, transactions));
         if (problem !== undefined) return problem;
       }

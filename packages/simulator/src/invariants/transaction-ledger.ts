@@ -11,6 +11,7 @@ import {
   sameBallot,
 } from "@quorate/synod";
 import { expectedDataQuorum } from "./layout.ts";
+import { proposedValuesOf, withoutConditions } from "./proposed-values.ts";
 
 /** A transaction that was proposed in one accept (M1). */
 export interface Transaction {
@@ -33,6 +34,11 @@ export interface MultiKeyProposal {
   readonly acceptedBy: Set<StoreId>;
   /** The stores that have marked it committed, or acknowledged its commit. */
   readonly committedBy: Set<StoreId>;
+  /**
+   * For each store, how many of these have arrived in this order: the accept, the commit, and a conditional accept that
+   * needs the mark (M16). One batch may apply all three, so that the disk never shows the mark.
+   */
+  readonly arrivals: Map<StoreId, number>;
   /** The proposer's store and its next ballot. Both are unknown until it sends a frame, which a sole voter does not. */
   proposer: StoreId | undefined;
   next: Ballot | undefined;
@@ -135,6 +141,20 @@ export class TransactionLedger {
     this.#choose(proposal);
   }
 
+  onArrived(body: RequestBody, store: StoreId): void {
+    const advance = (proposal: MultiKeyProposal | undefined, step: number): void => {
+      if (proposal !== undefined && (proposal.arrivals.get(store) ?? 0) === step) proposal.arrivals.set(store, step + 1);
+    };
+    const request = withoutConditions(body);
+    if (request.kind === "acceptAll") advance(this.proposalOf(request), 0);
+    if (request.kind === "commit") advance(this.proposalOf(request), 1);
+    if (body.kind !== "acceptIf") return;
+    proposedValuesOf(body).forEach(({ key }, at) => {
+      const condition = body.conditions[at];
+      if (condition?.needsMark === true) advance(this.proposalAt(key, condition.base), 2);
+    });
+  }
+
   onResponse(request: RequestBody, response: ResponseBody, from: StoreId): void {
     if (request.kind === "acceptAll" && response.kind === "accepted") this.onRecordWritten(request, from);
     if (request.kind === "commit" && response.kind === "committed") this.#register(request).committedBy.add(from);
@@ -171,7 +191,7 @@ export class TransactionLedger {
     if (known !== undefined) return known;
     const undecided = { values: undefined, chosen: undefined, replacedOn: undefined };
     const transaction = getOrInsert(this.#byId, id, (): Transaction => ({ id, keys, proposals: [], ...undecided }));
-    const votes = { acceptedBy: new Set<StoreId>(), committedBy: new Set<StoreId>() };
+    const votes = { acceptedBy: new Set<StoreId>(), committedBy: new Set<StoreId>(), arrivals: new Map() };
     const proposal = { transaction, ballots, ...votes, proposer: undefined, next: undefined, isCommitSent: false };
     transaction.proposals.push(proposal);
     keys.forEach((key, at) =>
@@ -182,24 +202,27 @@ export class TransactionLedger {
 
   /** A quorum of a later configuration counts too, because its promises show the marks (M5). */
   #isMarkedByQuorum(proposal: MultiKeyProposal): boolean {
-    const { transaction, ballots, committedBy, isCommitSent } = proposal;
+    const { transaction, ballots, committedBy, arrivals, isCommitSent } = proposal;
     const mayHaveMarked = (store: StoreId): boolean => {
       const record = this.#context.recordOn(store, transaction.id);
       return record?.previous === undefined || !sameBallot(record.ballots[0] as Ballot, ballots[0] as Ballot);
     };
     const stores = [...committedBy, ...(isCommitSent ? this.#proposerIfReached(proposal).filter(mayHaveMarked) : [])];
+    for (const [store, count] of arrivals)
+      if (count === 3 && this.#hasReached(store, proposal) && mayHaveMarked(store)) stores.push(store);
     for (let epoch = epochOf(proposal); stores.length > 0 && this.#context.links.has(epoch); epoch++) {
       if (this.#isQuorumIn(epoch, stores)) return true;
     }
     return false;
   }
 
-  #proposerIfReached({ proposer, transaction, ballots }: MultiKeyProposal): readonly StoreId[] {
-    if (proposer === undefined) return [];
-    const hasReached = transaction.keys.every((key, at) =>
-      this.#context.hasReached(proposer, key, ballots[at] as Ballot),
-    );
-    return hasReached ? [proposer] : [];
+  #proposerIfReached(proposal: MultiKeyProposal): readonly StoreId[] {
+    const { proposer } = proposal;
+    return proposer !== undefined && this.#hasReached(proposer, proposal) ? [proposer] : [];
+  }
+
+  #hasReached(store: StoreId, { transaction, ballots }: MultiKeyProposal): boolean {
+    return transaction.keys.every((key, at) => this.#context.hasReached(store, key, ballots[at] as Ballot));
   }
 
   #isQuorumIn(epoch: number, stores: readonly StoreId[]): boolean {

@@ -6,7 +6,7 @@ export { type Service, type ServiceEnvironment, runService } from "./run-service
 export { Simulation, type SimulationOptions } from "./simulation.ts";
 export { type TraceEvent, renderTrace } from "../trace.ts";
 export type { Violation } from "../watching/invariant-monitor.ts";
-export { noFaults } from "../plan.ts";
+export { distantNodesOf, noFaults } from "../plan.ts";
 export { Network } from "../world/network.ts";
 export { Owner, VirtualTime } from "../world/virtual-time.ts";
 

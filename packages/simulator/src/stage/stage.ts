@@ -60,7 +60,7 @@ export class Stage {
     // Views show only durable state, so a promise that is kept in memory would be invisible (M13).
     const limits = { ...limitsOf(plan), volatilePromisesBytesMax: 0 };
     const guestOf = () => ({ limits, opened: () => {} });
-    this.#run = createRun(plan, stream, { carry, guestOf, traceEvents: 10_000 });
+    this.#run = createRun(plan, stream, { carry, guestOf, protocol: stageProtocol, traceEvents: 10_000 });
     this.#flights = new StageNetwork(this.#run.time, () => this.#step);
     this.#clients = new Clients(this.#run);
     this.#changes = new MembershipChanges(this.#run);
@@ -289,6 +289,9 @@ const stagePlanOverrides = {
   // Catch up with one Paxos round per key, which is more instructive to watch than copying pages of keys.
   catchUp: "identity",
 } as const;
+
+/** The last version without conditional accepts (R50), which would hide the prepare phase on this slow network. */
+const stageProtocol = 7;
 
 /** A witness requires the newest format level from the start. */
 const withWitness = { witness: true, upgrades: 0, earlier: 0 } as const;

@@ -3,6 +3,7 @@ import type { Frame, RequestBody, PeerResponse } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
 import { MultiMap } from "@quorate/primitives";
+import { withoutConditions } from "../invariants/proposed-values.ts";
 import type { Situation } from "./situations.ts";
 import { TransactionCoverage } from "./transaction-coverage.ts";
 import {
@@ -129,7 +130,7 @@ export class CoverageTracker {
     for (const message of frame.messages) {
       if (message.kind === "question") {
         this.#onRequest(message.body, frame.epoch);
-        this.#transactions.onRequest(message.body, frame);
+        this.#transactions.onRequest(withoutConditions(message.body), frame);
         continue;
       }
       const request = this.#observer.questionOf(message.process, message.attempt);
@@ -151,6 +152,10 @@ export class CoverageTracker {
   #onRequest(body: RequestBody, epochOfFrame: number): void {
     if (body.kind === "fill" && body.copies.ballots.some(({ epoch }) => epoch === epochOfFrame)) {
       this.markReached("a copy of the joint epoch was offered");
+    }
+    if (body.kind === "acceptIf") {
+      this.markReached("an accept was conditional");
+      if (body.conditions.some((each) => each?.needsMark)) this.markReached("a conditional accept needed a mark");
     }
     if (body.kind === "collect") this.markReached("a collection was asked for");
     if (body.kind !== "prepare" && body.kind !== "accept") return;

@@ -3,6 +3,7 @@ import type { Report } from "@quorate/synod";
 import type { Disk, DurableBatch } from "../world/disk.ts";
 import { allInvariants } from "../invariants/index.ts";
 import type { Invariant, ClientResult } from "../invariants/invariant.ts";
+import { withoutConditions } from "../invariants/proposed-values.ts";
 import type { Endpoint } from "../world/network.ts";
 import { CoverageTracker } from "./coverage-tracker.ts";
 import type { Situation } from "./situations.ts";
@@ -97,6 +98,8 @@ export class InvariantMonitor {
     this.#coverage.onArrived(frame, to.owner.name);
     const store = this.witness.storeOn(disk);
     if (store === undefined) return;
+    for (const { kind, body } of frame.messages)
+      if (kind === "question") this.witness.transactions.onArrived(body, store.id);
     for (const invariant of this.#onArrived) invariant.onArrived?.(frame, store);
   }
 
@@ -152,13 +155,22 @@ function describeBatch({ writes, meta }: DurableBatch): string {
 /** Formats a frame's epoch and messages. */
 function describeFrame({ epoch, messages }: Frame): string {
   const texts = messages.map((message) => {
-    const { body, attempt } = message;
+    const { attempt } = message;
+    const body = withoutConditions(message.body);
     const key = "key" in body ? ` ${printableKey(body.key)}` : "";
     const ballot = "ballot" in body ? ` ${body.ballot.epoch}.${body.ballot.counter}` : "";
     const why = body.kind === "refused" ? ` ${body.why}` : "";
-    return `${body.kind}#${attempt}${key}${describeTransaction(body)}${describeTicket(body)}${ballot}${why}`;
+    return `${body.kind}#${attempt}${key}${describeTransaction(body)}${describeTicket(body)}${ballot}${why}${describeConditions(message.body)}`;
   });
   return `@${epoch} ${texts.join(", ")}`;
+}
+
+function describeConditions(body: Message["body"]): string {
+  if (body.kind !== "acceptIf") return "";
+  const bases = body.conditions.map((condition) =>
+    condition ? `${condition.base.epoch}.${condition.base.counter}${condition.needsMark ? " marked" : ""}` : "any",
+  );
+  return ` if ${bases.join(" ")}`;
 }
 
 function describeTicket(body: Message["body"]): string {
@@ -184,6 +196,7 @@ function traceDataOf({ messages, ...header }: Frame, to: string): unknown {
 }
 
 function withoutValues(body: Message["body"] | Report): object {
+  if ("kind" in body && body.kind === "acceptIf") return { ...body, accept: withoutValues(body.accept) };
   if ("kind" in body && body.kind === "promisedAll") return { ...body, reports: body.reports.map(withoutValues) };
   if ("kind" in body && body.kind === "acceptAll") {
     const { values, previous, ...rest } = body;

@@ -129,6 +129,8 @@ const situations = [
   "a prepare was refused for a ticket",
   "an accept was refused for a ticket",
   "the members changed under contention",
+  "an accept was conditional",
+  "a conditional accept needed a mark",
 ] as const;
 
 /** A coverage point: a rare situation that a long simulation must reach at least once. */

@@ -37,6 +37,7 @@ export class MessageFaults {
       accept: stream.pick([0.05, 0.3]),
       acceptAll: stream.pick([0.2, 0.55]),
       commit: stream.pick([0.3, 0.7]),
+      acceptIf: 0.3,
       forget: 0.6,
       ticket: stream.pick([0.2, 0.6]),
       told: stream.pick([0, 0.1]),

@@ -61,6 +61,8 @@ export interface NetworkOptions {
   readonly time: VirtualTime;
   readonly stream: Stream;
   readonly delayMs: number;
+  /** The time that is added to the delay of every frame. Default: 0. */
+  readonly latencyMs?: number;
   readonly faults: () => Faults;
   readonly onFault: (kind: string) => void;
   /** Called when a process sends a frame, whether or not it arrives. */
@@ -229,8 +231,8 @@ export class Network {
   }
 
   #delayOf(direction: string): number {
-    const { time, stream, delayMs, faults, onFault } = this.#options;
-    let tookMs = 1 + stream.below(delayMs) + (this.#delayLink.get(direction) ?? 0);
+    const { time, stream, delayMs, latencyMs = 0, faults, onFault } = this.#options;
+    let tookMs = 1 + latencyMs + stream.below(delayMs) + (this.#delayLink.get(direction) ?? 0);
     if (stream.chance(faults().reorder)) {
       onFault("reorder");
       return tookMs + stream.below(4 * delayMs + 4);

@@ -1,6 +1,7 @@
 import { peerFields } from "@quorate/protos/contract";
 import type { Message } from "@quorate/replica";
 import type { BodyCodec } from "./body-codec.ts";
+import { conditionalAcceptCodecs } from "./conditional-accept-codec.ts";
 import { forwardingCodecs } from "./forward-codec.ts";
 import { prepareAllCodecs } from "./prepare-all-codec.ts";
 import { proposalCodecs } from "./proposal-codec.ts";
@@ -14,6 +15,7 @@ type Body = Message["body"];
 type Codecs = typeof roundCodecs &
   typeof prepareAllCodecs &
   typeof proposalCodecs &
+  typeof conditionalAcceptCodecs &
   typeof forwardingCodecs &
   typeof replicationCodecs &
   typeof relayCodecs &
@@ -27,6 +29,7 @@ const codecs: Codecs = {
   ...roundCodecs,
   ...prepareAllCodecs,
   ...proposalCodecs,
+  ...conditionalAcceptCodecs,
   ...forwardingCodecs,
   ...replicationCodecs,
   ...relayCodecs,

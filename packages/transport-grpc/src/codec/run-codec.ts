@@ -123,7 +123,7 @@ export function estimateRunSize(run: readonly Message[]): number {
  * Validates the ballot that an accept carries for the next round. The acceptor requires the same epoch and proposer, so
  * only its counter is encoded.
  */
-function checkNextBallot({ ballot }: BodyOf<"accept">, next: Ballot): Ballot {
+export function checkNextBallot({ ballot }: BodyOf<"accept">, next: Ballot): Ballot {
   if (next.epoch === ballot.epoch && next.proposer === ballot.proposer) return checkEncodable(next);
   throw new RangeError(
     `internal error: the next ballot ${JSON.stringify(next)} must have the same epoch and proposer as ${JSON.stringify(ballot)}`,

@@ -43,6 +43,7 @@ import type { Forget as _quorate_v1_Forget, Forget__Output as _quorate_v1_Forget
 import type { ListRecords as _quorate_v1_ListRecords, ListRecords__Output as _quorate_v1_ListRecords__Output } from '../../quorate/v1/ListRecords.ts';
 import type { RecordPage as _quorate_v1_RecordPage, RecordPage__Output as _quorate_v1_RecordPage__Output } from '../../quorate/v1/RecordPage.ts';
 import type { Ticket as _quorate_v1_Ticket, Ticket__Output as _quorate_v1_Ticket__Output } from '../../quorate/v1/Ticket.ts';
+import type { ConditionalAccept as _quorate_v1_ConditionalAccept, ConditionalAccept__Output as _quorate_v1_ConditionalAccept__Output } from '../../quorate/v1/ConditionalAccept.ts';
 
 export interface PeerMessage {
   'attempt'?: (number | string);
@@ -105,7 +106,8 @@ export interface PeerMessage {
   'records'?: (_quorate_v1_ListRecords | null);
   'recordPage'?: (_quorate_v1_RecordPage | null);
   'ticket'?: (_quorate_v1_Ticket | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket";
+  'acceptIf'?: (_quorate_v1_ConditionalAccept | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket"|"acceptIf";
 }
 
 export interface PeerMessage__Output {
@@ -169,5 +171,6 @@ export interface PeerMessage__Output {
   'records'?: (_quorate_v1_ListRecords__Output | null);
   'recordPage'?: (_quorate_v1_RecordPage__Output | null);
   'ticket'?: (_quorate_v1_Ticket__Output | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket";
+  'acceptIf'?: (_quorate_v1_ConditionalAccept__Output | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket"|"acceptIf";
 }
