@@ -51,7 +51,7 @@ const forgetIdsMax = 1_024;
 
 /**
  * Runs the Paxos phases of transactions, each of which covers several keys (M1 to M6). Except for `recover`, the caller
- * must hold a claim on the keys from `obtainPromises` until the transaction has failed or `finish` has ended.
+ * must hold a claim on the keys from `obtainPromises` until the transaction has failed or `finish` has released them.
  */
 export class MultiKeyRounds {
   readonly #options: MultiKeyRoundsOptions;
@@ -122,17 +122,27 @@ export class MultiKeyRounds {
 
   /**
    * Finishes a chosen proposal (M3, M4). Only then are its keys' next promises cached. If the commit fails, the next
-   * round on any of the keys recovers the transaction.
+   * round on any of the keys recovers the transaction. `release` is called at once if the keys' next rounds need not
+   * wait for that (M16).
    */
-  async finish(quorumContext: QuorumContext, proposal: MultiProposal): Promise<RoundEnd> {
+  async finish(quorumContext: QuorumContext, proposal: MultiProposal, release?: () => void): Promise<RoundEnd> {
+    const { rounds, promises } = this.#options;
     const { id, keys, values, next } = proposal;
-    const verdict = await this.#options.rounds.commit(quorumContext, proposal);
+    const committing = rounds.commit(quorumContext, proposal);
+    const isReleased = release !== undefined && this.#prefersConditionalAccept(quorumContext, keys);
+    if (isReleased) {
+      // Without a promise, the next round checks the records as that of another node would (M5).
+      for (const key of keys) promises.defer(key, next);
+      release();
+    }
+    const verdict = await committing;
+    const isUnused = keys.map((key) => !isReleased || promises.takeDeferred(key, next));
     if (verdict.kind !== "won") {
-      this.#dropPromises(keys);
+      if (!isReleased) this.#dropPromises(keys);
       return this.#recordFailure("accept", verdict);
     }
     this.#forget(id);
-    keys.forEach((key, at) => this.#cachePromise(quorumContext, key, next, values[at] as Uint8Array));
+    keys.forEach((key, at) => isUnused[at] && this.#cachePromise(quorumContext, key, next, values[at] as Uint8Array));
     return "chosen";
   }
 

@@ -44,6 +44,8 @@ export class PromiseCache {
    * Promises up to this ballot counter are never recovered, because the marks of unrecoverable keys have been cleared.
    */
   #forgottenCounter = 0;
+  /** The promises that become usable when a commit succeeds, for the keys that no round has used since (M16). */
+  readonly #deferred = new ChurnMap<string, Ballot>();
 
   constructor(bytesMax: number, ballots: Pick<Ballots, "counter" | "proposer">) {
     this.#promises = new ClockCache(bytesMax);
@@ -62,9 +64,23 @@ export class PromiseCache {
     return promise.configuration === configuration ? promise : undefined;
   }
 
-  /** Whether a promise is cached for the key, in any configuration. */
+  /** Whether a promise is cached or deferred for the key, in any configuration. */
   has(key: string): boolean {
-    return this.#promises.get(key) !== undefined;
+    return this.#promises.get(key) !== undefined || this.#deferred.has(key);
+  }
+
+  /** Withholds a promise, which the local store has too, until {@link takeDeferred} or {@link drop} is called. */
+  defer(key: string, ballot: Ballot): void {
+    this.drop(key);
+    this.#deferred.set(key, ballot);
+  }
+
+  /** Removes a deferred promise. Returns false if it has been dropped, so that it must not be cached. */
+  takeDeferred(key: string, ballot: Ballot): boolean {
+    const deferred = this.#deferred.get(key);
+    if (deferred === undefined || !sameBallot(deferred, ballot)) return false;
+    this.#deferred.delete(key);
+    return true;
   }
 
   /** Whether the promise for the key's next round can be recovered from the local store. */
@@ -98,6 +114,7 @@ export class PromiseCache {
    */
   drop(key: string): void {
     this.#promises.delete(key);
+    if (this.#deferred.size > 0) this.#deferred.delete(key);
     this.#markUnrecoverable(key);
   }
 

@@ -150,12 +150,16 @@ export class ProposalAttempt implements CommitAttempt {
     return false;
   }
 
-  async finish(): Promise<void> {
+  async finish(onUsable?: () => void): Promise<void> {
     const { proposer, failpoint } = this.#options;
     // If the accept phase failed, a recovery finishes the proposal, at the latest that of the record sweep (M9).
     if (this.#chosen === undefined) return;
+    const release = (): void => {
+      this.#claim?.release();
+      onUsable?.();
+    };
     try {
-      await proposer.multiKey.finish((this.#promised as Promised).quorumContext, this.#chosen);
+      await proposer.multiKey.finish((this.#promised as Promised).quorumContext, this.#chosen, release);
       await failpoint("txn-finished" satisfies TransactionFailpoint);
     } finally {
       this.#claim?.release();
