@@ -16,7 +16,7 @@ export {
 export { readRecords } from "./encoding/transaction-record.ts";
 export type { SecondaryUpdate, Lock, TransactionState, Position } from "./encoding/transaction-state.ts";
 export { Fence } from "./acceptor/fence.ts";
-export type { ResponseBody, ControlBody, FencedBody } from "./api/frame.ts";
+export type { ResponseBody, ConditionalAcceptBody, ControlBody, FencedBody } from "./api/frame.ts";
 export { configurationKey } from "./encoding/keys.ts";
 export {
   type TransactionStep,

@@ -78,7 +78,10 @@ export function planOfSeed(seed: number): CompletePlan {
   const near = { ...votersOnlyPlanOf(seed), watchBytes, addressMistakes: stream.fork("addresses").chance(0.2) };
   const distant = distantNodesOf(seed);
   // Only transactions leave the records that a conditional accept must check (M16).
-  const plan = distant && stream.fork("distant transfers").chance(0.5) ? { ...near, ...distant, transfers: 60 } : { ...near, ...distant };
+  const plan =
+    distant && stream.fork("distant transfers").chance(0.5)
+      ? { ...near, ...distant, transfers: 60 }
+      : { ...near, ...distant };
   const layout = seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan;
   const extreme = addExtremeConditions(layout, stream.fork("extremes"));
   return addContentionConditions(

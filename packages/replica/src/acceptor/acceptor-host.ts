@@ -33,7 +33,15 @@ import { Reservations } from "./reservations.ts";
 import { RecordTable } from "./record-table.ts";
 import { type TransactionBody, voteOnTransaction } from "./transaction-vote.ts";
 import { VolatilePromises } from "./volatile-promises.ts";
-import { type Vote, checkConditionalAccept, estimateRequestBytes, dropUnusedPromises, isReadOnlyRequest, serveRead, vote } from "./vote.ts";
+import {
+  type Vote,
+  checkConditionalAccept,
+  estimateRequestBytes,
+  dropUnusedPromises,
+  isReadOnlyRequest,
+  serveRead,
+  vote,
+} from "./vote.ts";
 import {
   type QueuedPeerRequest,
   type QueueEntry,
@@ -301,7 +309,8 @@ export class AcceptorHost {
     const bytes = estimateRequestBytes(body);
     // Reservations bypass the queue, so by the time of the vote the sender may have released its own.
     const blocker = this.reservations.check(body);
-    if (this.#queue.hasCapacity(bytes)) this.#enqueue({ kind: "asked", header, body, from, respond, bytes, blocker, conditions });
+    if (this.#queue.hasCapacity(bytes))
+      this.#enqueue({ kind: "asked", header, body, from, respond, bytes, blocker, conditions });
   }
 
   /** Durably changes the store's identity record, in order with the queued requests. */

@@ -21,7 +21,11 @@ const quorumContext: QuorumContext = {
 function createRounds(request: Exchange["request"]) {
   const clock = createManualClock();
   const ballots = new Ballots("p" as ProposerId, 0, () => {});
-  return { clock, ballots, rounds: new Rounds({ self: store, peers: new Peers(), exchange: { request }, ballots, clock, roundMs }) };
+  return {
+    clock,
+    ballots,
+    rounds: new Rounds({ self: store, peers: new Peers(), exchange: { request }, ballots, clock, roundMs }),
+  };
 }
 
 it("timeouts of garbage collection phases do not lengthen the timeout of client phases", async () => {

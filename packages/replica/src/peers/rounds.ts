@@ -171,7 +171,11 @@ export class Rounds {
     return this.#phase(local, body, this.#rules.prepareAll(keys.length, false), { isLocal: true, timeoutMs });
   }
 
-  acceptAll(quorumContext: QuorumContext, proposal: MultiProposal, options: PhaseOptions = {}): Promise<InTime<AcceptVerdict>> {
+  acceptAll(
+    quorumContext: QuorumContext,
+    proposal: MultiProposal,
+    options: PhaseOptions = {},
+  ): Promise<InTime<AcceptVerdict>> {
     for (const ballot of proposal.ballots) this.#checkBallot(quorumContext, ballot, proposal.next);
     return this.#phase(quorumContext, { kind: "acceptAll", ...proposal }, this.#rules.accept, options);
   }

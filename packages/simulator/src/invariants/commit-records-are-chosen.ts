@@ -64,7 +64,9 @@ export function commitRecordsAreChosen(): Invariant {
     onSent: ({ from, messages }, observer) =>
       firstProblem(messages, (message) => {
         const isAccepted = message.kind === "answer" && message.body.kind === "accepted";
-        const body = isAccepted ? observer.questionOf(message.process, message.attempt) : withoutConditions(message.body);
+        const body = isAccepted
+          ? observer.questionOf(message.process, message.attempt)
+          : withoutConditions(message.body);
         if (body?.kind !== "accept" && body?.kind !== "acceptAll") return undefined;
         // A proposal keeps the commit records of its keys, so it may be what gets one chosen.
         return firstProblem(proposedValuesOf(body), (proposed) =>

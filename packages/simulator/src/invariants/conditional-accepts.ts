@@ -56,7 +56,8 @@ export function conditionalAcceptsCompleteTheirPrepare(): Invariant {
         const value = accepted && values.get(nameOf(accepted));
         if (accepted === undefined || value === undefined || value.isOrdinary) return undefined;
         value.isOrdinary = true;
-        if (store.id === value.proposer) return `${store.node} accepts its own ${nameOf(accepted)} before another store`;
+        if (store.id === value.proposer)
+          return `${store.node} accepts its own ${nameOf(accepted)} before another store`;
         const replaced = write[1]?.accepted ?? zeroBallot;
         // The same batch may have collected the replaced value first.
         const isMissed = isAbove(replaced, value.condition.base) && isAbove(replaced, store.floor);

@@ -143,7 +143,8 @@ export class TransactionLedger {
 
   onArrived(body: RequestBody, store: StoreId): void {
     const advance = (proposal: MultiKeyProposal | undefined, step: number): void => {
-      if (proposal !== undefined && (proposal.arrivals.get(store) ?? 0) === step) proposal.arrivals.set(store, step + 1);
+      if (proposal !== undefined && (proposal.arrivals.get(store) ?? 0) === step)
+        proposal.arrivals.set(store, step + 1);
     };
     const request = withoutConditions(body);
     if (request.kind === "acceptAll") advance(this.proposalOf(request), 0);

@@ -17,6 +17,10 @@ export function describeRequest(request: Request): string {
       const values = request.keys.map((key, at) => describeValue(key, request.values[at]));
       return `accept ${values.join(" ")} as ${request.id}${request.previous === undefined ? " (committed)" : ""}`;
     }
+    case "prepareLocally":
+      return `prepare ${request.keys.join("")} locally`;
+    case "acceptIf":
+      return `${describeRequest(request.accept)} conditionally`;
     case "commit":
       return `commit ${request.id}`;
     case "forget":

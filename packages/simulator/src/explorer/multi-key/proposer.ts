@@ -1,4 +1,5 @@
 import {
+  type ConditionalAcceptBody,
   type ResponseBody,
   type TransactionStep,
   decodeEnvelope,
@@ -11,6 +12,7 @@ import {
   type Answer,
   type Ballot,
   type Committed,
+  type Condition,
   type Found,
   type Promised,
   type PromisedAll,
@@ -18,6 +20,7 @@ import {
   type Recovery,
   acceptVerdict,
   assert,
+  conditionOf,
   maxBallot,
   prepareAllVerdict,
   zeroBallot,
@@ -59,6 +62,8 @@ type Task =
 interface Base {
   readonly ballot: Ballot;
   readonly value: Uint8Array | undefined;
+  /** Present if only the proposer's own store has promised (R50). */
+  readonly condition?: Condition | undefined;
 }
 
 export interface Proposer {
@@ -83,7 +88,7 @@ export interface ProposerStep {
 
 /** The ballot that a proposer needs to start its current task: that of a prepare, or the `next` of an accept. */
 export type Need =
-  | { readonly kind: "prepare"; readonly keys: readonly string[] }
+  | { readonly kind: "prepare"; readonly keys: readonly string[]; readonly mayBeLocal: boolean }
   | { readonly kind: "next"; readonly above: Ballot; readonly isUsedLater: boolean };
 
 /** The ballot inside all envelopes. Real ones would only tell equivalent states apart; S9 checks revisions. */
@@ -108,12 +113,16 @@ export function needOf({ tasks, promises }: Proposer): Need {
   if (task.kind === "resolve") return { kind: "next", above: task.ballot, isUsedLater };
   // A recovery never relies on cached promises (M6).
   const missing = task.kind === "recover" ? keys : keys.filter((key) => promises[key] === undefined);
-  if (missing.length > 0) return { kind: "prepare", keys: missing };
+  if (missing.length > 0)
+    return { kind: "prepare", keys: missing, mayBeLocal: task.kind === "transaction" || task.kind === "write" };
   return { kind: "next", above: keys.map((key) => (promises[key] as Base).ballot).reduce(maxBallot), isUsedLater };
 }
 
-/** Sends the requests of the current task, with a new ballot that satisfies {@link needOf}. */
-export function startTask(core: MultiKeyCore, proposer: Proposer, ballot: Ballot): ProposerStep {
+/**
+ * Sends the requests of the current task, with a new ballot that satisfies {@link needOf}. With `isLocal`, a prepare goes
+ * only to the proposer's own store.
+ */
+export function startTask(core: MultiKeyCore, proposer: Proposer, ballot: Ballot, isLocal: boolean): ProposerStep {
   const task = proposer.tasks[0] as Task;
   const need = needOf(proposer);
   if (need.kind === "prepare") {
@@ -122,7 +131,8 @@ export function startTask(core: MultiKeyCore, proposer: Proposer, ballot: Ballot
       task.kind === "write" || task.kind === "check"
         ? { kind: "prepare", key: task.keys, ballot }
         : { kind: "prepareAll", keys, ballot, transaction: task.kind === "recover" ? task.id : undefined };
-    return send({ ...proposer, preparesLeft: proposer.preparesLeft - 1 }, keys, [request]);
+    const local: Request = { kind: "prepareLocally", proposer: proposer.name, keys, ballot };
+    return send({ ...proposer, preparesLeft: proposer.preparesLeft - 1 }, keys, [isLocal ? local : request]);
   }
   if (task.kind === "transaction") return proposeTransaction(proposer, task, ballot);
   return task.kind === "resolve" ? resolve(proposer, task, ballot) : proposeSingleKey(core, proposer, task, ballot);
@@ -137,6 +147,7 @@ export function handleReplies(
 ): ProposerStep | undefined {
   const proposer = { ...before, awaited: before.awaited - 1 };
   const [task, ...rest] = proposer.tasks as [Task, ...Task[]];
+  if (request.kind === "prepareLocally") return useLocalPromises(proposer, request, answers[0]?.reply as PromisedAll);
   if (request.kind === "prepare") {
     const verdict = core.prepareVerdict(quorum, answers as readonly Answer<Promised>[]);
     return verdict.kind === "won" ? usePromises(proposer, [request.key], request.ballot, [verdict.found]) : undefined;
@@ -174,12 +185,13 @@ export function handleReplies(
  * Returns the ways in which a proposer continues after a timeout. There are none for a prepare, whose failure is the
  * same as a later start, or for a single-key round, whose retries S2 checks.
  */
-export function timeOut(before: Proposer, request: Request): readonly Proposer[] {
+export function timeOut(before: Proposer, sent: Request): readonly Proposer[] {
   const proposer = { ...before, awaited: 0 };
   const { tasks, number, preparesLeft } = proposer;
   const [task, ...rest] = tasks;
   if (preparesLeft === 0) return [];
   if (task?.kind === "resolve" || task?.kind === "finish") return [{ ...proposer, tasks: rest }];
+  const request = sent.kind === "acceptIf" ? sent.accept : sent;
   if (task?.kind !== "transaction" || request.kind !== "acceptAll") return [];
   const writes: readonly Task[] = task.writesInDoubt === undefined ? [] : [{ kind: "write", keys: task.writesInDoubt }];
   return request.keys.map((key) => ({
@@ -196,6 +208,31 @@ function usesKey(tasks: readonly Task[], key: string): boolean {
 function send(proposer: Proposer, keys: readonly string[], sent: readonly Request[]): ProposerStep {
   const promises = { ...proposer.promises, ...Object.fromEntries(keys.map((key) => [key, undefined])) };
   return { proposer: { ...proposer, promises, awaited: sent.length }, sent };
+}
+
+/** Sends an accept, which is conditional if only the proposer's own store has promised one of its keys (R50). */
+function sendAccept(
+  proposer: Proposer,
+  keys: readonly string[],
+  accept: ConditionalAcceptBody["accept"],
+): ProposerStep {
+  const conditions = keys.map((key) => proposer.promises[key]?.condition);
+  const isConditional = conditions.some((condition) => condition !== undefined);
+  return send(proposer, keys, [
+    isConditional ? { kind: "acceptIf", proposer: proposer.name, accept, conditions } : accept,
+  ]);
+}
+
+/** Keeps the promises of the proposer's own store, unless a key has an unmarked record there. */
+function useLocalPromises(
+  proposer: Proposer,
+  { keys, ballot }: Request & { kind: "prepareLocally" },
+  { reports }: PromisedAll,
+): ProposerStep {
+  const bases = reports.map((report) => ({ ballot, value: report.value, condition: conditionOf(report) }));
+  if (bases.some(({ condition }) => condition === undefined)) return { proposer };
+  const added = Object.fromEntries(keys.map((key, at) => [key, bases[at]]));
+  return { proposer: { ...proposer, promises: { ...proposer.promises, ...added } } };
 }
 
 function cachePromises(
@@ -246,7 +283,7 @@ function proposeTransaction(proposer: Proposer, task: Task & { kind: "transactio
   });
   const ballots = keys.map((key) => (proposer.promises[key] as Base).ballot);
   const proposal = { id: name.id, keys, ballots, values, previous: keys.map(valueOf), next };
-  return send({ ...proposer, number: name.number }, keys, [{ kind: "acceptAll", ...proposal }]);
+  return sendAccept({ ...proposer, number: name.number }, keys, { kind: "acceptAll", ...proposal });
 }
 
 /** Proposes a transaction again, or rewrites the keys that still show it, each with a plain accept (M6). */
@@ -287,5 +324,5 @@ function proposeSingleKey(core: MultiKeyCore, proposer: Proposer, task: Task, ne
   const after = { ...proposer, number: lastNumber, outcome: { id: name.id, isApplied: step.answer.output === "in" } };
   // A round that leaves an absent key unchanged has no accept phase.
   if (value === undefined && !changed) return completeTask(send(after, [key], []).proposer);
-  return send(after, [key], [{ kind: "accept", key, ballot, value: encodeEnvelope(envelope), next }]);
+  return sendAccept(after, [key], { kind: "accept", key, ballot, value: encodeEnvelope(envelope), next });
 }

@@ -1,6 +1,6 @@
 import { getOrInsert } from "@quorate/primitives";
 import type { ResponseBody } from "@quorate/replica/steps";
-import { type Accepted, type Answer, type StoreId, acceptVerdict } from "@quorate/synod";
+import { type Answer, type StoreId, isQuorum } from "@quorate/synod";
 import type { MultiKeyCore } from "./core.ts";
 import { type History, type Logs, type Outcome, commitLogs, logOf, observeLogs, reportOutcome } from "./history.ts";
 import { type Proposer, type ProposerStep, handleReplies, normalize, startTask, timeOut } from "./proposer.ts";
@@ -33,7 +33,9 @@ export interface Steps {
   readonly sync: (store: Part<Store>) => Part<Store>;
   readonly read: Step<Store, Store, Part<Logs>>;
   readonly backUp: Step<Store, Store, Part<Logs>>;
-  readonly start: (proposer: Part<Proposer>, counter: number) => InternedStep;
+  readonly start: (proposer: Part<Proposer>, counter: number, isLocal: boolean) => InternedStep;
+  /** Returns the accept that a conditional accept carries, and any other request unchanged. */
+  readonly withoutConditions: (request: Part<Request>) => Part<Request>;
   /** Undefined until the replies form a quorum. */
   readonly conclude: (proposer: Part<Proposer>, message: Message) => InternedStep | undefined;
   readonly timeOut: Step<Proposer, Request, readonly Part<Proposer>[]>;
@@ -57,6 +59,7 @@ export function createSteps(core: MultiKeyCore): Steps {
     return ({ id, value }: Part<Store>) => getOrInsert(results, id, () => shapes.intern(change(value)));
   };
   const started = new Map<string, InternedStep>();
+  const ordinary = new Map<number, Part<Request>>();
   const concluded = new Map<string, { readonly step: InternedStep | undefined }>();
   return {
     shapes,
@@ -71,8 +74,14 @@ export function createSteps(core: MultiKeyCore): Steps {
     sync: memoizeStore(syncStore),
     read: memoize((a: Store, b: Store) => shapes.intern(readFrom([a, b]))),
     backUp: memoize((a: Store, b: Store) => shapes.intern(core.backUpFrom([a, b]))),
-    start: ({ id, value }, counter) =>
-      getOrInsert(started, `${id} ${counter}`, () => internStep(startTask(core, value, ballotAt(counter)))),
+    start: ({ id, value }, counter, isLocal) =>
+      getOrInsert(started, `${id} ${counter} ${isLocal}`, () =>
+        internStep(startTask(core, value, ballotAt(counter), isLocal)),
+      ),
+    withoutConditions: (request) => {
+      const { id, value } = request;
+      return value.kind === "acceptIf" ? getOrInsert(ordinary, id, () => shapes.intern(value.accept)) : request;
+    },
     conclude: ({ id, value }, message) => {
       const name = `${id} ${message.request.id} ${message.replies?.map((reply) => reply?.id).join()}`;
       return getOrInsert(concluded, name, () => {
@@ -88,12 +97,15 @@ export function createSteps(core: MultiKeyCore): Steps {
 }
 
 export function isAccept({ kind }: Request): boolean {
-  return kind === "accept" || kind === "acceptAll";
+  return kind === "accept" || kind === "acceptAll" || kind === "acceptIf";
 }
 
-export function isChosen(message: Message): boolean {
-  if (!isAccept(message.request.value)) return false;
-  return acceptVerdict(quorum, answersOf(message) as readonly Answer<Accepted>[]).kind === "won";
+/** Whether a quorum has acknowledged an accept or a commit. Refusals are not recorded. */
+export function hasQuorum(message: Message): boolean {
+  return isQuorum(
+    quorum,
+    answersOf(message).map(({ from }) => from),
+  );
 }
 
 function answersOf({ replies = [] }: Message): readonly Answer<ResponseBody>[] {

@@ -1,5 +1,6 @@
 import { featureLevels } from "@quorate/membership";
 import {
+  type ConditionalAcceptBody,
   type FencedBody,
   PendingBatch,
   RecordTable,
@@ -7,6 +8,7 @@ import {
   type ResponseBody,
   VolatilePromises,
   applyRepairCopies,
+  checkConditionalAccept,
   vote,
   voteOnTransaction,
 } from "@quorate/replica/steps";
@@ -37,12 +39,21 @@ export const quorum: Quorum = quorumOf(storeIds);
 const configuration = { ...currentConfiguration(initialHistory("abc")), level: featureLevels.transactionRecords };
 export const epoch: number = configuration.epoch;
 
-export type Request = Extract<
-  FencedBody,
-  { readonly kind: "prepare" | "accept" | "prepareAll" | "acceptAll" | "commit" | "forget" }
->;
+export type Request =
+  | Extract<FencedBody, { readonly kind: "prepare" | "accept" | "prepareAll" | "acceptAll" | "commit" | "forget" }>
+  /** Goes to every store except that of its proposer (R50). */
+  | (ConditionalAcceptBody & { readonly proposer: string })
+  /** Goes only to the store of its proposer. */
+  | {
+      readonly kind: "prepareLocally";
+      readonly proposer: string;
+      readonly keys: readonly string[];
+      readonly ballot: Ballot;
+    };
 
 export interface Store {
+  /** The names of the proposers that run beside this store, and may send conditional accepts. */
+  readonly residents: string;
   /** Has an entry for every key of the scope. */
   readonly registers: Readonly<Record<string, Register | undefined>>;
   readonly records: readonly TransactionRecord[];
@@ -62,11 +73,14 @@ export interface StoreStep {
 
 export function createStore(keys: readonly string[], hasVolatilePromises: boolean): Store {
   const volatile = hasVolatilePromises ? { promises: {}, floor: zeroBallot, ceiling: zeroBallot } : undefined;
-  return { registers: Object.fromEntries(keys.map((key) => [key, undefined])), records: [], forgotten: [], volatile };
+  const registers = Object.fromEntries(keys.map((key) => [key, undefined]));
+  return { residents: "", registers, records: [], forgotten: [], volatile };
 }
 
 /** Runs a request through the production acceptor. */
 export function stepStore(store: Store, request: Request): StoreStep {
+  if ("proposer" in request && store.residents.includes(request.proposer) === (request.kind === "acceptIf"))
+    return { store, reply: undefined };
   const [after, reply] = runBatch(store, (batch) => handleRequest(batch, request));
   if (reply?.kind === "refused") throw new Error(`a store refused a request: ${JSON.stringify(reply)}`);
   return reply?.kind === "conflict" ? { store, reply: undefined } : { store: after, reply };
@@ -130,6 +144,10 @@ function handleRequest(batch: PendingBatch, request: Request): ResponseBody | un
     case "acceptAll":
     case "commit":
       return voteOnTransaction(batch, { ...strictObservers(), frameBytesMax: 2 ** 20 }, configuration, request);
+    case "prepareLocally":
+      return handleRequest(batch, { ...request, kind: "prepareAll", transaction: undefined });
+    case "acceptIf":
+      return checkConditionalAccept(batch, request.accept, request.conditions) ?? handleRequest(batch, request.accept);
     case "forget":
       for (const id of request.ids) batch.records.forget(id);
       return undefined;
@@ -157,6 +175,7 @@ function runBatch<Result>(store: Store, apply: (batch: PendingBatch) => Result):
   const unfinished = new Set(records.listUnfinished().map(({ id }) => id));
   const promised = keys.filter((key) => !sameBallot(promises.promiseOf(key), promises.floor));
   const after: Store = {
+    residents: store.residents,
     registers: Object.fromEntries(keys.map((key) => [key, batch.get(key)])),
     records: kept,
     forgotten: kept.flatMap(({ id }) => (unfinished.has(id) ? [] : [id])),

@@ -13,8 +13,8 @@ import {
   keyOf,
   newCounters,
 } from "./state.ts";
-import { type Checked, type InternedStep, type Steps, createSteps, isAccept, isChosen } from "./steps.ts";
-import { type Store, createStore, stepStore, storeIds } from "./store.ts";
+import { type Checked, type InternedStep, type Steps, createSteps, hasQuorum, isAccept } from "./steps.ts";
+import { type Request, type Store, createStore, stepStore, storeIds } from "./store.ts";
 
 /** The proposers and faults to explore, on three stores. */
 export interface MultiKeyScope {
@@ -25,6 +25,8 @@ export interface MultiKeyScope {
     readonly prepares: number;
     /** Whether it continues after a timeout. */
     readonly retries?: boolean;
+    /** The store beside which it runs. Only then may it send conditional accepts, and skip the wait for a commit. */
+    readonly beside?: "a" | "b" | "c";
   }[];
   /** The keys for which P starts with promises from the stores a and b, each at a different ballot. */
   readonly owned: string;
@@ -45,8 +47,8 @@ const quorums = [
 ] as const;
 
 /**
- * Builds the model of transactions that commit with one accept for all their keys (M1 to M9, M11, M13). Requests are
- * lost, duplicated and reordered. It checks that chosen values are strictly serializable, that outcomes are true, and
+ * Builds the model of transactions that commit with one accept for all their keys (M1 to M9, M11, M13, M16, R50).
+ * Requests are lost, duplicated and reordered. It checks that chosen values are strictly serializable, that outcomes are true, and
  * that a read or a backup from any quorum returns whole transactions, including all committed ones.
  */
 export function multiKeySystem(scope: MultiKeyScope, core: MultiKeyCore = productionCore): System<MultiKeyState> {
@@ -78,7 +80,10 @@ function initialState({ proposers, owned, restarts = false }: MultiKeyScope, { s
     blank,
   );
   return {
-    stores: [promised, promised, blank].map((store) => shapes.intern(store)),
+    stores: [promised, promised, blank].map((store, at) => {
+      const residents = proposers.map(({ beside }, index) => (beside === storeIds[at] ? proposerNames[index] : ""));
+      return shapes.intern({ ...store, residents: residents.join("") });
+    }),
     proposers: proposers.map(({ operations: tasks, prepares: preparesLeft }, at) => {
       const [name, promises] = [proposerNames.charAt(at), at === 0 ? Object.fromEntries(bases) : {}];
       return shapes.intern(
@@ -110,25 +115,33 @@ class Transitions {
     const { proposers, messages, stores } = this.#state;
     // Sending commutes with all other steps, because requests can be delayed. No other order needs to be explored.
     const idle = proposers.findIndex(({ value }) => value.awaited === 0 && value.tasks.length > 0);
-    if (idle >= 0) return this.#emitStarts(idle);
+    if (idle >= 0) {
+      this.#emitStarts(idle, false);
+      return this.#scope.proposers[idle]?.beside === undefined ? undefined : this.#emitStarts(idle, true);
+    }
     for (let index = 0; index < messages.length; index++)
       for (let at = 0; at < stores.length; at++) this.#emitDelivery(index, at);
-    this.#scope.proposers.forEach(({ retries = false }, sender) => retries && this.#emitTimeouts(sender));
+    this.#scope.proposers.forEach(({ retries = false, beside }, sender) => {
+      if (retries) this.#emitTimeouts(sender);
+      if (beside !== undefined) this.#emitRelease(sender);
+    });
     if (this.#scope.repairs === true || this.#scope.restarts === true)
       stores.forEach((_, at) => this.#emitMaintenance(at));
   }
 
-  #emitStarts(sender: number): void {
+  #emitStarts(sender: number, isLocal: boolean): void {
     const state = this.#state;
     const proposer = state.proposers[sender] as Part<Proposer>;
     const need = needOf(proposer.value);
+    if (isLocal && (need.kind !== "prepare" || !need.mayBeLocal)) return;
+    const needed = isLocal ? 1 : majority(storeIds.length);
     const lowest = need.kind === "next" ? need.above.counter : 0;
     // A `next` that is never used only makes stores reject requests, and message loss covers that.
     const counters = need.kind === "next" && !need.isUsedLater ? [lowest + 1] : newCounters(state, lowest);
     for (const [rank, counter] of counters.entries()) {
-      const step = this.#steps.start(proposer, counter);
+      const step = this.#steps.start(proposer, counter, isLocal);
       const canSucceed = (request: Message["request"]) =>
-        state.stores.filter((store) => this.#steps.deliver(store, request).reply).length >= majority(storeIds.length);
+        state.stores.filter((store) => this.#steps.deliver(store, request).reply).length >= needed;
       if (need.kind === "prepare" && !step.sent.every(canSucceed)) return;
       this.#emitChecked(this.#applyStep(state, sender, step), () => {
         const requests = step.sent.map(({ value }) => describeRequest(value)).join(" and ");
@@ -142,30 +155,56 @@ class Transitions {
   #emitDelivery(index: number, at: number): void {
     const state = this.#state;
     const before = state.messages[index] as Message;
-    const { request, sender } = before;
-    const { store, reply } = this.#steps.deliver(state.stores[at] as Part<Store>, request);
+    const { sender } = before;
+    const { store, reply } = this.#steps.deliver(state.stores[at] as Part<Store>, before.request);
     const isNewReply = reply !== undefined && before.replies !== undefined && before.replies[at] === undefined;
     if (store === state.stores[at] && !isNewReply) return;
-    const label = () => `${storeIds[at]} handles ${describeRequest(request.value)} from ${proposerNames[sender]}`;
+    const label = () =>
+      `${storeIds[at]} handles ${describeRequest(before.request.value)} from ${proposerNames[sender]}`;
     const stores = state.stores.with(at, store);
     if (!isNewReply) return this.#emitChecked({ ...state, stores }, label);
 
-    const message = { ...before, replies: before.replies.with(at, reply) };
-    const waiting = { ...state, stores, messages: state.messages.with(index, message) };
+    // The first acceptance makes a conditional accept an ordinary one, which any store may then receive (R50).
+    const request = this.#steps.withoutConditions(before.request);
+    const message = { ...before, request, replies: before.replies.with(at, reply) };
+    const waiting = { ...state, stores, messages: state.messages.with(index, message).toSorted(compareMessages) };
     const step = message.isAwaited
       ? this.#steps.conclude(state.proposers[sender] as Part<Proposer>, message)
       : undefined;
-    if (message.isAwaited ? step === undefined : !isChosen(message)) return this.#emitChecked(waiting, label);
+    if (message.isAwaited ? step === undefined : !hasQuorum(message)) return this.#emitChecked(waiting, label);
     const isPrepare = request.value.kind === "prepare" || request.value.kind === "prepareAll";
     if (isPrepare && this.#scope.waitsForAll === true && message.replies.includes(undefined))
       this.#emitChecked(waiting, () => `${label()}, who waits for the third promise`);
 
     // A late prepare only makes a store reject requests, and message loss covers that.
     const settled = { ...message, isAwaited: false, replies: undefined };
-    const messages = isPrepare ? state.messages.toSpliced(index, 1) : state.messages.with(index, settled);
+    const isSpent = isPrepare || request.value.kind === "prepareLocally";
+    const messages = isSpent ? state.messages.toSpliced(index, 1) : state.messages.with(index, settled);
     const history = isAccept(request.value) ? this.#steps.choose(state.history, request) : state.history;
     const next = { ...state, stores, messages, history };
-    this.#emitChecked(step === undefined ? next : this.#applyStep(next, sender, step), () => `${label()} (quorum)`);
+    const effect = step ?? this.#forgetStep(sender, request.value);
+    const suffix = request.value.kind === "prepareLocally" ? "" : " (quorum)";
+    this.#emitChecked(effect === undefined ? next : this.#applyStep(next, sender, effect), () => label() + suffix);
+  }
+
+  /** A proposer that has not waited for a commit still sends the forget notice when it succeeds. */
+  #forgetStep(sender: number, request: Request): InternedStep | undefined {
+    if (request.kind !== "commit") return undefined;
+    const notice = this.#steps.shapes.intern<Request>({ kind: "forget", ids: [request.id] });
+    return { proposer: this.#state.proposers[sender] as Part<Proposer>, sent: [notice], outcome: undefined };
+  }
+
+  /** A proposer goes on without the promises of a transaction whose commit is in flight (M16). */
+  #emitRelease(sender: number): void {
+    const state = this.#state;
+    const index = state.messages.findIndex((each) => each.isAwaited && each.sender === sender);
+    const message = state.messages[index];
+    if (message?.request.value.kind !== "commit") return;
+    const messages = state.messages.with(index, { ...message, isAwaited: false });
+    for (const proposer of this.#steps.timeOut(state.proposers[sender] as Part<Proposer>, message.request)) {
+      const next = { ...state, proposers: state.proposers.with(sender, proposer), messages };
+      this.#emitChecked(next, `${proposer.value.name} does not wait for the commit`);
+    }
   }
 
   #emitTimeouts(sender: number): void {
@@ -230,9 +269,11 @@ class Transitions {
   }
 
   /** Promises only rise, so a request that changes no store now never will, unless it waits for its record. */
-  #mayHaveEffect({ request, isAwaited }: Message, state: Successor): boolean {
+  #mayHaveEffect({ request: sent, isAwaited, replies }: Message, state: Successor): boolean {
+    // A store that does not meet a condition may do so later.
+    const request = this.#steps.withoutConditions(sent);
     const { value } = request;
-    if (isAwaited || value.kind === "forget") return true;
+    if (isAwaited || value.kind === "forget" || (value.kind === "commit" && replies !== undefined)) return true;
     if (state.stores.some((store) => this.#steps.deliver(store, request).store !== store)) return true;
     if (value.kind !== "commit") return false;
     return state.messages.some((other) => {

@@ -140,4 +140,56 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
       { operations: [transaction("xz")], prepares: 2 },
     ],
   },
+  {
+    name: "M conditional writes",
+    about: "writes of one key from all three nodes, each with a prepare phase or a conditional accept",
+    statesMax,
+    owned: "",
+    proposers: [
+      { operations: [write("x")], prepares: 1, beside: "a" },
+      { operations: [write("x")], prepares: 1, beside: "b" },
+      { operations: [write("x")], prepares: 1, beside: "c" },
+    ],
+  },
+  {
+    name: "M conditional sibling",
+    about: "a transaction and writes to both of its keys, each of which may be conditional",
+    statesMax,
+    owned: "",
+    proposers: [
+      { operations: [write("y"), write("x")], prepares: 3, beside: "a" },
+      { operations: [transaction("xy")], prepares: 1, beside: "b" },
+    ],
+  },
+  {
+    name: "M conditional restart",
+    about: "a transaction and a write that may be conditional, while stores lose the promises that they kept in memory",
+    statesMax,
+    owned: "",
+    restarts: true,
+    proposers: [
+      { operations: [transaction("xy")], prepares: 1, beside: "a" },
+      { operations: [write("x")], prepares: 1, beside: "b" },
+    ],
+  },
+  {
+    name: "M conditional in doubt",
+    about: "a transaction with one cached promise that may be conditional and time out, and a write from another node",
+    statesMax: 1_000_000,
+    owned: "x",
+    proposers: [
+      { operations: [transaction("xy")], prepares: 2, retries: true, beside: "a" },
+      { operations: [write("y")], prepares: 1, beside: "c" },
+    ],
+  },
+  {
+    name: "M early release",
+    about: "a write that does not wait for the commit of its node's transaction, and a write that recovers it",
+    statesMax: 1_000_000,
+    owned: "xy",
+    proposers: [
+      { operations: [transaction("xy"), write("y")], prepares: 1, beside: "a" },
+      { operations: [write("x")], prepares: 2 },
+    ],
+  },
 ];
