@@ -144,9 +144,8 @@ it.each<[string, Work]>([
     isSlowFromStart: true,
     hasDefaultLimits: true,
   });
-  // The first put of a key takes two round trips.
   const roundTrips = latencies.map((each) => Math.round((each.at(-2) ?? 0) / roundTripMs));
-  expect(roundTrips).toEqual([1, 1, 1, 2, 1, 1]);
+  expect(roundTrips).toEqual([1, 1, 1, 1, 1, 1]);
 });
 
 it("a transfer that lost time at its own node is not overtaken by younger retries at the coordinator", async () => {

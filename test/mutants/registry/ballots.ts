@@ -62,8 +62,8 @@ export const ballots: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "rounds.accept(quorumContext, queue.key, proposal)",
-        to: "rounds.accept(this.#options.currentConfiguration.dataQuorumContext(), queue.key, proposal)",
+        from: "rounds.accept(quorumContext, queue.key, proposal,",
+        to: "rounds.accept(this.#options.currentConfiguration.dataQuorumContext(), queue.key, proposal,",
       },
     ],
     killer: byTest(

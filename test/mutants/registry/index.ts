@@ -12,6 +12,7 @@ import { chosenValues } from "./chosen-values.ts";
 import { clientFaults } from "./client-faults.ts";
 import { clients } from "./clients.ts";
 import { collection } from "./collection.ts";
+import { conditionalAccepts } from "./conditional-accepts.ts";
 import { configurations } from "./configurations.ts";
 import { copies } from "./copies.ts";
 import { snapshots } from "./snapshots.ts";
@@ -120,6 +121,7 @@ export const mutants: readonly Mutant[] = [
   ...ttl,
   ...dueTimes,
   ...lateVotes,
+  ...conditionalAccepts,
   ...localIndex,
   ...batchedExpiry,
   ...archive,

@@ -133,8 +133,8 @@ export const proposals: readonly Mutant[] = [
       { file: rounds, from: "    this.#forget(id);\n", to: "" },
       {
         file: rounds,
-        from: "    const verdict = await this.#options.rounds.commit(quorumContext, proposal);\n",
-        to: '    void this.#options.rounds.commit(quorumContext, proposal).then(({ kind }) => kind === "won" && this.#forget(id));\n    const verdict = { kind: "won" };\n',
+        from: "    const verdict = await committing;\n",
+        to: '    void committing.then(({ kind }) => kind === "won" && this.#forget(id));\n    const verdict = { kind: "won" };\n',
       },
     ],
     killer: bySimulator(5),
@@ -146,7 +146,7 @@ export const proposals: readonly Mutant[] = [
     rewrites: [
       {
         file: rounds,
-        from: "      this.#dropPromises(keys);\n      return",
+        from: "      if (!isReleased) this.#dropPromises(keys);\n      return",
         to: "      keys.forEach((key, at) => this.#cachePromise(quorumContext, key, next, values[at]));\n      return",
       },
     ],
@@ -166,8 +166,8 @@ export const proposals: readonly Mutant[] = [
     rewrites: [
       {
         file: rounds,
-        from: "    const verdict = await this.#options.rounds.commit(quorumContext, proposal);\n",
-        to: "    this.#forget(id);\n    this.#sendForgetNotice();\n    const verdict = await this.#options.rounds.commit(quorumContext, proposal);\n",
+        from: "    const committing = ",
+        to: "    this.#forget(id);\n    this.#sendForgetNotice();\n    const committing = ",
       },
     ],
     killer: bySimulator(4),

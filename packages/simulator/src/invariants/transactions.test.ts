@@ -175,6 +175,31 @@ describe("invariants of recovery", () => {
     ]);
   });
 
+  describe("for a conditional accept that is built on a transaction", () => {
+    const accept = { kind: "accept", key: "x", ballot: later, value, next: undefined } as const;
+    const acceptIf = { kind: "acceptIf", accept, conditions: [{ base: first, needsMark: true }] } as const;
+    const acceptAll = { kind: "acceptAll", ...proposal } as const;
+    const start = () => new Scenario(valuesBuildOnFinishedTransactions()).acceptOn(["a", "c"]).markOn(["a"]);
+    const problem = "ballot 3.20.q of x is built on T, which is not finished";
+
+    it("reports only its acceptance", () => {
+      expect(start().exchange(acceptIf, { kind: "conflict", highest: next }).problems).toEqual([]);
+      expect(start().exchange(acceptIf, { kind: "accepted", nextPromised: false }).problems).toEqual([problem]);
+    });
+
+    it.each([
+      ["the accept and the commit", [acceptAll, commit, acceptIf], []],
+      ["only the accept", [acceptAll, acceptIf, commit], [problem]],
+      ["only the commit", [commit, acceptAll, acceptIf], [problem]],
+    ])("checks a batch that overwrites the transaction after %s arrived in order", (_, requests, problems) => {
+      const scenario = start();
+      for (const request of requests) scenario.observer.transactions.onArrived(request, "store-b" as StoreId);
+      const registers = { x: binaryRegister(later, later, value), y: accepted };
+      scenario.write("b", registers);
+      expect(scenario.problems).toEqual(problems);
+    });
+  });
+
   it("reports a rollback only if the transaction is chosen", () => {
     const start = () => new Scenario(chosenTransactionsAreNotRolledBack());
     expect(start().acceptOn(["b"]).proposeForX(later, previous).problems).toEqual([]);

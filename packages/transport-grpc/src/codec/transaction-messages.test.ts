@@ -66,6 +66,11 @@ describe("encoding transaction messages", () => {
   const largeBodies: readonly Body[] = [
     { kind: "prepareAll", keys, ballot, transaction: commit.id },
     { kind: "acceptAll", ...commit, values, previous: values },
+    {
+      kind: "acceptIf",
+      accept: { kind: "acceptAll", ...commit, values, previous: values },
+      conditions: rows.map(({ accepted }) => ({ base: accepted, needsMark: true })),
+    },
     { kind: "commit", ...commit },
     { kind: "forget", ids: rows.map(({ id }) => id) },
     { kind: "promised", accepted: ballot, value, floor: ballot, record },
@@ -105,6 +110,10 @@ describe("decoding a malformed transaction message", () => {
 
   const prepareAll = (own: object): PeerMessage => ({ prepareAll: { keys: ["a"], ballot: drawn, ...own } });
   const acceptAll = (own: object): PeerMessage => ({ acceptAll: { ...proposal, ...own } });
+  const acceptIf = (own: object): PeerMessage => ({ acceptIf: { acceptAll: proposal, conditions: [{}, {}], ...own } });
+  const acceptKeyIf = (own: object): PeerMessage => ({
+    acceptIf: { accept: { key: "a", ballot: drawn, next: 2, ...own }, conditions: [{ base: {} }] },
+  });
   const commitWith = (own: object): PeerMessage => ({ commit: { ...commit, ...own } });
   const page = (own: object): PeerMessage => ({ recordPage: { records: [{ ...proposal, ...own }] } });
   const promised = (own: object): PeerMessage => ({
@@ -115,7 +124,7 @@ describe("decoding a malformed transaction message", () => {
   });
 
   it("accepts the test messages without their defects", () => {
-    for (const build of [prepareAll, acceptAll, commitWith, page, promised, report])
+    for (const build of [prepareAll, acceptAll, acceptIf, acceptKeyIf, commitWith, page, promised, report])
       expect(decode(build({})).messages).toHaveLength(1);
   });
 
@@ -135,6 +144,11 @@ describe("decoding a malformed transaction message", () => {
     ["a proposal with an epoch above the safe integers", acceptAll({ epoch: 2 ** 53 }), "above 2^53 - 1"],
     ["a proposal whose next ballot is one of its ballots", acceptAll({ next: 2 }), "above all ballots"],
     ["a next counter above 2^52", acceptAll({ next: 2 ** 52 + 1 }), "out of range"],
+    ["a conditional accept without a proposal", { acceptIf: { conditions: [{}] } }, 'field "proposal"'],
+    ["a conditional accept with too few conditions", acceptIf({ conditions: [{}] }), "has 1 entries"],
+    ["a mark without a base", acceptIf({ conditions: [{}, { needsMark: true }] }), 'field "base"'],
+    ["a conditional accept without a ballot", acceptKeyIf({ ballot: null }), 'field "ballot"'],
+    ["a conditional accept whose next ballot is its own", acceptKeyIf({ next: 1 }), "must be above"],
     ["a commit without a next ballot", commitWith({ next: 0 }), "above all ballots"],
     ["a commit with too many ballots", commitWith({ counters: [1, 1, 1] }), "has 3 entries"],
     ["a record without keys", promised({ keys: [] }), "at least one key"],

@@ -151,3 +151,12 @@ export const restartsWithoutFloor: MultiKeyCore = withFault({
     return { ...after, volatile: volatile && { ...volatile, floor: zeroBallot } };
   },
 });
+
+/** Without R50: the proposer's own store gets the accept together with the others. */
+export const acceptsLocallyFirst: MultiKeyCore = withFault({
+  stepStore: (store, request) => {
+    const isLocal = request.kind === "acceptIf" && store.residents.includes(request.proposer);
+    // Without a reply, the request stays conditional for the other stores.
+    return isLocal ? { store: stepStore(store, request.accept).store, reply: undefined } : stepStore(store, request);
+  },
+});

@@ -62,6 +62,8 @@ describe("model of transactions in one accept, with one rule broken", () => {
     ],
     ["M9: repair copies a register that has a record", faulty.repairsRecordedKeys, "M repair", notAtomic],
     ["M13: a restart does not raise the floor", faulty.restartsWithoutFloor, "M restart", lostWrite],
+    ["R50: a restart loses the local promise", faulty.restartsWithoutFloor, "M conditional restart", lostWrite],
+    ["R50: the proposer's store accepts first", faulty.acceptsLocallyFirst, "M conditional writes", lostWrite],
   ])("finds a counterexample for %s", (_, core, name, reason) => {
     expect(explore(withoutBackups(name, core), bounds).violation?.reason).toBe(reason);
   });
