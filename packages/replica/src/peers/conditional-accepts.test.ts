@@ -55,7 +55,10 @@ async function start({ voters = 3, roundTripMsOf = () => roundTripMs, older }: S
   const sent: Kind[] = [];
   for (let index = 1; index <= voters; index++) {
     const name = `n${index}`;
-    const plain = cluster.network.transport(`memory://${name}`, index === 3 && older === "release" ? { protocol: 7 } : {});
+    const plain = cluster.network.transport(
+      `memory://${name}`,
+      index === 3 && older === "release" ? { protocol: 7 } : {},
+    );
     const base = index === 1 && older === "codec" ? announcing(plain, newestPeerProtocol) : plain;
     const distant = withOneWayLatency(base, cluster.clock, name, (from, to) => roundTripMsOf(from, to) / 2);
     const transport = wrapConnections(distant, (connection, peer) => (frame) => {
@@ -74,7 +77,8 @@ async function start({ voters = 3, roundTripMsOf = () => roundTripMs, older }: S
   sent.length = 0;
   const [n1, n2, n3] = cluster.nodes as [TestNode, TestNode, TestNode];
   const add = async (node: TestNode, key = "k") => (await cluster.change(node, key, increment)).output;
-  const transact = (node: TestNode, keys = ["x", "y"]) => node.replica.transact(keys, incrementAll, cluster.now() + 10_000);
+  const transact = (node: TestNode, keys = ["x", "y"]) =>
+    node.replica.transact(keys, incrementAll, cluster.now() + 10_000);
   const roundTripsOf = async (operation: () => Promise<unknown>) => {
     const startedAtMs = cluster.now();
     await operation();
@@ -180,7 +184,10 @@ describe("a conditional accept", () => {
     const { cluster, n1, drop } = await start();
     drop((_, from) => from === "n1");
     const outcomeOf = (key: string) => cluster.change(n1, key, increment, 2_000).catch((error: unknown) => error);
-    expect([await outcomeOf("a"), await outcomeOf("b")]).toMatchObject([{ outcome: "unknown" }, { outcome: "not-applied" }]);
+    expect([await outcomeOf("a"), await outcomeOf("b")]).toMatchObject([
+      { outcome: "unknown" },
+      { outcome: "not-applied" },
+    ]);
   });
 
   it("waits at most one round trip, and only once, for a stalled local disk", async () => {
