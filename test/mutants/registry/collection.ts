@@ -132,7 +132,7 @@ export const collection: readonly Mutant[] = [
         to: '  if (adopted.kind === "joint" && key === "") {',
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(4),
   },
   {
     name: "collection-with-a-promise",

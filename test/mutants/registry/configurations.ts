@@ -209,7 +209,7 @@ export const configurations: readonly Mutant[] = [
         to: ": majorityOfVoters(votersIn(configuration.new));",
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(6),
   },
   {
     name: "commit-not-installed",

@@ -29,7 +29,7 @@ export const groups: readonly Mutant[] = [
     rewrites: [
       { file: "packages/replica/src/encoding/transaction-state.ts", from: "{ ...write, assigned }", to: "write" },
     ],
-    killer: byLockSimulation(11),
+    killer: byLockSimulation(22),
   },
   {
     name: "group-applies-withdrawn-member",

@@ -65,7 +65,7 @@ export const transactions: readonly Mutant[] = [
         to: "    void envelope;\n",
       },
     ],
-    killer: byLockSimulation(11),
+    killer: byLockSimulation(22),
   },
   {
     name: "commit-record-removed-early",

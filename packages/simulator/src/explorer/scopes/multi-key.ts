@@ -154,7 +154,7 @@ export const multiKeyScopes: readonly (MultiKeyScope & NamedScope)[] = [
   {
     name: "M conditional sibling",
     about: "a transaction and writes to both of its keys, each of which may be conditional",
-    statesMax,
+    statesMax: 1_000_000,
     owned: "",
     proposers: [
       { operations: [write("y"), write("x")], prepares: 3, beside: "a" },
