@@ -67,6 +67,7 @@ export async function startBulkCopy(limits: Partial<ChangeLimits>): Promise<Bulk
       exchange: {
         request: ([member], _, body, onResponse) => {
           if (member === undefined) throw new Error("nobody is asked");
+          if (body.kind === "acceptIf") throw new Error("a coordinator sends no conditional accept");
           sentKinds.push(body.kind);
           const { store } = member;
           const respond = (response: ResponseBody) => listened.delete(request) && onResponse(store, response);

@@ -1,16 +1,21 @@
-import { supports } from "@quorate/membership";
-import { type Ballot, type Condition, type Found, allowsConditionalAccepts, conditionOf } from "@quorate/synod";
+import { type Configuration, supports } from "@quorate/membership";
+import { type Ballot, type Condition, type Found, type StoreId, allowsConditionalAccepts, conditionOf } from "@quorate/synod";
 import { placementTuning } from "../api/placement-tuning.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Peers } from "./peers.ts";
 import type { QuorumContext } from "./phase.ts";
+import type { Rounds } from "./rounds.ts";
 
 const { nearMs, syncsPerRoundTripMin } = placementTuning;
 
-export interface ConditionalAcceptsOptions extends Pick<Dependencies, "self"> {
-  readonly host: Pick<Dependencies["host"], "syncMs">;
-  readonly peers: Pick<Dependencies["peers"], "roundTripMsOf" | "supports" | "processOf" | "isAnyFull">;
-  readonly rounds: Pick<Dependencies["rounds"], "hadQuorum" | "prepareLocally">;
-  readonly currentConfiguration: Pick<Dependencies["currentConfiguration"], "configuration" | "dataQuorumContext">;
+export interface ConditionalAcceptsOptions {
+  readonly self: StoreId;
+  readonly host: { readonly syncMs: number };
+  readonly peers: Pick<Peers, "roundTripMsOf" | "supports" | "processOf" | "isAnyFull">;
+  readonly rounds: Pick<Rounds, "hadQuorum" | "prepareLocally">;
+  readonly currentConfiguration: {
+    readonly configuration: Configuration | undefined;
+    dataQuorumContext(): QuorumContext;
+  };
 }
 
 /** The local store's value of a key. It may be stale, so nothing follows from it until a proposal is chosen. */
