@@ -69,7 +69,13 @@ export const conditionalAccepts: readonly Mutant[] = [
     name: "local-absence-is-trusted",
     rule: "R50",
     breaks: "a key is reported as absent because the local store lacks it",
-    rewrites: [{ file: keyRounds, from: "if (base.condition !== undefined) return", to: "if (false) return" }],
+    rewrites: [
+      {
+        file: keyRounds,
+        from: "return this.#acquirePromise(queue, quorumContext, true);",
+        to: "arrived = new Set(operations);",
+      },
+    ],
     killer: byTest(tests, "does not report a key as absent"),
   },
   {

@@ -234,13 +234,15 @@ describe("the keys of a distant transaction", () => {
 
   it("are not overwritten while only the local store has marked it", async () => {
     const { cluster, n1, n2, n3, sent, add, transact, drop } = await start();
+    // With cached promises, nothing else keeps the transaction's next promise from being recovered.
+    await Promise.all([add(n1, "x"), add(n1, "y")]);
     drop((kind) => kind === "commit");
     await transact(n1);
     const added = add(n1, "y");
     await cluster.until("the stores have refused", () => sent.includes("conflict"), 2 * roundTripMs);
-    expect([n1, n2, n3].map((node) => localValueOf(node, "y"))).toEqual(["1", "1", "1"]);
+    expect([n1, n2, n3].map((node) => localValueOf(node, "y"))).toEqual(["2", "2", "2"]);
     drop(() => false);
-    expect(await added).toBe("2");
+    expect(await added).toBe("3");
   });
 
   it("reach a farther store that has missed it with their next write", async () => {
