@@ -1,5 +1,12 @@
 import { type Configuration, supports } from "@quorate/membership";
-import { type Ballot, type Condition, type Found, type StoreId, allowsConditionalAccepts, conditionOf } from "@quorate/synod";
+import {
+  type Ballot,
+  type Condition,
+  type Found,
+  type StoreId,
+  allowsConditionalAccepts,
+  conditionOf,
+} from "@quorate/synod";
 import { placementTuning } from "../api/placement-tuning.ts";
 import type { Peers } from "./peers.ts";
 import type { QuorumContext } from "./phase.ts";
