@@ -164,8 +164,8 @@ export const conditionalAccepts: readonly Mutant[] = [
   {
     name: "refusing-store-is-left-behind",
     rule: "M16",
-    breaks: "a store that refuses a conditional accept never gets the value",
-    rewrites: [{ file: delivery, from: 'reply.kind === "conflict"', to: "false" }],
+    breaks: "a store that has missed a transaction refuses all its successors",
+    rewrites: [{ file: multiKeyRounds, from: " && !wasRefused", to: "" }],
     killer: byTest(tests, "reach a farther store"),
   },
 ];

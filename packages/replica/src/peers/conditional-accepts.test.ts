@@ -245,14 +245,16 @@ describe("the keys of a distant transaction", () => {
     expect(await added).toBe("3");
   });
 
-  it("reach a farther store that has missed it with their next write", async () => {
-    const { n1, n3, transact, without, stores } = await start({
-      roundTripMsOf: (from, to) => (from === "n3" || to === "n3" ? 2 * roundTripMs : roundTripMs),
+  it("reach a farther store that has missed it while their writes continue, without a recovery", async () => {
+    const { cluster, n1, n3, sent, transact, without } = await start({
+      roundTripMsOf: (from, to) => (from === "n3" || to === "n3" ? 4 * roundTripMs : roundTripMs),
     });
     await without(n3, () => transact(n1));
-    await transact(n1);
-    await stores(n3, "x", "2");
-    expect(localValueOf(n3, "y")).toBe("2");
+    for (let count = 2; count <= 30; count++) await transact(n1, ["x", `own${count}`]);
+    // Two transactions are in transit.
+    expect(Number(localValueOf(n3, "x"))).toBeGreaterThanOrEqual(28);
+    await cluster.pause(60_000);
+    expect(sent).not.toContain("prepareAll");
   });
 
   it("get its promise after the commit only if they are unused since", async () => {

@@ -15,12 +15,9 @@ export interface DeliveryOptions {
 
 /**
  * Sends a conditional accept to the other voters (R50). The first acceptance completes its prepare phase, and makes it
- * an ordinary proposal. Only then does it go to the local store, and to a store that has refused it, which would
- * otherwise also refuse every proposal that builds on it (M16).
+ * an ordinary proposal. Only then does it go to the local store, and to a store that has refused it.
  */
 export class ConditionalDelivery {
-  /** Receives the first reply of each store. */
-  onResponse: OnResponse;
   readonly #options: DeliveryOptions;
   readonly #accept: ConditionalAcceptBody["accept"];
   readonly #cancels: (() => void)[] = [];
@@ -30,22 +27,27 @@ export class ConditionalDelivery {
   /** The members that wait for the ordinary accept. */
   readonly #waiting: Member[];
   #isOrdinary = false;
+  #onLateResponse: OnResponse | undefined;
 
   constructor(options: DeliveryOptions, body: ConditionalAcceptBody) {
     const { self, peers, exchange, quorumContext } = options;
     const { members, context } = quorumContext;
     this.#options = options;
     this.#accept = body.accept;
-    this.onResponse = options.onResponse;
     this.#asked = members.filter(({ store }) => store !== self && peers.supports(store, body.kind));
     this.#waiting = members.filter((member) => !this.#asked.includes(member));
     if (this.#asked.length > 0)
       this.#cancels.push(exchange.request(this.#asked, context, body, (from, reply) => this.#receive(from, reply)));
   }
 
-  /** Whether every store that was sent the conditional accept has replied. */
-  get isComplete(): boolean {
-    return this.#asked.every(({ store }) => this.#responders.has(store));
+  /** The stores that were sent the conditional accept, and have not replied. */
+  get awaited(): readonly StoreId[] {
+    return this.#asked.flatMap(({ store }) => (this.#responders.has(store) ? [] : [store]));
+  }
+
+  /** Sends nothing more, because an accept that followed its commit would leave an unmarked record. */
+  listen(onLateResponse: OnResponse): void {
+    this.#onLateResponse = onLateResponse;
   }
 
   /** Ignores all further replies. */
@@ -57,7 +59,7 @@ export class ConditionalDelivery {
     const { exchange, quorumContext } = this.#options;
     if (reply.kind === "accepted") this.#isOrdinary = true;
     if (reply.kind === "conflict") this.#waiting.push(...this.#asked.filter(({ store }) => store === from));
-    if (this.#isOrdinary && this.#waiting.length > 0) {
+    if (this.#isOrdinary && this.#waiting.length > 0 && this.#onLateResponse === undefined) {
       const report: OnResponse = (store, response) => this.#report(store, response);
       this.#cancels.push(exchange.request(this.#waiting.splice(0), quorumContext.context, this.#accept, report));
     }
@@ -67,6 +69,6 @@ export class ConditionalDelivery {
   #report(from: StoreId, reply: ResponseBody): void {
     if (this.#responders.has(from)) return;
     this.#responders.add(from);
-    this.onResponse(from, reply);
+    (this.#onLateResponse ?? this.#options.onResponse)(from, reply);
   }
 }

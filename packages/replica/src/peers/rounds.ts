@@ -1,4 +1,4 @@
-import { Timer } from "@quorate/primitives";
+import { BoundedMap, Timer } from "@quorate/primitives";
 import {
   type AcceptVerdict,
   type Accepted,
@@ -36,8 +36,9 @@ import {
 } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
-import { ConditionalDelivery, type DeliveryOptions } from "./conditional-delivery.ts";
+import { ConditionalDelivery } from "./conditional-delivery.ts";
 import type { Exchange, OnResponse } from "./exchange.ts";
+import type { Peers } from "./peers.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { AdaptiveTimeout } from "./adaptive-timeout.ts";
@@ -62,6 +63,8 @@ export interface CollectVerdict {
 /** The verdict of a quorum read. If a quorum has replied without agreeing, it has their highest ballot. */
 export type ReadResult = ReadVerdict | { readonly kind: "unsettled"; readonly highest: HighestBallot };
 
+const refusedKeysMax = 1_024;
+
 const late = { kind: "late" } as const;
 
 /**
@@ -73,8 +76,10 @@ export class Rounds {
   timedOutAtMs: number = Number.NEGATIVE_INFINITY;
   /** Whether the last phase reached a quorum, or lost to another proposer. */
   hadQuorum = true;
+  /** Keys on which a store has missed a transaction. It refuses every successor until it gets an ordinary accept (M16). */
+  readonly refusedKeys: Map<string, true> = new BoundedMap(refusedKeysMax);
   readonly #self: StoreId;
-  readonly #peers: DeliveryOptions["peers"];
+  readonly #peers: Pick<Peers, "supports" | "lastFrameAtMs">;
   readonly #exchange: Pick<Exchange, "request">;
   readonly #clock: Clock;
   readonly #ballots: Ballots;
@@ -92,7 +97,7 @@ export class Rounds {
 
   constructor(options: {
     readonly self: StoreId;
-    readonly peers: DeliveryOptions["peers"];
+    readonly peers: Pick<Peers, "supports" | "lastFrameAtMs">;
     readonly exchange: Pick<Exchange, "request">;
     readonly ballots: Ballots;
     readonly clock: Clock;
@@ -302,17 +307,28 @@ export class Rounds {
     const options = { self: this.#self, peers: this.#peers, exchange: this.#exchange, quorumContext, onResponse };
     const delivery = new ConditionalDelivery(options, { kind: "acceptIf", accept: body, conditions });
     return (isWon) => {
-      if (isWon !== true || delivery.isComplete) return delivery.cancel();
-      // The farther store has yet to reply, and needs the ordinary accept if it refuses.
-      const end = (): void => {
-        delivery.cancel();
-        this.#open.delete(waiting);
-      };
-      const waiting = { quorumContext, dueMs: this.#clock.now() + this.#timeouts.roundMs, timeOut: end, end };
-      delivery.onResponse = () => void (delivery.isComplete && end());
-      this.#open.set(waiting, true);
-      this.#timer.fireBy(waiting.dueMs);
+      const keys = body.kind === "acceptAll" ? body.keys.filter((_, at) => conditions[at]?.needsMark === true) : [];
+      if (isWon === true && keys.length > 0) this.#listenForRefusal(quorumContext, delivery, keys);
+      else delivery.cancel();
     };
+  }
+
+  /** Waits for the farther store's reply to a chosen transaction, unless that store is silent. */
+  #listenForRefusal(quorumContext: QuorumContext, delivery: ConditionalDelivery, keys: readonly string[]): void {
+    const [now, { roundMs }] = [this.#clock.now(), this.#timeouts];
+    if (!delivery.awaited.some((store) => now - (this.#peers.lastFrameAtMs(store) ?? 0) < roundMs))
+      return delivery.cancel();
+    const end = (): void => {
+      delivery.cancel();
+      this.#open.delete(waiting);
+    };
+    const waiting = { quorumContext, dueMs: now + roundMs, timeOut: end, end };
+    delivery.listen((_, reply) => {
+      if (reply.kind === "conflict") for (const key of keys) this.refusedKeys.set(key, true);
+      end();
+    });
+    this.#open.set(waiting, true);
+    this.#timer.fireBy(waiting.dueMs);
   }
 
   /**

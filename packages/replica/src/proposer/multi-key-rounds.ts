@@ -129,7 +129,8 @@ export class MultiKeyRounds {
     const { rounds, promises } = this.#options;
     const { id, keys, values, next } = proposal;
     const committing = rounds.commit(quorumContext, proposal);
-    const isReleased = release !== undefined && this.#prefersConditionalAccept(quorumContext, keys);
+    const wasRefused = rounds.refusedKeys.size > 0 && keys.filter((key) => rounds.refusedKeys.delete(key)).length > 0;
+    const isReleased = release !== undefined && !wasRefused && this.#prefersConditionalAccept(quorumContext, keys);
     if (isReleased) {
       // Without a promise, the next round checks the records as that of another node would (M5).
       for (const key of keys) promises.defer(key, next);
