@@ -135,10 +135,12 @@ describe("a timeout", () => {
     ["a snapshot list", "NO_QUORUM", (client) => Array.fromAsync(client.list({ snapshot: true, timeoutMs: 1_100 }))],
     ["a list", "NO_QUORUM", (client) => Array.fromAsync(client.list({ timeoutMs: 600 }))],
     ["a get", "NO_QUORUM", (client) => client.get("k0", { timeoutMs: 500 })],
-    ["an update", "NO_QUORUM", (client) => client.update<number>("k0", increment, { timeoutMs: 1_400 })],
+    ["an update", "DEADLINE", (client) => client.update<number>("k0", increment, { timeoutMs: 1_400 })],
   ])("of %s behind other writes names contention, with the reason %s", async (_, reason, call) => {
     const message = expect.stringMatching(/contention|conflicted/);
-    expect(await timeOut(call)).toMatchObject({ reason, message, metadata: { cause: "contention" } });
+    // Otherwise the local vote would decide a read at once (R49).
+    const slowDisk = ({ cluster }: Simulation) => void (cluster.nodes.at(0)!.disk.slowSyncMs = 400);
+    expect(await timeOut(call, slowDisk)).toMatchObject({ reason, message, metadata: { cause: "contention" } });
   });
 
   it.each<[string, (simulation: Simulation) => void]>([

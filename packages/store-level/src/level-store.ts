@@ -202,8 +202,7 @@ class LevelStore implements AcceptorStore {
       opened.written = sequence;
       this.#compactor.onWritten(changes);
       // While space is low, only the reserve decides when LevelDB writes tables.
-      if (opened.reserve.spaceState === "ample")
-        opened.engine.flushIfOverwritten(records, bytes, registersTotal);
+      if (opened.reserve.spaceState === "ample") opened.engine.flushIfOverwritten(records, bytes, registersTotal);
     });
     return sequence;
   }

@@ -323,7 +323,12 @@ it.each([
   await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 1_000_000 });
   const roundTripMs = 200;
   const travel = () => sleep(timers, roundTripMs / 2);
-  logs.intercept = (call, run) => (call.startsWith("b ") ? travel().then(run).finally(travel) : run());
+  logs.intercept = async (call, run) => {
+    if (!call.startsWith("b ")) return await run();
+    const outcome = travel().then(run);
+    await Promise.allSettled([outcome]).then(travel);
+    return await outcome;
+  };
   const writes = { acknowledged: 0, areOver: entriesPerRoundTrip === 0 };
   const writing = (async () => {
     for (; !writes.areOver; await sleep(timers, roundTripMs / entriesPerRoundTrip))
@@ -345,7 +350,7 @@ it.each([
 
 it("reads at a distant gateway share the search for the entries of a burst", async () => {
   await settle(logs.close());
-  await start({ ringSize: 512, segmentBytes: 1_000_000 });
+  await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 1_000_000 });
   const [roundTripMs, entries] = [200, 3];
   logs.intercept = async (call, run) => {
     if (!call.startsWith("b ")) return await run();

@@ -12,7 +12,7 @@ export function resultsAreChosen(): Invariant {
     rule: "R8, R49",
     onClientResult: ({ key, revision }, observer) => {
       const chosen = formatBallot(observer.possiblyChosen(key) ?? zeroBallot);
-      if (revision === undefined || compareRevisions(revision, `${chosen}.${Infinity}`) <= 0) return undefined;
+      if (revision === undefined || compareRevisions(revision, `${chosen}.Infinity`) <= 0) return undefined;
       return `revision ${revision} of ${key} was returned, but the highest chosen ballot is ${chosen}`;
     },
   };
