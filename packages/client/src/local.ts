@@ -10,7 +10,9 @@ import { NetworkSource } from "./watching/network.ts";
 
 export { checkTimeout, checkToken } from "./client.ts";
 export type { Call, CallEvents, Ended } from "./connection/call.ts";
+export { Http2Connection } from "./connection/http2-connection.ts";
 export { http2Transport } from "./connection/http2-transport.ts";
+export type { Method } from "./connection/method.ts";
 export type { TraceHeaders } from "./connection/tracing.ts";
 export type { ConnectAttempt, Connection, Transport } from "./connection/transport.ts";
 export { type Significant, significant } from "./input/options.ts";

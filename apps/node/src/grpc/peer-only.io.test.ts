@@ -10,8 +10,8 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { startTestServers } from "../integration/interfaces.test-support.ts";
 import { MemoryReplica, memoryNode, stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
-import { createPeerEncrypter } from "../net/tls/dial.ts";
-import { connectToPeer } from "../start/joining/peer-client.ts";
+import { createPeerEncrypter, createStartupEncryption } from "../net/tls/dial.ts";
+import { PeerClient } from "../start/joining/peer-client.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 import { startGrpcServer } from "./server.test-support.ts";
 
@@ -61,8 +61,8 @@ it("a node certificate authorizes admin calls without a user, and appears in the
   await enable();
   const allowed = vi.spyOn(node.access.audit, "allowed");
   const url = `https://127.0.0.1:${port}`;
-  const other = connectToPeer(url, new AbortController().signal, createPeerEncrypter(certificatesOf("n2")));
-  onTestFinished(() => other.close());
+  const encryptionFor = createStartupEncryption(certificatesOf("n2"));
+  const other = new PeerClient(url, { signal: new AbortController().signal, encryptionFor });
   await other.members();
   expect(allowed).not.toHaveBeenCalled();
   await other.addMember("n2", "https://127.0.0.1:1", () => undefined);

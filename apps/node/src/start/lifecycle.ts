@@ -18,9 +18,9 @@ export async function runLifecycle(
   log: Logger,
   onReady: () => void,
 ): Promise<void> {
-  const { replica, options, address, encrypt, stopping } = node;
+  const { replica, options, address, encryptionFor, stopping } = node;
   const { node: services, exits, diagnose } = parts;
-  const self: StandbyNode = { replica, options, address, signal: stopping, encrypt, log, services, diagnose };
+  const self: StandbyNode = { replica, options, address, signal: stopping, encryptionFor, log, services, diagnose };
   let isReady = false;
   const reportReady = (): void => {
     if (!isReady) onReady();

@@ -10,7 +10,7 @@ import { combineHooks } from "../telemetry/tracing.ts";
 import { logEvent, logDiskSpace } from "../telemetry/event-log.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { restoreIfRequested } from "./joining/restore.ts";
-import { createPeerEncrypter } from "../net/tls/dial.ts";
+import { createStartupEncryption } from "../net/tls/dial.ts";
 import type { NodeComponents } from "./compose.ts";
 import { nodeMemoryBudget, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
@@ -183,7 +183,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
       slow.delays,
       node.tracing?.delays((store) => createNameResolver(node.replica().status(), name)(store)),
     ),
-    beforeVoting: () => rejectCopiedDirectory(options, createPeerEncrypter(certificates)),
+    beforeVoting: () => rejectCopiedDirectory(options, createStartupEncryption(certificates)),
   });
   const replica = await opening;
   saveMemberFile();

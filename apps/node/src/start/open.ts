@@ -1,7 +1,6 @@
 import type { AnyMachine } from "@quorate/machine";
 import type { Clock, Failpoint, Replica } from "@quorate/replica";
-import { TlsError } from "@quorate/client/tls";
-import type { Encrypt } from "@quorate/transport-grpc";
+import { type Encryption, TlsError } from "@quorate/client/tls";
 import { ExitCode } from "../base/exit-code.ts";
 import { FailureLog, type Tracing, inlineMachines } from "@quorate/services/internal";
 import { formatUrl, type NodeUrl } from "@quorate/services/values";
@@ -9,7 +8,7 @@ import { createBundleSource } from "../sandbox/bundle-source.ts";
 import { MachineFiles } from "../sandbox/machine-files.ts";
 import { explainListenError } from "../net/listen-error.ts";
 import type { ProcessLogger } from "../base/log.ts";
-import { createPeerEncrypter } from "../net/tls/dial.ts";
+import { createStartupEncryption } from "../net/tls/dial.ts";
 import { openCertificates } from "../net/tls/open.ts";
 import { findOwnCertificateProblems } from "../net/tls/own-certificate.ts";
 import { hasCertificate } from "../net/tls/settings.ts";
@@ -46,8 +45,8 @@ export interface RunningNode {
   /** The advertised URL. */
   readonly address: string;
   readonly httpUrl: string | undefined;
-  /** Opens TLS connections to peers at `https://` URLs. */
-  readonly encrypt: Encrypt;
+  /** Returns the TLS settings for requests to another node's URL. */
+  readonly encryptionFor: (url: string) => Encryption;
   /** Aborted when the node begins to stop. */
   readonly stopping: AbortSignal;
 }
@@ -130,7 +129,7 @@ export async function openNode(
     options,
     address,
     httpUrl,
-    encrypt: createPeerEncrypter(certificates),
+    encryptionFor: createStartupEncryption(certificates),
     stopping: parts.exits.stopping,
   };
 }

@@ -10,14 +10,21 @@ import { Http2Call } from "./http2-call.ts";
 import { hostAndPortOf } from "../input/url.ts";
 import { flowControlWindowBytes, keepaliveMs, keepaliveTimeoutMs } from "../limits.ts";
 import type { Encryption } from "../tls/renewal.ts";
-import { secure } from "../tls/secure.ts";
+import { noTls, secure } from "../tls/secure.ts";
 import type { TraceHeaders } from "./tracing.ts";
 import type { ConnectAttempt, Connection } from "./transport.ts";
 
+/** Why a connection attempt failed. */
+export interface ConnectFailure {
+  /** `not-http2` and `not-tls` mean that the server responded in another protocol. */
+  readonly kind: "not-http2" | "not-tls" | "other";
+  readonly message: string;
+}
+
 /** A connection attempt that can report why it failed. */
-interface Http2Attempt extends ConnectAttempt {
-  /** Whether the attempt failed because the server responded with something other than HTTP/2. */
-  readonly isProtocolError: () => boolean;
+export interface Http2Attempt extends ConnectAttempt {
+  /** Undefined if the attempt has not failed, or the server just closed the connection. */
+  readonly failure: () => ConnectFailure | undefined;
 }
 
 /** An HTTP/2 connection to a node. It keeps the process alive only while it has active calls. */
@@ -40,20 +47,23 @@ export class Http2Connection implements Connection {
    */
   static open(url: string, encryption: Encryption, lookup?: LookupFunction): Http2Attempt {
     if (url.startsWith("https:")) return Http2Connection.openSecurely(url, encryption, lookup);
-    let attempt = Http2Connection.openSession(url, encryption, { lookup });
-    if (!encryption.isGiven) return attempt;
+    const plaintext = Http2Connection.openSession(url, encryption, { lookup });
+    if (!encryption.isGiven) return plaintext;
+    let attempt = plaintext;
     const ready = attempt.ready.then((connection) => {
-      if (connection !== undefined || !attempt.isProtocolError()) return connection;
+      if (connection !== undefined || attempt.failure()?.kind !== "not-http2") return connection;
       attempt = Http2Connection.openSecurely(url.replace("http:", "https:"), encryption, lookup);
       return attempt.ready;
     });
-    return { ready, cancel: () => attempt.cancel(), isProtocolError: () => false };
+    const failure = () => (attempt.failure()?.kind === "not-tls" ? plaintext : attempt).failure();
+    return { ready, cancel: () => attempt.cancel(), failure };
   }
 
   private static openSecurely(url: string, encryption: Encryption, lookup?: LookupFunction): Http2Attempt {
     const { serverName, check } = encryption;
     const securing = secure({ ...hostAndPortOf(url), serverName, lookup, check }, encryption.current());
     let attempt: Http2Attempt | undefined;
+    let failure: ConnectFailure | undefined;
     let isCancelled = false;
     const ready = securing.ready.then(
       (socket) => {
@@ -61,15 +71,14 @@ export class Http2Connection implements Connection {
         attempt = Http2Connection.openSession(url, encryption, { createConnection: () => socket });
         return attempt.ready;
       },
-      // Transport.diagnose finds the cause if the caller needs it.
-      () => undefined,
+      (error: Error) => void (failure = classifyError(error)),
     );
     const cancel = (): void => {
       isCancelled = true;
       securing.cancel();
       attempt?.cancel();
     };
-    return { ready, cancel, isProtocolError: () => false };
+    return { ready, cancel, failure: () => failure ?? attempt?.failure() };
   }
 
   private static openSession(
@@ -85,8 +94,8 @@ export class Http2Connection implements Connection {
     });
     session.unref();
     // An error closes the connection, and each call then reports it.
-    let isProtocolError = false;
-    session.on("error", ({ code }: NodeJS.ErrnoException) => (isProtocolError ||= code === "ERR_HTTP2_ERROR"));
+    let failure: ConnectFailure | undefined;
+    session.on("error", (error: Error) => (failure ??= classifyError(error)));
     const ready = new Promise<Http2Connection | undefined>((resolve) => {
       session.once("remoteSettings", () => {
         // A node sends its oldest stream first, so one that could fill the connection's window would delay renewals.
@@ -95,7 +104,7 @@ export class Http2Connection implements Connection {
       });
       session.once("close", () => resolve(undefined));
     });
-    return { ready, cancel: () => session.destroy(), isProtocolError: () => isProtocolError };
+    return { ready, cancel: () => session.destroy(), failure: () => failure };
   }
 
   get isOpen(): boolean {
@@ -158,4 +167,13 @@ export class Http2Connection implements Connection {
       if (this.calls > 0) this.timer ??= setTimeout(() => this.keepAlive(), keepaliveMs).unref();
     });
   }
+}
+
+function classifyError(error: Error): ConnectFailure | undefined {
+  const { code } = (error.cause ?? error) as NodeJS.ErrnoException;
+  if (code === "ENOTFOUND" || code === "EAI_AGAIN") return { kind: "other", message: "its host name does not resolve" };
+  if ((code === "ECONNRESET" || code === "EPIPE") && error.cause === undefined) return undefined;
+  const kind = code === "ERR_HTTP2_ERROR" ? "not-http2" : error.message === noTls ? "not-tls" : "other";
+  // The error for a host with several addresses has no message.
+  return { kind, message: error instanceof AggregateError ? String(code) : error.message };
 }

@@ -71,8 +71,11 @@ export function secure(destination: Destination, credentials: Credentials): Secu
   return { ready, cancel: () => socket.destroy() };
 }
 
+/** The message of the error for a server that responds in plaintext. */
+export const noTls = "does not use TLS: use http:// instead of https://";
+
 const alerts: readonly (readonly [code: RegExp, why: string])[] = [
-  [/WRONG_VERSION|PACKET_LENGTH|RECORD_LAYER|HTTP_REQUEST/, "does not use TLS: use http:// instead of https://"],
+  [/WRONG_VERSION|PACKET_LENGTH|RECORD_LAYER|HTTP_REQUEST/, noTls],
   [
     /NO_APPLICATION_PROTOCOL/,
     "uses TLS but does not serve gRPC: use the node's --listen-url, not its --listen-http-url",

@@ -1,6 +1,6 @@
 import type { TLSSocket } from "node:tls";
 import { type Encryption, secure } from "@quorate/client/tls";
-import type { Encrypt } from "@quorate/transport-grpc";
+import { type Encrypt, placeOf } from "@quorate/transport-grpc";
 import type { Certificates } from "./certificates.ts";
 import { peerServerName } from "./names.ts";
 import { hasCertificate } from "./settings.ts";
@@ -11,6 +11,18 @@ export function createPeerEncrypter(certificates: Certificates): Encrypt {
   return (socket, { host, port }) => {
     const check = (secured: TLSSocket) => certificates.admission?.checkDialed(secured, `${host}:${port}`);
     return secure({ host, port, socket, serverName: peerServerName, check }, certificates.now.peers.credentials).ready;
+  };
+}
+
+/**
+ * Returns the TLS settings for a starting node's requests to a URL. They try TLS on an `http://` URL too, even without a
+ * certificate, because the node there may have enabled it.
+ */
+export function createStartupEncryption(certificates: Certificates): (url: string) => Encryption {
+  return (url) => {
+    const { host, port } = placeOf(url);
+    const check = (secured: TLSSocket) => certificates.admission?.checkDialed(secured, `${host}:${port}`);
+    return { ...proxyEncryption(certificates), isGiven: true, check };
   };
 }
 

@@ -1,24 +1,26 @@
 import { expect, it, onTestFinished } from "vitest";
-import { readCredentials, secure } from "@quorate/client/tls";
+import { type Encryption, readCredentials, secure } from "@quorate/client/tls";
 import { Client, Metadata, status } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
 import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
 import { addAdministrator, createTestNodes } from "../../embedded/cluster.test-support.ts";
-import { connectToPeer } from "../../start/joining/peer-client.ts";
+import { PeerClient } from "../../start/joining/peer-client.ts";
 import { peerServerName } from "./names.ts";
 import { type TestCertificate, createTestPki } from "./pki.test-support.ts";
 
-/** Returns an encrypter that connects as a peer with this certificate. */
-function encryptAsPeer({ certFile, keyFile }: TestCertificate, ca: TestCertificate): Encrypt {
+/** Returns the TLS settings that connect as a peer with this certificate. */
+function encryptionOfPeer({ certFile, keyFile }: TestCertificate, ca: TestCertificate): Encryption {
   const credentials = readCredentials({ ca: ca.certFile, cert: certFile, key: keyFile });
-  return (socket, { host, port }) => secure({ host, port, socket, serverName: peerServerName }, credentials).ready;
+  return { isGiven: true, serverName: peerServerName, current: () => credentials };
 }
 
 /**
  * Opens a peer stream without a handshake message and returns its status. FAILED_PRECONDITION means that the caller
  * passed authentication.
  */
-function probePeerService(url: string, encrypt: Encrypt): Promise<status> {
+function probePeerService(url: string, encryption: Encryption): Promise<status> {
+  const encrypt: Encrypt = (socket, { host, port }) =>
+    secure({ host, port, socket, serverName: encryption.serverName }, encryption.current()).ready;
   const client = new Client(targetOf(url), new PeerCredentials(placeOf(url), encrypt));
   onTestFinished(() => client.close());
   const { path, requestSerialize, responseDeserialize } = exchangeMethod;
@@ -43,16 +45,15 @@ it("the certificate of a restricted or deleted user is not accepted as a node's 
 
   const reasons = { "CN=eve": "PERMISSION_DENIED", "CN=gone": "UNAUTHENTICATED", "CN=n9, CN=eve": "UNAUTHENTICATED" };
   for (const [subject, reason] of Object.entries(reasons)) {
-    const encrypt = encryptAsPeer(await issue("user", { subject, issuer: ca }), ca);
-    const peer = connectToPeer(n1.url, new AbortController().signal, encrypt);
-    onTestFinished(() => peer.close());
+    const encryption = encryptionOfPeer(await issue("user", { subject, issuer: ca }), ca);
+    const peer = new PeerClient(n1.url, { signal: new AbortController().signal, encryptionFor: () => encryption });
     await expect(
       peer.addMember("n9", "https://127.0.0.1:1", () => undefined),
       subject,
     ).rejects.toMatchObject({ reason });
-    expect(await probePeerService(n1.url, encrypt), subject).toBe(status.UNAUTHENTICATED);
+    expect(await probePeerService(n1.url, encryption), subject).toBe(status.UNAUTHENTICATED);
   }
-  const node = encryptAsPeer(await issue("n9", { subject: "CN=n9", issuer: ca }), ca);
+  const node = encryptionOfPeer(await issue("n9", { subject: "CN=n9", issuer: ca }), ca);
   expect(await probePeerService(n1.url, node)).toBe(status.FAILED_PRECONDITION);
 
   // Adding a user with the common name of a member's certificate does not lock that member out.

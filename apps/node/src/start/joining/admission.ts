@@ -2,7 +2,7 @@ import { featureLevels } from "@quorate/membership";
 import { ExitCode } from "../../base/exit-code.ts";
 import { listAlternativeAddresses } from "../../net/addresses.ts";
 import { listingStatusOf, storeMismatchError } from "./identity.ts";
-import { PeerRequestError, type PeerClient, connectToPeer, createProgressLogger } from "./peer-client.ts";
+import { PeerClient, PeerRequestError, createProgressLogger } from "./peer-client.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { retryWithBackoff } from "./backoff.ts";
 import { type Bootstrap, nodeIdentityOf } from "./context.ts";
@@ -19,38 +19,26 @@ const permanentReasons: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUS
 export async function joinCluster(bootstrap: Bootstrap, urls: readonly string[]): Promise<void> {
   const { signal, log } = bootstrap;
   const logProblem = (problem: string): void => log.info(`cannot join the cluster yet, retrying: ${problem}`);
-  await withPeers(bootstrap, urls, (peers) => rejectSelfJoin(peers, urls, bootstrap));
-  await retryWithBackoff(retryMaxMs, signal, logProblem, (report) =>
-    withPeers(bootstrap, urls, async (peers) => {
-      for (const peer of peers) {
-        const result = await tryJoin(peer, bootstrap);
-        if (result === "admitted") return true;
-        report(result);
-      }
-      return false;
-    }),
-  );
+  await rejectSelfJoin(await resolvePeers(bootstrap, urls), urls, bootstrap);
+  await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
+    for (const peer of await resolvePeers(bootstrap, urls)) {
+      const result = await tryJoin(peer, bootstrap);
+      if (result === "admitted") return true;
+      report(result);
+    }
+    return false;
+  });
 }
 
-/** Runs `use` with a client for each address that the URLs have now. */
-async function withPeers<Result>(
-  { options, signal, encrypt }: Bootstrap,
-  urls: readonly string[],
-  use: (peers: readonly PeerClient[]) => Promise<Result>,
-): Promise<Result> {
-  const connectAll = async (url: string): Promise<readonly PeerClient[]> => {
+/** Returns a client for each address that the URLs have now. */
+async function resolvePeers(bootstrap: Bootstrap, urls: readonly string[]): Promise<readonly PeerClient[]> {
+  const resolve = async (url: string): Promise<readonly PeerClient[]> => {
     const addresses = await listAlternativeAddresses(url);
-    return (addresses.length > 0 ? addresses : [undefined]).map((ip) =>
-      connectToPeer(url, signal, encrypt, options.token, ip),
+    return (addresses.length > 0 ? addresses : [undefined]).map(
+      (ip) => new PeerClient(url, bootstrap, bootstrap.options.token, ip),
     );
   };
-  const peers = (await Promise.all(urls.map(connectAll))).flat();
-  try {
-    signal.throwIfAborted();
-    return await use(peers);
-  } finally {
-    for (const peer of peers) peer.close();
-  }
+  return (await Promise.all(urls.map(resolve))).flat();
 }
 
 /** A node that joins only through itself would wait forever. */
@@ -94,7 +82,7 @@ async function tryJoin(peer: PeerClient, bootstrap: Bootstrap): Promise<string> 
 }
 
 async function requireRoleSupport(peer: PeerClient, flag: string): Promise<void> {
-  const { level = featureLevels.roles } = await peer.identify();
+  const { level } = await peer.identify();
   if (level >= featureLevels.roles) return;
   const next = "update all members, then run `quorate upgrade`";
   const requirement = `${flag} requires format level ${featureLevels.roles}, but the cluster has level ${Math.max(1, level)}`;

@@ -8,7 +8,7 @@ import { warnIfFormedWithout } from "./formed-without-node.ts";
 import { foreignDirectoryError, listingStatusOf, storeMismatchError } from "./identity.ts";
 import { formatUrl, isWildcard } from "@quorate/services/values";
 import { LogThrottle } from "../../base/log-throttle.ts";
-import { type PeerClient, connectToPeer } from "./peer-client.ts";
+import { PeerClient } from "./peer-client.ts";
 import { replaceDamagedStore } from "./replacement.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { type BootstrapMode, requireBootstrapMode } from "../settings/bootstrap-mode.ts";
@@ -130,24 +130,17 @@ async function formInitialCluster(
   bootstrap: Bootstrap,
   bootstrapMode: BootstrapMode & { readonly kind: "initial-cluster" },
 ): Promise<void> {
-  const { replica, options, signal, encrypt } = bootstrap;
+  const { replica, options, signal } = bootstrap;
   const others = bootstrapMode.members.filter(({ node }) => node !== options.name);
-  const listed = others.map(
-    ({ node, address }) => [node, connectToPeer(address, signal, encrypt, options.token)] as const,
-  );
+  const listed = others.map(({ node, address }) => [node, new PeerClient(address, bootstrap, options.token)] as const);
   const peers = listed.map(([, peer]) => peer);
-  const own = connectToPeer(bootstrap.address, signal, encrypt);
-  try {
-    await Promise.all([
-      retryForming(),
-      logBootstrapProblems(bootstrap),
-      logUnreachable(listed, bootstrap),
-      warnIfListedUrlIsWrong(own, bootstrap),
-      warnIfFormedWithout(peers, others, bootstrap),
-    ]);
-  } finally {
-    for (const peer of [own, ...peers]) peer.close();
-  }
+  await Promise.all([
+    retryForming(),
+    logBootstrapProblems(bootstrap),
+    logUnreachable(listed, bootstrap),
+    warnIfListedUrlIsWrong(new PeerClient(bootstrap.address, bootstrap), bootstrap),
+    warnIfFormedWithout(peers, others, bootstrap),
+  ]);
 
   async function retryForming(): Promise<never> {
     for (;;) {

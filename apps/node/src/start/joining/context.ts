@@ -1,11 +1,11 @@
 import type { Replica } from "@quorate/replica";
-import type { Encrypt } from "@quorate/transport-grpc";
 import type { Logger } from "../../base/log.ts";
 import type { StartOptions } from "../settings/options.ts";
 import type { NodeIdentity } from "./identity.ts";
+import type { Caller } from "./peer-client.ts";
 
 /** The parts of the running node that bootstrap uses. */
-export interface Bootstrap {
+export interface Bootstrap extends Caller {
   readonly replica: Replica;
   /** The options, with the ports that were actually bound. */
   readonly options: StartOptions;
@@ -13,7 +13,6 @@ export interface Bootstrap {
   readonly address: string;
   /** Aborted when the node stops. */
   readonly signal: AbortSignal;
-  readonly encrypt: Encrypt | undefined;
   readonly log: Logger;
 }
 

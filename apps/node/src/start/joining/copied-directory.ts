@@ -1,8 +1,7 @@
-import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
 import { readMemberToken } from "../security/member-token.ts";
 import { formatUrl } from "@quorate/services/values";
-import { fetchMembers } from "./peer-client.ts";
+import { type Caller, fetchMembers } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { memberFile } from "../metadata-files.ts";
@@ -13,13 +12,14 @@ import { memberFile } from "../metadata-files.ts";
  */
 export async function rejectCopiedDirectory(
   { dataDirectory, listen }: StartOptions,
-  encrypt: Encrypt | undefined,
+  encryptionFor: Caller["encryptionFor"],
 ): Promise<void> {
   const membership = await memberFile.read(dataDirectory);
   // This process has bound that address, so no other node can be there.
   if (membership === undefined || membership.address === formatUrl(listen)) return;
   const { node, cluster, stores, address } = membership;
-  const list = await fetchMembers(address, new AbortController().signal, encrypt, await readMemberToken(dataDirectory));
+  const caller = { signal: new AbortController().signal, encryptionFor };
+  const list = await fetchMembers(address, caller, await readMemberToken(dataDirectory));
   // If the address reaches this node through a proxy or an alias, the request fails, because it is not ready yet.
   if (list?.header?.clusterId !== cluster || list.header.member !== node) return;
   if (!list.members.some(({ name, storeId }) => name === node && stores.includes(storeId))) return;

@@ -1,29 +1,24 @@
-import {
-  type CallOptions,
-  type ClientReadableStream,
-  Metadata,
-  type ServiceError,
-  type ClientUnaryCall,
-} from "@grpc/grpc-js";
-import {
-  type ChangeProgressReceived,
-  type MemberListResponseReceived,
-  clients,
-  type StatusResponseReceived,
-} from "@quorate/protos/contract";
-import { formatUrl } from "@quorate/services/values";
-import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
+import { type LookupFunction, isIP } from "node:net";
+import { type Connection, type Ended, Http2Connection, type Method } from "@quorate/client/local";
+import type { Encryption } from "@quorate/client/tls";
+import { withTimeout } from "@quorate/primitives";
+import { services } from "@quorate/protos/calls";
+import type { ChangeProgressReceived, MemberListResponseReceived } from "@quorate/protos/contract";
+import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../../base/log.ts";
 
-const requestTimeoutMs = 2_000;
+const { Cluster, Maintenance } = services;
+
+/** The timeout of a connection attempt, and of a unary call. A change has none, because copying can take long. */
+const timeoutMs = 2_000;
 
 /** A failed request to another node during startup. */
 export class PeerRequestError extends Error {
   /** The error's reason code; undefined if the node was not reached. */
   readonly reason: string | undefined;
 
-  constructor(reason: string | undefined, message: string, options?: ErrorOptions) {
-    super(message, options);
+  constructor(reason: string | undefined, message: string) {
+    super(message);
     this.name = "PeerRequestError";
     this.reason = reason;
   }
@@ -36,72 +31,117 @@ export function createProgressLogger(log: Logger, message: string): OnProgress {
   return ({ phase, keysDone, keysTotal }) => log.info({ phase, keysDone, keysTotal }, message);
 }
 
-type UnaryCallback<Response> = (error: ServiceError | null, response?: Response) => void;
-
-/** A client of another node's membership service, used during startup. */
-export interface PeerClient {
-  /** Returns the remote node's member list. Rejects with {@link PeerRequestError}. */
-  members(): Promise<MemberListResponseReceived>;
-  /** Returns the remote node's identity. Rejects with {@link PeerRequestError}. */
-  identify(): Promise<{
-    readonly storeId: string;
-    readonly member: string;
-    readonly level?: number;
-    readonly stage?: string;
-  }>;
-  /** Adds a member and resolves when the change is complete. Rejects with {@link PeerRequestError}. */
-  addMember(name: string, peerUrl: string, onProgress: OnProgress, role?: "witness"): Promise<void>;
-  /** Replaces a member's store with the new store of the same node. Resolves like {@link addMember}. */
-  replace(name: string, peerUrl: string, onProgress: OnProgress): Promise<void>;
-  /** Changes to these members if the current configuration has this epoch. Resolves like {@link addMember}. */
-  reconfigure(members: readonly NamedUrl[], expectedEpoch: string): Promise<void>;
-  close(): void;
-}
-
-interface NamedUrl {
-  readonly name: string;
-  readonly peerUrl: string;
+/** What the requests of a starting node share. */
+export interface Caller {
+  /** Cancels the requests. */
+  readonly signal: AbortSignal;
+  readonly encryptionFor: (url: string) => Encryption;
 }
 
 /**
- * Connects on the first request. `signal` cancels requests. `encrypt` is used for `https://` URLs, and for nodes that
- * have enabled TLS although their URL is still `http://`. `token` authenticates the requests. `ip` selects one of the
- * addresses of the host.
+ * Calls another node's membership service during startup. Each request has its own connection, and rejects with
+ * {@link PeerRequestError}. A change resolves when it is complete.
  */
-export function connectToPeer(
-  url: string,
-  signal: AbortSignal,
-  encrypt?: Encrypt,
-  token?: string,
-  ip?: string,
-): PeerClient {
-  let current = createPeerClient(url, signal, encrypt, token, ip);
-  if (encrypt === undefined || url.startsWith("https:")) return current;
-  const callWithTlsFallback = async <Result>(call: (peer: PeerClient) => Promise<Result>): Promise<Result> => {
+export class PeerClient {
+  readonly #url: string;
+  readonly #signal: AbortSignal;
+  readonly #encryption: Encryption;
+  readonly #lookup: LookupFunction | undefined;
+
+  /** `ip` selects one of the addresses of the host. */
+  constructor(url: string, { signal, encryptionFor }: Caller, token?: string, ip?: string) {
+    this.#url = url;
+    this.#signal = signal;
+    this.#encryption = { ...encryptionFor(url), token };
+    this.#lookup = ip === undefined ? undefined : resolveTo(ip);
+  }
+
+  members(): Promise<MemberListResponseReceived> {
+    return this.#callUnary(Cluster.MemberList);
+  }
+
+  async identify(): Promise<{ storeId: string; member: string; level: number; stage: string }> {
+    const { storeId, header, level, stage } = await this.#callUnary(Maintenance.Status);
+    return { storeId, member: header?.member ?? "", level: Number(level), stage };
+  }
+
+  addMember(name: string, peerUrl: string, onProgress: OnProgress, role?: "witness"): Promise<void> {
+    return role === undefined
+      ? this.#call(Cluster.MemberAdd, { name, peerUrl }, onProgress)
+      : this.#call(Cluster.MemberChange, { add: { name, peerUrl, role } }, onProgress);
+  }
+
+  /** Replaces a member's store with the new store of the same node. */
+  replace(name: string, peerUrl: string, onProgress: OnProgress): Promise<void> {
+    return this.#call(Cluster.MemberReplace, { oldName: name, newName: name, peerUrl }, onProgress);
+  }
+
+  /** Changes to these members if the current configuration has this epoch. */
+  reconfigure(members: { name: string; peerUrl: string }[], expectedEpoch: string): Promise<void> {
+    return this.#call(Cluster.Reconfigure, { members, options: { expectedEpoch } }, () => undefined);
+  }
+
+  async #callUnary<Response>(method: Method<Record<never, never>, Response>): Promise<Response> {
+    let response: Response | undefined;
+    await this.#call(method, {}, (received) => (response = received), timeoutMs);
+    if (response === undefined) throw new PeerRequestError(undefined, `${this.#url} returned no response`);
+    return response;
+  }
+
+  async #call<Request, Response>(
+    method: Method<Request, Response>,
+    request: Request,
+    onResponse: (response: Response) => void,
+    limitMs?: number,
+  ): Promise<void> {
+    const connection = await this.#connect();
     try {
-      return await call(current);
-    } catch (error) {
-      if (!(error instanceof PeerRequestError) || error.reason !== "NOT_GRPC") throw error;
-      const secure = createPeerClient(url.replace(/^http:/, "https:"), signal, encrypt, token, ip);
-      try {
-        const result = await call(secure);
-        current.close();
-        current = secure;
-        return result;
-      } catch (second) {
-        secure.close();
-        throw second instanceof PeerRequestError && second.message.includes("does not use TLS") ? error : second;
-      }
+      const ending = new Promise<Ended>((ended) => {
+        const message = (bytes: Buffer): void => onResponse(method.responseDeserialize(bytes));
+        const call = connection.call(method.path, limitMs, { message, ended });
+        call.write(method.requestSerialize(request));
+        call.end();
+      });
+      const end = await this.#waitFor(ending, limitMs ?? Number.POSITIVE_INFINITY);
+      if (end.kind === "unsent") throw this.#unreachableError("the connection was closed");
+      if (end.kind === "ok") return;
+      throw end.reason === ""
+        ? this.#unreachableError(end.message)
+        : new PeerRequestError(end.reason, `${this.#url}: ${end.message}`);
+    } finally {
+      connection.destroy();
     }
-  };
-  return {
-    members: () => callWithTlsFallback((peer) => peer.members()),
-    identify: () => callWithTlsFallback((peer) => peer.identify()),
-    addMember: (...given) => callWithTlsFallback((peer) => peer.addMember(...given)),
-    replace: (...given) => callWithTlsFallback((peer) => peer.replace(...given)),
-    reconfigure: (...given) => callWithTlsFallback((peer) => peer.reconfigure(...given)),
-    close: () => current.close(),
-  };
+  }
+
+  async #connect(): Promise<Connection> {
+    const attempt = Http2Connection.open(this.#url, this.#encryption, this.#lookup);
+    const connection = await this.#waitFor(attempt.ready, timeoutMs).catch((error: unknown) => {
+      attempt.cancel();
+      throw error;
+    });
+    if (connection !== undefined) return connection;
+    const failure = attempt.failure();
+    if (failure?.kind !== "not-http2") throw this.#unreachableError(failure?.message ?? "the connection was closed");
+    const advice = "use the node's --listen-url (port 4270 by default), with https:// if it uses TLS";
+    throw new PeerRequestError("NOT_GRPC", `${this.#url} is an HTTP/1.1 port, not a gRPC port; ${advice}`);
+  }
+
+  async #waitFor<Result>(task: Promise<Result>, limitMs: number): Promise<Result> {
+    const { promise: interrupted, reject } = Promise.withResolvers<never>();
+    const cancel = (): void => reject(this.#unreachableError("the request was cancelled"));
+    if (this.#signal.aborted) cancel();
+    this.#signal.addEventListener("abort", cancel);
+    const expire = () => Promise.reject(this.#unreachableError("the request timed out"));
+    try {
+      return await withTimeout(systemClock, limitMs, Promise.race([interrupted, task]), expire);
+    } finally {
+      this.#signal.removeEventListener("abort", cancel);
+    }
+  }
+
+  #unreachableError(cause: string): PeerRequestError {
+    return new PeerRequestError(undefined, `${this.#url} cannot be reached: ${cause}`);
+  }
 }
 
 /**
@@ -110,119 +150,20 @@ export function connectToPeer(
  */
 export async function fetchMembers(
   url: string,
-  signal: AbortSignal,
-  encrypt: Encrypt | undefined,
+  { signal, encryptionFor }: Caller,
   token: string | undefined,
 ): Promise<MemberListResponseReceived | undefined> {
-  const peer = createPeerClient(url, signal, url.startsWith("https:") ? encrypt : undefined, token);
+  const withoutFallback = () => ({ ...encryptionFor(url), isGiven: false });
   try {
-    return await peer.members();
+    return await new PeerClient(url, { signal, encryptionFor: withoutFallback }, token).members();
   } catch (error) {
     if (error instanceof PeerRequestError) return undefined;
     throw error;
-  } finally {
-    peer.close();
   }
 }
 
-function createPeerClient(
-  url: string,
-  signal: AbortSignal,
-  encrypt: Encrypt | undefined,
-  token: string | undefined,
-  ip?: string,
-): PeerClient {
-  const createMetadata = (): Metadata => {
-    const headers = new Metadata();
-    if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
-    return headers;
-  };
-  const streamProgress = (call: ClientReadableStream<ChangeProgressReceived>, onProgress: OnProgress): Promise<void> =>
-    new Promise((resolve, reject) => {
-      cancelOnAbort(signal, call);
-      call.on("data", onProgress);
-      call.on("error", (error: ServiceError) => reject(toPeerRequestError(url, error)));
-      call.on("end", resolve);
-    });
-  const callUnary = <Response>(send: (options: CallOptions, done: UnaryCallback<Response>) => ClientUnaryCall) =>
-    new Promise<Response>((resolve, reject) => {
-      const call = send({ deadline: Date.now() + requestTimeoutMs }, (error, response) => {
-        if (error === null && response !== undefined) resolve(response);
-        else reject(toPeerRequestError(url, error));
-      });
-      cancelOnAbort(signal, call);
-    });
-  const target = targetOf(ip === undefined ? url : formatUrl({ host: ip, port: placeOf(url).port }));
-  // Each client gets its own credentials, because clients that share a connection do not learn why it failed.
-  const createCredentials = (): PeerCredentials => new PeerCredentials(placeOf(url), encrypt);
-  const options = {
-    // A join has no deadline, because copying can take long; keepalives detect a dead peer.
-    "grpc.keepalive_time_ms": 10_000,
-    "grpc.keepalive_timeout_ms": 3_000,
-    "grpc.enable_http_proxy": 0,
-    ...(ip !== undefined && { "grpc.default_authority": new URL(url).host }),
-  };
-  const client = new clients.Cluster(target, createCredentials(), options);
-  const maintenance = new clients.Maintenance(target, createCredentials(), options);
-  return {
-    members: () => callUnary((options, done) => client.memberList({}, createMetadata(), options, done)),
-    identify: async () => {
-      const { storeId, header, level, stage } = await callUnary<StatusResponseReceived>((options, done) =>
-        maintenance.status({}, createMetadata(), options, done),
-      );
-      return { storeId, member: header?.member ?? "", level: Number(level), stage };
-    },
-    addMember: (name, peerUrl, onProgress, role) =>
-      streamProgress(
-        role === undefined
-          ? client.memberAdd({ name, peerUrl }, createMetadata())
-          : client.memberChange({ add: { name, peerUrl, role } }, createMetadata()),
-        onProgress,
-      ),
-    replace: (name, peerUrl, onProgress) =>
-      streamProgress(client.memberReplace({ oldName: name, newName: name, peerUrl }, createMetadata()), onProgress),
-    reconfigure: (members, expectedEpoch) =>
-      streamProgress(
-        client.reconfigure({ members: [...members], options: { expectedEpoch } }, createMetadata()),
-        () => undefined,
-      ),
-    close: () => {
-      client.close();
-      maintenance.close();
-    },
-  };
-}
-
-function cancelOnAbort(
-  signal: AbortSignal,
-  call: { cancel(): void; on(event: "status", listener: () => void): unknown },
-): void {
-  const cancel = (): void => call.cancel();
-  signal.addEventListener("abort", cancel, { once: true });
-  call.on("status", () => signal.removeEventListener("abort", cancel));
-}
-
-function toPeerRequestError(url: string, error: ServiceError | null): PeerRequestError {
-  if (error === null) return new PeerRequestError(undefined, `${url} returned no response`);
-  if (/^Protocol error|HTTP\/1/.test(extractCause(error.details))) {
-    const message = `${url} is an HTTP/1.1 port, not a gRPC port; use the node's --listen-url (port 4270 by default), with https:// if it uses TLS`;
-    return new PeerRequestError("NOT_GRPC", message, { cause: error });
-  }
-  const [reason] = error.metadata.get("quorate-reason");
-  const message =
-    reason === undefined ? `${url} cannot be reached: ${extractCause(error.details)}` : `${url}: ${error.details}`;
-  return new PeerRequestError(reason?.toString(), message, { cause: error });
-}
-
-/**
- * Extracts the cause from a grpc-js message. A message without a cause means that the peer accepted the connection and
- * closed it.
- */
-function extractCause(details: string): string {
-  return details
-    .replace(/^No connection established\. Last error: (\w*Error: )?/, "")
-    .replace(/^(null|Failed to connect)\b.*$/s, "the connection was closed")
-    .replace(/^Deadline exceeded.*$/s, "the request timed out")
-    .replace(/\.? Resolution note:.*$/s, "")
-    .replace(/^Name resolution failed for target .*$/s, "its host name does not resolve");
+function resolveTo(address: string): LookupFunction {
+  const family = isIP(address);
+  return (_host, { all }, done) =>
+    process.nextTick(() => (all === true ? done(null, [{ address, family }]) : done(null, address, family)));
 }

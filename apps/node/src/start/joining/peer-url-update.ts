@@ -5,7 +5,7 @@ import { type Occupants, locateMembers, planAddressUpdate } from "@quorate/repli
 import { formatUrl } from "@quorate/services/values";
 import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf } from "./identity.ts";
-import { PeerRequestError, type PeerClient, fetchMembers, connectToPeer } from "./peer-client.ts";
+import { PeerRequestError, PeerClient, fetchMembers } from "./peer-client.ts";
 import { replicaLimits } from "../settings/limits.ts";
 import { type BootstrapMode, initialClusterUrlOf } from "../settings/bootstrap-mode.ts";
 import { retryWithBackoff } from "./backoff.ts";
@@ -64,25 +64,21 @@ async function updatePeerUrl(bootstrap: Bootstrap, known: string): Promise<void>
     { from: known, to: address },
     `the peer URL of ${options.name} has changed; updating the cluster membership`,
   );
-  const peers = new Map<string, PeerClient>();
   const logProblem = (problem: string): void =>
     log.warn(`cannot update the peer URL of ${options.name} yet (still ${known}), retrying: ${problem}`);
-  try {
-    await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
-      const problem = await tryUpdateViaAnyPeer(bootstrap, peers);
-      if (problem !== undefined) report(`${problem}${describeConflict(bootstrap)}`);
-      return problem === undefined;
-    });
-    signal.throwIfAborted();
-    log.info({ address }, `updated the peer URL of ${options.name} in the cluster membership`);
-  } finally {
-    for (const peer of peers.values()) peer.close();
-  }
+  await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
+    const problem = await tryUpdateViaAnyPeer(bootstrap);
+    if (problem !== undefined) report(`${problem}${describeConflict(bootstrap)}`);
+    return problem === undefined;
+  });
+  signal.throwIfAborted();
+  log.info({ address }, `updated the peer URL of ${options.name} in the cluster membership`);
 }
 
 /** Whether an address reaches this node, for example through a proxy that the flags do not mention. */
-async function reachesThisNode(known: string, { replica, options, signal, encrypt }: Bootstrap): Promise<boolean> {
-  const { header } = (await fetchMembers(known, signal, encrypt, await readMemberToken(options.dataDirectory))) ?? {};
+async function reachesThisNode(known: string, bootstrap: Bootstrap): Promise<boolean> {
+  const { replica, options } = bootstrap;
+  const { header } = (await fetchMembers(known, bootstrap, await readMemberToken(options.dataDirectory))) ?? {};
   return header?.member === options.name && header.clusterId === replica.status().cluster;
 }
 
@@ -109,8 +105,8 @@ function configuredAddress(replica: Replica): string | undefined {
 }
 
 /** Returns undefined once the configuration has the new address or no longer has this store, otherwise the error. */
-async function tryUpdateViaAnyPeer(bootstrap: Bootstrap, peers: Map<string, PeerClient>): Promise<string | undefined> {
-  const { replica, options, address, signal, encrypt } = bootstrap;
+async function tryUpdateViaAnyPeer(bootstrap: Bootstrap): Promise<string | undefined> {
+  const { replica, options, address, signal } = bootstrap;
   const { configuration, store } = replica.status();
   const known = configuredAddress(replica);
   if (configuration === undefined || known === undefined || known === address) return undefined;
@@ -128,8 +124,7 @@ async function tryUpdateViaAnyPeer(bootstrap: Bootstrap, peers: Map<string, Peer
     ...bootstrapUrlsOf(options.bootstrapMode),
   ])) {
     if (url === address) continue;
-    const peer = peers.get(url) ?? connectToPeer(url, signal, encrypt, await readMemberToken(options.dataDirectory));
-    peers.set(url, peer);
+    const peer = new PeerClient(url, bootstrap, await readMemberToken(options.dataDirectory));
     const problem = await tryUpdateViaPeer(peer, bootstrap, occupants);
     signal.throwIfAborted();
     if (problem === undefined) return undefined;

@@ -1,7 +1,7 @@
 import { ExitCode } from "../../base/exit-code.ts";
 import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf, storeMismatchError } from "./identity.ts";
-import { PeerRequestError, type PeerClient, connectToPeer, createProgressLogger } from "./peer-client.ts";
+import { PeerRequestError, PeerClient, createProgressLogger } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Membership } from "../metadata-files.ts";
@@ -18,30 +18,26 @@ type ReplaceResult = "replaced" | "unknown" | { readonly obstacle: string };
  * quorum yet (R29). Rejects with a StartRefusal if the member was removed or has another store.
  */
 export async function replaceDamagedStore(bootstrap: Bootstrap, lost: Membership): Promise<void> {
-  const { options, signal, encrypt, log } = bootstrap;
+  const { options, signal, log } = bootstrap;
   // A member that was down when authentication was enabled has no token of its own.
   const token = (await readMemberToken(options.dataDirectory)) ?? options.token;
-  const peers = lost.others.map((address) => connectToPeer(address, signal, encrypt, token));
+  const peers = lost.others.map((address) => new PeerClient(address, bootstrap, token));
   const logProblem = (problem: string): void => log.warn(`cannot replace the damaged store yet, retrying: ${problem}`);
-  try {
-    await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
-      const results: ReplaceResult[] = [];
-      for (const peer of peers) {
-        const result = await tryReplace(peer, lost, bootstrap);
-        if (result === "replaced") return true;
-        signal.throwIfAborted();
-        results.push(result);
-      }
-      // One peer may be lagging. If a majority does not list this member, it was removed.
-      if (results.filter((result) => result === "unknown").length > results.length / 2)
-        throw removedMemberError(lost, options);
-      const obstacles = results.flatMap((result) => (typeof result === "object" ? [result.obstacle] : []));
-      report([...new Set(obstacles)].join("; "));
-      return false;
-    });
-  } finally {
-    for (const peer of peers) peer.close();
-  }
+  await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
+    const results: ReplaceResult[] = [];
+    for (const peer of peers) {
+      const result = await tryReplace(peer, lost, bootstrap);
+      if (result === "replaced") return true;
+      signal.throwIfAborted();
+      results.push(result);
+    }
+    // One peer may be lagging. If a majority does not list this member, it was removed.
+    if (results.filter((result) => result === "unknown").length > results.length / 2)
+      throw removedMemberError(lost, options);
+    const obstacles = results.flatMap((result) => (typeof result === "object" ? [result.obstacle] : []));
+    report([...new Set(obstacles)].join("; "));
+    return false;
+  });
 }
 
 async function tryReplace(peer: PeerClient, lost: Membership, bootstrap: Bootstrap): Promise<ReplaceResult> {
