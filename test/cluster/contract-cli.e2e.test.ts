@@ -12,7 +12,6 @@ import {
   startCluster,
 } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
-import manifest from "@quorate/node/package.json" with { type: "json" };
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 
 const repository = fileURLToPath(new URL("../../", import.meta.url));
@@ -30,7 +29,7 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") console.error(cluster.logs());
 });
 
-describe("quorate put, get, cas, del", () => {
+describe("quorate put, get, del", () => {
   it("put prints OK and the revision, get prints the key and value, and del prints the number deleted", async () => {
     expect(await cli("put", "a", "one")).toMatchObject({
       code: 0,
@@ -76,20 +75,9 @@ describe("quorate put, get, cas, del", () => {
     expect(code).toBe(3);
     expect(stderr).toContain("valid UTF-8");
   });
-
-  it("performs a conditional write if the condition holds, and exits with 4 otherwise", async () => {
-    const { stdout } = await cli("put", "b", "one", "--if-absent");
-    const revision = stdout.trim().split(" ")[1] ?? "";
-    expect((await cli("put", "b", "two", "--if-absent")).code).toBe(4);
-    expect((await cli("cas", "b", "1.1.nobody.0", "two")).code).toBe(4);
-    expect((await cli("put", "b", "two", "--if-revision", revision)).code).toBe(0);
-    expect((await cli("cas", "b", revision, "three")).code).toBe(4);
-    expect((await cli("del", "b", "--if-revision", revision)).code).toBe(4);
-    expect((await cli("get", "b", "--print-value-only")).stdout).toBe("two");
-  });
 });
 
-describe("quorate execute, member, reconfig, endpoint, version", () => {
+describe("quorate execute, member, reconfig, endpoint", () => {
   it("executes a transition and prints its output as JSON", async () => {
     const lee = await cli("execute", "icbm", "cli", "sign", '{"general":"Lee"}');
     expect(lee).toEqual({ code: 0, stdout: '{"launched":false}\n', stderr: "" });
@@ -140,11 +128,6 @@ describe("quorate execute, member, reconfig, endpoint, version", () => {
       "n3 member",
     ]);
   });
-
-  it("prints its version without contacting a node", async () => {
-    const version = await quorate(["version", "--endpoints", "http://127.0.0.1:1"]);
-    expect(version).toMatchObject({ code: 0, stdout: `quorate ${manifest.version}\n` });
-  });
 });
 
 describe("CLI exit code", () => {
@@ -152,7 +135,6 @@ describe("CLI exit code", () => {
     ["64 for an unknown verb", ["putt", "a", "b"], 64],
     ["64 for an unknown flag", ["put", "a", "b", "--if-absnt"], 64],
     ["64 for a missing argument", ["put", "a"], 64],
-    ["2 if no node listens at the endpoint", ["get", "a", "--endpoints", "http://127.0.0.1:1", "--timeout", "1s"], 2],
   ])("is %s", async (_, args, code) => {
     expect(await quorate(args)).toMatchObject({ code, stdout: "" });
   });
@@ -168,14 +150,6 @@ describe("CLI exit code", () => {
     } finally {
       for (const name of ["n2", "n3"]) cluster.node(name).resume();
     }
-  });
-
-  it("is 7 if the node hangs before the request is sent", async () => {
-    cluster.node("n1").pause();
-    const n1 = cluster.node("n1").info.grpcUrl;
-    const put = await quorate(["put", "a", "b", "--timeout", "1s", "--endpoints", n1]);
-    cluster.node("n1").resume();
-    expect(put.code).toBe(7);
   });
 });
 

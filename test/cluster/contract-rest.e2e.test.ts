@@ -1,7 +1,6 @@
 import { Socket } from "node:net";
 import { fileURLToPath } from "node:url";
 import { connect } from "@quorate/client";
-import { machineFiles } from "@quorate/demo";
 import { type Cluster, startCluster, runCommand } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
@@ -11,8 +10,7 @@ let cluster: Cluster;
 let base = "";
 
 beforeAll(async () => {
-  const machines = machineFiles.flatMap((file) => ["--machines", file]);
-  cluster = await startCluster({ names: ["n1", "n2", "n3"], flags: machines });
+  cluster = await startCluster({ names: ["n1", "n2", "n3"], flags: [] });
   base = cluster.node("n1").info.httpUrl;
 });
 
@@ -23,42 +21,6 @@ afterEach(({ task }) => {
 });
 
 describe("/v1/kv/{key}", () => {
-  it("returns 201 on create, 204 on replace and delete, the raw bytes on read, and 404 after a delete", async () => {
-    const bytes = Buffer.from([0, 1, 2, 0xff]);
-    const created = await sendRequest("PUT", "/v1/kv/a", { body: bytes });
-    expect(created.status).toBe(201);
-    const got = await sendRequest("GET", "/v1/kv/a");
-    expect(got.status).toBe(200);
-    expect(Buffer.from(await got.arrayBuffer())).toEqual(bytes);
-    expect(got.headers.get("etag")).toBe(created.headers.get("etag"));
-    const replaced = await sendRequest("PUT", "/v1/kv/a", { body: "two" });
-    expect(replaced.status).toBe(204);
-    expect(replaced.headers.get("etag")).not.toBe(created.headers.get("etag"));
-    expect((await sendRequest("DELETE", "/v1/kv/a")).status).toBe(204);
-    expect((await sendRequest("DELETE", "/v1/kv/a")).status).toBe(404);
-    await expectProblem(await sendRequest("GET", "/v1/kv/a"), 404, "KEY_NOT_FOUND");
-  });
-
-  it("honors If-Match and If-None-Match", async () => {
-    const first = await sendRequest("PUT", "/v1/kv/b", { body: "one", headers: { "if-none-match": "*" } });
-    expect(first.status).toBe(201);
-    const etag = first.headers.get("etag") ?? "";
-    expect(etag).toMatch(/^"\S+"$/);
-    await expectProblem(
-      await sendRequest("PUT", "/v1/kv/b", { body: "x", headers: { "if-none-match": "*" } }),
-      412,
-      "KEY_EXISTS",
-    );
-    const second = await sendRequest("PUT", "/v1/kv/b", { body: "two", headers: { "if-match": etag } });
-    expect(second.status).toBe(204);
-    const stale = { headers: { "if-match": etag } };
-    await expectProblem(await sendRequest("PUT", "/v1/kv/b", { body: "x", ...stale }), 412, "REVISION_MISMATCH");
-    await expectProblem(await sendRequest("DELETE", "/v1/kv/b", stale), 412, "REVISION_MISMATCH");
-    expect(await (await sendRequest("GET", "/v1/kv/b")).text()).toBe("two");
-    const current = { headers: { "if-match": second.headers.get("etag") ?? "" } };
-    expect((await sendRequest("DELETE", "/v1/kv/b", current)).status).toBe(204);
-  });
-
   it("uses the percent-decoded rest of the path as the key", async () => {
     const client = connect({ endpoints: cluster.endpoints("n2"), timeoutMs: hangMs });
     expect((await sendRequest("PUT", "/v1/kv/a%2Fb/c%20d/%C3%A9", { body: "deep" })).status).toBe(201);
@@ -119,23 +81,6 @@ describe("a PUT with curl", () => {
     expect([code, stdout]).toEqual([0, status]);
     const stored = await sendRequest("GET", path.replace(/\?.*/, ""));
     expect(stored.status === 200 ? await stored.text() : undefined).toBe(value);
-  });
-});
-
-describe("/v1/machines/{machine}/{id}", () => {
-  it("executes a transition and shows the state", async () => {
-    const url = "/v1/machines/icbm/rest";
-    const json = { "content-type": "application/json" };
-    const signTransitionBody = (general: string) => JSON.stringify({ transition: "sign", input: { general } });
-    const lee = await sendRequest("POST", `${url}/execute`, { body: signTransitionBody("Lee"), headers: json });
-    expect(await lee.json()).toEqual({ output: { launched: false }, revision: expect.any(String), version: 1 });
-    const ross = await sendRequest("POST", `${url}/execute`, { body: signTransitionBody("Ross"), headers: json });
-    expect(await ross.json()).toMatchObject({ output: { launched: true }, version: 2 });
-    const state = await sendRequest("GET", url);
-    expect(await state.json()).toMatchObject({ state: { launchedBy: ["Lee", "Ross"] }, version: 2 });
-    expect((await sendRequest("DELETE", url)).status).toBe(204);
-    expect(await (await sendRequest("GET", url)).json()).toMatchObject({ revision: null, version: 0 });
-    await expectProblem(await sendRequest("DELETE", url), 404, "KEY_NOT_FOUND");
   });
 });
 

@@ -59,12 +59,15 @@ describe("`quorate start` arguments", () => {
   it.each([
     [["--nope"], {}, "--nope"],
     [["--request-timeout", "5"], {}, `--request-timeout: "5"`],
+    [["--form", "--standby"], {}, "--form"],
+    [["--form", "--max-value-bytes", "3MiB"], {}, "--max-value-bytes"],
     [["--form"], { QUORATE_FAILPOINT: "reconfig-list=exit" }, "QUORATE_UNSAFE_FAILPOINTS=1"],
     [["--form", "--listen-url", "http://0.0.0.0:0"], {}, "--insecure"],
   ])("exits with 64 for the flags %o and the environment %o", async (flags, environment, message) => {
     const bare = startWithFlags([...flags, "--data-dir", join(folder, "n1")], environment);
     expect(await bare.ended()).toBe(64);
     expect(bare.stderr()).toContain(message);
+    expect(existsSync(join(folder, "n1"))).toBe(false);
   });
 
   it("--list-failpoints prints one name per line", async () => {
