@@ -131,7 +131,7 @@ export class Bootstrap {
   /** Retries until all other initial members are reserved, one refuses, or this node stops or joins a cluster. */
   async #waitForMembers(initial: InitialCluster): Promise<void> {
     while (this.#isPending) {
-      const obstacle = (await this.#checkMembers(initial)) ?? (await this.#reserveMembers(initial));
+      const obstacle = (await this.#probeMembers(initial)) ?? (await this.#reserveMembers(initial));
       this.#problem = obstacle?.message;
       if (obstacle === undefined) return;
       if (obstacle.kind === "refused") throw notAppliedError("STORE_MISMATCH", obstacle.message);
@@ -143,8 +143,8 @@ export class Bootstrap {
   }
 
   /** Probes the other initial members. It changes no store, so a mistyped list leaves nothing behind. */
-  #checkMembers({ members }: InitialCluster): Promise<Obstacle | undefined> {
-    return this.#findObstacle(members, async (member) => {
+  #probeMembers({ members }: InitialCluster): Promise<Obstacle | undefined> {
+    return this.#checkOtherMembers(members, async (member) => {
       const found = await this.#probe(member);
       const { host, currentConfiguration } = this.#options.core();
       const { cluster } = host.state.identity;
@@ -159,7 +159,7 @@ export class Bootstrap {
   #reserveMembers({ token, members }: InitialCluster): Promise<Obstacle | undefined> {
     const former = this.#options.core().self;
     const body: ControlBody = { kind: "reserve", token, list: canonicalMemberList(members), former };
-    return this.#findObstacle(members, async (member) => {
+    return this.#checkOtherMembers(members, async (member) => {
       const response = await this.#request(member, body);
       if (response?.kind === "reserved") return undefined;
       if (response?.kind !== "refused") return unreachableObstacle(member);
@@ -169,7 +169,8 @@ export class Bootstrap {
     });
   }
 
-  async #findObstacle(
+  /** Returns the first obstacle, but prefers a refusal, because waiting does not resolve it. */
+  async #checkOtherMembers(
     members: readonly Target[],
     check: (member: Target) => Promise<Obstacle | undefined>,
   ): Promise<Obstacle | undefined> {
@@ -256,7 +257,7 @@ export class Bootstrap {
       const initial = this.#requested ?? parseMemberList(forming);
       // A reservation may have been wiped or replaced since the last attempt.
       const obstacle =
-        (await this.#checkMembers(initial)) ?? (isStable ? await this.#reserveMembers(initial) : undefined);
+        (await this.#probeMembers(initial)) ?? (isStable ? await this.#reserveMembers(initial) : undefined);
       this.#problem = obstacle?.message;
       const isCurrent = host.state.identity.forming?.list.join() === canonicalMemberList(initial.members).join();
       if (obstacle === undefined && isStable && isCurrent) await this.#tryChange(initial, configuration.epoch);
