@@ -281,6 +281,9 @@ importers:
       '@quorate/primitives':
         specifier: workspace:*
         version: link:../../packages/primitives
+      '@quorate/varint':
+        specifier: workspace:*
+        version: link:../../packages/varint
       commander:
         specifier: 'catalog:'
         version: 15.1.0

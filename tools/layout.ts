@@ -208,6 +208,7 @@ const applications: readonly Folder[] = [
       "@quorate/client",
       "@quorate/log",
       "@quorate/node",
+      "@quorate/varint",
       "commander",
       "pino",
       "prom-client",

@@ -1,4 +1,5 @@
 import { messageOf } from "@quorate/primitives";
+import { varintLength } from "@quorate/varint";
 import protobuf, { type Field, type Reader, type Type, type Writer } from "protobufjs";
 import { EtcdError } from "./errors.ts";
 
@@ -76,13 +77,9 @@ const [varint, delimited] = [0, 2];
 const depthMax = 512;
 
 /** A negative number is extended to 64 bits. */
-function varintSize(value: number): number {
-  let size = value < 0 ? 10 : 1;
-  for (let limit = 128; value >= limit; limit *= 128) size++;
-  return size;
-}
+const signedVarintLength = (value: number): number => (value < 0 ? 10 : varintLength(value));
 
-const withLength = (bytes: number): number => varintSize(bytes) + bytes;
+const withLength = (bytes: number): number => varintLength(bytes) + bytes;
 
 /** Larger magnitudes saturate, which preserves their order relative to every real revision, count and TTL. */
 function readNumber(reader: Reader): number {
@@ -108,7 +105,7 @@ const integer: ValueCodec = {
   zero: 0,
   read: readNumber,
   write: (to, value) => to.int64(value),
-  size: varintSize,
+  size: signedVarintLength,
 };
 const scalars: Record<string, ValueCodec> = {
   bool: {
@@ -201,8 +198,8 @@ class MessageCodec {
       if (value === undefined) continue;
       if (field.repeated) {
         measurement.items += (value as never[]).length;
-        for (const item of value as never[]) bytes += varintSize(field.tag) + field.size(item, measurement);
-      } else if (isPresent(field, value)) bytes += varintSize(field.tag) + field.size(value as never, measurement);
+        for (const item of value as never[]) bytes += varintLength(field.tag) + field.size(item, measurement);
+      } else if (isPresent(field, value)) bytes += varintLength(field.tag) + field.size(value as never, measurement);
     }
     if (this.#isSplittable) measurement.sizes.set(message, bytes);
     return bytes;
