@@ -97,6 +97,8 @@ export interface PeerResponse {
   readonly entries: readonly Uint8Array[];
   /** The receiver has not written the batch, and never will. */
   readonly isDeclined: boolean;
+  /** The receiver's round-trip time to a majority of the voters, in milliseconds. */
+  readonly distanceMs?: number | undefined;
 }
 
 export interface Codec<Value> {
@@ -231,7 +233,7 @@ export const requestCodec: Codec<PeerRequest> = codec(
 
 export const responseCodec: Codec<PeerResponse> = codec(
   "a peer response",
-  struct<PeerResponse>({ entries: list(bytes), isDeclined: boolean }),
+  struct<PeerResponse>({ entries: list(bytes), isDeclined: boolean, distanceMs: appendedNumber }),
 );
 
 export function totalBytes(values: readonly Uint8Array[]): number {

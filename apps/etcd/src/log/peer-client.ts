@@ -39,9 +39,9 @@ export class PeerClient {
     return this.#roundTime.measure(this.#exchange(peer, batch, false, mayQueue));
   }
 
-  async fetchEntries(peer: Peer, waits: boolean): Promise<void> {
+  async fetchEntries(peer: Peer, waits: boolean): Promise<PeerResponse | undefined> {
     // An overdue response may still occupy the link.
-    if (this.isReachable(peer) || this.#calls.size === 0) await this.#exchange(peer, undefined, waits);
+    return this.isReachable(peer) || this.#calls.size === 0 ? await this.#exchange(peer, undefined, waits) : undefined;
   }
 
   close(): void {

@@ -4,6 +4,7 @@ import type { LogSizes } from "./api.ts";
 import { totalBytes } from "./format.ts";
 import { type CounterLog, TestLogs, clientError, settle } from "./logs.test-support.ts";
 import { timers } from "./timing.ts";
+import { distancePeriodMs } from "./writer-distance.ts";
 
 let logs: TestLogs;
 let a: CounterLog;
@@ -57,6 +58,46 @@ it.each([
   };
   await settle(repeat(a, 200, () => command));
   expect(writes / 200).toBeCloseTo(writesPerEntry, 0);
+});
+
+/** Delays each gateway's calls of the registers. Calls between the gateways take as long as those of the faster one. */
+function setDistances(distancesMs: Readonly<Record<"a" | "b", number>>): void {
+  logs.intercept = async (call, run) => {
+    const { a: first, b: second } = distancesMs;
+    await sleep(timers, call.includes(" peer ") ? Math.min(first, second) : call.startsWith("a") ? first : second);
+    return await run();
+  };
+}
+
+/** Writes through both gateways, and resolves with the results. */
+async function writeThroughBoth(forMs: number): Promise<number[]> {
+  const [results, endsAt] = [[] as number[], timers.now() + forMs];
+  const write = async (log: CounterLog): Promise<void> => {
+    while (timers.now() < endsAt) results.push(await submit(log, "+n"));
+  };
+  await settle(Promise.all([a, b].map(write)));
+  return results.toSorted((x, y) => x - y);
+}
+
+it("a gateway near a majority replaces a busy writer that is far from one, once", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 100_000 });
+  setDistances({ a: 100, b: 20 });
+  const results = await writeThroughBoth(4 * distancePeriodMs);
+  expect([b.status.isWriter, b.status.writerChanges, logs.errors]).toEqual([true, 1, []]);
+  expect(results).toEqual(results.map((_, index) => index + 1));
+});
+
+it.each([
+  ["is about as far from a majority as the others", { a: 100, b: 60 }, 3 * distancePeriodMs],
+  ["is on a local network", { a: 8, b: 0 }, 3 * distancePeriodMs],
+  ["is slow for a short time", { a: 100, b: 20 }, 0.9 * distancePeriodMs],
+])("the writer stays if it %s", async (_, distancesMs, forMs) => {
+  await vi.advanceTimersByTimeAsync(2 * distancePeriodMs);
+  setDistances(distancesMs);
+  for (const endsAt = timers.now() + forMs; timers.now() < endsAt; await vi.advanceTimersByTimeAsync(500))
+    await settle(submit(b, "+n"));
+  expect([a.status.isWriter, b.status.writerChanges]).toEqual([true, 0]);
 });
 
 it("commands that arrive together at an idle writer share one entry", async () => {

@@ -10,6 +10,7 @@ import { isSameSecret } from "./secrets.ts";
 import { Sequencer } from "./sequencer.ts";
 import { Storage, defaultSizes, randomId, toLogError } from "./storage.ts";
 import { Condition, timers } from "./timing.ts";
+import { type MajorityDistance, WriterDistance } from "./writer-distance.ts";
 
 /** Callers that join the same read within this time also share a timer. */
 const sharedTimeoutMs = 10;
@@ -41,6 +42,8 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
   readonly #checkpointer: Checkpointer;
   readonly #peers: PeerClient;
   readonly #sequencer: Sequencer<Result>;
+  readonly #distance: MajorityDistance;
+  readonly #writerDistance: WriterDistance;
   readonly #changed = new Condition();
   readonly #woken = new Condition();
   readonly #closed = new Condition();
@@ -74,6 +77,8 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     const reader = (this.#reader = new Reader(state, storage, createMachine));
     const checkpointer = (this.#checkpointer = new Checkpointer(state, storage));
     const peers = (this.#peers = new PeerClient(state, { transport, timeoutMs, onError: this.#report }));
+    this.#distance = storage.distance;
+    const writerDistance = (this.#writerDistance = new WriterDistance(() => storage.readRequest("turn")));
     this.#sequencer = new Sequencer({
       self,
       timeoutMs,
@@ -84,6 +89,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
       checkpointer,
       peers,
       proposals,
+      writerDistance,
     });
   }
 
@@ -157,7 +163,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     const isDeclined = batch !== undefined && (await this.#sequencer.accept(batch, after));
     if (waits && this.#isOpen && this.#state.position <= after) await this.#changed.wait(pollMs);
     const entries = this.#state.entriesAfter(after)?.map(({ encoded }) => encoded) ?? [];
-    return responseCodec.encode({ entries, isDeclined });
+    return responseCodec.encode({ entries, isDeclined, distanceMs: this.#distance.ms });
   }
 
   async close(): Promise<void> {
@@ -178,7 +184,9 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
       const { writer, position } = state;
       try {
         if (writer !== undefined && !sequencer.isWriter) {
-          await this.#peers.fetchEntries(writer, this.#options.hasWatchers());
+          const response = await this.#peers.fetchEntries(writer, this.#options.hasWatchers());
+          // Watchers must not wait for the comparison.
+          this.#writerDistance.compare(writer, response?.distanceMs ?? 0).catch(() => undefined);
         }
         // A read of the next position competes with its write, and is unnecessary while entries arrive anyway.
         if (state.position === polledPosition) await this.#reader.sync();

@@ -8,6 +8,7 @@ import type { Lane, Proposal, Proposals } from "./proposals.ts";
 import type { Reader } from "./reader.ts";
 import type { Storage } from "./storage.ts";
 import { RoundTime, timers } from "./timing.ts";
+import type { WriterDistance } from "./writer-distance.ts";
 
 /** The shortest timeout of one attempt to write an entry. The next attempt can use another node. */
 const attemptMsMin = 1_000;
@@ -25,12 +26,13 @@ interface SequencerParts<Result> {
   readonly checkpointer: Checkpointer;
   readonly peers: PeerClient;
   readonly proposals: Proposals<Result>;
+  readonly writerDistance: WriterDistance;
 }
 
 /**
- * Gets proposals into the log. A gateway forwards them to the one that wrote last, and writes them itself if that fails.
- * The choice affects only speed: any gateway may try to write the next position at any time.
- * The two lanes forward independently, and take turns to write.
+ * Gets proposals into the log. A gateway forwards them to the one that wrote last, and writes them itself if that one
+ * fails or is far from a majority. The choice affects only speed: any gateway may try to write the next position at any
+ * time. The two lanes forward independently, and take turns to write.
  */
 export class Sequencer<Result> {
   readonly #parts: SequencerParts<Result>;
@@ -120,7 +122,8 @@ export class Sequencer<Result> {
   get #remoteWriter(): Peer | undefined {
     const { writer, position } = this.#parts.state;
     if (writer === undefined || this.isWriter || this.#takeovers > 0 || position === this.#declinedAt) return undefined;
-    return this.#parts.peers.isReachable(writer) ? writer : undefined;
+    const { peers, writerDistance } = this.#parts;
+    return peers.isReachable(writer) && !writerDistance.isDistant(writer) ? writer : undefined;
   }
 
   async #takeTurn(lane: Lane<Result>): Promise<void> {

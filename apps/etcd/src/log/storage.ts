@@ -13,6 +13,7 @@ import {
   slotCodec,
 } from "./format.ts";
 import { ReadWindow } from "./read-window.ts";
+import { MajorityDistance } from "./writer-distance.ts";
 
 /** `entries` are numbered by their position, and `segments` by the generation of the manifest that adds them. */
 type BlobKind = "entries" | "segments";
@@ -35,6 +36,7 @@ type SlotContent = Uint8Array | BlobRef | "trimmed";
 /** The registers of a log: the ring of entries, immutable blobs, and the manifest. It rejects with the client's errors. */
 export class Storage {
   readonly sizes: LogSizes;
+  readonly distance: MajorityDistance = new MajorityDistance();
   readonly #client: Registers;
   readonly #prefix: string;
   readonly #ring: Ring;
@@ -68,7 +70,7 @@ export class Storage {
 
   /** Like {@link readEntry}, but it does not download a large entry. */
   async readSlot(position: number): Promise<SlotContent | undefined> {
-    const slot = await this.#ring.read(position, this.#options).catch(catchTrimmed);
+    const slot = await this.distance.measure(this.#ring.read(position, this.#options)).catch(catchTrimmed);
     return slot && contentOf(slot);
   }
 
@@ -207,9 +209,13 @@ export class Storage {
     await this.#client.put(`${this.#prefix}${kind}`, "", this.#options);
   }
 
+  readRequest(kind: PauseRequest): Promise<Entry | undefined> {
+    return this.#client.get(`${this.#prefix}${kind}`, this.#options);
+  }
+
   /** Whether there was a {@link request} since the last call. */
   async takeRequest(kind: PauseRequest): Promise<boolean> {
-    const revision = (await this.#client.get(`${this.#prefix}${kind}`, this.#options))?.revision;
+    const revision = (await this.distance.measure(this.readRequest(kind)))?.revision;
     const isNew = revision !== this.#takenRequests.get(kind);
     this.#takenRequests.set(kind, revision);
     return isNew;
