@@ -53,7 +53,7 @@ export async function withHealthyCluster(
     hasDefaultLimits = distantNode !== undefined,
     voters,
   }: Setting,
-  script: (simulation: Simulation, processes: readonly ClientProcess[]) => Promise<void>,
+  script: (simulation: Simulation, processes: readonly ClientProcess[], nodes: Nodes) => Promise<void>,
 ): Promise<void> {
   const plan = { ...generatePlan(5), delayMs: 1, lateResponses: 0, sandboxMs: 0, requestTimeoutMs: 5_000 };
   const latencyOf = (...ends: readonly string[]): number =>
@@ -97,6 +97,7 @@ export async function withHealthyCluster(
         cluster.nodes.map(
           ({ name }) => new ClientProcess(`at ${name}`, network, [urlOf(name)], discovery, timeoutMs / longTimeoutMs),
         ),
+        nodes,
       );
     });
   } finally {
