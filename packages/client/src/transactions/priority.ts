@@ -30,11 +30,6 @@ export class PrioritySender {
     this.#beganAt = this.#runBeganAt = platform.now();
   }
 
-  /** How long the caller may wait before its next run without losing its reservation. */
-  get delayMsMax(): number {
-    return this.#reserving === undefined ? Number.POSITIVE_INFINITY : roundTripMsMin / 2;
-  }
-
   /** Must be called before each run but the first. */
   beginRetry(): void {
     this.#id ??= this.#platform.uuid();

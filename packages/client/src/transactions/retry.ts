@@ -6,26 +6,15 @@ import { significant } from "../input/options.ts";
 import { invalidArgument, requireOptionsWith } from "../input/validate.ts";
 import { deadlineMarginMs } from "../operations/operation.ts";
 import type { CallOptions, Operator, ResponseTo, Runner } from "../operations/runner.ts";
-import { sleep, waitWithTimeout } from "../wait.ts";
+import { waitWithTimeout } from "../wait.ts";
 import type { OnceOptions } from "../operations/idempotency.ts";
 import { PrioritySender } from "./priority.ts";
-
-/**
- * The maximum backoff before a transaction function is retried. The backoff is at most the duration of the last run and
- * shrinks with each conflict, which favours transactions that have conflicted often.
- */
-const backoffMsMax = 250;
 
 /** The transaction whose function is currently running, used to detect nesting. */
 const currentRun = new AsyncLocalStorage<{ readonly operator: Operator; isOver: boolean }>();
 
-/**
- * The result of one run of a transaction function. `changed` means that its reads are stale and it must be retried.
- * `isRefreshed` means that the current values are already cached, so a backoff would only let them go stale.
- */
-export type RunResult<Result> =
-  | { readonly kind: "done"; readonly result: Result }
-  | { readonly kind: "changed"; readonly isRefreshed?: boolean };
+/** The result of one run of a transaction function. `changed` means that its reads are stale and it must be retried. */
+export type RunResult<Result> = { readonly kind: "done"; readonly result: Result } | { readonly kind: "changed" };
 
 /** Applies the deadline and the signal that all runs of a function share. */
 export interface RunContext {
@@ -85,12 +74,9 @@ export async function retryOnConflict<Result>(
     };
     try {
       for (;;) {
-        const beganAt = platform.now();
         const ended = await runOnce(attempt);
         if (ended.kind === "done") return ended.result;
-        const most = Math.min(backoffMsMax, sender.delayMsMax, (platform.now() - beganAt) / ++conflicts);
-        if (ended.isRefreshed !== true)
-          await sleep(platform, Math.min(platform.random() * most, startBy - platform.now()), stop);
+        conflicts++;
         if (stop.aborted) throw interruption("not-applied");
         if (platform.now() >= startBy) throw timeoutError();
         sender.beginRetry();

@@ -30,11 +30,8 @@ export async function runTransaction<Result>(
     const run = new TransactionRun(async (success) => (await send({ success, preview: true })).results, cache);
     cache = new Map();
     const ended = await runAndCommit(run, send, attempt, act);
-    if (ended.kind === "done") return ended;
-    cache = run.toReadCache(ended.reread);
-    // Single-key commits can be proposed by different nodes, so only a backoff keeps their ballots from preempting each
-    // other.
-    return { kind: "changed", isRefreshed: cache.size > 1 };
+    if (ended.kind === "changed") cache = run.toReadCache(ended.reread);
+    return ended;
   });
 }
 

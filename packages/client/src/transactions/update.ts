@@ -68,7 +68,7 @@ export async function update<Value>(
       if (reread !== undefined) throw acted.reason;
       reread = { entry: await read() };
       if (reread.entry?.revision === entry?.revision) throw acted.reason;
-      return { kind: "changed", isRefreshed: true };
+      return { kind: "changed" };
     }
     const { value } = acted;
     const text = encodeInput(value);
