@@ -48,11 +48,6 @@ export class KeyTable {
     return this.#states.get(key)?.isShared === true;
   }
 
-  /** Whether the owner reported no other user for this node's last operation on the key. */
-  wasAlone(key: string): boolean {
-    return (this.#states.get(key)?.streak ?? 0) > 0;
-  }
-
   /**
    * Whether this node is the key's only user, and should run its operations itself. The takeover gets one window to
    * succeed. If another node holds the promise after that, the key has a user that does not forward.

@@ -45,8 +45,6 @@ export class NodePlacement implements Placement {
   readonly #avoided = new BoundedMap<StoreId, { newKeysUntilMs: number; allUntilMs: number }>(peersMax);
   #configuration: Configuration | undefined;
   #voters: ReadonlyMap<StoreId, Member> = new Map();
-  /** When this node last had a conflict, or another node wrote a key that this one had written twice in a row. */
-  #competedAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(options: NodePlacementOptions) {
@@ -100,8 +98,7 @@ export class NodePlacement implements Placement {
     if (holder === undefined || holder === self) return undefined;
     const timing = this.#timing();
     if (this.#keys.isSoleUser(key, true, timing)) return undefined;
-    // Among many shared keys, this node rarely writes the same one twice within a window.
-    const isContended = this.#competesFor(key, timing.nowMs - timing.windowMs);
+    const isContended = this.#keys.isContended(key, timing.nowMs - timing.windowMs);
     let owner = this.distances.isWorthForwardingTo(holder) ? holder : self;
     if (isContended && (owner === self || !staysWithHolder)) owner = this.#ownerOfSharedKeys([holder]);
     const member = owner === self ? undefined : this.#currentVoters().get(owner);
@@ -140,19 +137,14 @@ export class NodePlacement implements Placement {
 
   recordReport(keys: readonly string[], sharing: KeySharing): void {
     const nowMs = this.#options.clock.now();
-    if (sharing === "contended") this.#competedAtMs = nowMs;
     for (const key of keys) this.#keys.record(key, sharing, nowMs);
   }
 
-  /**
-   * Records whether the member that applied this node's single-key writes reported no other writer. A node that never
-   * writes a key twice in a row may write rarely, and must not move keys away from their frequent writers.
-   */
+  /** Records whether the member that applied this node's single-key writes reported no other writer. */
   recordWriteReport(key: string, isAlone: boolean): void {
     const nowMs = this.#options.clock.now();
-    if (!isAlone && this.#keys.wasAlone(key)) this.#competedAtMs = nowMs;
-    const competes = this.#competesFor(key, nowMs - this.windowMs);
-    this.#keys.record(key, isAlone ? "alone" : competes ? "contended" : "shared", nowMs);
+    const isContended = this.#keys.isContended(key, nowMs - this.windowMs);
+    this.#keys.record(key, isAlone ? "alone" : isContended ? "contended" : "shared", nowMs);
   }
 
   /** Records that a member declined this node's single-key writes. */
@@ -180,11 +172,6 @@ export class NodePlacement implements Placement {
   /** Keeps all further transactions on this node. */
   close(): void {
     this.#isClosed = true;
-  }
-
-  /** Whether this node has competed for this key, or for keys in general. */
-  #competesFor(key: string, sinceMs: number): boolean {
-    return this.#competedAtMs >= sinceMs || this.#keys.isContended(key, sinceMs);
   }
 
   #ownerOfUncontended(keys: readonly string[], holders: readonly (StoreId | undefined)[]): StoreId {
