@@ -33,3 +33,22 @@ it.each([
     expect([...queue.activeSenders(running)]).toEqual(active);
   },
 );
+
+it("R33: a message is dispatched although its sender and its receiver are never free at the same time", () => {
+  const queue = new ReadyQueue();
+  const running = ["x", "y"].map((id) => {
+    queue.add(new Route(id, id));
+    return queue.take(limits)!;
+  });
+  const between = new Route("x", "y");
+  queue.add(between);
+  const dispatched: Route[] = [];
+  for (const id of ["x", "y", "x", "y", "x", "y"]) {
+    queue.release(running.shift()!);
+    queue.add(new Route(id, id));
+    running.push(queue.take(limits)!);
+    dispatched.push(...(running.at(-1)?.routes ?? []));
+    if (dispatched.includes(between)) break;
+  }
+  expect(dispatched).toContain(between);
+});
