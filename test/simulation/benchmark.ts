@@ -43,10 +43,11 @@ function transfer({ client, stream }: Caller): Promise<unknown> {
   });
 }
 
-function putTwo({ client, stream }: Caller, among: readonly string[]): Promise<unknown> {
+function putTwo({ client, stream }: Caller, among: readonly string[], reads: readonly string[] = []): Promise<unknown> {
   const keys = stream.shuffled(among).slice(0, 2);
+  const gets = reads.map((key) => ({ get: { key } }));
   // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
-  return client.txn({ then: keys.map((key) => ({ put: { key, value: "v" } })) });
+  return client.txn({ then: [...gets, ...keys.map((key) => ({ put: { key, value: "v" } }))] });
 }
 
 function put({ client, stream }: Caller, among: readonly string[] = hot): Promise<unknown> {
@@ -71,6 +72,7 @@ const workloads: Readonly<Record<string, Workload>> = {
   "spread-updates": ({ client, stream }) => client.update<number>(`n${stream.below(10)}`, (count = 0) => count + 1),
   "shared-puts": (caller) => put(caller, keysOf(200)),
   "shared-txns": (caller) => putTwo(caller, keysOf(200)),
+  "large-results": (caller) => putTwo(caller, keysOf(200), [`large${caller.index}`]),
   "own-puts": (caller) => put(caller, own(caller)),
   "own-txns": (caller) => putTwo(caller, own(caller)),
   "hot-receiver": (caller) => send(caller, 10_000, 1),
@@ -94,6 +96,7 @@ async function measure(workload: Workload, { forMs, ...setting }: Setting & { re
     // One node creates all keys, so that they have to move to their users.
     const keys = [...keysOf(200), ...[0, 1, 2].flatMap((node) => keysOf(10, `node${node}/`))];
     await first.spawn(() => Promise.all(keys.map((key) => first.client.put(key, "v"))));
+    for (const key of keysOf(callers, "large")) await first.spawn(() => first.client.put(key, "v".repeat(2_000)));
     const { id: lease } = await first.spawn(() => first.client.leases.grant(600_000));
     cluster.onSend = (frame) => void (result.messages += frame.messages.length);
     const beganAtMs = time.nowMs;

@@ -18,6 +18,8 @@ export interface CallerGroup {
   /** The indexes of the nodes, among which the callers are spread. */
   readonly nodes: readonly number[];
   readonly keys: number;
+  /** The accounts of one transfer. Default: 2. */
+  readonly accounts?: number;
   /** Whether no other group uses its keys. */
   readonly hasOwnKeys?: boolean;
 }
@@ -62,11 +64,11 @@ export async function deployAtDistances(
     cluster,
     async measure(cell, run) {
       const groups = await Promise.all(cell.groups.map((group, index) => prepare(cell, group, index)));
-      const reports = groups.map(async ({ name, generator, operation, keys, callers }, index) => {
+      const reports = groups.map(async ({ name, generator, operation, keys, callers, accounts = 2 }, index) => {
         const pace = { kind: "closed", inFlight: callers } as const;
         // A starved call must count, although it ends only after its competitors have stopped.
         const load = { ...run, operation, keys, pace, valueBytes: VALUE_BYTES, lastMs: 2 * OPERATION_TIMEOUT_MS };
-        const [report] = await generator.run({ ...load, seed: run.seed * groups.length + index });
+        const [report] = await generator.run({ ...load, accounts, seed: run.seed * groups.length + index });
         return { ...report, name };
       });
       return summarize(await Promise.all(reports));

@@ -16,6 +16,7 @@ const workloads: Readonly<Record<string, readonly [title: string, ...groups: Cal
   transfers: ["transfers among 10 accounts", group(12, "transfer", 10)],
   mixed: ["transfers, gets and puts of 10 keys", group(6, "transfer", 10), group(3, "get", 10), group(3, "put", 10)],
   snapshots: ["transfers and snapshots of 10 keys", group(9, "transfer", 10), group(3, "snapshot", 10)],
+  updates: ["transaction functions that rewrite one key", { ...group(12, "transfer", 1), accounts: 1 }],
   puts: ["puts of one key", group(12, "put", 1)],
   lease: ["puts of 40 keys with one lease", group(12, "leased", 40)],
   // The last on its cluster, because its records expire later.
