@@ -81,7 +81,7 @@ export class PeerClient {
     return this.#call(Cluster.Reconfigure, { members, options: { expectedEpoch } }, () => undefined);
   }
 
-  async #callUnary<Response>(method: Method<Record<never, never>, Response>): Promise<Response> {
+  async #callUnary<Response>(method: Method<object, Response>): Promise<Response> {
     let response: Response | undefined;
     await this.#call(method, {}, (received) => (response = received), timeoutMs);
     if (response === undefined) throw new PeerRequestError(undefined, `${this.#url} returned no response`);
