@@ -43,6 +43,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const log = await openLog(options, {
     onChange: () => gateway?.handleChange(),
     hasWatchers: () => gateway?.hasWatchers ?? false,
+    // The voters would take the log back from a learner (E12).
+    mayLead: () => gateway?.isLearner === false,
     onError: (task, error) => gateway?.handleError(task, error),
   });
   const members = new Members(options, log.machine.clusterId, log.processId);
@@ -124,6 +126,10 @@ class Services implements Gateway {
 
   get hasLeader(): boolean {
     return this.#health.hasLeader;
+  }
+
+  get isLearner(): boolean {
+    return this.#members.isLearner(this.#replica.memberId);
   }
 
   get hasWatchers(): boolean {

@@ -55,6 +55,8 @@ export interface LogOptions<Machine> {
   readonly onChange: () => void;
   /** Whether entries of other gateways are needed at once, as for a watch. Otherwise they are fetched periodically. */
   readonly hasWatchers: () => boolean;
+  /** Whether this gateway may replace a writer only because that one is far from a majority. Default: true. */
+  readonly mayLead?: (() => boolean) | undefined;
   /** Selects the small commands that go before all others, and do not wait for a checkpoint. It must not throw. */
   readonly isUrgent?: ((command: Uint8Array) => boolean) | undefined;
   /** Reports a failure of background work, which is retried. */

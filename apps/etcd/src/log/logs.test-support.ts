@@ -60,6 +60,7 @@ export async function settle<Result>(promise: Promise<Result>): Promise<Result> 
 export class TestLogs {
   readonly entries: Map<string, Entry> = new Map();
   readonly errors: unknown[] = [];
+  readonly learners: Set<string> = new Set();
   /** Wraps each call, which is named like `a get log/manifest` or `a peer b`. */
   intercept: <Result>(call: string, run: () => Promise<Result>) => Promise<Result> = (_call, run) => run();
   readonly #logs = new Map<string, CounterLog>();
@@ -81,6 +82,7 @@ export class TestLogs {
       createMachine: () => new Counters(),
       onChange: () => {},
       hasWatchers: () => false,
+      mayLead: () => !this.learners.has(name),
       onError: (task, error) => void (task === "forward" || this.errors.push(error)),
       timeoutMs: 5_000,
       sizes: this.#sizes,

@@ -88,6 +88,15 @@ it("a gateway near a majority replaces a busy writer that is far from one, once"
   expect(results).toEqual(results.map((_, index) => index + 1));
 });
 
+it("a learner does not replace a writer that is far from a majority", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 100_000 });
+  logs.learners.add("b");
+  setDistances({ a: 100, b: 20 });
+  await writeThroughBoth(4 * distancePeriodMs);
+  expect([a.status.isWriter, b.status.writerChanges]).toEqual([true, 0]);
+});
+
 it.each([
   ["is about as far from a majority as the others", { a: 100, b: 60 }, 3 * distancePeriodMs],
   ["is on a local network", { a: 8, b: 0 }, 3 * distancePeriodMs],

@@ -185,8 +185,9 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
       try {
         if (writer !== undefined && !sequencer.isWriter) {
           const response = await this.#peers.fetchEntries(writer, this.#options.hasWatchers());
+          const distanceMs = this.#options.mayLead?.() === false ? 0 : (response?.distanceMs ?? 0);
           // Watchers must not wait for the comparison.
-          this.#writerDistance.compare(writer, response?.distanceMs ?? 0).catch(() => undefined);
+          this.#writerDistance.compare(writer, distanceMs).catch(() => undefined);
         }
         // A read of the next position competes with its write, and is unnecessary while entries arrive anyway.
         if (state.position === polledPosition) await this.#reader.sync();
