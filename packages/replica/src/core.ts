@@ -333,10 +333,8 @@ function createServingParts({ commands, onRelay, watchBytesMax }: ReplicaOptions
     transactions.onLostBallot(key);
   };
   const proposer = new Proposer({ ...shared, promises, forwarder, placement, lacksSpace, onLostBallot });
-  const isSpaceLow = () =>
-    host.isFull ||
-    // A store that was removed while it was full never reports space again.
-    (peers.isAnyFull && currentConfiguration.dataQuorumContext().members.some(({ store }) => peers.isFull(store)));
+  const voters = () => currentConfiguration.dataQuorumContext().members;
+  const isSpaceLow = () => host.isFull || (peers.isAnyFull && peers.isAnyFullAmong(voters()));
   const hasSpace = () => !isSpaceLow() || hasQuorumWithFreeSpace(currentConfiguration.dataQuorumContext(), isFull);
   const supportsTags = () =>
     currentConfiguration.configuration === undefined || supports(currentConfiguration.configuration, "transactions");

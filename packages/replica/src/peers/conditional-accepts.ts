@@ -17,7 +17,7 @@ const { nearMs, syncsPerRoundTripMin } = placementTuning;
 export interface ConditionalAcceptsOptions {
   readonly self: StoreId;
   readonly host: { readonly syncMs: number };
-  readonly peers: Pick<Peers, "roundTripMsOf" | "supports" | "processOf" | "isFull">;
+  readonly peers: Pick<Peers, "roundTripMsOf" | "supports" | "processOf" | "isAnyFullAmong">;
   readonly rounds: Pick<Rounds, "hadQuorum" | "prepareLocally">;
   readonly currentConfiguration: {
     readonly configuration: Configuration | undefined;
@@ -47,7 +47,7 @@ export class ConditionalAccepts {
     if (!Number.isFinite(roundTripMs) || roundTripMs <= Math.max(nearMs, syncsPerRoundTripMin * host.syncMs))
       return false;
     // A write that fails in its prepare phase is not applied, whereas one that fails in an accept is unknown (R16).
-    if (!rounds.hadQuorum || members.some(({ store }) => peers.isFull(store))) return false;
+    if (!rounds.hadQuorum || peers.isAnyFullAmong(members)) return false;
     return (
       supports(currentConfiguration.configuration, "transactionRecords") &&
       members.every(({ store }) => peers.supports(store, "acceptIf") || peers.processOf(store) === undefined)

@@ -106,6 +106,11 @@ export class Peers {
     return this.#full.size > 0;
   }
 
+  /** Ignores other stores, because one that was removed while it was full never reports space again. */
+  isAnyFullAmong(members: readonly { readonly store: StoreId }[]): boolean {
+    return this.isAnyFull && members.some(({ store }) => this.#full.has(store));
+  }
+
   /** Whether the store has no disk space for new data. With `sinceMs`, only a report since then counts. */
   isFull(store: StoreId, sinceMs: number = Number.NEGATIVE_INFINITY): boolean {
     return this.#full.has(store) && (this.#peers.get(store)?.lastFrameAtMs ?? sinceMs) >= sinceMs;
