@@ -236,8 +236,32 @@ describe("a key whose operations are forwarded to a responsive node", () => {
     expect(await countForwardsUntilTakeover(() => true)).toBe(3);
   });
 
-  it("is taken over only after three further operations if another node writes it", async () => {
-    expect(await countForwardsUntilTakeover((count) => count !== 1)).toBe(2 + 3);
+  it("is taken over by the preferred proposer once another node writes it between this node's writes", async () => {
+    expect(node.replica.status().store < node.b.store).toBe(true);
+    expect(await countForwardsUntilTakeover((count) => count % 2 === 0)).toBe(2);
+  });
+
+  it.each([
+    ["is taken over by the preferred proposer at its first write while that competes for other keys", 0, "prepare"],
+    ["stays with its owner once the competition for other keys has ended", 1_001, "forward"],
+  ])("%s", async (_, idleMs, expected) => {
+    const [ballot, next, value] = [node.ballotOfB(19), node.ballotOfB(20), encodeEnvelope(rivalEnvelope("x", 19))];
+    node.request(node.b, node.last, { kind: "accept", key: "other", ballot, value, next });
+    for (const isAlone of [true, false]) {
+      node.startAppend("a");
+      const sent = await node.takeForward();
+      await node.reply(sent, attemptedReply(next, "a"));
+      await node.reply(sent, chosenReply(next, isAlone));
+    }
+    await node.clock.advance(idleMs);
+    node.startAppend("a", 10_000, "other");
+    const [sent] = await node.take("forward", "prepare");
+    expect(sent?.request.body).toMatchObject({ kind: expected, key: "other" });
+  });
+
+  it("is taken over after twelve operations without another writer once it has been contended", async () => {
+    node.replica.relay?.avoid(node.self.store);
+    expect(await countForwardsUntilTakeover((count) => count !== 1)).toBe(2 + 12);
   });
 
   it("is not taken over if other nodes write it between all forwarded operations", async () => {

@@ -3,7 +3,7 @@ import type { KeySharing } from "../api/placement.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
 
-const { keysMax, takeoverStreak } = placementTuning;
+const { keysMax, takeoverStreak, sharedTakeoverStreak } = placementTuning;
 
 /** The current time, and the durations with which the age of an observation is compared. */
 export interface Timing {
@@ -16,6 +16,8 @@ interface KeyState {
   contendedAtMs: number;
   /** Whether the latest observation showed another user. */
   isShared: boolean;
+  /** The streak after which this node takes the key over. It is longer once this node has competed for the key. */
+  streakMax: number;
   /** For how many consecutive forwarded operations of this node the owner reported no other user. */
   streak: number;
   /** When this node began to take the key over as its only user. */
@@ -48,6 +50,11 @@ export class KeyTable {
     return this.#states.get(key)?.isShared === true;
   }
 
+  /** Whether the owner reported no other user for this node's last operation on the key. */
+  wasAlone(key: string): boolean {
+    return (this.#states.get(key)?.streak ?? 0) > 0;
+  }
+
   /**
    * Whether this node is the key's only user, and should run its operations itself. The takeover gets one window to
    * succeed. If another node holds the promise after that, the key has a user that does not forward.
@@ -58,6 +65,12 @@ export class KeyTable {
     state.takenAtMs ??= nowMs;
     if (isHeldElsewhere && nowMs - state.takenAtMs > windowMs) markShared(state);
     return hasFullStreak(state);
+  }
+
+  /** Makes this node the key's only user without a streak of its own. */
+  takeOver(key: string): void {
+    const state = this.#stateOf(key);
+    state.streak = state.streakMax;
   }
 
   /** Records what this node has learned about the other users of a key. */
@@ -114,6 +127,7 @@ export class KeyTable {
     const state: KeyState = {
       contendedAtMs: never,
       isShared: false,
+      streakMax: takeoverStreak,
       streak: 0,
       takenAtMs: undefined,
       lastUser: undefined,
@@ -125,11 +139,12 @@ export class KeyTable {
   }
 }
 
-function hasFullStreak({ streak }: KeyState): boolean {
-  return streak >= takeoverStreak;
+function hasFullStreak({ streak, streakMax }: KeyState): boolean {
+  return streak >= streakMax;
 }
 
 function markShared(state: KeyState, contendedAtMs?: number): void {
+  if (state.streak > 0 || contendedAtMs !== undefined) state.streakMax = sharedTakeoverStreak;
   state.contendedAtMs = contendedAtMs ?? state.contendedAtMs;
   state.isShared = true;
   state.streak = 0;

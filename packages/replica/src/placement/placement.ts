@@ -45,6 +45,8 @@ export class NodePlacement implements Placement {
   readonly #avoided = new BoundedMap<StoreId, { newKeysUntilMs: number; allUntilMs: number }>(peersMax);
   #configuration: Configuration | undefined;
   #voters: ReadonlyMap<StoreId, Member> = new Map();
+  /** When this node last had a conflict, or another node wrote a key that this one had written twice in a row. */
+  #competedAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(options: NodePlacementOptions) {
@@ -98,7 +100,8 @@ export class NodePlacement implements Placement {
     if (holder === undefined || holder === self) return undefined;
     const timing = this.#timing();
     if (this.#keys.isSoleUser(key, true, timing)) return undefined;
-    const isContended = this.#keys.isContended(key, timing.nowMs - timing.windowMs);
+    // Among many shared keys, this node rarely writes the same one twice within a window.
+    const isContended = this.#competesFor(key, timing.nowMs - timing.windowMs);
     let owner = this.distances.isWorthForwardingTo(holder) ? holder : self;
     if (isContended && (owner === self || !staysWithHolder)) owner = this.#ownerOfSharedKeys([holder]);
     const member = owner === self ? undefined : this.#currentVoters().get(owner);
@@ -137,14 +140,19 @@ export class NodePlacement implements Placement {
 
   recordReport(keys: readonly string[], sharing: KeySharing): void {
     const nowMs = this.#options.clock.now();
+    if (sharing === "contended") this.#competedAtMs = nowMs;
     for (const key of keys) this.#keys.record(key, sharing, nowMs);
   }
 
-  /** Records whether the member that applied this node's single-key writes reported no other writer. */
+  /**
+   * Records whether the member that applied this node's single-key writes reported no other writer. A node that never
+   * writes a key twice in a row may write rarely, and must not move keys away from their frequent writers.
+   */
   recordWriteReport(key: string, isAlone: boolean): void {
     const nowMs = this.#options.clock.now();
-    const isContended = this.#keys.isContended(key, nowMs - this.windowMs);
-    this.#keys.record(key, isAlone ? "alone" : isContended ? "contended" : "shared", nowMs);
+    if (!isAlone && this.#keys.wasAlone(key)) this.#competedAtMs = nowMs;
+    const competes = this.#competesFor(key, nowMs - this.windowMs);
+    this.#keys.record(key, isAlone ? "alone" : competes ? "contended" : "shared", nowMs);
   }
 
   /** Records that a member declined this node's single-key writes. */
@@ -174,6 +182,11 @@ export class NodePlacement implements Placement {
     this.#isClosed = true;
   }
 
+  /** Whether this node has competed for this key, or for keys in general. */
+  #competesFor(key: string, sinceMs: number): boolean {
+    return this.#competedAtMs >= sinceMs || this.#keys.isContended(key, sinceMs);
+  }
+
   #ownerOfUncontended(keys: readonly string[], holders: readonly (StoreId | undefined)[]): StoreId {
     const { self } = this.#options;
     const isHeldElsewhere = (at: number): boolean => (holders[at] ?? self) !== self;
@@ -181,7 +194,11 @@ export class NodePlacement implements Placement {
     if (other === undefined) return self;
     const timing = this.#timing();
     const usesOneAlone = keys.some((key, at) => this.#keys.isSoleUser(key, isHeldElsewhere(at), timing));
-    if (usesOneAlone && !keys.some((key) => this.#keys.isShared(key))) return self;
+    if (usesOneAlone && !keys.some((key) => this.#keys.isShared(key))) {
+      // The other keys move too. Otherwise their next transaction would take this one back to the preferred voter.
+      for (const key of keys) this.#keys.takeOver(key);
+      return self;
+    }
     return holders.every((holder) => holder === undefined || holder === other)
       ? other
       : this.#ownerOfSharedKeys(holders);
