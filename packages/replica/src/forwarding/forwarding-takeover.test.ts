@@ -1,7 +1,7 @@
 import { zeroBallot } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { testLimits } from "../test-support/cluster.test-support.ts";
-import type { Envelope } from "../encoding/envelope.ts";
+import { type Envelope, encodeEnvelope } from "../encoding/envelope.ts";
 import {
   type Forwarding,
   attemptedReply,
