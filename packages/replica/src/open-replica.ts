@@ -172,13 +172,28 @@ class OpenReplica implements Replica {
     return toRegisterPage(page, this.#core.collection);
   }
 
-  async change<Output>(
+  change<Output>(
     key: string,
     change: Change<Output>,
     deadline: number,
     command?: Command<Output>,
   ): Promise<Applied<Output>> {
-    this.#checkServing();
+    return this.#change(key, change, deadline, command, false);
+  }
+
+  changeInProgress<Output>(key: string, change: Change<Output>, deadline: number): Promise<Applied<Output>> {
+    // An erased store knows no voters.
+    return this.#change(key, change, deadline, undefined, this.#core.currentConfiguration.configuration !== undefined);
+  }
+
+  async #change<Output>(
+    key: string,
+    change: Change<Output>,
+    deadline: number,
+    command: Command<Output> | undefined,
+    isAdmitted: boolean,
+  ): Promise<Applied<Output>> {
+    if (!isAdmitted) this.#checkServing();
     checkKey(key, this.#options.limits.keyBytesMax);
     const { bounds, proposer } = this.#core;
     const payloadBytesMax = valueLimitOf(bounds, key);
@@ -382,9 +397,12 @@ class OpenReplica implements Replica {
       );
     }
     this.#reformatting = true;
-    this.#core.stop();
-    const { store } = this.#options;
+    const { store, clock, limits } = this.#options;
     try {
+      // Stopping would leave the outcome of these operations unknown (R16).
+      await this.#waitForOperations(clock.now() + 2 * limits.change.graceMs);
+      this.#checkRunning();
+      this.#core.stop();
       await store.erase();
       const head = { sequence: 0, registers: 0, counter: 0, meta: new Map<string, Uint8Array>() };
       const opened = await loadStoreState(this.#options, head);
@@ -405,11 +423,13 @@ class OpenReplica implements Replica {
     this.#core.proposer.close();
     this.#core.channelSender.close();
     this.#core.learner.stop(drainingError());
-    const { clock } = this.#options;
-    while (this.status().pendingOperations > 0 && clock.now() < deadline) {
-      await sleep(clock, drainPollMs);
-    }
+    await this.#waitForOperations(deadline);
     await this.#core.failover.handOver(deadline);
+  }
+
+  async #waitForOperations(deadline: number): Promise<void> {
+    const { clock } = this.#options;
+    while (this.status().pendingOperations > 0 && clock.now() < deadline) await sleep(clock, drainPollMs);
   }
 
   close(): Promise<void> {

@@ -337,6 +337,11 @@ export interface Replica {
     command?: Command<Output>,
   ): Promise<Applied<Output>>;
   /**
+   * Like `change`, for a step that determines the outcome of an operation in progress. It also runs while the node drains,
+   * and after its suspension or removal, as the rounds of any operation in progress do.
+   */
+  changeInProgress?<Output>(key: string, change: Change<Output>, deadline: number): Promise<Applied<Output>>;
+  /**
    * Reads a key linearizably, and resolves with undefined if it is absent. It uses a quorum read, and falls back to a
    * full round if that is inconclusive (R8). The payload may be a view of a larger buffer.
    */
@@ -464,6 +469,7 @@ export interface Replica {
   abort(deadline: number): Promise<ConfigurationEntry>;
   /**
    * Erases a retired store and gives it a new id, so that the node can join again (R12). Rejects in any other stage.
+   * It first waits a limited time for the operations in progress.
    */
   reformat(): Promise<void>;
   /**

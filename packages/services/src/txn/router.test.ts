@@ -1,5 +1,6 @@
+import { createDeferred } from "@quorate/primitives";
 import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
-import type { Frame, Message } from "@quorate/replica";
+import type { Frame, Message, NodeId } from "@quorate/replica";
 import { streamOf } from "@quorate/simulator/services";
 import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
@@ -339,5 +340,49 @@ describe("a forwarded transaction", () => {
     expect(results[0]).toMatchObject({ value: { length: 2_000 } });
     expect(ranLocally).toHaveBeenCalledOnce();
     expect(await countWrites(cluster, sender)).toEqual([1, 1]);
+  });
+});
+
+describe("a sender that leaves", () => {
+  async function startLeavingSender() {
+    const cluster = await startRoutedCluster();
+    const { clock, nodes } = cluster;
+    const [coordinator, sender, other] = nodes;
+    sender.replica().relay?.placement?.recordReport(["kv/a"], "contended");
+    await clock.run(send(sender));
+    expect(sender.router.forwarded).toBe(1);
+    const target = [coordinator, other].map(({ name }) => ({ node: name as NodeId, address: `memory://${name}` }));
+    const request = { target, replace: [], expectedEpoch: undefined, dryRun: false };
+    const remove = () => sender.replica().reconfigure(request, () => {}, deadlineOf(sender));
+    const departures = {
+      "is removed": remove,
+      "is removed and erases its store": () => remove().then(() => sender.replica().reformat()),
+      drains: () => sender.replica().drain(deadlineOf(sender)),
+    };
+    return { cluster, clock, sender, other, remove, departures };
+  }
+
+  it("forwards no transaction after its removal", async () => {
+    const { cluster, clock, sender, other, remove } = await startLeavingSender();
+    await clock.run(remove());
+    await expect(clock.run(send(sender))).rejects.toMatchObject({ reason: "NOT_A_MEMBER", outcome: "not-applied" });
+    expect(await countWrites(cluster, other)).toEqual([1, 1]);
+  });
+
+  describe.each(["is removed", "is removed and erases its store", "drains"] as const)("because it %s", (how) => {
+    it.each([
+      { lost: "relayed", result: { succeeded: true }, writes: 2 },
+      { lost: "relay", result: { outcome: "not-applied" }, writes: 1 },
+    ] as const)("learns the outcome if the message $lost is lost", async ({ lost, result, writes }) => {
+      const { cluster, clock, sender, other, departures } = await startLeavingSender();
+      const sent = createDeferred<void>();
+      cluster.route = (frame, deliver) => (hasMessage(frame, lost) ? sent.resolve() : deliver());
+      const sending = send(sender).catch((error: unknown) => error);
+      await clock.run(sent.promise);
+      cluster.route = (_, deliver) => deliver();
+      await clock.run<unknown>(departures[how]());
+      expect(await clock.run(sending)).toMatchObject(result);
+      expect(await countWrites(cluster, other)).toEqual([writes, writes]);
+    });
   });
 });

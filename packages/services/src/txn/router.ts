@@ -174,7 +174,10 @@ export class Router {
     slot: Slot | undefined,
     deadline: number,
   ): Promise<TxnResult | undefined> {
-    const relay = node.replica().relay as PeerChannel;
+    const replica = node.replica();
+    // A removed node may stop or erase its store before the response arrives. The local run rejects the transaction.
+    if (replica.role !== undefined && replica.role() !== "voter") return undefined;
+    const relay = replica.relay as PeerChannel;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
     const sentAtMs = node.clock.now();
@@ -209,7 +212,9 @@ export class Router {
   async #takeOver(node: BaseContext, slot: Slot, deadline: number): Promise<TxnResult | undefined> {
     // The deadline is extended if necessary, because a late but definite outcome is better than an unknown one.
     const closeByMs = Math.max(deadline, node.clock.now() + transactionPhases * phaseLatencyMs(node));
-    const closing = node.replica().change(slot.register, closeSlot(slot), closeByMs);
+    const [replica, close] = [node.replica(), closeSlot(slot)];
+    const closing =
+      replica.changeInProgress?.(slot.register, close, closeByMs) ?? replica.change(slot.register, close, closeByMs);
     // If the slot cannot be closed, the coordinator may have applied the transaction, or may still do so.
     const status = await closing.then(({ output }) => output).catch(() => "unknown" as const);
     if (status === "unknown") throw outcomeUnknownError();
