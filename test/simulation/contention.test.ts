@@ -148,6 +148,15 @@ it.each<[string, Work]>([
   expect(roundTrips).toEqual([1, 1, 1, 1, 1, 1]);
 });
 
+it.each([22, 26, 31])(
+  "a transfer beside distant puts of its keys ends within 40 round trips (seed %i)",
+  async (seed) => {
+    const callers = [...repeat(6, transfer), ...repeat(3, get), ...repeat(3, put)];
+    const latencies = await measureLatencies(callers, 40 * 300, { seed, roundTripMs: 300, isSlowFromStart: true });
+    expect(Math.max(...latencies.flat()) / 300).toBeLessThan(40);
+  },
+);
+
 it("a transfer that lost time at its own node is not overtaken by younger retries at the coordinator", async () => {
   const callers = [...repeat(9, transfer), ...repeat(3, snapshot)];
   const latencies = await measureLatencies(callers, 40 * 80, { seed: 65, roundTripMs: 80, isSlowFromStart: true });

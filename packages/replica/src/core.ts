@@ -333,8 +333,7 @@ function createServingParts({ commands, onRelay, watchBytesMax }: ReplicaOptions
     transactions.onLostBallot(key);
   };
   const proposer = new Proposer({ ...shared, promises, forwarder, placement, lacksSpace, onLostBallot });
-  const voters = () => currentConfiguration.dataQuorumContext().members;
-  const isSpaceLow = () => host.isFull || (peers.isAnyFull && peers.isAnyFullAmong(voters()));
+  const isSpaceLow = () => host.isFull || peers.isAnyFullAmong(currentConfiguration.dataQuorumContext().members);
   const hasSpace = () => !isSpaceLow() || hasQuorumWithFreeSpace(currentConfiguration.dataQuorumContext(), isFull);
   const supportsTags = () =>
     currentConfiguration.configuration === undefined || supports(currentConfiguration.configuration, "transactions");
@@ -347,6 +346,7 @@ function createServingParts({ commands, onRelay, watchBytesMax }: ReplicaOptions
     onContention: (key) => placement.recordConflict(key),
     read: (key, deadline, readBehindLock) => reader.read(key, deadline, undefined, readBehindLock),
     cachedRegisterOf: (key) => host.cachedRegisterOf(key),
+    chosenValueOf: (key) => promises.chosenValueOf(key),
     registerOf: (key) => host.loadRegister(key),
     isMember: () => stageOf(host.state).kind === "member" && currentConfiguration.role === "voter",
   });

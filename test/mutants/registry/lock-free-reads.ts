@@ -64,4 +64,11 @@ export const lockFreeReads: readonly Mutant[] = [
     rewrites: [{ file: txn, from: " || recordsFailure", to: "" }],
     killer: byTest(comparisons, "is stored under its idempotency key"),
   },
+  {
+    name: "own-write-read-twice",
+    rule: "R39",
+    breaks: "a failed comparison reads the keys twice after a single-key write of its node",
+    rewrites: [{ file, from: "storedContentOf(this.#options.chosenValueOf(key))?.revision ?? ", to: "" }],
+    killer: byTest(tests, "reads keys only once if this node wrote them last"),
+  },
 ];

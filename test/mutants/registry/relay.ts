@@ -143,4 +143,51 @@ export const relay: readonly Mutant[] = [
       "a slow transaction commits while single-key transactions keep writing its keys",
     ),
   },
+  {
+    name: "removed-voter-forwards",
+    rule: "R16",
+    breaks: "a removed voter keeps forwarding transactions",
+    rewrites: [{ file: `${services}/txn/router.ts`, from: 'replica.role() !== "voter"', to: "false" }],
+    killer: byTest(routerTest, "forwards no transaction after its removal"),
+  },
+  {
+    name: "leaving-sender-skips-takeover",
+    rule: "R16",
+    breaks: "a draining or removed sender cannot determine the outcome of a forwarded transaction",
+    rewrites: [{ file: "packages/replica/src/open-replica.ts", from: "if (!isAdmitted) ", to: "" }],
+    killer: byTest(routerTest, "because it drains"),
+  },
+  {
+    name: "erase-interrupts-operations",
+    rule: "R16",
+    breaks: "a removed voter erases its store while its operations are in progress",
+    rewrites: [
+      {
+        file: "packages/replica/src/open-replica.ts",
+        from: "await this.#waitForOperations(clock.now() + 2 * limits.change.graceMs);",
+        to: "",
+      },
+    ],
+    killer: byTest(routerTest, "because it is removed and erases its store"),
+  },
+  {
+    name: "running-transactions-counted-together",
+    rule: "R39",
+    breaks: "the transactions of a register are counted together, whichever member runs them",
+    rewrites: [
+      {
+        file: `${services}/txn/running-transactions.ts`,
+        from: "all.find((each) => each.store === store)",
+        to: "all[0] && Object.assign(all[0], { store })",
+      },
+    ],
+    killer: byTest(`${services}/txn/running-transactions.test.ts`, "does not wait for those at its own member"),
+  },
+  {
+    name: "resent-retry-keeps-first-age",
+    rule: "R39",
+    breaks: "a retry that is sent to another node queues behind younger ones",
+    rewrites: [{ file: "packages/client/src/operations/runner.ts", from: " + Math.floor(elapsedMs)", to: "" }],
+    killer: byTest("packages/client/src/transactions/transaction.io.test.ts", "reports its current age"),
+  },
 ];

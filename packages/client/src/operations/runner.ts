@@ -217,11 +217,13 @@ export class Runner implements DirectCallOwner, Operator {
     options: ResolvedOptions,
     firstAttempt?: FirstAttempt<OperationResponse>,
   ): Promise<SessionAnswer> {
+    const startedAt = firstAttempt?.startedAt ?? this.platform.now();
     const call: RetriedCall<OperationResponse> = {
       kind: isIdempotent(operation) ? "idempotent" : kind,
       // Pass an idempotent write to the session as a plain write, so that the session does not resend it without the
       // retry loop counting the attempt.
-      attempt: (endpoint, limitMs, stop) => endpoint.runOperation(operation, kind, limitMs, stop),
+      attempt: (endpoint, limitMs, stop) =>
+        endpoint.runOperation(addAge(operation, this.platform.now() - startedAt), kind, limitMs, stop),
       header: (response) => response.header,
     };
     try {
@@ -395,6 +397,12 @@ export class Runner implements DirectCallOwner, Operator {
     const why = this.failure === undefined ? "the client was closed" : "the embedded node failed";
     return createError("CLIENT_CLOSED", `${what}: ${why}`, { outcome, cause: this.failure });
   }
+}
+
+/** A retried transaction queues by its age (R39), so it would lose its place if a failover repeated the first one. */
+function addAge(operation: SessionOperation, elapsedMs: number): SessionOperation {
+  if (operation.kind !== "txn" || operation.retry === undefined) return operation;
+  return { ...operation, retry: { ...operation.retry, ageMs: operation.retry.ageMs + Math.floor(elapsedMs) } };
 }
 
 function overloadedError(): QuorateError {

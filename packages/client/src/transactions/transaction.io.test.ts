@@ -1,14 +1,16 @@
 import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it } from "vitest";
+import { NodeRejection } from "../fake-node.test-support.ts";
 import { connectTo, startFakeNodes } from "../harness.test-support.ts";
+import { status } from "../status.ts";
 
 beforeEach(useEventLoopClock);
 
 interface Request {
   readonly compare: readonly unknown[];
   readonly success: readonly unknown[];
-  readonly retry?: { readonly id: string };
+  readonly retry?: { readonly id: string; readonly ageMs: number };
 }
 
 describe("a transaction function", () => {
@@ -28,6 +30,19 @@ describe("a transaction function", () => {
     const [, reserving, releasing] = validations;
     expect(reserving?.retry?.id).toEqual(expect.any(String));
     expect(releasing).toMatchObject({ retry: { id: reserving?.retry?.id }, success: [], failure: [] });
+  });
+
+  it("reports its current age when a rejected commit is sent again", async () => {
+    const [node] = await startFakeNodes(1);
+    const agesMs: number[] = [];
+    node.on["Txn"] = ({ compare, retry }: Request) => {
+      if (retry && agesMs.push(retry.ageMs) === 1)
+        throw new NodeRejection(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
+      const entry = { kind: "get", value: Buffer.from("v"), revision: "r", version: 1 };
+      return { succeeded: compare.length === 0 || agesMs.length > 0, results: [entry] };
+    };
+    await connectTo([node]).transaction((transaction) => transaction.get("a").then(() => transaction.put("a", "w")));
+    expect(agesMs[1]).toBeGreaterThan(agesMs.at(0)!);
   });
 
   it("runs again if it throws after a single read that has become stale (R23)", async () => {

@@ -64,6 +64,11 @@ export class PromiseCache {
     return promise.configuration === configuration ? promise : undefined;
   }
 
+  /** Returns the value that was chosen with a cached promise. Another node may have overwritten it since. */
+  chosenValueOf(key: string): Uint8Array | undefined {
+    return this.#promises.get(key)?.value;
+  }
+
   /** Whether a promise is cached or deferred for the key, in any configuration. */
   has(key: string): boolean {
     return this.#promises.get(key) !== undefined || this.#deferred.has(key);

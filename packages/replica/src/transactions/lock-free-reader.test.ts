@@ -56,8 +56,16 @@ describe("an atomic read of several keys without locks", () => {
     expect(steps).not.toHaveBeenCalled();
   });
 
-  it("does not read keys again that another node has reserved", async () => {
+  it("reads keys only once if this node wrote them last", async () => {
     const { read } = await start();
+    const reads = vi.spyOn(Reader.prototype, "read");
+    expect(await read("ab")).toBe("00");
+    expect(reads).toHaveBeenCalledTimes(2);
+  });
+
+  it("does not read keys again that another node has reserved", async () => {
+    const { cluster, n1, read } = await start();
+    await cluster.put(n1, "a", "1");
     const reads = vi.spyOn(Reader.prototype, "read");
     vi.spyOn(Tickets.prototype, "isBlocked").mockImplementation(() => reads.mock.calls.length > 0);
     expect(await read("ab")).toBeUndefined();

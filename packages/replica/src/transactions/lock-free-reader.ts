@@ -38,6 +38,8 @@ export interface LockFreeReaderOptions {
     readBehindLock: (lock: Lock) => Promise<KeyContent | undefined>,
   ) => Promise<Current | undefined>;
   readonly registerOf: (key: string) => Promise<Register | undefined>;
+  /** Returns the value that the last round of this node chose for a key, if it is cached. */
+  readonly chosenValueOf: (key: string) => Uint8Array | undefined;
   /** Returns the group of this node that is using a key. */
   readonly groupOf: (key: string) => ReadableGroup | undefined;
   /** Returns the running group of this node with the given transaction id. */
@@ -99,7 +101,7 @@ export class LockFreeReader {
    */
   async #readTwice(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
     if (keys.length > 1 && this.#options.isContended(keys)) return undefined;
-    const cachedRevisions = keys.map((key) => this.#revisions.get(key));
+    const cachedRevisions = keys.map((key) => this.#committedRevisionOf(key));
     const before = await this.#readEach(keys, deadline);
     const isConfirmed = (key: string, index: number) => before.get(key)?.revision === (cachedRevisions[index] ?? "");
     if (keys.length === 1 || keys.every(isConfirmed)) return before;
@@ -143,9 +145,14 @@ export class LockFreeReader {
     const { groupOf, registerOf } = this.#options;
     const estimateContents = async (key: string): Promise<readonly [string, Current | undefined]> => {
       const draft = groupOf(key)?.committed;
-      return [key, draft?.has(key) === true ? draft.currentOf(key) : storedContentOf(await registerOf(key))];
+      return [key, draft?.has(key) === true ? draft.currentOf(key) : storedContentOf((await registerOf(key))?.value)];
     };
     return new Map(await Promise.all(keys.map(estimateContents)));
+  }
+
+  /** Single-key writes count too: a retry that needs two reads to learn of one is likely to lose to the next. */
+  #committedRevisionOf(key: string): string | undefined {
+    return storedContentOf(this.#options.chosenValueOf(key))?.revision ?? this.#revisions.get(key);
   }
 
   #cacheRevision(key: string, current: Current | undefined): void {
@@ -159,10 +166,10 @@ function copyContents(draft: Draft, keys: readonly string[]): Contents {
 }
 
 /** Returns a register's content regardless of its lock. An undecodable value has none; a read reports the error. */
-function storedContentOf(register: Register | undefined): Current | undefined {
-  if (register?.value === undefined) return undefined;
+function storedContentOf(value: Uint8Array | undefined): Current | undefined {
+  if (value === undefined) return undefined;
   try {
-    const content = decodeContent(register.value);
+    const content = decodeContent(value);
     const { payload, version, tag } = content;
     return payload && { payload, version, tag, revision: revisionOf(content) };
   } catch {

@@ -24,7 +24,7 @@ export interface TransactionsOptions
     Omit<ProposalAttemptOptions, "proposer" | "lockResolver" | "nextNumber" | "onConflict" | "onBlocked">,
     Omit<TransactionRecoveryOptions, "lockResolver">,
     Omit<RecordSweepOptions, "proposer">,
-    Pick<LockFreeReaderOptions, "read">,
+    Pick<LockFreeReaderOptions, "read" | "chosenValueOf">,
     ResolutionBounds {
   readonly proposer: ProposalAttemptOptions["proposer"] & Pick<Proposer, "cancel" | "checkOverload" | "isContended">;
   readonly delays?: Delays | undefined;

@@ -2,10 +2,10 @@ import { getOrInsert, waitForCallback } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 
-/** The transactions that use one register. */
+/** The transactions that use one register at one member. */
 interface Users {
-  /** The member that runs the latest one, or undefined for this node. */
-  store: StoreId | undefined;
+  /** Undefined for this node. */
+  readonly store: StoreId | undefined;
   count: number;
   waiters: Set<(hasEnded: true) => void> | undefined;
 }
@@ -15,7 +15,7 @@ interface Users {
  * preempt each other, which looks like contention and would move the register back.
  */
 export class RunningTransactions {
-  readonly #byRegister = new Map<string, Users>();
+  readonly #byRegister = new Map<string, Users[]>();
 
   /** Runs a transaction at `store`, once those that use its registers elsewhere have ended, or at `untilMs`. */
   async run<Result>(
@@ -30,30 +30,35 @@ export class RunningTransactions {
       hasWaited = true;
       if (!(await waitForEnd(clock, other, untilMs))) break;
     }
-    for (const register of registers) {
-      const users = getOrInsert(this.#byRegister, register, () => ({ store, count: 0, waiters: undefined }));
-      users.store = store;
-      users.count++;
-    }
+    for (const register of registers) this.#usersAt(store, register).count++;
     try {
       return await transaction(hasWaited);
     } finally {
-      for (const register of registers) this.#release(register);
+      for (const register of registers) this.#release(store, register);
     }
   }
 
   #findElsewhere(store: StoreId | undefined, registers: readonly string[]): Users | undefined {
     for (const register of registers) {
-      const users = this.#byRegister.get(register);
-      if (users !== undefined && users.store !== store) return users;
+      const users = this.#byRegister.get(register)?.find((each) => each.store !== store);
+      if (users !== undefined) return users;
     }
     return undefined;
   }
 
-  #release(register: string): void {
-    const users = this.#byRegister.get(register) as Users;
+  #usersAt(store: StoreId | undefined, register: string): Users {
+    const all = getOrInsert(this.#byRegister, register, () => []);
+    let users = all.find((each) => each.store === store);
+    if (users === undefined) all.push((users = { store, count: 0, waiters: undefined }));
+    return users;
+  }
+
+  #release(store: StoreId | undefined, register: string): void {
+    const users = this.#usersAt(store, register);
     if (--users.count > 0) return;
-    this.#byRegister.delete(register);
+    const all = this.#byRegister.get(register) as Users[];
+    if (all.length === 1) this.#byRegister.delete(register);
+    else all.splice(all.indexOf(users), 1);
     for (const wake of users.waiters ?? []) wake(true);
   }
 }
