@@ -158,7 +158,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     name: "deferred-promise-outlives-round",
     rule: "M16",
     breaks: "a commit caches its promise for a key that a later round has used",
-    rewrites: [{ file: multiKeyRounds, from: "isUnused[at] && ", to: "" }],
+    rewrites: [{ file: multiKeyRounds, from: "isUnused && ", to: "" }],
     killer: byTest(tests, "only if they are unused since"),
   },
   {
@@ -167,5 +167,41 @@ export const conditionalAccepts: readonly Mutant[] = [
     breaks: "a store that has missed a transaction refuses all its successors",
     rewrites: [{ file: multiKeyRounds, from: " && !wasRefused", to: "" }],
     killer: byTest(tests, "reach a farther store"),
+  },
+  {
+    name: "removed-store-counts-as-full",
+    rule: "R50",
+    breaks: "a store that was removed while it was full disables conditional accepts",
+    rewrites: [
+      { file: `${replica}/peers/peers.ts`, from: " && members.some(({ store }) => this.#full.has(store))", to: "" },
+    ],
+    killer: byTest(tests, "is not used beside a full voter"),
+  },
+  {
+    name: "silent-voter-counts-as-older",
+    rule: "R50",
+    breaks: "a voter that has sent no frame disables conditional accepts",
+    rewrites: [{ file: rule, from: " || peers.processOf(store) === undefined", to: "" }],
+    killer: byTest(tests, "the third voter has been silent"),
+  },
+  {
+    name: "repeated-request-measures-distance",
+    rule: "R50",
+    breaks: "a reply to an earlier heartbeat or subscription makes a distant voter look near",
+    rewrites: [{ file: `${replica}/peers/exchange.ts`, from: "isRepeated = true;", to: "" }],
+    killer: byTest(tests, "is still used while a watch"),
+  },
+  {
+    name: "silent-voter-awaited",
+    rule: "M16",
+    breaks: "each transaction stays in memory for a round timeout while the third voter is down",
+    rewrites: [
+      {
+        file: `${replica}/peers/rounds.ts`,
+        from: "now - (this.#peers.lastFrameAtMs(store) ?? 0) < roundMs",
+        to: "true",
+      },
+    ],
+    killer: byTest(`${replica}/peers/rounds-stubbed.test.ts`, "silent third voter"),
   },
 ];

@@ -9,7 +9,7 @@ import type { Transform } from "../api/transaction.ts";
 import { defaultReplicaLimits } from "../default-limits.ts";
 import { decodeEnvelope } from "../encoding/envelope.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
-import { type TestNode, formCluster } from "../test-support/cluster.test-support.ts";
+import { type TestNode, formCluster, reconfigure } from "../test-support/cluster.test-support.ts";
 import { increment, incrementCommand, incrementCommands } from "../test-support/increment.test-support.ts";
 import { withOneWayLatency, wrapConnections } from "../test-support/latency.test-support.ts";
 import { announcing } from "../test-support/older-transport.test-support.ts";
@@ -36,12 +36,14 @@ async function start({ voters = 3, roundTripMsOf = () => roundTripMs, older }: S
     /** The extra delay of a message. An infinite one drops it. */
     delayMsOf: (_kind: Kind, _from: string, _to: string): number => 0,
     syncMs: 0,
+    isN1Full: false,
   };
   const slowed = (store: AcceptorStore): AcceptorStore => {
     const write = store.write.bind(store);
     // n1 is opened first.
     const isFirst = cluster.nodes.length === 0;
     return Object.assign(store, {
+      room: () => (isFirst && faults.isN1Full ? "low" : "ample"),
       write: async (batch: Parameters<typeof write>[0]) => {
         if (isFirst && faults.syncMs > 0) await cluster.pause(faults.syncMs);
         return write(batch);
@@ -178,6 +180,36 @@ describe("a conditional accept", () => {
     const slow: Change<string> = (current) =>
       isReady ? increment(current) : new PendingDecision(cluster.pause(roundTripMs).then(() => void (isReady = true)));
     expect((await cluster.change(n1, "k", slow)).output).toBe("3");
+  });
+
+  it("is not used beside a full voter, until that is removed", async () => {
+    const { cluster, n1, n2, n3, faults, add, roundTripsOf } = await start();
+    faults.isN1Full = true;
+    await add(n2);
+    await cluster.until("n2 knows that n1 is full", () => n2.replica.status().full !== undefined);
+    expect(await roundTripsOf(() => add(n2, "a"))).toBe(2);
+    await reconfigure(n2, [n2, n3]);
+    n1.crash();
+    expect(await roundTripsOf(() => add(n2, "b"))).toBe(1);
+  });
+
+  it("is used although the third voter has been silent since this node started", async () => {
+    const { cluster, n1, add, drop, roundTripsOf } = await start();
+    drop((_, from) => from === "n3");
+    await n1.replica.close();
+    await cluster.pause(roundTripMs);
+    await n1.restart();
+    await add(n1);
+    expect(await roundTripsOf(() => add(n1, "new"))).toBe(1);
+  });
+
+  it("is still used while a watch receives notifications and renews its subscription", async () => {
+    const { cluster, n1, n2, add, roundTripsOf } = await start();
+    const watch = n1.replica.watch({ from: "k", end: "l" });
+    onTestFinished(() => watch.close());
+    // One of the notifications arrives within 10 ms of a renewal.
+    await Promise.all(Array.from({ length: 300 }, (_, at) => cluster.pause(10 * at).then(() => add(n2, `k${at}`))));
+    expect(await roundTripsOf(() => add(n1, "new"))).toBe(1);
   });
 
   it("leaves only the first write of an outage unknown", async () => {

@@ -146,11 +146,13 @@ export class Exchange {
   openAttempt(member: Member, context: Context, onResponse: OnResponse): OpenAttempt {
     const attempt = this.#registerAttempt(context, [member.store], onResponse, true);
     const header = { ...context, to: member.store };
+    let isRepeated = false;
     return {
       send: (body) => {
-        // Measure the latency from the latest send.
+        // After a second send, a reply may belong to the first, and would make a distant store look near.
         if (attempt > this.#lastAttempt - sendTimesMax)
-          this.#sentAtMs[attempt % sendTimesMax] = this.#options.clock.now();
+          this.#sentAtMs[attempt % sendTimesMax] = isRepeated ? Number.NaN : this.#options.clock.now();
+        isRepeated = true;
         if (member.store !== this.#options.self)
           this.#sendToMember(member, header, { kind: "question", attempt, body });
         else if (body.kind !== "forward" && body.kind !== "relay") this.#sendToSelf(attempt, header, body);
@@ -171,11 +173,8 @@ export class Exchange {
   receive(frame: Frame, { attempt, process, body }: PeerResponse): void {
     if (process !== this.#options.process) return;
     const isRecent = attempt > this.#lastAttempt - sendTimesMax;
-    this.#options.onAnyResponse(
-      frame.from.store,
-      attempt,
-      isRecent ? this.#sentAtMs[attempt % sendTimesMax] : undefined,
-    );
+    const sentAtMs = isRecent ? this.#sentAtMs[attempt % sendTimesMax] : undefined;
+    this.#options.onAnyResponse(frame.from.store, attempt, Number.isNaN(sentAtMs) ? undefined : sentAtMs);
     const pending = this.#pending.get(attempt);
     if (pending === undefined) return;
     const { context, waiting } = pending;

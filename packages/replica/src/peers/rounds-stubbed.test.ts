@@ -2,6 +2,7 @@ import type { Member } from "@quorate/membership";
 import { type ProposerId, type StoreId, quorumOf } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { Ballots } from "../acceptor/ballots.ts";
+import { newestPeerProtocol } from "../api/protocol.ts";
 import type { Exchange } from "./exchange.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Peers } from "./peers.ts";
@@ -21,10 +22,12 @@ const quorumContext: QuorumContext = {
 function createRounds(request: Exchange["request"]) {
   const clock = createManualClock();
   const ballots = new Ballots("p" as ProposerId, 0, () => {});
+  const peers = new Peers();
   return {
     clock,
+    peers,
     ballots,
-    rounds: new Rounds({ self: store, peers: new Peers(), exchange: { request }, ballots, clock, roundMs }),
+    rounds: new Rounds({ self: store, peers, exchange: { request }, ballots, clock, roundMs }),
   };
 }
 
@@ -64,4 +67,29 @@ it("a read reports no highest ballot unless a quorum has replied with a ballot",
     cached: undefined,
   });
   expect(await reading).toEqual({ kind: "unsettled" });
+});
+
+it.each([
+  ["awaits the reply of a responsive third voter", 0, 2],
+  ["leaves no request pending for a silent third voter", roundMs, 0],
+])("a chosen conditional accept %s", async (_name, silentMs, pending) => {
+  const [near, far] = ["near", "far"] as [StoreId, StoreId];
+  let pendingRequests = 0;
+  const { clock, ballots, peers, rounds } = createRounds((members, _, __, onAnswer) => {
+    pendingRequests++;
+    clock.defer(() => onAnswer(members.at(0)!.store, { kind: "accepted", nextPromised: true }));
+    return () => void pendingRequests--;
+  });
+  for (const each of [near, far]) peers.recordFrame(each, "other" as ProposerId, clock.now(), newestPeerProtocol);
+  await clock.advance(silentMs);
+  const stores = [store, near, far];
+  const members = stores.map((each) => ({ store: each }) as Member);
+  const [base, values] = [ballots.draw(1), [Uint8Array.of(1)]];
+  const accepting = rounds.acceptAll(
+    { ...quorumContext, members, quorum: quorumOf(stores) },
+    { id: "t", keys: ["k"], ballots: [ballots.draw(1)], values, previous: values, next: ballots.draw(1) },
+    { conditions: [{ base, needsMark: true }] },
+  );
+  expect(await clock.run(accepting)).toMatchObject({ kind: "won" });
+  expect(pendingRequests).toBe(pending);
 });

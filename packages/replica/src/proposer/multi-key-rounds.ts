@@ -111,8 +111,8 @@ export class MultiKeyRounds {
 
   /** Runs the accept phase. Unless the proposal is chosen, its outcome is unknown (R16). */
   async accept(quorumContext: QuorumContext, proposal: MultiProposal, bases: readonly Base[] = []): Promise<RoundEnd> {
-    const conditions = bases.map(({ condition }) => condition);
-    const options = conditions.some((condition) => condition !== undefined) ? { conditions } : {};
+    const isConditional = bases.some(({ condition }) => condition !== undefined);
+    const options = isConditional ? { conditions: bases.map(({ condition }) => condition) } : {};
     const verdict = await this.#options.rounds.acceptAll(quorumContext, proposal, options);
     if (verdict.kind === "won") return "chosen";
     // The ballots must not be reused (R15).
@@ -137,13 +137,15 @@ export class MultiKeyRounds {
       release();
     }
     const verdict = await committing;
-    const isUnused = keys.map((key) => !isReleased || promises.takeDeferred(key, next));
+    keys.forEach((key, at) => {
+      const isUnused = !isReleased || promises.takeDeferred(key, next);
+      if (isUnused && verdict.kind === "won") this.#cachePromise(quorumContext, key, next, values[at] as Uint8Array);
+    });
     if (verdict.kind !== "won") {
       if (!isReleased) this.#dropPromises(keys);
       return this.#recordFailure("accept", verdict);
     }
     this.#forget(id);
-    keys.forEach((key, at) => isUnused[at] && this.#cachePromise(quorumContext, key, next, values[at] as Uint8Array));
     return "chosen";
   }
 
