@@ -1,4 +1,4 @@
-import { type Stream, streamOf } from "@quorate/simulator/services";
+import { type Stream, distantNodesOf, streamOf } from "@quorate/simulator/services";
 import { type Dimensions, randomPlanVariations, padKey, slowdownFactor } from "./dimensions.ts";
 import type { Transition } from "./model.ts";
 
@@ -100,7 +100,8 @@ export interface Plan extends Dimensions {
 /** Generates the plan of a seed. One seed in seven runs on two voters and a witness. */
 export function generatePlan(seed: number): Plan {
   const plan = applyVariations(randomWorkloadPlan(seed), randomPlanVariations(seed));
-  if (plan.layout !== undefined || seed % 7 !== 3) return plan;
+  if (plan.layout !== undefined || seed % 7 !== 3)
+    return distantNodesOf(seed) === undefined ? plan : { ...plan, cluster: { ...plan.cluster, nodes: 3 } };
   return { ...plan, cluster: { ...plan.cluster, nodes: 3, birth: "form", witness: true, witnessChanges: 0.7 } };
 }
 

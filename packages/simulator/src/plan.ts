@@ -290,10 +290,10 @@ const firstDistantSeed = 80_000_000;
 
 /**
  * Returns the plan fields of the seeds whose three nodes are just far enough apart to use conditional accepts (R50):
- * every odd seed from 80,000,000 on. The longest delay stays within that of the other seeds.
+ * from 80,000,000 on, the odd seeds and the multiples of 8. The longest delay stays within that of the other seeds.
  */
 export function distantNodesOf(seed: number): Pick<CompletePlan, "nodes" | "latencyMs" | "delayMs"> | undefined {
-  if (seed < firstDistantSeed || seed % 2 === 0) return undefined;
+  if (seed < firstDistantSeed || (seed % 2 === 0 && seed % 8 !== 0)) return undefined;
   return { nodes: 3, latencyMs: 5, delayMs: streamOf(seed).fork("distant nodes").pick([1, 2, 4, 7]) };
 }
 

@@ -84,10 +84,10 @@ export function planOfSeed(seed: number): CompletePlan {
       : { ...near, ...distant };
   const layout = seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan;
   const extreme = addExtremeConditions(layout, stream.fork("extremes"));
-  return addContentionConditions(
-    addTransactionConditions(extreme, stream.fork("transactions")),
-    stream.fork("contention"),
-  );
+  const mixed = addTransactionConditions(extreme, stream.fork("transactions"));
+  // An older release or format level disables conditional accepts, so only the even distant seeds may have one.
+  const current = distant && seed % 2 === 1 ? { ...mixed, earlier: 0, upgrades: 0 } : mixed;
+  return addContentionConditions(current, stream.fork("contention"));
 }
 
 /**
