@@ -55,11 +55,18 @@ const operations: Readonly<Record<string, Operation>> = {
   "Grant of a lease": async (client) => () => client.leases.grant(leaseMs),
   "Renewal of a lease": withLease((client, lease) => client.leases.keepAlive(lease)),
   "Put with a lease": withLease((client, lease, name) => client.put(name, "v", { lease })),
-  "Acquiring and releasing a lock": repeated(async (client) => (await client.lock("job")).release()),
+  "Acquiring and releasing a lock": repeated(async (client) =>
+    (await client.lock("job", { ttlMs: leaseMs })).release(),
+  ),
+  "State of an instance": repeated((client) => client.machine("account", "a").get()),
   "Call of an instance": repeated((client) => client.machine("account", "a").execute("deposit", deposit)),
   "First call of a new instance": async (client, name) => () =>
     client.machine("account", name.replaceAll("/", "-")).execute("deposit", deposit),
   // The remaining rows come last, because they leave background work or make the node forward its writes.
+  "Acquiring a new lock": async (client, name) => {
+    await client.lock(`${name}/first`, { ttlMs: leaseMs });
+    return () => client.lock(name, { ttlMs: leaseMs });
+  },
   Delete: onOwnKeys((client, name) => client.delete(name)),
   "Put of a key that another node wrote": async (client, name, other) => {
     await other.put(name, "v");

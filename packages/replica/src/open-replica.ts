@@ -331,6 +331,12 @@ class OpenReplica implements Replica {
     return this.#core.host.cachedValueSize(key);
   }
 
+  usesConditionalAccept(keys: readonly string[]): boolean {
+    const { conditionalAccepts, currentConfiguration, placement } = this.#core;
+    if (currentConfiguration.configuration === undefined) return false;
+    return conditionalAccepts.areWorthwhile() && !keys.some((key) => placement.isContended(key));
+  }
+
   dominantOwner(): Member | undefined {
     return this.#core.proposer.dominantOwner;
   }

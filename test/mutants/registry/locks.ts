@@ -18,8 +18,63 @@ function lockQueueMutant(
   };
 }
 
-/** Mutants of the deletion of free locks, and of the paging of long wait queues. */
+function leaseTransactionMutant(...[name, breaks, rewrite, test]: Parameters<typeof lockQueueMutant>): Mutant {
+  return {
+    ...lockQueueMutant(name, breaks, rewrite, test),
+    killer: byTest(`${folder}/lease-transaction.test.ts`, test),
+  };
+}
+
+/** Mutants of the transaction with a lease, the deletion of free locks, and the paging of long wait queues. */
 export const locks: readonly Mutant[] = [
+  leaseTransactionMutant(
+    "transaction-ignores-token-floor",
+    "a lock that a transaction creates issues tokens from 1",
+    ["queue.ts", "fence: floor ?? 0", "fence: 0"],
+    "tokens increase",
+  ),
+  leaseTransactionMutant(
+    "unread-token-floor-assumed",
+    "a transaction creates a lock although it has not read the token floor",
+    ["lease-transaction.ts", "contents.has(floorRegister) ?", "contents.has(register) ?"],
+    "tokens increase",
+  ),
+  leaseTransactionMutant(
+    "lock-with-foreign-lease",
+    "a transaction acquires a lock with another user's lease",
+    ["lock.ts", "!mayUse(node, granted) || ", ""],
+    "another user",
+  ),
+  leaseTransactionMutant(
+    "release-with-foreign-lease",
+    "a transaction releases the lock of another user",
+    ["lock.ts", "mayUse(node, granted) ? leaveStep : undefined", "leaveStep"],
+    "another user",
+  ),
+  leaseTransactionMutant(
+    "lock-beyond-owner-rights",
+    "a transaction acquires a lock that the owner of the lease may not write",
+    ["lock.ts", " || !mayOwnerWrite(", " || false && !mayOwnerWrite("],
+    "owner of the lease",
+  ),
+  leaseTransactionMutant(
+    "lock-permission-unrecorded",
+    "a transaction acquires a lock whose permission renewals do not check",
+    ["lock.ts", "if (permissionToRecord(node, granted, name) !== undefined) return undefined;", ""],
+    "loses the permission",
+  ),
+  leaseTransactionMutant(
+    "lock-renewal-unwritten",
+    "a transaction reports a renewal that it has not written",
+    ["lease-transaction.ts", "if (isRenewed) writes", "if (false) writes"],
+    "renews the lease",
+  ),
+  leaseTransactionMutant(
+    "short-lease-in-transaction",
+    "the renewals of a short lease wait for a contended transaction",
+    ["lease-transaction.ts", "ttlMs !== undefined &&", "false &&"],
+    "short lease",
+  ),
   {
     name: "token-floor-not-raised",
     rule: "R24",

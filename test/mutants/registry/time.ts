@@ -344,8 +344,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/leases/permissions.ts",
-        from: "if (owner === undefined || !isRestricted(node) ||",
-        to: 'if (owner !== "" || !isRestricted(node) ||',
+        from: "return owner === undefined || !isRestricted(node) ||",
+        to: 'return owner !== "" || !isRestricted(node) ||',
       },
     ],
     killer: byTest("apps/node/src/integration/lease-permissions.io.test.ts", "only the owner of a lease"),

@@ -435,6 +435,11 @@ export interface Replica {
   /** Returns the size of a key's value if it is cached on this node, and undefined otherwise. */
   sizeAtHand?(key: string): number | undefined;
   /**
+   * Whether a transaction on these keys is expected to take one round trip whichever node wrote them last, and a round
+   * trip costs more than the transaction's syncs (R50). This is a hint.
+   */
+  usesConditionalAccept?(keys: readonly string[]): boolean;
+  /**
    * Returns the member to which this node currently forwards most of its writes. Undefined if there is none, or if it
    * forwards few writes.
    */

@@ -95,6 +95,10 @@ export class Scheduler {
     return this.#tasks.size;
   }
 
+  has(register: string): boolean {
+    return this.#tasks.has(register);
+  }
+
   start(options: SchedulerOptions): void {
     this.#options = options;
   }

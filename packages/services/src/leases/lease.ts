@@ -7,7 +7,14 @@ import { defaultEntries, entriesMax, keyPrefix, pageBytesMax } from "../kv/list.
 import { type Lease, encodeContent, parseLease, leasePrefix, renewalOf } from "./content.ts";
 import { checkLeaseLimit } from "./countdown-limit.ts";
 import { type Ending, endLeaseIf } from "./ending.ts";
-import { checkLockPermissions, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
+import {
+  checkLockPermissions,
+  checkOwner,
+  isRestricted,
+  mayRenewUnchecked,
+  ownerFor,
+  type LeaseContext,
+} from "./permissions.ts";
 import { readInBatches } from "./read-each.ts";
 import { ttlMsMax, ttlMsMin } from "../base/limits.ts";
 import { randomId, randomUuid } from "../base/random.ts";
@@ -52,29 +59,31 @@ export async function readLease(node: LeaseContext, id: string, deadline: number
 
 /** Restarts the TTL of a lease; resolves with the TTL. With `expected`, a later grant of the same id is not renewed. */
 export async function renewLease(node: LeaseContext, id: string, deadline: number, expected?: Lease): Promise<number> {
-  const checked = isRestricted(node) ? await checkRenewal(node, id, deadline) : undefined;
-  const requiredLease = expected ?? checked;
-  const renew: Change<number | undefined> = (current) => {
-    if (current === undefined) return { kind: "keep", output: undefined };
-    const lease = parseLease(current);
-    if (lease.isEnding === true || (requiredLease !== undefined && requiredLease.grant !== lease.grant))
-      return { kind: "keep", output: undefined };
-    return { kind: "write", payload: current.payload, output: lease.ttlMs };
-  };
-  const { output } = await node.replica().change(registerOfLease(id), renew, deadline);
-  if (output === undefined) throw leaseNotFoundError(id);
-  return output;
+  for (let checked: Lease | undefined; ; ) {
+    const requiredLease = expected ?? checked;
+    /** Outputs the TTL, or the lease if its keys and locks must be checked first. */
+    const renew: Change<number | Lease | undefined> = (current) => {
+      if (current === undefined) return { kind: "keep", output: undefined };
+      const lease = parseLease(current);
+      if (checked === undefined && !mayRenewUnchecked(node, lease)) return { kind: "keep", output: lease };
+      if (lease.isEnding === true || (requiredLease !== undefined && requiredLease.grant !== lease.grant))
+        return { kind: "keep", output: undefined };
+      return { kind: "write", payload: current.payload, output: lease.ttlMs };
+    };
+    const { output } = await node.replica().change(registerOfLease(id), renew, deadline);
+    if (output === undefined) throw leaseNotFoundError(id);
+    if (typeof output === "number") return output;
+    await checkRenewal(node, id, output, deadline);
+    checked = output;
+  }
 }
 
 /** Throws unless the caller owns the lease and still has the right to all its keys and locks. */
-async function checkRenewal(node: LeaseContext, id: string, deadline: number): Promise<Lease> {
-  const lease = await readLease(node, id, deadline);
-  if (lease === undefined) throw leaseNotFoundError(id);
+async function checkRenewal(node: LeaseContext, id: string, lease: Lease, deadline: number): Promise<void> {
   checkOwner(node, "lease keep-alive", id, lease);
   // Users with different rights may share a lease that has no owner.
   if (lease.owner !== undefined) await checkKeyPermissions(node, "lease keep-alive", id, lease, deadline);
   await checkLockPermissions(node, id, lease, deadline);
-  return lease;
 }
 
 /** Throws unless the caller may write every key that is attached to the lease. */

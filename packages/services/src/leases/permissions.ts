@@ -40,17 +40,36 @@ export function isRestricted({ caller }: LeaseContext): boolean {
   return caller.rights?.isAdministrator !== true;
 }
 
-/** Throws unless the lease has no owner, or the caller is its owner or an administrator. */
-export function checkOwner(node: LeaseContext, call: string, id: string, { owner }: Pick<Lease, "owner">): void {
-  if (owner === undefined || !isRestricted(node) || owner === node.caller.actor) return;
+/** Whether the lease has no owner, or the caller is its owner or an administrator. */
+export function mayUse(node: LeaseContext, { owner }: Pick<Lease, "owner">): boolean {
+  return owner === undefined || !isRestricted(node) || owner === node.caller.actor;
+}
+
+/** Whether the owner of the lease, if it has one, may write the register. */
+export function mayOwnerWrite(node: LeaseContext, lease: Lease, register: string): boolean {
+  const owner = lease.owner === undefined ? undefined : node.access.userIndex.ofId(lease.owner);
+  return owner === undefined || !node.access.userIndex.users.isEnabled || owner.rights.allows("write", register);
+}
+
+/** Whether the caller may renew the lease, whichever of its recorded keys and locks it still has. */
+export function mayRenewUnchecked(node: LeaseContext, lease: Lease): boolean {
+  const { rights } = node.caller;
+  if (!isRestricted(node)) return true;
+  if (rights === undefined || !mayUse(node, lease)) return false;
+  const mayWriteKeys = lease.owner === undefined || lease.registers.every((each) => rights.allows("write", each));
+  return mayWriteKeys && (lease.lockSpans ?? []).every((span) => isWritable(rights, span));
+}
+
+/** Throws unless the caller {@link mayUse} the lease. */
+export function checkOwner(node: LeaseContext, call: string, id: string, lease: Pick<Lease, "owner">): void {
+  if (mayUse(node, lease)) return;
   throw auditedDenialError(node, call, id, `lease ${id} belongs to another user`);
 }
 
 /** Throws unless the caller may attach a key or a lock to the lease. `register` is the key, or the key of the lock's name. */
 export function checkAttach(node: LeaseContext, call: string, id: string, lease: Lease, register: string): void {
   checkOwner(node, call, id, lease);
-  const owner = lease.owner === undefined ? undefined : node.access.userIndex.ofId(lease.owner);
-  if (owner === undefined || !node.access.userIndex.users.isEnabled || owner.rights.allows("write", register)) return;
+  if (mayOwnerWrite(node, lease, register)) return;
   // The owner could then neither renew nor revoke its lease.
   const message = `the owner of lease ${id} does not have write permission on ${JSON.stringify(register)}`;
   throw auditedDenialError(node, call, id, message);

@@ -11,7 +11,7 @@ import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "../
 // tokens, a fixed gap is added to them instead.
 
 /** The register of the token floor: the bound above which every new lock issues its fencing tokens. */
-const floorRegister = `${timePrefix}fence`;
+export const floorRegister: string = `${timePrefix}fence`;
 
 /**
  * The gap that a restore adds to fencing tokens that are ahead of the clock. One lock needs months to issue this many
@@ -90,6 +90,7 @@ export class RestoredFences {
   }
 }
 
-function decodeTokenFloor(current: Pick<BackupEntry, "payload"> | undefined): number {
+/** Returns the token floor, given the content of its register. */
+export function decodeTokenFloor(current: Pick<BackupEntry, "payload"> | undefined): number {
   return current === undefined ? 0 : decodeJson<{ readonly least: number }>(current.payload).least;
 }

@@ -76,6 +76,11 @@ export class LockMaintenance {
     return this.#deferred?.size ?? this.#tasks.size;
   }
 
+  /** Whether the lock is known to exist in the local store. */
+  tracks(register: string): boolean {
+    return this.#holders.has(register) || this.#tasks.has(register);
+  }
+
   begin(node: LeaseContext): void {
     this.#node = node;
     this.#tasks.start({

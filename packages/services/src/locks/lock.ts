@@ -14,15 +14,24 @@ import {
   lockPrefix,
 } from "../leases/content.ts";
 import { leaseNotFoundError, readLease, registerOfLease, renewLease, shortId } from "../leases/lease.ts";
+import { type LeaseTransactionContext, applyWithLease, selectRegisters } from "./lease-transaction.ts";
 import { enterQueue, isLive, readLiveLock, removeSomeExpired, applyLockStep } from "./lock-register.ts";
 import type { LockWaiters, Wait } from "./lock-waiters.ts";
-import { checkAttach, checkOwner, isRestricted, permissionToRecord, type LeaseContext } from "../leases/permissions.ts";
+import {
+  checkAttach,
+  checkOwner,
+  isRestricted,
+  mayOwnerWrite,
+  mayRenewUnchecked,
+  mayUse,
+  permissionToRecord,
+} from "../leases/permissions.ts";
 import { countEntriesAhead, fencingTokensOf, queueLength } from "./queue-pages.ts";
-import { type Party, type QueuePosition, waitersMax } from "./queue.ts";
+import { type EnterRequest, type LockStep, type Party, type QueuePosition, waitersMax } from "./queue.ts";
 import { registerBytesMax } from "../leases/register-limit.ts";
 
 /** The dependencies of locks. */
-export interface LockContext extends LeaseContext {
+export interface LockContext extends LeaseTransactionContext {
   readonly lockWaiters: LockWaiters;
 }
 
@@ -48,9 +57,9 @@ export async function acquireLock(
   until: number,
   signal?: AbortSignal,
 ): Promise<QueuePosition> {
-  const claim = await validateAcquisition(node, acquisition);
+  const claim = await validateOrJoin(node, acquisition, { keepsPlace: true, renews: false });
   try {
-    let position = await joinQueue(node, claim, true);
+    let position = claim.position ?? (await joinQueue(node, claim, true));
     if (position.ahead > 0) {
       position = await awaitTurn(node, claim, { fence: position.fence, until, signal }).catch((error: unknown) => {
         throw error instanceof OperationError ? withUnknownOutcome(error) : error;
@@ -79,7 +88,8 @@ export async function resumeLock(
   until: number,
   signal?: AbortSignal,
 ): Promise<QueuePosition> {
-  const claim = await validateAcquisition(node, acquisition);
+  checkAcquisition(acquisition);
+  const claim = await authorize(node, acquisition, await readLease(node, acquisition.lease, requestDeadline(node)));
   const position = await awaitTurn(node, claim, { fence: acquisition.fence, until, signal, failsOver: true });
   requirePermission(node, "lock", keyPermission("write", claim.name));
   return position;
@@ -105,10 +115,10 @@ export async function acquireOrLeave(
 ): Promise<number> {
   const { clock, lockWaiters } = node;
   const until = clock.now() + waitMs;
-  const claim = await validateAcquisition(node, acquisition);
+  const claim = await validateOrJoin(node, acquisition, { keepsPlace: false, renews: true });
   let hasJoined = false;
   try {
-    let position = await joinQueue(node, claim, false);
+    let position = claim.position ?? (await joinQueue(node, claim, false));
     hasJoined = true;
     const isQueued = position.ahead > 0 && waitMs > 0;
     const isCallerGone = (): boolean => isClosed() || (isQueued && ended.aborted);
@@ -121,7 +131,7 @@ export async function acquireOrLeave(
       if (position.ahead > 0 && lockWaiters.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
       if (position.ahead > 0 && clock.now() >= until) break;
       // The lease is renewed after the last wait too, so that the holder starts with a full TTL.
-      await renewLease(node, claim.lease, requestDeadline(node), claim.granted);
+      if (claim.isRenewed !== true) await renewLease(node, claim.lease, requestDeadline(node), claim.granted);
       if (position.ahead === 0 && !isCallerGone()) return position.fence;
     }
     const why = isCallerGone() ? "the client closed the connection" : `${position.ahead} ahead in the queue`;
@@ -138,6 +148,10 @@ interface Claim extends Acquisition {
   readonly register: string;
   readonly request: string;
   readonly granted: Lease;
+  /** Set if the request joined the queue in the transaction that read its lease. */
+  readonly position?: QueuePosition | undefined;
+  /** Whether that transaction also acquired the lock and renewed the lease. */
+  readonly isRenewed?: boolean | undefined;
 }
 
 /** Throws INVALID_ARGUMENT unless the name and the value of a lock are valid. */
@@ -146,11 +160,51 @@ export function checkLock({ name, value }: Pick<Acquisition, "name" | "value">):
   checkSize("value", value, valueBytesMax);
 }
 
-async function validateAcquisition(node: LockContext, acquisition: Acquisition): Promise<Claim> {
-  const { name, lease, by, value } = acquisition;
+function checkAcquisition(acquisition: Acquisition): void {
   checkLock(acquisition);
-  checkSize("by", by, callerIdBytesMax);
-  const granted = await readLease(node, lease, requestDeadline(node));
+  checkSize("by", acquisition.by, callerIdBytesMax);
+}
+
+/** Validates a request. If the lock seems free and the voters are distant, it joins the queue in the same round trip. */
+async function validateOrJoin(
+  node: LockContext,
+  acquisition: Acquisition,
+  { keepsPlace, renews }: { readonly keepsPlace: boolean; readonly renews: boolean },
+): Promise<Claim> {
+  checkAcquisition(acquisition);
+  const { name, lease } = acquisition;
+  const register = registerOfLock(name);
+  node.heap.checkLock(register);
+  const readAndAuthorize = async () =>
+    authorize(node, acquisition, await readLease(node, lease, requestDeadline(node)));
+  // Waiters use single-key writes, which are forwarded to one node and do not compete with the holder's release.
+  const registers = node.lockMaintenance.held.has(register) ? undefined : selectRegisters(node, register, lease);
+  if (registers === undefined) return await readAndAuthorize();
+  const claim = { ...acquisition, register, request: shortId(node) };
+  const stepFor = (granted: Lease): LockStep | undefined => {
+    if (!mayUse(node, granted) || !mayOwnerWrite(node, granted, `kv/${name}`)) return undefined;
+    if (permissionToRecord(node, granted, name) !== undefined) return undefined;
+    return ["enter", { ...entryOf(node, { ...claim, granted }, keepsPlace), creation: claim.request }];
+  };
+  const mayRenew = (granted: Lease): boolean => renews && granted.isEnding !== true && mayRenewUnchecked(node, granted);
+  const step = { register, lease, stepFor, renews: mayRenew };
+  const result = await applyWithLease(node, registers, step).catch((error: unknown) => {
+    // The caller may not own the lease, so only the claim of this request is withdrawn.
+    if (error instanceof OperationError && error.outcome === "unknown") void withdraw(node, claim, false);
+    throw error;
+  });
+  if (result === undefined) return await readAndAuthorize();
+  const { granted, applied, isRenewed } = result;
+  if (granted === undefined || applied === undefined) return await authorize(node, acquisition, granted);
+  return { ...claim, granted, position: applied.standing, isRenewed };
+}
+
+/** Throws unless the lease exists and the caller may acquire the lock with it. */
+async function authorize(
+  node: LockContext,
+  { name, lease, by, value }: Acquisition,
+  granted: Lease | undefined,
+): Promise<Claim> {
   if (granted === undefined) throw leaseNotFoundError(lease);
   checkAttach(node, "lock", lease, granted, `kv/${name}`);
   if (permissionToRecord(node, granted, name) !== undefined) await recordLockPermission(node, lease, name);
@@ -170,18 +224,22 @@ async function recordLockPermission(node: LockContext, id: string, name: string)
   await node.replica().change(registerOfLease(id), record, requestDeadline(node));
 }
 
-async function joinQueue(node: LockContext, claim: Claim, keepsPlace: boolean): Promise<QueuePosition> {
-  const { register, lease, by, value, request } = claim;
+function entryOf(node: LockContext, claim: Claim, keepsPlace: boolean): Omit<EnterRequest, "creation" | "floor"> {
+  const { lease, by, value, request } = claim;
   const { grant, strict } = claim.granted;
-  node.heap.checkLock(register);
   // The remaining 5% of the register is reserved for the page index and for claims on existing entries.
   const bytesMax = Math.floor(0.95 * registerBytesMax(node));
-  const entry = { lease, by, value, request, grant, strict, keepsPlace, bytesMax };
+  return { lease, by, value, request, grant, strict, keepsPlace, bytesMax };
+}
+
+async function joinQueue(node: LockContext, claim: Claim, keepsPlace: boolean): Promise<QueuePosition> {
+  const { register } = claim;
+  const entry = entryOf(node, claim, keepsPlace);
   let position = await enterQueue(node, register, entry);
   if (position === undefined && (await removeSomeExpired(node, register)))
     position = await enterQueue(node, register, entry);
   if (position !== undefined) return position;
-  const limits = `${waitersMax} waiters or ${bytesMax} bytes`;
+  const limits = `${waitersMax} waiters or ${entry.bytesMax} bytes`;
   throw new ServiceError("OVERLOADED", `the wait queue of the lock has reached its limit of ${limits}; retry later`, {
     limit: String(waitersMax),
   });
@@ -214,7 +272,7 @@ function waitForLock(node: LockContext, register: string, wait: Wait): Promise<L
 /** Withdraws a request from its queue entry. Resolves with false if that fails; the entry then ends with its lease. */
 async function withdraw(
   node: LockContext,
-  { register, lease, by, request }: Claim,
+  { register, lease, by, request }: Omit<Claim, "granted">,
   isFinal: boolean,
 ): Promise<boolean> {
   return await applyLockStep(node, register, ["withdraw", { lease, by, request, isFinal }]).then(
@@ -230,9 +288,15 @@ export async function releaseLock(
 ): Promise<boolean> {
   registerOfLease(lease);
   const register = registerOfLock(name);
-  if (isRestricted(node))
-    checkOwner(node, "lock release", lease, (await readLease(node, lease, requestDeadline(node))) ?? {});
   const leaveStep = fence === undefined ? (["leave", lease, by] as const) : (["leave", lease, by, fence] as const);
+  if (isRestricted(node)) {
+    const registers = node.lockMaintenance.held.has(register) ? selectRegisters(node, register, lease) : undefined;
+    const stepFor = (granted: Lease) => (mayUse(node, granted) ? leaveStep : undefined);
+    const result = registers && (await applyWithLease(node, registers, { register, lease, stepFor }));
+    if (result?.applied !== undefined) return result.applied.hadPlace;
+    const granted = result === undefined ? await readLease(node, lease, requestDeadline(node)) : result.granted;
+    checkOwner(node, "lock release", lease, granted ?? {});
+  }
   return (await applyLockStep(node, register, leaveStep)).hadPlace;
 }
 

@@ -86,11 +86,12 @@ interface Result extends LockStepResult {
 
 /**
  * Returns the step as a change of the lock's register. `pages` contains the pages that an earlier attempt requested.
+ * `floor` is the token floor, if it is read in the same transaction as the lock.
  */
-export function lockChange(step: LockStep, pages: Pages = {}): Change<LockStepResult> {
+export function lockChange(step: LockStep, pages: Pages = {}, floor?: number): Change<LockStepResult> {
   return (current) => {
-    if (current === undefined && step[0] === "enter") return createLock(step[1]);
-    const stored = decodeLock(current);
+    if (current === undefined && step[0] === "enter" && floor === undefined) return createLock(step[1]);
+    const stored: Lock = current === undefined ? { fence: floor ?? 0, places: [] } : decodeLock(current);
     const emptyResult = { standing: undefined, hadPlace: false };
     if (step[0] === "reclaim") {
       const isReclaimable = current !== undefined && stored.places.length === 0 && stored.fence <= step[1];

@@ -17,14 +17,15 @@ export interface RoutedCluster {
   route: (frame: Frame, deliver: () => void) => void;
 }
 
-const latencyMs = 0.5;
-
 /** Starts a cluster. It needs no cleanup, because nothing runs unless its clock is advanced. */
 export async function startRoutedCluster({
   machines = [],
+  latencyMs = 0.5,
   ...options
 }: {
   readonly machines?: readonly AnyMachine[];
+  /** The one-way delay of every frame. */
+  readonly latencyMs?: number;
   readonly firstLevel?: number;
 } = {}): Promise<RoutedCluster> {
   const clock: ManualClock = Object.assign(new ManualClock(), { wall: () => virtualEpochMs + clock.now() });
