@@ -1,4 +1,4 @@
-import { readFile, readdir } from "node:fs/promises";
+import { open, readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { FileDamage } from "./damage.ts";
 import { type LogContent, readLogFile } from "./log-file.ts";
@@ -45,17 +45,34 @@ async function checkTables(
   verified: ReadonlySet<string>,
 ): Promise<readonly string[]> {
   const tables: string[] = [];
+  // A new buffer for each table would cost more in page faults than the read itself.
+  const buffer = Buffer.allocUnsafe([...manifest.tables.values()].reduce((max, size) => Math.max(max, size), 0));
   for (const [number, size] of manifest.tables) {
     const candidates = [fileName(number, "ldb"), fileName(number, "sst")];
     const file = candidates.find((name) => names.has(name));
     if (file === undefined) throw new FileDamage(fileName(number, "ldb"), "the table is missing");
     tables.push(file);
     if (verified.has(file)) continue;
-    const bytes = await readStoreFile(directory, file);
-    if (bytes.length !== size) throw new FileDamage(file, `expected ${size} bytes, found ${bytes.length}`);
-    checkTable(file, bytes);
+    checkTable(file, await readTable(directory, file, buffer.subarray(0, size)));
   }
   return tables;
+}
+
+/** Fills `bytes` with a table, which must have exactly that size. */
+async function readTable(directory: string, file: string, bytes: Buffer): Promise<Buffer> {
+  const handle = await open(join(directory, file)).catch((error: unknown) => throwReadError(file, error));
+  try {
+    const { size } = await handle.stat();
+    if (size !== bytes.length) throw new FileDamage(file, `expected ${bytes.length} bytes, found ${size}`);
+    for (let at = 0; at < size; ) {
+      const { bytesRead } = await handle.read(bytes, at, size - at, at);
+      if (bytesRead === 0) throw new FileDamage(file, "the file is truncated");
+      at += bytesRead;
+    }
+    return bytes;
+  } finally {
+    await handle.close();
+  }
 }
 
 async function checkLogs(directory: string, manifest: Manifest, names: readonly string[]): Promise<void> {
@@ -98,13 +115,12 @@ function checkBatches({ file, content }: Log, start: number | undefined, manifes
   return expected;
 }
 
-async function readStoreFile(directory: string, file: string): Promise<Buffer> {
-  try {
-    return await readFile(join(directory, file));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") throw new FileDamage(file, "the file is missing");
-    throw error;
-  }
+function readStoreFile(directory: string, file: string): Promise<Buffer> {
+  return readFile(join(directory, file)).catch((error: unknown) => throwReadError(file, error));
+}
+
+function throwReadError(file: string, error: unknown): never {
+  throw (error as NodeJS.ErrnoException).code === "ENOENT" ? new FileDamage(file, "the file is missing") : error;
 }
 
 function fileName(number: number, extension: string): string {
