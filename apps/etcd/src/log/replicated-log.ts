@@ -187,7 +187,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
           const response = await this.#peers.fetchEntries(writer, this.#options.hasWatchers());
           const distanceMs = this.#options.mayLead?.() === false ? 0 : (response?.distanceMs ?? 0);
           // Watchers must not wait for the comparison.
-          this.#writerDistance.compare(writer, distanceMs).catch(() => undefined);
+          this.#writerDistance.compare(writer, distanceMs).catch((error: unknown) => this.#report("follow", error));
         }
         // A read of the next position competes with its write, and is unnecessary while entries arrive anyway.
         if (state.position === polledPosition) await this.#reader.sync();
