@@ -35,6 +35,7 @@ describe("readArguments", () => {
     [["--fast"], "--fast"],
     [["put"], "put"],
     [["--quick", "--full"], "mutually exclusive"],
+    [["--overview", "--full"], "--overview and --full are mutually exclusive"],
     [["--repetitions", "0"], '"0"'],
     [["--repetitions", "2.5"], '"2.5"'],
     [["--repetitions", "101"], "from 1 to 100"],

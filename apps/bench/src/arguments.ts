@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { messageOf } from "@quorate/primitives";
 
 /** Selects which benchmark cells (workloads with fixed parameters) run, and how long each is measured. */
-export type Mode = "quick" | "normal" | "full";
+export type Mode = "quick" | "overview" | "normal" | "full";
 
 /** The parsed command line. */
 export interface Arguments {
@@ -26,12 +26,13 @@ export const usage: string = `usage: npm run bench [-- options]
 Benchmark quorate against etcd, Restate or other builds. A cell is one workload with fixed parameters.
 
   --quick          measure briefly; without --only, run only the main cells
+  --overview       run the cells of the manual's performance page, which need etcd, Go and Restate
   --full           add the long cells; cells completed by an earlier run are skipped
   --compare A,B,…  compare A with the other systems, in the cells that all support; a system is "current",
                    "gateway", "member", "etcd", "restate", a release (0.4.0), a git revision, or the path of a
                    built checkout (default: current, beside etcd if it is installed)
   --only PATTERN   run only the cells whose name matches PATTERN; * is a wildcard; repeatable
-  --repetitions N  number of repetitions (default for most cells: 6, or 2 with --quick)
+  --repetitions N  number of repetitions (default for most cells: 6, or 2 with --quick or --overview)
   --results DIR    directory for the tables and samples (default: apps/bench/results)
   --list           list the cells and exit
   --help           show this help
@@ -43,12 +44,13 @@ const REPETITIONS_MAX = 100;
 export function readArguments(argv: readonly string[]): Arguments | "help" {
   const values = parseFlags(argv);
   if (values.help === true) return "help";
-  if (values.quick === true && values.full === true) throw new UsageError("--quick and --full are mutually exclusive");
+  const [mode = "normal", other] = (["quick", "overview", "full"] as const).filter((name) => values[name] === true);
+  if (other !== undefined) throw new UsageError(`--${mode} and --${other} are mutually exclusive`);
   if (values.compare !== undefined && values.full === true)
     throw new UsageError("--compare and --full are mutually exclusive");
   if (values.results === "") throw new UsageError("--results must be a directory, got an empty string");
   return {
-    mode: values.quick === true ? "quick" : values.full === true ? "full" : "normal",
+    mode,
     results: values.results,
     repetitions: values.repetitions === undefined ? undefined : parseRepetitions(values.repetitions),
     only: values.only ?? [],
@@ -75,6 +77,7 @@ function parseFlags(argv: readonly string[]) {
       args: [...argv],
       options: {
         quick: { type: "boolean" },
+        overview: { type: "boolean" },
         full: { type: "boolean" },
         compare: { type: "string" },
         only: { type: "string", multiple: true },

@@ -1,4 +1,5 @@
 import { actorSuite } from "./actors/suite.ts";
+import type { Mode } from "./arguments.ts";
 import { growthSizes, growthSuite } from "./growth/suite.ts";
 import { changeSuite } from "./scenarios/change.ts";
 import { contentionSuites } from "./scenarios/contention.ts";
@@ -18,8 +19,23 @@ import { membersSuite, scaleSuite, witnessSuite } from "./workloads/cluster-vari
 import { operationSuites } from "./workloads/operations.ts";
 import { stockLargeSuite, stockSuite } from "./workloads/stock.ts";
 
-/** The cells that `--quick` runs without `--only`. */
-export const quickPatterns = ["plain/*", "core/*", "stock/*put*", "stock/get*", "gateway/*", "actors/*"];
+/** The cells that each mode runs without `--only`. */
+export const defaultPatterns: Readonly<Record<Mode, readonly string[]>> = {
+  quick: ["plain/*", "core/*", "stock/*put*", "stock/get*", "gateway/*", "actors/*"],
+  overview: [
+    "plain/*",
+    "core/*",
+    "stock/*put",
+    "stock/get",
+    "stock/*-1",
+    "stock/large",
+    "actors/*",
+    "regions/*",
+    "failover",
+  ],
+  normal: ["*"],
+  full: ["*"],
+};
 
 /** The suites of a run, in the order of measurement. */
 export function listSuites({

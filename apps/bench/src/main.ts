@@ -46,7 +46,7 @@ async function main(argv: readonly string[]): Promise<number> {
       return 0;
     }
     const folder = given.results === undefined ? fileURLToPath(new URL("../results", import.meta.url)) : given.results;
-    if (machine.etcd === undefined && given.compare.length === 0)
+    if (!plan.systems.includes("etcd") && given.compare.length === 0)
       log("etcd is not installed (Debian package: etcd-server); its results are omitted");
     if (machine.go === undefined && given.only.length === 0) log(`${goRequirement}; they are omitted`);
     if (machine.loadBefore > BUSY_LOAD) log(`this machine is busy (load average ${machine.loadBefore.toFixed(1)})`);

@@ -35,6 +35,13 @@ it.each([
   expect(idsOf(planFor(line))).toEqual(ids);
 });
 
+it("--overview compares four systems, although no cell supports them all", () => {
+  const plan = planFor("--overview");
+  expect(plan.systems).toEqual(["current", "etcd", "member", "restate"]);
+  const groups = new Set(idsOf(plan).map((id) => id.split("/")[0]));
+  expect([...groups]).toEqual(["stock", "plain", "core", "actors", "regions", "failover"]);
+});
+
 it.each([
   ["--only plain/put", 6, 1],
   ["--only plain/put --quick", 2, 1],

@@ -1,5 +1,5 @@
 import { type Arguments, matchesPattern, type Mode, UsageError } from "../arguments.ts";
-import { listSuites, quickPatterns } from "../catalog.ts";
+import { defaultPatterns, listSuites } from "../catalog.ts";
 import type { Tools } from "../report/machine-facts.ts";
 import type { Cell, Suite, Timing } from "../suite.ts";
 import { kindOf } from "../systems.ts";
@@ -14,15 +14,20 @@ export interface Plan {
   readonly suites: readonly (Omit<Suite, "timing"> & { readonly timing: Timing })[];
 }
 
-/** The numbers of repetitions are even, so that both orders count equally. */
-const quickTiming: Timing = { repetitions: 2, slices: 1, jitWarmUpMs: 6_000, warmUpMs: 1_000, measureMs: 2_000 };
 const normalTiming: Timing = { repetitions: 6, slices: 1, jitWarmUpMs: 20_000, warmUpMs: 8_000, measureMs: 5_000 };
+/** The numbers of repetitions are even, so that both orders count equally. */
+const timings: Readonly<Record<Mode, Timing>> = {
+  quick: { repetitions: 2, slices: 1, jitWarmUpMs: 6_000, warmUpMs: 1_000, measureMs: 2_000 },
+  overview: { repetitions: 2, slices: 1, jitWarmUpMs: 15_000, warmUpMs: 2_000, measureMs: 2_500 },
+  normal: normalTiming,
+  full: normalTiming,
+};
 
 /** Builds the plan for a command line. Throws a {@link UsageError} if it selects no cell. */
 export function buildPlan(given: Arguments, tools: Tools): Plan {
   const { mode, compare, only } = given;
   const isComparison = compare.length > 0;
-  const systems = isComparison ? compare : ["current", ...(tools.etcd === undefined ? [] : ["etcd"])];
+  const systems = isComparison ? compare : defaultSystems(mode, tools);
   const isSupported = ({ supports, except = [] }: Suite): boolean =>
     (isComparison ? compare : ["current"]).every((name) => supports.includes(kindOf(name)) && !except.includes(name));
   const available = listSuites({ isFull: mode === "full", hasGateway: systems.map(kindOf).includes("gateway") }).filter(
@@ -32,7 +37,7 @@ export function buildPlan(given: Arguments, tools: Tools): Plan {
   const isSelected = ({ id }: Cell): boolean => {
     if (only.length > 0) return only.some((pattern) => matchesPattern(pattern, id));
     if (tools.go === undefined && id.startsWith("stock/")) return false;
-    return mode !== "quick" || quickPatterns.some((pattern) => matchesPattern(pattern, id));
+    return defaultPatterns[mode].some((pattern) => matchesPattern(pattern, id));
   };
   const suites = available
     .map((suite) => ({ ...suite, cells: suite.cells.filter(isSelected), timing: timingOf(suite, given) }))
@@ -42,9 +47,14 @@ export function buildPlan(given: Arguments, tools: Tools): Plan {
   throw new UsageError(`--only ${only.join(" --only ")} matches no cell; the cells of this run are: ${ids}`);
 }
 
+function defaultSystems(mode: Mode, tools: Tools): readonly string[] {
+  if (mode === "overview") return ["current", "etcd", "member", "restate"];
+  return tools.etcd === undefined ? ["current"] : ["current", "etcd"];
+}
+
 function timingOf(suite: Suite, given: Arguments): Timing {
   const isQuick = given.mode === "quick";
-  const defaults = isQuick ? quickTiming : normalTiming;
+  const defaults = timings[given.mode];
   const timing = { ...defaults, ...suite.timing?.(defaults, isQuick) };
   const repetitions = given.repetitions ?? timing.repetitions;
   return suite.reusesClusters === true
