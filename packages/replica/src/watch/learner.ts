@@ -138,6 +138,9 @@ export class Learner {
       throw notAppliedError("INVALID_ARGUMENT", "the bounds of a key range must be well-formed Unicode");
     }
     const name = rangeKeyOf({ range: { from, end }, filter });
+    const existing = this.#watched.get(name);
+    // A proposed deletion takes memory, but is otherwise counted only when the range next learns a value.
+    if (existing !== undefined) this.#updateUsage(existing);
     this.#budget.admit(name, watcherBytes + (this.#watched.has(name) ? 0 : emptyRangeBytesOf(name)));
     const watched = this.#watched.get(name) ?? this.#startRange(name, { from, end }, filter);
     watched.cancelEnd?.();

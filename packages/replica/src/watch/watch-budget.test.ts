@@ -1,6 +1,8 @@
-import { describe, expect, it, onTestFinished } from "vitest";
+// @isolated: replaces globals
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { withPrefix } from "../encoding/ranges.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+import { Staging } from "./staging.ts";
 import { recordWatch } from "./watching.test-support.ts";
 
 const overloaded = { reason: "OVERLOADED", outcome: "not-applied" };
@@ -55,6 +57,15 @@ describe("the memory limit of watches", () => {
     expect(watches.length).toBeGreaterThan(10);
     for (const each of watches) each.close();
     expect(memory()?.bytes).toBe(0);
+  });
+
+  it("counts the proposed deletions of a range before it admits another watcher", async () => {
+    const { node, memory, watch } = await setUp();
+    await watch("a/");
+    const { bytes, bytesMax } = memory()!;
+    const staged = vi.spyOn(Staging.prototype, "bytes", "get").mockReturnValue(bytesMax - bytes);
+    onTestFinished(() => staged.mockRestore());
+    expect(() => node.replica.watch(withPrefix("a/"))).toThrow(expect.objectContaining(overloaded));
   });
 
   it("lets a watch that was ended for its deleted keys resume once they are collected", async () => {
