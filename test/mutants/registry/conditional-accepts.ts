@@ -27,7 +27,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     rule: "R50",
     breaks: "a node handles a conditional accept as an ordinary one",
     rewrites: [{ file: `${replica}/frame-dispatch.ts`, from: ", body.conditions);", to: ");" }],
-    killer: bySimulator(84_000_011),
+    killer: bySimulator(84_000_001),
   },
   {
     name: "local-store-accepts-first",
