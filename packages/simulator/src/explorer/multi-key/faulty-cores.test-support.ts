@@ -10,7 +10,7 @@ import {
   zeroBallot,
 } from "@quorate/synod";
 import { type MultiKeyCore, productionCore } from "./core.ts";
-import { type Store, backUpFrom, repairKey, restartStore, stepStore } from "./store.ts";
+import { type Store, backUpFrom, isResident, repairKey, restartStore, stepStore, withoutConditions } from "./store.ts";
 
 // Each of these implementations breaks one rule, so model checking must find a violation.
 
@@ -155,8 +155,10 @@ export const restartsWithoutFloor: MultiKeyCore = withFault({
 /** Without R50: the proposer's own store gets the accept together with the others. */
 export const acceptsLocallyFirst: MultiKeyCore = withFault({
   stepStore: (store, request) => {
-    const isLocal = request.kind === "acceptIf" && store.residents.includes(request.proposer);
+    const isLocal = request.conditional !== undefined && isResident(store, request.conditional.proposer);
     // Without a reply, the request stays conditional for the other stores.
-    return isLocal ? { store: stepStore(store, request.accept).store, reply: undefined } : stepStore(store, request);
+    return isLocal
+      ? { store: stepStore(store, withoutConditions(request)).store, reply: undefined }
+      : stepStore(store, request);
   },
 });

@@ -1,15 +1,16 @@
 import { unreachable } from "@quorate/synod";
 import { idsOf, logOf } from "./history.ts";
-import type { Request } from "./store.ts";
+import { type Request, withoutConditions } from "./store.ts";
 
 /** Describes a request in a counterexample. A value is shown as the operations that wrote it. */
 export function describeRequest(request: Request): string {
+  if (request.conditional !== undefined) return `${describeRequest(withoutConditions(request))} conditionally`;
   switch (request.kind) {
     case "prepare":
       return `prepare ${request.key}`;
     case "prepareAll": {
       const purpose = request.transaction === undefined ? "" : ` to recover ${request.transaction}`;
-      return `prepare ${request.keys.join("")}${purpose}`;
+      return `prepare ${request.keys.join("")}${request.localTo === undefined ? purpose : " locally"}`;
     }
     case "accept":
       return `accept ${describeValue(request.key, request.value)}`;
@@ -17,10 +18,6 @@ export function describeRequest(request: Request): string {
       const values = request.keys.map((key, at) => describeValue(key, request.values[at]));
       return `accept ${values.join(" ")} as ${request.id}${request.previous === undefined ? " (committed)" : ""}`;
     }
-    case "prepareLocally":
-      return `prepare ${request.keys.join("")} locally`;
-    case "acceptIf":
-      return `${describeRequest(request.accept)} conditionally`;
     case "commit":
       return `commit ${request.id}`;
     case "forget":

@@ -131,7 +131,7 @@ export function startTask(core: MultiKeyCore, proposer: Proposer, ballot: Ballot
       task.kind === "write" || task.kind === "check"
         ? { kind: "prepare", key: task.keys, ballot }
         : { kind: "prepareAll", keys, ballot, transaction: task.kind === "recover" ? task.id : undefined };
-    const local: Request = { kind: "prepareLocally", proposer: proposer.name, keys, ballot };
+    const local: Request = { kind: "prepareAll", keys, ballot, transaction: undefined, localTo: proposer.name };
     return send({ ...proposer, preparesLeft: proposer.preparesLeft - 1 }, keys, [isLocal ? local : request]);
   }
   if (task.kind === "transaction") return proposeTransaction(proposer, task, ballot);
@@ -147,7 +147,8 @@ export function handleReplies(
 ): ProposerStep | undefined {
   const proposer = { ...before, awaited: before.awaited - 1 };
   const [task, ...rest] = proposer.tasks as [Task, ...Task[]];
-  if (request.kind === "prepareLocally") return useLocalPromises(proposer, request, answers[0]?.reply as PromisedAll);
+  if (request.kind === "prepareAll" && request.localTo !== undefined)
+    return useLocalPromises(proposer, request, answers[0]?.reply as PromisedAll);
   if (request.kind === "prepare") {
     const verdict = core.prepareVerdict(quorum, answers as readonly Answer<Promised>[]);
     return verdict.kind === "won" ? usePromises(proposer, [request.key], request.ballot, [verdict.found]) : undefined;
@@ -185,13 +186,12 @@ export function handleReplies(
  * Returns the ways in which a proposer continues after a timeout. There are none for a prepare, whose failure is the
  * same as a later start, or for a single-key round, whose retries S2 checks.
  */
-export function timeOut(before: Proposer, sent: Request): readonly Proposer[] {
+export function timeOut(before: Proposer, request: Request): readonly Proposer[] {
   const proposer = { ...before, awaited: 0 };
   const { tasks, number, preparesLeft } = proposer;
   const [task, ...rest] = tasks;
   if (preparesLeft === 0) return [];
   if (task?.kind === "resolve" || task?.kind === "finish") return [{ ...proposer, tasks: rest }];
-  const request = sent.kind === "acceptIf" ? sent.accept : sent;
   if (task?.kind !== "transaction" || request.kind !== "acceptAll") return [];
   const writes: readonly Task[] = task.writesInDoubt === undefined ? [] : [{ kind: "write", keys: task.writesInDoubt }];
   return request.keys.map((key) => ({
@@ -219,14 +219,14 @@ function sendAccept(
   const conditions = keys.map((key) => proposer.promises[key]?.condition);
   const isConditional = conditions.some((condition) => condition !== undefined);
   return send(proposer, keys, [
-    isConditional ? { kind: "acceptIf", proposer: proposer.name, accept, conditions } : accept,
+    isConditional ? { ...accept, conditional: { proposer: proposer.name, conditions } } : accept,
   ]);
 }
 
 /** Keeps the promises of the proposer's own store, unless a key has an unmarked record there. */
 function useLocalPromises(
   proposer: Proposer,
-  { keys, ballot }: Request & { kind: "prepareLocally" },
+  { keys, ballot }: Request & { kind: "prepareAll" },
   { reports }: PromisedAll,
 ): ProposerStep {
   const bases = reports.map((report) => ({ ballot, value: report.value, condition: conditionOf(report) }));

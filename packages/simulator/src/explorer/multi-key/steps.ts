@@ -6,7 +6,7 @@ import { type History, type Logs, type Outcome, commitLogs, logOf, observeLogs, 
 import { type Proposer, type ProposerStep, handleReplies, normalize, startTask, timeOut } from "./proposer.ts";
 import { type Part, Shapes, memoize } from "./shapes.ts";
 import { type Message, ballotAt } from "./state.ts";
-import { type Request, type Store, quorum, readFrom, storeIds, syncStore } from "./store.ts";
+import { type Request, type Store, quorum, readFrom, storeIds, syncStore, withoutConditions } from "./store.ts";
 
 export interface InternedStep {
   readonly proposer: Part<Proposer>;
@@ -80,7 +80,7 @@ export function createSteps(core: MultiKeyCore): Steps {
       ),
     withoutConditions: (request) => {
       const { id, value } = request;
-      return value.kind === "acceptIf" ? getOrInsert(ordinary, id, () => shapes.intern(value.accept)) : request;
+      return value.conditional ? getOrInsert(ordinary, id, () => shapes.intern(withoutConditions(value))) : request;
     },
     conclude: ({ id, value }, message) => {
       const name = `${id} ${message.request.id} ${message.replies?.map((reply) => reply?.id).join()}`;
@@ -97,7 +97,7 @@ export function createSteps(core: MultiKeyCore): Steps {
 }
 
 export function isAccept({ kind }: Request): boolean {
-  return kind === "accept" || kind === "acceptAll" || kind === "acceptIf";
+  return kind === "accept" || kind === "acceptAll";
 }
 
 /** Whether a quorum has acknowledged an accept or a commit. Refusals are not recorded. */

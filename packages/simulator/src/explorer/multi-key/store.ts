@@ -39,21 +39,32 @@ export const quorum: Quorum = quorumOf(storeIds);
 const configuration = { ...currentConfiguration(initialHistory("abc")), level: featureLevels.transactionRecords };
 export const epoch: number = configuration.epoch;
 
-export type Request =
-  | Extract<FencedBody, { readonly kind: "prepare" | "accept" | "prepareAll" | "acceptAll" | "commit" | "forget" }>
-  /** Goes to every store except that of its proposer (R50). */
-  | (ConditionalAcceptBody & { readonly proposer: string })
-  /** Goes only to the store of its proposer. */
-  | {
-      readonly kind: "prepareLocally";
-      readonly proposer: string;
-      readonly keys: readonly string[];
-      readonly ballot: Ballot;
-    };
+/** Released signatures expose this type, so R50 adds optional fields instead of cases. */
+export type Request = Extract<
+  FencedBody,
+  { readonly kind: "prepare" | "accept" | "prepareAll" | "acceptAll" | "commit" | "forget" }
+> & {
+  /** Set on a prepare that goes only to the store of this proposer. */
+  readonly localTo?: string;
+  /** Set on a conditional accept, which goes to every store except that of its proposer. */
+  readonly conditional?: Pick<ConditionalAcceptBody, "conditions"> & { readonly proposer: string };
+};
+
+/** Returns a conditional accept as an ordinary one. */
+export function withoutConditions(request: Request): Request {
+  const ordinary = { ...request };
+  delete ordinary.conditional;
+  return ordinary;
+}
+
+/** Whether a proposer runs beside a store. */
+export function isResident({ residents = "" }: Store, proposer: string): boolean {
+  return residents.includes(proposer);
+}
 
 export interface Store {
   /** The names of the proposers that run beside this store, and may send conditional accepts. */
-  readonly residents: string;
+  readonly residents?: string | undefined;
   /** Has an entry for every key of the scope. */
   readonly registers: Readonly<Record<string, Register | undefined>>;
   readonly records: readonly TransactionRecord[];
@@ -79,7 +90,8 @@ export function createStore(keys: readonly string[], hasVolatilePromises: boolea
 
 /** Runs a request through the production acceptor. */
 export function stepStore(store: Store, request: Request): StoreStep {
-  if ("proposer" in request && store.residents.includes(request.proposer) === (request.kind === "acceptIf"))
+  const { localTo, conditional } = request;
+  if (localTo === undefined ? conditional && isResident(store, conditional.proposer) : !isResident(store, localTo))
     return { store, reply: undefined };
   const [after, reply] = runBatch(store, (batch) => handleRequest(batch, request));
   if (reply?.kind === "refused") throw new Error(`a store refused a request: ${JSON.stringify(reply)}`);
@@ -136,6 +148,10 @@ function reportOf({ registers, records }: Store, key: string): Report {
 }
 
 function handleRequest(batch: PendingBatch, request: Request): ResponseBody | undefined {
+  if (request.conditional !== undefined && (request.kind === "accept" || request.kind === "acceptAll")) {
+    const refusal = checkConditionalAccept(batch, request, request.conditional.conditions);
+    if (refusal !== undefined) return refusal;
+  }
   switch (request.kind) {
     case "prepare":
     case "accept":
@@ -144,10 +160,6 @@ function handleRequest(batch: PendingBatch, request: Request): ResponseBody | un
     case "acceptAll":
     case "commit":
       return voteOnTransaction(batch, { ...strictObservers(), frameBytesMax: 2 ** 20 }, configuration, request);
-    case "prepareLocally":
-      return handleRequest(batch, { ...request, kind: "prepareAll", transaction: undefined });
-    case "acceptIf":
-      return checkConditionalAccept(batch, request.accept, request.conditions) ?? handleRequest(batch, request.accept);
     case "forget":
       for (const id of request.ids) batch.records.forget(id);
       return undefined;

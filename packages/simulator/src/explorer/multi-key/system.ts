@@ -173,17 +173,17 @@ class Transitions {
       : undefined;
     if (message.isAwaited ? step === undefined : !hasQuorum(message)) return this.#emitChecked(waiting, label);
     const isPrepare = request.value.kind === "prepare" || request.value.kind === "prepareAll";
-    if (isPrepare && this.#scope.waitsForAll === true && message.replies.includes(undefined))
+    const isLocal = request.value.localTo !== undefined;
+    if (isPrepare && !isLocal && this.#scope.waitsForAll === true && message.replies.includes(undefined))
       this.#emitChecked(waiting, () => `${label()}, who waits for the third promise`);
 
     // A late prepare only makes a store reject requests, and message loss covers that.
     const settled = { ...message, isAwaited: false, replies: undefined };
-    const isSpent = isPrepare || request.value.kind === "prepareLocally";
-    const messages = isSpent ? state.messages.toSpliced(index, 1) : state.messages.with(index, settled);
+    const messages = isPrepare ? state.messages.toSpliced(index, 1) : state.messages.with(index, settled);
     const history = isAccept(request.value) ? this.#steps.choose(state.history, request) : state.history;
     const next = { ...state, stores, messages, history };
     const effect = step ?? this.#forgetStep(sender, request.value);
-    const suffix = request.value.kind === "prepareLocally" ? "" : " (quorum)";
+    const suffix = isLocal ? "" : " (quorum)";
     this.#emitChecked(effect === undefined ? next : this.#applyStep(next, sender, effect), () => label() + suffix);
   }
 
