@@ -137,7 +137,7 @@ export const ballots: readonly Mutant[] = [
         to: "const nextPromised = next !== undefined && (repetition || compareBallots(next, promised) >= 0);",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(8),
   },
   {
     name: "accepted-taken-for-promised",

@@ -114,7 +114,7 @@ export const configurations: readonly Mutant[] = [
         to: '  return { ...stage, task: abort === undefined ? { kind: "commit" } : { kind: "abort", reason: abort } };',
       },
     ],
-    killer: bySimulator(21),
+    killer: bySimulator(43),
   },
   {
     name: "no-catch-up",

@@ -13,7 +13,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch <= epoch) return { ...installChosen(",
       },
     ],
-    killer: bySimulator(31),
+    killer: bySimulator(47),
   },
   {
     name: "copy-lowers-the-promise",
@@ -26,7 +26,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch < epoch) return { register: { promised: ballot, accepted: ballot, value }, changed: true, filled: true };",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(6),
   },
   {
     name: "refused-copy-counted",
@@ -204,7 +204,7 @@ export const copies: readonly Mutant[] = [
         to: '        entry.kind !== "asked" ? entry.step(pending) : ((vote) => entry.body.kind === "fill" && typeof vote === "object" ? entry.respond(vote) : vote)(this.#step(pending, entry))',
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(6),
   },
   {
     name: "copy-outside-of-a-change",

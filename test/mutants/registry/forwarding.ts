@@ -79,7 +79,7 @@ export const forwarding: readonly Mutant[] = [
         to: "assert(each.number <= entry.number,",
       },
     ],
-    killer: bySimulator(26),
+    killer: bySimulator(37),
   },
   {
     name: "batch-in-part",

@@ -45,7 +45,7 @@ export const groups: readonly Mutant[] = [
     rule: "R16, R23",
     breaks: "a transaction times out as not applied after its group has sent the commit",
     rewrites: [{ file: `${folder}group.ts`, from: 'isWriting ? "committing" : "locking"', to: '"locking"' }],
-    killer: bySimulator(10),
+    killer: bySimulator(4),
   },
   {
     name: "group-read-before-commit",
@@ -65,7 +65,7 @@ export const groups: readonly Mutant[] = [
     rule: "R23",
     breaks: "a group evaluates a transaction although one of its keys could not be locked",
     rewrites: [{ file: `${folder}group.ts`, from: "    this.#retainOnly(hasKeys);\n", to: "" }],
-    killer: byLockSimulation(11),
+    killer: byLockSimulation(5),
   },
   {
     name: "secondary-lock-proposed-first",

@@ -32,7 +32,7 @@ export const repair: readonly Mutant[] = [
         to: acceptStatement.replace("(slot,", "({ ...slot, floor: zeroBallot },"),
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(5),
   },
   {
     name: "repair-of-what-is-to-come",

@@ -52,7 +52,7 @@ export const rounds: readonly Mutant[] = [
         to: "    const configuration = quorumContext.context.configuration as ConfigurationId;\n    promises.put(key, { configuration, ballot: proposal.next, value: proposal.value }, true);\n",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(11),
   },
   {
     name: "unsettled-key-recalled",
@@ -115,7 +115,7 @@ export const rounds: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(6),
   },
   {
     name: "promise-survives-its-configuration",
@@ -222,6 +222,6 @@ export const rounds: readonly Mutant[] = [
         to: 'if (answers.some(({ reply }) => reply.kind === "observed" && isZeroBallot(reply.accepted))) return',
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(9),
   },
 ];

@@ -96,7 +96,7 @@ export const transactions: readonly Mutant[] = [
         to: 'status.kind === "decided" && status.commitRecord.secondaryUpdates.length === 0 ?',
       },
     ],
-    killer: byLockSimulation(24),
+    killer: byLockSimulation(1),
   },
   {
     name: "unknown-decision-repeated",
