@@ -67,6 +67,15 @@ const receiveSlackBytes = 64 * 1024;
 
 /** The default HTTP/2 window of 64 KiB would limit throughput to about 1 MiB/s at a 50 ms round-trip time. */
 export const flowControlWindowBytes: number = 1024 * 1024;
+const http2WindowBytesMax = 2 ** 31 - 1;
+
+/**
+ * The window of a peer stream, which lets the largest frame pass in one round trip. Over a long distance, further ones
+ * would exceed the timeout of its round. A receiver reopens the window only when half of it is used.
+ */
+export function peerWindowBytes({ frameBytesMax }: TransportLimits): number {
+  return Math.min(http2WindowBytesMax, Math.max(flowControlWindowBytes, Math.ceil(2 * frameBytesMax)));
+}
 
 /** The options of the channel to a peer. */
 export function channelOptions(limits: TransportLimits): ChannelOptions {
@@ -92,7 +101,7 @@ function connectionOptions(limits: TransportLimits): ChannelOptions {
     "grpc.keepalive_time_ms": limits.keepaliveMs,
     "grpc.keepalive_timeout_ms": limits.keepaliveTimeoutMs,
     "grpc.max_receive_message_length": limits.frameBytesMax + receiveSlackBytes,
-    "grpc-node.flow_control_window": flowControlWindowBytes,
+    "grpc-node.flow_control_window": peerWindowBytes(limits),
     "grpc.enable_channelz": 0,
   };
 }

@@ -37,8 +37,11 @@ transportSuite({ describe, it }, async () => {
 
 afterEach(cleanUp);
 
-it("the transport raises the HTTP/2 flow control windows of an incoming peer connection to 1 MiB", async () => {
-  const peer = await openTestbed().start();
+it.each([
+  [0.25, 1],
+  [4, 8],
+])("with frames of %d MiB, an incoming peer connection gets HTTP/2 windows of %d MiB", async (frameMiB, windowMiB) => {
+  const peer = await openTestbed().start({ limits: { frameBytesMax: frameMiB * 2 ** 20 } });
   const connection = connect(peer.address);
   try {
     const { path } = exchangeMethod;
@@ -47,8 +50,8 @@ it("the transport raises the HTTP/2 flow control windows of an incoming peer con
     for (let stream = 0; stream < 20; stream++) connection.request(headers).on("error", () => undefined);
     // Check both the per-stream window and the connection window.
     await eventually(() => {
-      expect(connection.remoteSettings.initialWindowSize).toBe(1024 * 1024);
-      expect(connection.state.remoteWindowSize).toBe(1024 * 1024);
+      expect(connection.remoteSettings.initialWindowSize).toBe(windowMiB * 2 ** 20);
+      expect(connection.state.remoteWindowSize).toBe(windowMiB * 2 ** 20);
     });
   } finally {
     connection.destroy();

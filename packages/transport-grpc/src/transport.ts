@@ -6,7 +6,7 @@ import type { Frame, FrameReceiver, PeerConnection, Transport } from "@quorate/r
 import { type PeerCaller, callerOf } from "./authentication.ts";
 import { decodeFrame } from "./codec/decode.ts";
 import { IncomingLink, acceptHandshake, rejectCall } from "./incoming.ts";
-import type { GrpcTransportOptions } from "./options.ts";
+import { type GrpcTransportOptions, peerWindowBytes } from "./options.ts";
 import { type LinkHooks, OutgoingLink } from "./outgoing.ts";
 import { widenServerWindows } from "./server-window.ts";
 
@@ -65,7 +65,7 @@ class PeerTransport implements GrpcTransport {
   constructor(options: GrpcTransportOptions) {
     this.#options = options;
     this.#credential = options.authentication?.credential();
-    this.#stopWideningWindows = widenServerWindows(exchangeMethod.path);
+    this.#stopWideningWindows = widenServerWindows(exchangeMethod.path, peerWindowBytes(options.limits));
   }
 
   listen(receive: FrameReceiver): void {

@@ -27,7 +27,7 @@ describe("transport with a slow or unreachable peer", () => {
   it("bounds the queue of a peer that does not read, drops its oldest frames, and delays no other peer", async () => {
     const testbed = openTestbed();
     const queueBytesMax = 4 * 1024 * 1024;
-    const a = await testbed.start({ limits: { queueBytesMax } });
+    const a = await testbed.start({ limits: { queueBytesMax, frameBytesMax: 512 * 1024 } });
     const stuck: ServerDuplexStream<Buffer, Buffer>[] = [];
     const link = a.transport.connect(await openFakePeer(hello, (call) => stuck.push(call)));
     link.send(requestFrame(0));
