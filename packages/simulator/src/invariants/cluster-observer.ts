@@ -122,10 +122,12 @@ export class ClusterObserver {
   /** The stores that accepted each ballot, by key. */
   readonly #acceptances = new Map<string, Acceptances>();
   /**
-   * Writes that shared a batch with the adoption of a joint configuration, by key. Each may be a Paxos vote or a
-   * catch-up copy.
+   * Possible votes, by key: a write that shared a batch with the adoption of a joint configuration, which may be a
+   * catch-up copy instead, or a proposer's own vote that may have been overwritten within its batch.
    */
   readonly #ambiguous = new Map<string, { readonly ballot: Ballot; readonly store: StoreId }[]>();
+  /** The ballot of each store's last conditional accept, by key. */
+  readonly #conditional = new Map<string, Map<StoreId, Ballot>>();
   /** Target sets, as node names, for which a change may commit with a lagging new member (R31). */
   readonly #degradable = new Set<string>();
   /** The store of each process that has sent a request. */
@@ -174,6 +176,8 @@ export class ClusterObserver {
       if (current?.value !== undefined) this.#classifyStoredValue(store, key, current.accepted, before.epoch);
       else if (previous?.value !== undefined && isTombstone(previous.value))
         this.#recordCollection(key, previous.accepted);
+      if (current !== undefined)
+        this.#recordSkippedVote(store.id, key, previous?.promised ?? zeroBallot, current.accepted);
       if (key === configurationKey && current?.value !== undefined && links.length === 0)
         this.#recordProposal(current.value, store.id);
     }
@@ -198,6 +202,8 @@ export class ClusterObserver {
     for (const message of messages) {
       if (message.kind !== "question") continue;
       const body = withoutConditions(message.body);
+      for (const { key, ballot } of message.body.kind === "acceptIf" ? proposedValuesOf(body) : [])
+        getOrInsert(this.#conditional, key, () => new Map()).set(from.store, ballot);
       if (body.kind === "ticket") this.tickets.add(formatBallot(body.ticket));
       this.transactions.onRequest(body, from.store);
       if (body.kind === "accept" && body.key === configurationKey) this.#recordProposal(body.value, from.store);
@@ -283,6 +289,16 @@ export class ClusterObserver {
   holds({ image, floor }: StoreView, key: string, ballot: Ballot): boolean {
     const accepted = image.registers.get(key)?.accepted ?? zeroBallot;
     return compareBallots(accepted, ballot) >= 0 || compareBallots(floor, ballot) >= 0;
+  }
+
+  /**
+   * A proposer votes last for its conditional accept (R50), so another node's successor can share that batch. Neither
+   * the disk nor a frame shows the vote then.
+   */
+  #recordSkippedVote(store: StoreId, key: string, promisedBefore: Ballot, accepted: Ballot): void {
+    const ballot = this.#conditional.get(key)?.get(store);
+    if (ballot !== undefined && compareBallots(promisedBefore, ballot) <= 0 && compareBallots(ballot, accepted) < 0)
+      getOrInsert(this.#ambiguous, key, () => []).push({ ballot, store });
   }
 
   #choose(key: string, ballot: Ballot): void {

@@ -313,6 +313,24 @@ it("invariant: a client sees a revision only once a quorum has accepted its ball
   ]);
 });
 
+it.each([
+  ["may have voted", 6, undefined],
+  ["cannot have voted after a higher promise", 8, expect.stringContaining("the highest chosen ballot is 3.5.p")],
+])("invariant: a proposer whose store skips its conditional accept %s", (_, promised, problem) => {
+  const harness = new InvariantHarness(resultsAreChosen());
+  const result = { key: "k", revision: "3.6.p.0", content: "two", since: undefined, isNew: true };
+  const check = () => resultsAreChosen().onClientResult?.(result, harness.observer);
+  for (const node of ["a", "b"]) harness.adopt(node, buildHistory("a", "b"));
+  for (const node of ["a", "b"]) harness.write(node, { k: register(ballot(3, 5), ballot(3, 5), "one") });
+  const accept = { kind: "accept", key: "k", ballot: ballot(3, 6), value: bytesOf("two"), next: undefined } as const;
+  harness.send("a", { question: { kind: "acceptIf", accept, conditions: [{ base: ballot(3, 5), needsMark: false }] } });
+  harness.write("b", { k: register(ballot(3, 6), ballot(3, 6), "two") });
+  harness.write("a", { k: register(ballot(3, promised), ballot(3, 5), "one") });
+  expect(check()).toBeDefined();
+  harness.write("a", { k: register(ballot(3, 8), ballot(3, 8), "three") });
+  expect(check()).toEqual(problem);
+});
+
 describe("invariant: ballot counters and listings are valid", () => {
   it("reports an implausibly large ballot counter, and a reserved key in a listing", () => {
     const harness = new InvariantHarness(framesAreValid());
