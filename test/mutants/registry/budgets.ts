@@ -51,6 +51,40 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/heap-budget.test.ts", "limits leases and calls together"),
   },
   {
+    name: "lease-limit-local",
+    rule: "R28",
+    breaks: "an idle voter grants leases that a busy one cannot hold",
+    rewrites: [
+      { file: "packages/services/src/base/heap-budget.ts", from: ", this.#stored.bytesMaxElsewhere()", to: "" },
+    ],
+    killer: byTest("packages/services/src/api/heap-budget.test.ts", "another voter lacks the memory"),
+  },
+  {
+    name: "lease-limit-of-witness",
+    rule: "R28",
+    breaks: "a small witness limits the leases of the voters",
+    rewrites: [
+      { file: "packages/services/src/cluster/health/condition.ts", from: 'replica().role?.() === "voter"', to: "true" },
+    ],
+    killer: byTest("packages/services/src/api/heap-budget.test.ts", "the witness has little memory"),
+  },
+  {
+    name: "workers-without-reserve",
+    rule: "R28",
+    breaks: "the leases of clients keep workers from claiming effects",
+    rewrites: [
+      { file: "packages/services/src/leases/countdown-limit.ts", from: "workerLeaseBytesMax", to: "leaseBytesMax" },
+    ],
+    killer: byTest("packages/services/src/api/heap-budget.test.ts", "keeps a bounded reserve"),
+  },
+  {
+    name: "limiters-without-reserve",
+    rule: "R28",
+    breaks: "the leases of clients stop limited effects",
+    rewrites: [{ file: "packages/services/src/actors/effects/permits.ts", from: "= 1_024", to: "= 0" }],
+    killer: byTest("packages/services/src/api/heap-budget.test.ts", "keeps a bounded reserve"),
+  },
+  {
     name: "watch-creation-unpaced",
     rule: "R22",
     breaks: "a burst of new watches blocks the event loop",

@@ -1,5 +1,8 @@
 import { operateMethod, services } from "@quorate/protos/codecs";
+import type { NodeId } from "@quorate/replica";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { hasMemoryForLimiter } from "../actors/effects/permits.ts";
+import { renewWorkerLease } from "../actors/effects/worker-lease.ts";
 import { callBytes } from "../base/heap-budget.ts";
 import { currentHealth } from "../cluster/health/checks.ts";
 import { grantLease } from "../leases/lease.ts";
@@ -101,4 +104,41 @@ it("limits leases and calls together, but always admits a few calls", async () =
   await grant();
   leaseBytes.mockReturnValue(200 * callBytes);
   fillCalls(10);
+});
+
+it("grants no lease for which another voter lacks the memory", async () => {
+  const cluster = await VirtualCluster.of(["a", "b", "c"], { optionsOf: () => ({ ttlBytesMax: 160 * callBytes }) });
+  const [busy, idle] = [cluster.node("a"), cluster.node("b")];
+  const releases = Array.from({ length: 80 }, () => busy.heap.openCall());
+  vi.spyOn(idle.leaseExpiry.ages, "bytes", "get").mockReturnValue(120 * callBytes);
+  const grant = () => idle.surveyor.update(idle).then(() => grantLease(idle, { id: "one", ttlMs: 60_000 }, Infinity));
+  await expect(grant()).rejects.toMatchObject(overloaded);
+  for (const release of releases) release();
+  await expect(grant()).resolves.toMatchObject({ id: "one" });
+});
+
+it("grants leases although the witness has little memory", async () => {
+  const cluster = await VirtualCluster.of(["a", "b"], {
+    optionsOf: (name) => (name === "w" ? { ttlBytesMax: 1 } : {}),
+  });
+  await cluster.start("w");
+  const [a, b, w] = ["a", "b", "w"].map((name) => ({ node: name as NodeId, address: name }));
+  await cluster.reconfigure("a", ["a", "b", "w"], { target: [a!, b!, { ...w!, role: "witness" }] });
+  const node = cluster.node("a");
+  await node.surveyor.update(node);
+  expect(node.surveyor.reports).toHaveLength(3);
+  expect(node.heap.leaseBytesMax).toBe(1.25 * node.ttlBytesMax);
+});
+
+it("keeps a bounded reserve for workers and limiters when clients have used the memory for leases", async () => {
+  const { node } = await setUp(160 * callBytes);
+  const leaseBytes = vi.spyOn(node.leaseExpiry.ages, "bytes", "get").mockReturnValue(200 * callBytes);
+  const startWorker = (key: string) => renewWorkerLease(node, { key, ttlMs: 60_000 }, Infinity);
+  await expect(grantLease(node, { id: "one", ttlMs: 60_000 }, Infinity)).rejects.toMatchObject(overloaded);
+  await startWorker("first");
+  expect(hasMemoryForLimiter(node, "new")).toBe(true);
+  leaseBytes.mockReturnValue(210 * callBytes);
+  vi.spyOn(node.effects.limiters, "size", "get").mockReturnValue(1_024);
+  await expect(startWorker("second")).rejects.toMatchObject(overloaded);
+  expect(hasMemoryForLimiter(node, "new")).toBe(false);
 });

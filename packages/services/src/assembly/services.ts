@@ -198,7 +198,11 @@ export function createServices(options: ServicesOptions): Services {
   };
   const onHealth = withMachineReadiness(code, () => services, options.onHealth);
   const health = createReadinessMonitor({ ...local, access, role }, { watchers, effects, ...locks }, onHealth);
-  const stored = { leaseBytes: () => leaseExpiry.ages.bytes, heldLocks: locks.lockMaintenance.held };
+  const stored = {
+    leaseBytes: () => leaseExpiry.ages.bytes,
+    heldLocks: locks.lockMaintenance.held,
+    bytesMaxElsewhere: (): number => services.surveyor.storedBytesMax,
+  };
   const limits = { valueBytesMax, ttlBytesMax };
   const services: Services = {
     ...local,

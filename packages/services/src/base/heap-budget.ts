@@ -17,6 +17,8 @@ export interface HeapUsage {
 export interface StoredState {
   readonly leaseBytes: () => number;
   readonly heldLocks: { readonly bytes: number; has(register: string): boolean };
+  /** The least {@link HeapBudget.storedBytesMax} that the other voters last reported. */
+  readonly bytesMaxElsewhere: () => number;
 }
 
 /** The heap of a stream or a waiting call, with its HTTP/2 stream. */
@@ -65,9 +67,19 @@ export class HeapBudget {
     return Math.max(shares.watchesMin * this.#bytesMax, Math.min(shares.watchesMax * this.#bytesMax, spare) - others);
   };
 
+  /** The memory that this node's calls currently leave for leases and held locks. */
+  get storedBytesMax(): number {
+    return this.#bytesLeftBy(this.calls.usage.bytes);
+  }
+
   /** The memory that calls and held locks currently leave for leases. */
   get leaseBytesMax(): number {
-    return this.#bytesLeftBy(this.#stored.heldLocks.bytes + this.calls.usage.bytes);
+    return this.#bytesLeftOnAllVoters(this.#stored.heldLocks.bytes);
+  }
+
+  /** The memory for leases with a reserve for those of workers, without which no backlog of effects could drain. */
+  get workerLeaseBytesMax(): number {
+    return Math.floor((shares.combined + shares.guaranteed) * this.#bytesMax);
   }
 
   /** Every use except watches, which the replica reports. */
@@ -101,8 +113,13 @@ export class HeapBudget {
     if (usage.bytes >= usage.bytesMax && !this.#stored.heldLocks.has(register)) throw this.#overloadedError(usage);
   }
 
-  #bytesLeftBy(otherBytes: number): number {
-    return Math.floor(Math.max(shares.guaranteed * this.#bytesMax, shares.combined * this.#bytesMax - otherBytes));
+  #bytesLeftBy(otherBytes: number, totalBytes = shares.combined * this.#bytesMax): number {
+    return Math.floor(Math.max(shares.guaranteed * this.#bytesMax, totalBytes - otherBytes));
+  }
+
+  /** A voter cannot refuse to store what another has admitted. */
+  #bytesLeftOnAllVoters(otherBytes: number): number {
+    return this.#bytesLeftBy(otherBytes, Math.min(this.storedBytesMax, this.#stored.bytesMaxElsewhere()));
   }
 
   get #bytesLeftForCalls(): number {
@@ -123,7 +140,7 @@ export class HeapBudget {
   }
 
   get #lockUsage(): HeapUsage {
-    const bytesLeft = this.#bytesLeftBy(this.#stored.leaseBytes() + this.calls.usage.bytes);
+    const bytesLeft = this.#bytesLeftOnAllVoters(this.#stored.leaseBytes());
     const bytesMax = Math.min(Math.floor(shares.locks * this.#bytesMax), bytesLeft);
     return { use: "held locks", bytes: this.#stored.heldLocks.bytes, bytesMax, advice: "release some locks" };
   }

@@ -18,6 +18,11 @@ export function checkLeaseLimit(node: Counting): void {
   checkMemoryLimit(node, node.heap.leaseBytesMax);
 }
 
+/** Like {@link checkLeaseLimit}, for the lease of a worker. */
+export function checkWorkerLeaseLimit(node: Counting): void {
+  checkMemoryLimit(node, node.heap.workerLeaseBytesMax);
+}
+
 function checkMemoryLimit({ name, leaseExpiry }: Counting, bytesMax: number): void {
   if (leaseExpiry.ages.bytes < bytesMax) return;
   const limit = `leases may use at most ${bytesMax} bytes of memory on ${name}`;

@@ -8,8 +8,12 @@ import { isWorkerAlive } from "./worker-lease.ts";
 
 // Acquires and releases the permits of limited effects (R36).
 
+/** This many limiters may exist at any time, so that the leases of clients cannot stop limited effects. */
+const guaranteedLimiters = 1_024;
+
 /** Whether a limiter exists or may be created. Limiters must not use the memory that is reserved for leases. */
 export function hasMemoryForLimiter(node: EffectContext, register: string): boolean {
+  if (node.effects.limiters.size < guaranteedLimiters) return true;
   try {
     if (!node.leaseExpiry.tracks(register)) checkCountdownLimit(node);
     return true;

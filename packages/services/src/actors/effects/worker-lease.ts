@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { encodeContent } from "../../leases/content.ts";
-import { checkLeaseLimit } from "../../leases/countdown-limit.ts";
+import { checkWorkerLeaseLimit } from "../../leases/countdown-limit.ts";
 import type { EffectContext } from "./context.ts";
 import type { WorkerLease } from "./local-workers.ts";
 import { workerPrefix } from "./worker-prefix.ts";
@@ -25,7 +25,7 @@ export async function renewWorkerLease(
 ): Promise<void> {
   const register = workerPrefix + key;
   const seen = node.leaseExpiry.ages.get(register);
-  if (seen === undefined) checkLeaseLimit(node);
+  if (seen === undefined) checkWorkerLeaseLimit(node);
   else if (seen.ttlMs === ttlMs && node.clock.now() - seen.atMs < renewFraction * ttlMs) return;
   const payload = encodeContent({ ttlMs, registers: [] });
   await node.replica().change(register, () => ({ kind: "write", payload, output: undefined }), deadline);

@@ -28,6 +28,8 @@ export interface NodeCondition {
   /** Fingerprints are comparable only between nodes that compute them in the same way. */
   readonly fingerprintMethod: string;
   readonly deployment?: DeploymentCondition | undefined;
+  /** A voter's memory for leases and held locks. Releases up to 0.5.0 do not report it. */
+  readonly storedBytesMax?: number | undefined;
 }
 
 /** The sources of a node's condition. */
@@ -38,15 +40,17 @@ export interface ConditionContext extends BaseContext {
   readonly code: MachineCode;
   readonly deployment?: { condition(): DeploymentCondition };
   readonly host: Pick<HostDiagnostics, "unreached">;
+  readonly heap?: { readonly storedBytesMax: number };
 }
 
 /** Returns the condition of this node, without I/O. */
-export function conditionOf({ diskCheck, code, version, deployment }: ConditionContext): NodeCondition {
+export function conditionOf({ diskCheck, code, version, deployment, heap, replica }: ConditionContext): NodeCondition {
   return {
     disk: diskCheck.fault,
     sandbox: code.failure(),
     deployment: deployment?.condition(),
     machines: versionsOf(code.reported),
     fingerprintMethod: `${version} ${code.isReloadable ? "files" : "inline"}`,
+    storedBytesMax: replica().role?.() === "voter" ? heap?.storedBytesMax : undefined,
   };
 }

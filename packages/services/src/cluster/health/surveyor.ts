@@ -10,6 +10,8 @@ const spacingMs = 50;
 export class Surveyor {
   /** The reports of the survey that started last, among those that have ended. */
   reports: readonly MemberReport[] = [];
+  /** The least memory for leases and held locks that another voter has in these reports. */
+  storedBytesMax: number = Number.POSITIVE_INFINITY;
   #reportsFrom = Number.NEGATIVE_INFINITY;
   #freshAt = Number.NEGATIVE_INFINITY;
   #fresh: Promise<boolean> | undefined;
@@ -43,7 +45,10 @@ export class Surveyor {
     const isMember = stage.kind === "member";
     const reports = isMember ? await runSurvey(node, { timeoutMs: readyMsMax, ...options }) : [];
     if (isMember && !reports.some(({ observer }) => observer === store)) return false;
-    if (startedAt >= this.#reportsFrom) [this.reports, this.#reportsFrom] = [reports, startedAt];
+    if (startedAt < this.#reportsFrom) return true;
+    [this.reports, this.#reportsFrom] = [reports, startedAt];
+    const others = reports.filter(({ observer }) => observer !== store);
+    this.storedBytesMax = Math.min(...others.flatMap(({ condition }) => condition?.storedBytesMax ?? []));
     return true;
   }
 }
