@@ -86,6 +86,8 @@ export class FakeNode {
   readonly calls: string[] = [];
   /** While true, calls are recorded but get no response, as with a paused process. */
   paused = false;
+  /** The error with which new sessions are rejected. */
+  sessionFailure: NodeRejection | undefined;
   /** The URL that every session response suggests as the node to send writes to. */
   ownerUrl = "";
   /** The result of health checks. */
@@ -198,6 +200,7 @@ export class FakeNode {
   }
 
   private serveSession(call: SessionStream): void {
+    if (this.sessionFailure !== undefined) return void call.emit("error", this.sessionFailure);
     this.sessions.add(call);
     const cancelled = new Promise<void>((resolve) => call.on("cancelled", resolve));
     void cancelled.then(() => this.sessions.delete(call));

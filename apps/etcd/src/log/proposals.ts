@@ -5,6 +5,8 @@ import { timers } from "./timing.ts";
 
 const queuedCommandsMax = 65_536;
 const defaultQueuedBytes = 256 * 2 ** 20;
+/** Only their number limits commands up to this size, so that large puts cannot keep out deletions and compactions. */
+const smallCommandBytes = 1_024;
 const forwardedBatchesMax = 256;
 
 /** A batch that is in none of the applied entries (E2). */
@@ -60,7 +62,8 @@ export class Lane<Result> {
 
   submit(command: Uint8Array): Promise<Result> {
     return new Promise((resolve, reject) => {
-      if (this.#submissions.size >= queuedCommandsMax || this.#bytes >= this.#bytesMax) {
+      const lacksMemory = command.length > smallCommandBytes && this.#bytes >= this.#bytesMax;
+      if (this.#submissions.size >= queuedCommandsMax || lacksMemory) {
         this.failedCommands++;
         throw new LogError("overloaded", "not-applied", "too many writes are waiting for the log");
       }

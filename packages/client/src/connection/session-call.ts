@@ -11,7 +11,7 @@ export type CallFailure =
   | { readonly kind: "late" }
   /** The call was cancelled; `sent` is true if the request may have been sent. */
   | { readonly kind: "stopped"; readonly sent: boolean }
-  /** The node does not support sessions, or this operation in a session. Nothing was applied. */
+  /** The node cannot serve a session, or this operation in a session. Nothing was applied. */
   | { readonly kind: "unsupported" };
 
 /**

@@ -5,6 +5,7 @@ import { QuorateError } from "../error.ts";
 import { FakeNode, NodeRejection, neverRespond } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 import { operationsMax } from "../limits.ts";
+import { status } from "../status.ts";
 
 beforeEach(useEventLoopClock);
 
@@ -31,6 +32,16 @@ describe("a client session (one multiplexed gRPC stream)", () => {
       buildArray(100, (index) => (index % 2 === 0 ? client.put(`k${index}`, "v") : client.get("first"))),
     );
     expect(node.messages.map(({ requests }) => requests)).toEqual([100]);
+    expect(node.sessions.size).toBe(1);
+  });
+
+  it("is replaced by unary calls for as long as the node has no memory for it", async () => {
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
+    node.sessionFailure = new NodeRejection(status.RESOURCE_EXHAUSTED, "OVERLOADED", "not-applied", { limit: "1" });
+    for (const value of ["one", "two"]) await client.put("k", value);
+    node.sessionFailure = undefined;
+    expect(await client.get("k")).toMatchObject({ version: 2 });
     expect(node.sessions.size).toBe(1);
   });
 

@@ -262,11 +262,14 @@ export class Session {
     this.platform.clear(this.timer);
     this.platform.clear(this.livenessTimer);
     const isUnsupported = how.kind === "error" && how.code === status.UNIMPLEMENTED;
+    // A node without memory for another session still serves unary calls, such as deletions.
+    const isOverLimit =
+      how.kind === "error" && how.reason === "OVERLOADED" && how.outcome === "not-applied" && "limit" in how.metadata;
     const calls = [...this.calls.values()];
     this.calls.clear();
     this.events.ended(isUnsupported ? "unsupported" : how.kind === "ok" ? "ok" : "broken");
     for (const call of calls) {
-      if (isUnsupported) call.onFailure({ kind: "unsupported" });
+      if (isUnsupported || isOverLimit) call.onFailure({ kind: "unsupported" });
       else call.onFailure(how.kind === "error" && call.sent ? { kind: "refused", error: how } : { kind: "unsent" });
     }
   }
