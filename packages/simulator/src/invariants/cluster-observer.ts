@@ -297,7 +297,8 @@ export class ClusterObserver {
    */
   #recordSkippedVote(store: StoreId, key: string, promisedBefore: Ballot, accepted: Ballot): void {
     const ballot = this.#conditional.get(key)?.get(store);
-    if (ballot !== undefined && compareBallots(promisedBefore, ballot) <= 0 && compareBallots(ballot, accepted) < 0)
+    if (ballot === undefined || !this.wasAccepted(key, ballot)) return;
+    if (compareBallots(promisedBefore, ballot) <= 0 && compareBallots(ballot, accepted) < 0)
       getOrInsert(this.#ambiguous, key, () => []).push({ ballot, store });
   }
 

@@ -331,6 +331,18 @@ it.each([
   expect(check()).toEqual(problem);
 });
 
+it("invariant: a proposer cannot have voted for its conditional accept before another store did", () => {
+  const harness = new InvariantHarness(resultsAreChosen());
+  for (const node of ["a", "b"]) harness.adopt(node, buildHistory("a", "b"));
+  for (const node of ["a", "b"]) harness.write(node, { k: register(ballot(3, 5), ballot(3, 5), "one") });
+  const accept = { kind: "accept", key: "k", ballot: ballot(3, 6), value: bytesOf("two"), next: undefined } as const;
+  harness.send("a", { question: { kind: "acceptIf", accept, conditions: [{ base: ballot(3, 5), needsMark: false }] } });
+  harness.write("a", { k: register(ballot(3, 8), ballot(3, 8), "three") });
+  harness.write("b", { k: register(ballot(3, 6), ballot(3, 6), "two") });
+  const result = { key: "k", revision: "3.6.p.0", content: "two", since: undefined, isNew: true };
+  expect(resultsAreChosen().onClientResult?.(result, harness.observer)).toContain("the highest chosen ballot is 3.5.p");
+});
+
 describe("invariant: ballot counters and listings are valid", () => {
   it("reports an implausibly large ballot counter, and a reserved key in a listing", () => {
     const harness = new InvariantHarness(framesAreValid());
