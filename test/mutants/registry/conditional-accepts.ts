@@ -204,4 +204,20 @@ export const conditionalAccepts: readonly Mutant[] = [
     ],
     killer: byTest(`${replica}/peers/rounds-stubbed.test.ts`, "silent third voter"),
   },
+  {
+    name: "conditional-ballot-at-floor",
+    rule: "R17",
+    breaks: "the losers of a race for a new key have an unknown outcome",
+    rewrites: [
+      { file: "packages/replica/src/proposer/backoff.ts", from: "conditionalSkip = 1", to: "conditionalSkip = 0" },
+    ],
+    killer: byTest("packages/replica/src/peers/conditional-accepts.test.ts", "races for a new key"),
+  },
+  {
+    name: "early-read-not-repeated",
+    rule: "R49",
+    breaks: "a read preempts a conditional accept that lacks only its proposer's vote",
+    rewrites: [{ file: "packages/replica/src/proposer/reader.ts", from: "repeats++ === 0", to: "false" }],
+    killer: byTest("packages/replica/src/peers/conditional-accepts.test.ts", "overtakes the proposer"),
+  },
 ];

@@ -300,3 +300,26 @@ describe("the keys of a distant transaction", () => {
     expect(sent).not.toContain("acceptIf");
   });
 });
+
+it.each(["change", "transaction"])("each %s that races for a new key after a collection is applied", async (kind) => {
+  const { cluster, add, transact } = await start();
+  for (const [index, deleter] of cluster.nodes.entries()) {
+    await add(deleter, `old${index}`);
+    await cluster.change(deleter, `old${index}`, () => ({ kind: "delete", output: undefined }));
+    await cluster.pause(20_000);
+    const write = (node: TestNode) =>
+      kind === "change" ? add(node, `x${index}`) : transact(node, [`x${index}`, `y${index}`]);
+    expect(new Set(await Promise.all(cluster.nodes.map(write))).size).toBe(3);
+  }
+});
+
+it("a read that overtakes the proposer's own vote starts no round", async () => {
+  const roundTripMsOf = (...ends: string[]) => (ends.includes("n3") ? 5 * roundTripMs : roundTripMs);
+  const { cluster, faults, sent, add, n1, n2 } = await start({ roundTripMsOf });
+  faults.delayMsOf = (kind) => (kind === "accepted" ? 20 : 0);
+  const written = add(n1);
+  await cluster.pause(roundTripMs / 2 + 5);
+  expect(await n2.replica.read("k", cluster.now() + 10_000)).toMatchObject({ version: 1 });
+  await written;
+  expect(sent).not.toContain("prepare");
+});

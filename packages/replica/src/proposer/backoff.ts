@@ -21,6 +21,12 @@ export function countersToSkip(conflicts: number): number {
   return conflicts < 2 ? 0 : Math.min(skipMax, 2 ** (conflicts + 3));
 }
 
+/**
+ * The counters that a conditional accept skips. Its lower bound (R17) must exceed the promise floor, or it could not
+ * tell whether it was applied after losing a race for an absent key.
+ */
+export const conditionalSkip = 1;
+
 /** On a slow network, the maximum backoff grows to this many phase latencies: a competitor's round, and a margin. */
 const phasesMax = 4;
 

@@ -1,6 +1,6 @@
 import type { ConfigurationId } from "@quorate/membership";
 import { type AcceptVerdict, type Ballot, type RecordSummary, sameBallot, zeroBallot } from "@quorate/synod";
-import { type RoundEnd, countersToSkip } from "./backoff.ts";
+import { type RoundEnd, conditionalSkip, countersToSkip } from "./backoff.ts";
 import { type ReceivedBatch, selectBatches, isSoleLastWriter } from "../operations/received-batch.ts";
 import { type Batch, type BaseState, buildBatch, isBlocked, needsRound } from "../operations/round-batch.ts";
 import { reportSlowStep } from "../api/delays.ts";
@@ -241,7 +241,7 @@ export class KeyRounds {
 
   async #promiseLocally({ key }: KeyQueue, quorumContext: QuorumContext): Promise<BaseState | undefined> {
     const { ballots, promises, conditionalAccepts } = this.#options;
-    const ballot = ballots.draw(quorumContext.context.epoch);
+    const ballot = ballots.draw(quorumContext.context.epoch, conditionalSkip);
     // The local register is about to look like that of an evicted promise, which a quorum has given.
     promises.drop(key);
     const [base] = (await conditionalAccepts.promise(quorumContext, [key], ballot)) ?? [];

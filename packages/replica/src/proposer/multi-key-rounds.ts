@@ -16,7 +16,7 @@ import type { Dependencies } from "../membership/dependencies.ts";
 import { type FailedVerdict, type QuorumContext, competitorOf } from "../peers/phase.ts";
 import type { NodePlacement } from "../placement/placement.ts";
 import type { Ticket } from "../operations/ticket.ts";
-import { type RoundEnd, countersToSkip } from "./backoff.ts";
+import { type RoundEnd, conditionalSkip, countersToSkip } from "./backoff.ts";
 import type { Claim } from "./claims.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
 
@@ -97,7 +97,7 @@ export class MultiKeyRounds {
       const local = await this.#promiseLocally(quorumContext, missing);
       if (local !== undefined) return fillBases(bases, local);
     }
-    const ballot = this.#drawPrepareBallot(epoch, missing, losses);
+    const ballot = this.#drawPrepareBallot(epoch, missing, countersToSkip(losses));
     const verdict = await rounds.prepareAll(quorumContext, missing, ballot);
     if (verdict.kind === "too-large") return verdict;
     if (verdict.kind !== "won") return { kind: this.#recordFailure("prepare", verdict), keys: missing };
@@ -189,7 +189,7 @@ export class MultiKeyRounds {
     const quorumContext = currentConfiguration.dataQuorumContext();
     const { epoch } = quorumContext.context;
     // All keys are prepared in one step. A cached promise says nothing about what a minority has accepted.
-    const ballot = this.#drawPrepareBallot(epoch, keys, losses);
+    const ballot = this.#drawPrepareBallot(epoch, keys, countersToSkip(losses));
     const verdict = await rounds.prepareAll(quorumContext, keys, ballot, id);
     if (verdict.kind === "too-large") return "refused";
     if (verdict.kind !== "won") return this.#recordFailure("prepare", verdict);
@@ -234,7 +234,7 @@ export class MultiKeyRounds {
   }
 
   async #promiseLocally(quorumContext: QuorumContext, keys: readonly string[]): Promise<readonly Base[] | undefined> {
-    const ballot = this.#drawPrepareBallot(quorumContext.context.epoch, keys, 0);
+    const ballot = this.#drawPrepareBallot(quorumContext.context.epoch, keys, conditionalSkip);
     const local = await this.#options.conditionalAccepts.promise(quorumContext, keys, ballot);
     // The caller would wait for a lock that only this store may still have.
     if (local?.some(({ value }) => value !== undefined && hasTransactionState(value)) === true) return undefined;
@@ -246,8 +246,8 @@ export class MultiKeyRounds {
     return promises.isRecoverable(key) ? promises.recover(key, await host.loadRegister(key), epoch) : undefined;
   }
 
-  #drawPrepareBallot(epoch: number, keys: readonly string[], losses: number): Ballot {
-    const ballot = this.#options.ballots.draw(epoch, countersToSkip(losses));
+  #drawPrepareBallot(epoch: number, keys: readonly string[], skip: number): Ballot {
+    const ballot = this.#options.ballots.draw(epoch, skip);
     this.#dropPromises(keys);
     return ballot;
   }

@@ -28,6 +28,8 @@ it("a read that waits for a lock is counted once with its full duration, and rep
     },
     proposer: { read: () => Promise.reject(new Error("no round is needed")) },
     lateVote: () => Promise.reject(new Error("the stores agree")),
+    self: "a" as StoreId,
+    conditionalAccepts: { areWorthwhile: () => false },
     clock,
     observe: (event) => void observed.push(event),
     pendingMax: 1,

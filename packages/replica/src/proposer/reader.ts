@@ -8,7 +8,8 @@ import { notAppliedError } from "../api/error.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { Proposer } from "./proposer.ts";
-import type { InTime, QuorumContext } from "../peers/phase.ts";
+import type { ConditionalAccepts } from "../peers/conditional-accepts.ts";
+import type { HighestBallot, InTime, QuorumContext } from "../peers/phase.ts";
 import type { ReadOptions, ReadResult, Rounds } from "../peers/rounds.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import { LockedBy } from "../operations/operation.ts";
@@ -21,6 +22,8 @@ export interface ReaderOptions {
   readonly rounds: Pick<Rounds, "read">;
   readonly proposer: Pick<Proposer, "read">;
   readonly lateVote: LateVote;
+  readonly self: StoreId;
+  readonly conditionalAccepts: Pick<ConditionalAccepts, "areWorthwhile">;
   readonly clock: Clock;
   readonly observe: Observer;
   /** The maximum number of pending reads. Further reads are rejected with OVERLOADED. */
@@ -71,7 +74,7 @@ export class Reader {
     const startedAt = clock.now();
     this.#pending++;
     try {
-      for (;;) {
+      for (let repeats = 0; ; ) {
         const asked = currentConfiguration.dataQuorumContext();
         const verdict = await (this.#options.isSpaceLow()
           ? this.#quorumReadWithRetries(key, deadline)
@@ -82,6 +85,8 @@ export class Reader {
             : verdict.kind === "value"
               ? verdict.value
               : undefined;
+        const isEarly = value === undefined && "highest" in verdict && this.#mayPrecedeProposer(asked, verdict.highest);
+        if (isEarly && repeats++ === 0) continue;
         const found =
           value !== undefined || verdict.kind === "absent"
             ? this.#completeRead(value, startedAt)
@@ -95,6 +100,12 @@ export class Reader {
       this.#pending--;
       if (delays !== undefined) reportSlowOperation({ clock, delays }, "read", key, startedAt);
     }
+  }
+
+  /** A proposer votes last for its conditional accept. A second read finds that vote, whereas a round would preempt it. */
+  #mayPrecedeProposer(asked: QuorumContext, { ballot, holders }: HighestBallot): boolean {
+    const { self, conditionalAccepts } = this.#options;
+    return ballot.epoch === asked.context.epoch && holders.includes(self) && conditionalAccepts.areWorthwhile(asked);
   }
 
   /** Decodes the value on which a quorum agreed, and counts the read. */
