@@ -44,7 +44,7 @@ export const collection: readonly Mutant[] = [
         to: "floor: maxBallot(floor, register.accepted), removed: true",
       },
     ],
-    killer: bySimulator(101),
+    killer: byTest("packages/synod/src/collection-rules.test.ts", "keeps the register if"),
   },
   {
     name: "collection-of-a-value",
