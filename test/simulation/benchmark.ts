@@ -14,6 +14,8 @@ interface Caller {
   readonly stream: Stream;
   readonly index: number;
   readonly lease: string;
+  /** The share of the run that has passed. */
+  readonly progress: () => number;
 }
 
 type Workload = (caller: Caller) => Promise<unknown>;
@@ -34,6 +36,8 @@ const keysOf = (count: number, prefix = "k") => Array.from({ length: count }, (_
 const hot = keysOf(10);
 /** Ten keys for each node. */
 const own = ({ index }: Caller) => keysOf(10, `node${index % 3}/`);
+/** The same keys, which pass to the next node twice in a run. */
+const moving = (caller: Caller) => own({ ...caller, index: caller.index + Math.floor(3 * caller.progress()) });
 
 function transfer({ client, stream }: Caller): Promise<unknown> {
   const keys = stream.shuffled(hot).slice(0, 2);
@@ -52,6 +56,12 @@ function putTwo({ client, stream }: Caller, among: readonly string[], reads: rea
 
 function put({ client, stream }: Caller, among: readonly string[] = hot): Promise<unknown> {
   return client.put(stream.pick(among), "v");
+}
+
+/** Writes the same few of the shared keys several times in a row. */
+async function burst(caller: Caller, keys: number, write: typeof putTwo): Promise<void> {
+  const among = caller.stream.shuffled(keysOf(60)).slice(0, keys);
+  for (let count = 0; count < 4; count++) await write(caller, among);
 }
 
 function send({ client, stream }: Caller, senders: number, receivers: number): Promise<unknown> {
@@ -75,6 +85,9 @@ const workloads: Readonly<Record<string, Workload>> = {
   "large-results": (caller) => putTwo(caller, keysOf(200), [`large${caller.index}`]),
   "own-puts": (caller) => put(caller, own(caller)),
   "own-txns": (caller) => putTwo(caller, own(caller)),
+  "moving-txns": (caller) => putTwo(caller, moving(caller)),
+  "put-bursts": (caller) => burst(caller, 1, put),
+  "txn-bursts": (caller) => burst(caller, 2, putTwo),
   "hot-receiver": (caller) => send(caller, 10_000, 1),
   "hot-sender": (caller) => send(caller, 1, 10_000),
   "busy-senders": (caller) => send(caller, callers, 1),
@@ -83,6 +96,9 @@ const workloads: Readonly<Record<string, Workload>> = {
 const networks: Readonly<Record<string, (run: number) => Setting & { readonly forMs: number }>> = {
   lan: () => ({ roundTripMs: 2, forMs: 800 }),
   "80ms": () => ({ roundTripMs: 80, forMs: 12_000 }),
+  "300ms": () => ({ roundTripMs: 300, forMs: 45_000 }),
+  "no-tickets": () => ({ roundTripMs: 2, forMs: 800, release: { protocol: 6, level: 5 } }),
+  "level-6": () => ({ roundTripMs: 2, forMs: 3_000, release: { protocol: 7, level: 6 } }),
   // The seed is the same in each run, so that the distant node is the preferred voter in one of them.
   "one-distant": (run) => ({ roundTripMs: 80, forMs: 1_500, distantNode: run, seed: firstSeed }),
 };
@@ -100,6 +116,7 @@ async function measure(workload: Workload, { forMs, ...setting }: Setting & { re
     const { id: lease } = await first.spawn(() => first.client.leases.grant(600_000));
     cluster.onSend = (frame) => void (result.messages += frame.messages.length);
     const beganAtMs = time.nowMs;
+    const progress = (): number => (time.nowMs - beganAtMs) / forMs;
     const repeat = async (caller: Caller): Promise<void> => {
       for (let calledAtMs = time.nowMs; calledAtMs < beganAtMs + forMs; calledAtMs = time.nowMs) {
         await workload(caller).catch(() => result.failed++);
@@ -109,7 +126,7 @@ async function measure(workload: Workload, { forMs, ...setting }: Setting & { re
     await Promise.all(
       Array.from({ length: callers }, (_, index) => {
         const process = processes.at(index % processes.length)!;
-        return process.spawn(() => repeat({ client: process.client, stream, index, lease }));
+        return process.spawn(() => repeat({ client: process.client, stream, index, lease, progress }));
       }),
     );
     while (cluster.nodes.some(({ name }) => nodes.servicesOf(name).workCounters.messagesPending > 0))

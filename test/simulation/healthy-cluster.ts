@@ -23,6 +23,8 @@ export interface Setting {
   readonly distantNode?: number;
   /** Whether the replicas have the limits of a real node instead of the simulator's tiny ones. */
   readonly hasDefaultLimits?: boolean;
+  /** The peer protocol and format level of an earlier release. */
+  readonly release?: { readonly protocol: number; readonly level: number };
   /** The default timeout of the clients. */
   readonly timeoutMs?: number;
 }
@@ -52,6 +54,7 @@ export async function withHealthyCluster(
     isSlowFromStart = distantNode !== undefined,
     hasDefaultLimits = distantNode !== undefined,
     voters,
+    release,
   }: Setting,
   script: (simulation: Simulation, processes: readonly ClientProcess[], nodes: Nodes) => Promise<void>,
 ): Promise<void> {
@@ -63,6 +66,7 @@ export async function withHealthyCluster(
       ...plan.cluster,
       ...(roundTripMs > 0 && likeProduction),
       ...(voters && { nodes: voters }),
+      ...(release && { firstLevel: release.level }),
       changes: 0,
       forwarding: true,
       faults: noFaults,
@@ -75,6 +79,7 @@ export async function withHealthyCluster(
       }),
     }),
     addressOf: urlOf,
+    protocol: release?.protocol,
     ...(isSlowFromStart && { latencyOf }),
     settle: drainMicrotasks,
   });

@@ -28,7 +28,7 @@ export interface ClusterOptions {
   readonly carry?: Carry | undefined;
   readonly guestOf?: GuestOf;
   /** The peer protocol version of the nodes that run this release. Default: the newest. */
-  readonly protocol?: number;
+  readonly protocol?: number | undefined;
   /** Returns the address that a node advertises; `sim://NAME` by default. */
   readonly addressOf?: ((node: string) => string) | undefined;
 }

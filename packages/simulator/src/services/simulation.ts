@@ -25,6 +25,8 @@ export interface SimulationOptions {
   readonly addressOf?: (node: string) => string;
   /** Returns the one-way latency between two nodes, which is added to the plan's delay; 0 by default. */
   readonly latencyOf?: (from: string, to: string) => number;
+  /** The peer protocol version of the nodes; the newest by default. */
+  readonly protocol?: number | undefined;
   /** Waits until the microtask queue is empty. The default is portable, but assumes short promise chains. */
   readonly settle?: Settle;
   /** The number of most recent events that the trace keeps; 0 by default. */
@@ -52,7 +54,14 @@ export class Simulation {
         void this.time.after(delayMs + latencyOf(from.node, to.node), arrive, to.owner));
     this.plan = planWith(votersOnlyPlanOf(seed), plan);
     this.stream = streamOf(seed).fork("service");
-    const run = createRun(this.plan, this.stream, { settle, traceEvents, carry, guestOf, addressOf });
+    const run = createRun(this.plan, this.stream, {
+      settle,
+      traceEvents,
+      carry,
+      guestOf,
+      addressOf,
+      protocol: options.protocol,
+    });
     this.time = run.time;
     this.trace = run.trace;
     this.watch = run.watch;
