@@ -1,4 +1,4 @@
-import type { HeapProfile } from "@quorate/node/memory";
+import { type HeapProfile, usableHeapBytes } from "@quorate/node/memory";
 
 /** The settings of V8 for a process whose memory is mostly long-lived data. */
 export function gatewayHeapProfile(memoryBytes: number): HeapProfile {
@@ -14,4 +14,9 @@ export function gatewayHeapProfile(memoryBytes: number): HeapProfile {
   if (major === 24) collectorFlags.push("--scavenger-max-new-space-capacity-mb=8");
   // The old generation keeps V8's limit. With a lower one, a namespace that release 0.5.0 held might not load.
   return { semiSpaceMebibytes, collectorFlags };
+}
+
+/** The heap limit for the gateway's data. By default, the young generation is at most 1/16 of the old one. */
+export function gatewayHeapBytes(): number {
+  return usableHeapBytes(1 / 16);
 }

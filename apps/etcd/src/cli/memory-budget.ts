@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
+import { gatewayHeapBytes } from "./heap.ts";
 
 const mebibyte = 2 ** 20;
 /** The memory that does not depend on the limit: code, idle heaps, a password hash and a checkpoint. */
@@ -50,8 +51,8 @@ export function divideMemory(totalBytes: number, mode: "member" | "standalone"):
 
 /** Measures how much more data fits in this process, in the units of the quota. It can be negative. */
 export function measureSpareBytes({ totalBytes }: MemoryBudget): number {
-  const { heap_size_limit: heapLimit, used_heap_size: heapUsed } = getHeapStatistics();
-  const freeBytes = Math.min(usableRatio * totalBytes - usedMemoryBytes(), usableRatio * heapLimit - heapUsed);
+  const freeHeapBytes = usableRatio * gatewayHeapBytes() - getHeapStatistics().used_heap_size;
+  const freeBytes = Math.min(usableRatio * totalBytes - usedMemoryBytes(), freeHeapBytes);
   return Math.floor(freeBytes / dataOverhead);
 }
 

@@ -1,4 +1,3 @@
-import { getHeapStatistics } from "node:v8";
 import { MetricRegistry, encodeGatewayReport } from "@quorate/node/internal";
 import { ampleMemoryBytes, checkHeapSettings, collectUnusedBuffers, processMemoryBytes } from "@quorate/node/memory";
 import type { Logger } from "pino";
@@ -13,7 +12,7 @@ import { PeerTunnels } from "../server/peers.ts";
 import { Server } from "../server/server.ts";
 import { parseTlsPolicy } from "../server/tls-policy.ts";
 import { connectCluster } from "./cluster-flags.ts";
-import { gatewayHeapProfile } from "./heap.ts";
+import { gatewayHeapBytes, gatewayHeapProfile } from "./heap.ts";
 import { Lifetime } from "./lifetime.ts";
 import { type MemoryBudget, divideMemory, findMemoryShortage, measureSpareBytes } from "./memory-budget.ts";
 import { TaskFailures, findResourceProblems } from "./problems.ts";
@@ -151,7 +150,7 @@ function watchMemory(budget: MemoryBudget, log: Logger): void {
 function checkQuota({ capacityBytes }: MemoryBudget, quotaBytes: number, log: Logger): void {
   if (capacityBytes < quotaBytes) {
     log.warn(`the quota may not fit in memory; add memory, or set --quota-backend-bytes to at most ${capacityBytes}`);
-  } else if (getHeapStatistics().heap_size_limit < quotaBytes) {
+  } else if (gatewayHeapBytes() < quotaBytes) {
     const setting = `NODE_OPTIONS=--max-old-space-size=${Math.ceil(quotaBytes / 2 ** 20)}`;
     log.warn(`the quota exceeds the heap limit; lower --quota-backend-bytes, or set ${setting}`);
   }

@@ -1,4 +1,3 @@
-import { getHeapStatistics } from "node:v8";
 import { hostname } from "node:os";
 import { membersOf } from "@quorate/membership";
 import { http2Transport } from "@quorate/client/local";
@@ -39,6 +38,7 @@ import { createRequestDecoder } from "../http/proxied-requests.ts";
 import { allRoutes } from "../http/routes/all.ts";
 import { announceDeparture } from "./standby/depart.ts";
 import { ShutdownController } from "./shutdown-controller.ts";
+import { usableHeapBytes } from "../base/heap-limit.ts";
 import { memoryLimitBytes } from "../base/memory-limit.ts";
 import type { Host } from "./host.ts";
 import { listDamagedStores } from "./recovery/recovery.ts";
@@ -153,7 +153,7 @@ function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" 
     requestTimeoutMs,
     reconfigTimeoutMs,
     valueBytesMax,
-    ttlBytesMax: Math.floor(Math.min(getHeapStatistics().heap_size_limit, memoryLimitBytes()) / 2),
+    ttlBytesMax: Math.floor(Math.min(usableHeapBytes(), memoryLimitBytes()) / 2),
     version: packageVersion(),
     random: systemRandom,
     budgets: byteBudgets(nodeMemoryBudget(options)),

@@ -1,4 +1,5 @@
 import { setFlagsFromString } from "node:v8";
+import { givenFlags } from "../../base/heap-limit.ts";
 import { computeMemoryBudget } from "../../base/memory-budget.ts";
 import { processMemoryBytes } from "../../base/memory-limit.ts";
 import { allocatorSettings } from "./allocator.ts";
@@ -99,8 +100,4 @@ export function heapFlags(memory: number, userFlags: string, profileOf: ProfileO
 function findMissingSettings(profileOf: ProfileOf) {
   const memory = processMemoryBytes();
   return { flags: heapFlags(memory, givenFlags(), profileOf), variables: allocatorSettings(memory, process.env) };
-}
-
-function givenFlags(): string {
-  return [...process.execArgv, process.env["NODE_OPTIONS"]].join(" ").replaceAll("_", "-");
 }

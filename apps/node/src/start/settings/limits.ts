@@ -4,12 +4,16 @@ import { isPriorityRegister, payloadLimits } from "@quorate/services/values";
 import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
 import type { ConnectionLimits } from "../../net/connection-limiter.ts";
 import { fileDescriptorLimit } from "../../net/descriptors.ts";
+import { usableHeapBytes } from "../../base/heap-limit.ts";
 import { type MemoryBudget, computeMemoryBudget } from "../../base/memory-budget.ts";
 import { memoryLimitBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "./options.ts";
 
 const mebibyte = 1024 * 1024;
 const { change, frameBytesMax, pendingOperationsMax, roundMs } = defaultReplicaLimits;
+
+/** By default, the heap is at least 40% of the memory, or large enough for the largest caches. */
+const memoryPerHeapByte = 2.5;
 
 type CodeOptions = Pick<StartOptions, "machineFiles" | "allowsDeploy">;
 
@@ -18,9 +22,13 @@ export function needsSandbox({ machineFiles, allowsDeploy }: CodeOptions): boole
   return allowsDeploy === true || machineFiles.length > 0;
 }
 
-/** How this node divides its memory. */
+/** How this node divides its memory. A lowered heap limit shrinks the caches and queues that are on the heap. */
 export function nodeMemoryBudget(options: CodeOptions): MemoryBudget {
-  return computeMemoryBudget(memoryLimitBytes(), needsSandbox(options));
+  const memory = memoryLimitBytes();
+  const hasMachines = needsSandbox(options);
+  const memoryForHeap = Math.min(memory, memoryPerHeapByte * usableHeapBytes());
+  const { cachedRegisters, cachedPromises, operations, waiting } = computeMemoryBudget(memoryForHeap, hasMachines);
+  return { ...computeMemoryBudget(memory, hasMachines), cachedRegisters, cachedPromises, operations, waiting };
 }
 
 /** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */
