@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { computeMemoryBudget, totalBudgetBytes, minimumMemoryBytes } from "./memory-budget.ts";
+import { computeMemoryBudget, totalBudgetBytes, memoryShortageAdvice, minimumMemoryBytes } from "./memory-budget.ts";
 
 const mebibyte = 1024 ** 2;
 
@@ -31,4 +31,13 @@ describe("memory budget", () => {
       128, 160, 320,
     ]);
   });
+});
+
+it.each([
+  [96, 1, false, /^raise the memory limit$/],
+  [128, 2, false, /lower --max-value-bytes$/],
+  [128, 1, true, /^raise the memory limit \(--machines .* 320 MiB\)$/],
+  [128, 2, true, /--machines/],
+])("names the cause of a shortage at %i MiB (values: %i MiB, machines: %s)", (memory, value, hasMachines, advice) => {
+  expect(memoryShortageAdvice(memory * mebibyte, minimumMemoryBytes(value * mebibyte, hasMachines))).toMatch(advice);
 });

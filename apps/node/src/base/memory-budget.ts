@@ -83,6 +83,18 @@ export function minimumMemoryBytes(valueBytesMax: number, hasMachines: boolean):
   return memory;
 }
 
+/** Advice for a node that has less than its {@link minimumMemoryBytes}. It names only the flag that is the cause. */
+export function memoryShortageAdvice(memory: number, minimum: number): string {
+  const raise = "raise the memory limit";
+  const machinesMinimum = minimumMemoryBytes(0, true);
+  // No permitted value size needs as much memory as state machines do.
+  const hasMachines = minimum >= machinesMinimum;
+  if (memory >= minimumMemoryBytes(0, hasMachines)) return `${raise} or lower --max-value-bytes`;
+  return hasMachines
+    ? `${raise} (--machines or --allow-deploy requires at least ${machinesMinimum / mebibyte} MiB)`
+    : raise;
+}
+
 /** A fraction of the memory, between 1 MiB and `bytesMax`. */
 function clampedShare(memory: number, share: number, bytesMax: number): number {
   return Math.max(mebibyte, Math.min(bytesMax, Math.floor(memory * share)));

@@ -1,4 +1,5 @@
 import type { CertificateFacts, HostFacts } from "@quorate/client";
+import { memoryShortageAdvice } from "../base/memory-budget.ts";
 import { expiresSoon } from "../net/tls/expiry.ts";
 
 /** The result of one check. With urgency `must`, action is required and `todo` describes it. */
@@ -66,7 +67,7 @@ export function diagnoseHost(about: string, facts: HostFacts): readonly Finding[
     findings.fail(
       "memory",
       `${memory}: ${needs}`,
-      "raise the memory limit or lower --max-value-bytes, and restart the node",
+      `${memoryShortageAdvice(memoryBytesMax, memoryBytesNeeded)}, and restart the node`,
     );
   } else if (memoryBytes > usageWarningRatio * memoryBytesMax) {
     findings.note(

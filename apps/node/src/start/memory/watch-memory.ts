@@ -1,5 +1,5 @@
 import type { Logger } from "../../base/log.ts";
-import { minimumMemoryBytes } from "../../base/memory-budget.ts";
+import { memoryShortageAdvice, minimumMemoryBytes } from "../../base/memory-budget.ts";
 import { memoryLimitBytes } from "../../base/memory-limit.ts";
 import { needsSandbox } from "../settings/limits.ts";
 import type { StartOptions } from "../settings/options.ts";
@@ -17,8 +17,8 @@ export function watchMemory(options: StartOptions, log: Logger): void {
   const { valueBytesMax } = options;
   const minimum = minimumMemoryBytes(valueBytesMax, needsSandbox(options));
   if (memory >= minimum) return;
-  const [has, needs, longest] = [memory, minimum, valueBytesMax].map((bytes) => Math.floor(bytes / mebibyte));
+  const [has, needs] = [memory, minimum].map((bytes) => Math.floor(bytes / mebibyte));
   log.warn(
-    `this node has ${has} MiB of memory but needs ${needs} MiB for values of ${longest} MiB, and may be OOM-killed; add memory or lower --max-value-bytes`,
+    `this node has ${has} MiB of memory but needs ${needs} MiB, and may be OOM-killed; ${memoryShortageAdvice(memory, minimum)}`,
   );
 }
