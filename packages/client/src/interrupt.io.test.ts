@@ -40,7 +40,7 @@ describe("an operation's deadline", () => {
     const client = connectTo([await findUnusedUrl(), await findUnusedUrl()], { timeoutMs: 300 });
     const error = await rejectionOf(client.put("k", "v"));
     expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied", retryable: true, code: 14 });
-    expect(error.message).toMatch(/^no endpoint accepts connections \(\d+ attempts in \d+ ms\); nothing was applied$/);
+    expect(error.message).toMatch(/^no endpoint accepts connections \(\d+ attempts? in \d+ ms\); nothing was applied$/);
   });
 
   it("fails a write with outcome unknown if it expires after the write was sent", async () => {

@@ -117,6 +117,9 @@ export const backupAdvice: string =
 /** Appears in a node's message for an automatic abort, but not for one requested by a user or another coordinator. */
 const AUTOMATIC_ABORT = "aborted because";
 
+/** Appears in the client's message if the outcome of a write with an idempotency key is unknown. */
+const SAME_KEY_ADVICE = "a retry is safe only with the same idempotency key";
+
 /** Exit codes of backup errors. All other reasons count as invalid input. */
 const EXIT_OF_BACKUPS: Readonly<Partial<Record<BackupError["reason"], ExitCode>>> = {
   FILE_EXISTS: ExitCode.preconditionFailed,
@@ -141,15 +144,9 @@ export function explainError(error: unknown, context: CommandContext): Explanati
   if (isQuorateError(error)) {
     const exitCode = exitCodeOf(error, context.effect);
     const { reason, outcome, message, metadata, refusal } = error;
-    const explanation = {
-      exitCode,
-      reason,
-      outcome,
-      message,
-      to,
-      next: suggestNextStep(error, exitCode, context),
-      metadata,
-    };
+    const next = suggestNextStep(error, exitCode, context);
+    const withoutAdvice = message.replace(`; ${next}`, "").replace(`: ${next}`, "");
+    const explanation = { exitCode, reason, outcome, message: withoutAdvice, to, next, metadata };
     return refusal === undefined ? explanation : { ...explanation, refusal };
   }
   const invalid = error instanceof InvalidInput;
@@ -200,6 +197,7 @@ function suggestNextStep(
 ): string {
   const known = Object.hasOwn(NEXT_BY_REASON, reason) ? NEXT_BY_REASON[reason] : undefined;
   if (exitCode === ExitCode.outcomeUnknown) {
+    if (message.includes(SAME_KEY_ADVICE)) return SAME_KEY_ADVICE;
     return /^(member|reconfig)/.test(context.command)
       ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry"
       : unknownOutcomeAdvice;
@@ -235,6 +233,12 @@ function suggestNextStep(
   }
   if (reason === "MEMBER_UNREACHABLE" && context.command === "upgrade") {
     return "an upgrade needs every member; `quorate doctor` shows which are down, and how to recover";
+  }
+  if (reason === "OVERLOADED" && /give the nodes? more memory/.test(message)) {
+    return "free memory as the message describes, or raise the memory limit and restart the node";
+  }
+  if (reason === "OVERLOADED" && message.includes("already has the maximum")) {
+    return "stay below that limit as the message describes, then retry";
   }
   if (reason === "REJECTED_BY_TRANSITION") return suggestAfterRejection(refusal?.code, context);
   if (reason === "VALUE_TOO_LARGE" && context.effect === "read") return "read fewer keys at a time";

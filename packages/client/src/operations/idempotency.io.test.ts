@@ -17,6 +17,7 @@ describe("R16: the outcome of a write with an idempotency key", () => {
     expect(frozen.calls).toContain("TxnOnce");
     expect(error).toMatchObject({ reason: "DEADLINE", outcome: "unknown", retryable: true });
     expect(error.message).not.toContain("nothing was applied");
+    expect(error.message).toMatch(/; a retry is safe only with the same idempotency key$/);
   });
 
   it("is not-applied if it was never sent", async () => {

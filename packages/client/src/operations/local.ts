@@ -32,7 +32,7 @@ export class LocalOperator implements Operator {
     options: CallOptions,
   ): Promise<ResponseTo<Operation>> {
     this.runner.admitOperation(operation);
-    const sent = isIdempotent(operation) ? new SentAttempts() : undefined;
+    const sent = isIdempotent(operation) ? new SentAttempts(operation) : undefined;
     try {
       const answer = await this.runner.runCancellable(name, options, (timeoutMs, stop, interruption) =>
         this.runWithRetries(operation, sent === undefined ? kind : "read", timeoutMs, stop, interruption, sent),

@@ -332,7 +332,7 @@ function retriesExhaustedError(
   elapsedMs: number,
   diagnosis: string,
 ): QuorateError {
-  const effort = `${attempts} attempts in ${Math.round(elapsedMs)} ms`;
+  const effort = `${attempts} ${attempts === 1 ? "attempt" : "attempts"} in ${Math.round(elapsedMs)} ms`;
   if (rejection !== undefined) {
     const { error } = rejection;
     return withMessage(error, `${error.message}; gave up after ${effort}`);

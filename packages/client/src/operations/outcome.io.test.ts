@@ -165,7 +165,7 @@ describe("a write", () => {
     const error = await rejectionOf(connectTo([node], { timeoutMs: 5_000 }).put("k", "v"));
     expect(error).toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied", retryable: true });
     expect(error.metadata).toEqual({ answered: "1" });
-    expect(error.message).toMatch(/gave up after 1 attempts/);
+    expect(error.message).toMatch(/gave up after 1 attempt in/);
     expect(node.callCount("Put")).toBe(1);
   });
 

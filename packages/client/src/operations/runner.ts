@@ -52,6 +52,8 @@ export type Attempt<Response> = (
 /** A call that is retried across endpoints. */
 interface RetriedCall<Response> {
   readonly kind: CallKind;
+  /** Set if the call is an operation of a session. */
+  readonly request?: SessionOperation;
   readonly attempt: Attempt<Response>;
   readonly header: (response: Response) => SessionHeader | null;
   /** Limits the time for finding an endpoint, if that is less than the timeout. */
@@ -220,6 +222,7 @@ export class Runner implements DirectCallOwner, Operator {
     const startedAt = firstAttempt?.startedAt ?? this.platform.now();
     const call: RetriedCall<OperationResponse> = {
       kind: isIdempotent(operation) ? "idempotent" : kind,
+      request: operation,
       // Pass an idempotent write to the session as a plain write, so that the session does not resend it without the
       // retry loop counting the attempt.
       attempt: (endpoint, limitMs, stop) =>
@@ -266,14 +269,14 @@ export class Runner implements DirectCallOwner, Operator {
   private runCall<Response>(
     name: string,
     options: CallOptions,
-    { kind, attempt, header, startMsMax = Number.POSITIVE_INFINITY }: RetriedCall<Response>,
+    { kind, request, attempt, header, startMsMax = Number.POSITIVE_INFINITY }: RetriedCall<Response>,
     firstAttempt?: FirstAttempt<Response>,
   ): Promise<Response> {
     return this.runCancellable(name, options, (timeoutMs, stop, interruption) => {
       const call = (endpoint: Endpoint, limitMs: number) => attempt(endpoint, limitMs, stop);
       const operation = { timeoutMs, startMs: Math.min(timeoutMs, startMsMax), call, header };
       return kind === "idempotent"
-        ? this.runIdempotent(name, operation, stop, interruption, firstAttempt)
+        ? this.runIdempotent(name, operation, new SentAttempts(request), stop, interruption, firstAttempt)
         : runWithFailover(this.network, { ...operation, kind }, stop, interruption, firstAttempt);
     });
   }
@@ -282,11 +285,11 @@ export class Runner implements DirectCallOwner, Operator {
   private async runIdempotent<Response>(
     name: string,
     write: Omit<RetriedOperation<Response>, "kind">,
+    sent: SentAttempts,
     stop: AbortSignal,
     interruption: Interruption,
     firstAttempt?: FirstAttempt<Response>,
   ): Promise<Response> {
-    const sent = new SentAttempts();
     if (firstAttempt?.answer !== undefined) sent.add(firstAttempt.answer);
     const call: RetriedOperation<Response>["call"] = async (endpoint, limitMs) => {
       const answer = await write.call(endpoint, limitMs);

@@ -35,6 +35,13 @@ export function withUnknownOutcome(error: unknown, leftover: string): unknown {
 export class SentAttempts {
   private isSent = false;
   private isInDoubt = false;
+  private readonly retryAdvice: string;
+
+  /** `operation` is undefined for a unary call, which has no idempotency key. */
+  constructor(operation: object | undefined) {
+    const hasKey = operation !== undefined && "idempotencyKey" in operation;
+    this.retryAdvice = hasKey ? "a retry is safe only with the same idempotency key" : "it is safe to retry";
+  }
 
   /** Records the result of an attempt. */
   add(answer: CallResult<unknown>): void {
@@ -52,7 +59,7 @@ export class SentAttempts {
     // A node that failed with a retryable error could not look up the idempotency key, so an earlier call with that key
     // may have been applied.
     if (!this.isInDoubt && !(this.isSent && error.retryable)) return error;
-    const message = `the outcome of the ${name} is unknown: it was sent, and its last attempt ended with ${error.reason}; it is safe to retry, with the same idempotency key if it had one`;
+    const message = `the outcome of the ${name} is unknown: it was sent, and its last attempt ended with ${error.reason}; ${this.retryAdvice}`;
     const { reason, retryable, code, metadata } = machineReasons.has(error.reason)
       ? { reason: "OUTCOME_UNKNOWN", retryable: true, code: status.UNKNOWN, metadata: {} }
       : error;

@@ -1,0 +1,27 @@
+import { QuorateError } from "@quorate/client";
+import { unknownOutcomeAdvice } from "@quorate/primitives";
+import { expect, it } from "vitest";
+import { explainError } from "./failure.ts";
+
+function explain(message: string, reason: string, outcome: QuorateError["outcome"]) {
+  const error = new QuorateError(message, { reason, outcome, retryable: false, code: 2, metadata: {} });
+  return explainError(error, { command: "put", subject: "", effect: "write", endpoints: [], timeoutMs: 1 });
+}
+
+it.each([
+  ["close other watches, or give the node more memory", "raise the memory limit"],
+  ["release some locks, or give the nodes more memory", "raise the memory limit"],
+  ["this node already has the maximum of 10 watches", "stay below that limit"],
+  ["too many large writes or lists are queued", "fewer concurrent requests"],
+])("gives advice that fits the overload: %s", (message, advice) => {
+  expect(explain(message, "OVERLOADED", "not-applied").next).toContain(advice);
+});
+
+it.each([
+  [":", unknownOutcomeAdvice],
+  [";", unknownOutcomeAdvice],
+  [";", "a retry is safe only with the same idempotency key"],
+])("prints the advice for an unknown outcome once (%#)", (separator, next) => {
+  const failure = explain(`no response${separator} ${next} (from n1)`, "OUTCOME_UNKNOWN", "unknown");
+  expect(failure).toMatchObject({ message: "no response (from n1)", next });
+});
