@@ -55,6 +55,7 @@ A read cannot rule out the second case. A retry is safe only in these cases:
 
 - The first attempt carried an [idempotency key](../guides/idempotency.md), and the retry carries the same one within ten minutes.
 - Both attempts expect the same revision of a key that they write. If the retry reports a mismatch, the first attempt may have succeeded.
+- The call grants, renews or revokes a lease, releases a lock, or reports the result of an effect.
 - Applying the write twice is harmless, even after later writes.
 
 A transaction function takes no idempotency key, and reads new revisions each time. To make it safe to repeat, have it write a key named after the request, and do nothing if that key exists.`,

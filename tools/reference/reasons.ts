@@ -8,12 +8,13 @@ import type { ErrorReason } from "../../packages/services/src/base/error.ts";
 /** Reasons that a node returns on every interface. */
 export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   NO_QUORUM:
-    "No majority responds: retry, and check `endpoint status`. With the metadata `cause: contention`, the call instead timed out behind others on the same keys",
+    "No majority responds; see `endpoint status`. Check the [outcome](#outcomes) before you retry. With the metadata `cause: contention`, the call instead timed out behind others on the same keys",
   OUTCOME_UNKNOWN: "The write may have been applied, or may be applied later. See [when a retry is safe](#outcomes)",
   NOT_READY:
     "The node cannot serve the call: for example, it is starting, its disk hangs, or it has not loaded the deployed code. The client tries another",
   DRAINING: "The node is stopping. The client tries another",
-  OVERLOADED: "Retry later, or with less concurrency",
+  OVERLOADED:
+    "Retry later, or with less concurrency. At a [memory limit](limits.md#memory-of-watches-and-waiting-calls), close watches, release locks or leases, or add memory",
   NOSPACE: "A majority of the disks is full. Delete keys or free space",
   KEY_EXISTS: "The key was expected to be absent",
   INSTANCE_DELETED: "The awaited instance was deleted without a final result, or its final state does not match",
