@@ -122,8 +122,10 @@ it("grants leases although the witness has little memory", async () => {
     optionsOf: (name) => (name === "w" ? { ttlBytesMax: 1 } : {}),
   });
   await cluster.start("w");
-  const [a, b, w] = ["a", "b", "w"].map((name) => ({ node: name as NodeId, address: name }));
-  await cluster.reconfigure("a", ["a", "b", "w"], { target: [a!, b!, { ...w!, role: "witness" }] });
+  const target = (name: string) => ({ node: name as NodeId, address: name });
+  await cluster.reconfigure("a", ["a", "b", "w"], {
+    target: [target("a"), target("b"), { ...target("w"), role: "witness" }],
+  });
   const node = cluster.node("a");
   await node.surveyor.update(node);
   expect(node.surveyor.reports).toHaveLength(3);

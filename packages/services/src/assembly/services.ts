@@ -198,11 +198,7 @@ export function createServices(options: ServicesOptions): Services {
   };
   const onHealth = withMachineReadiness(code, () => services, options.onHealth);
   const health = createReadinessMonitor({ ...local, access, role }, { watchers, effects, ...locks }, onHealth);
-  const stored = {
-    leaseBytes: () => leaseExpiry.ages.bytes,
-    heldLocks: locks.lockMaintenance.held,
-    bytesMaxElsewhere: (): number => services.surveyor.storedBytesMax,
-  };
+  const stored = { leaseBytes: () => leaseExpiry.ages.bytes, heldLocks: locks.lockMaintenance.held };
   const limits = { valueBytesMax, ttlBytesMax };
   const services: Services = {
     ...local,
@@ -223,7 +219,7 @@ export function createServices(options: ServicesOptions): Services {
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     crashLog: new CrashLog(),
     inFlight: new InFlight(),
-    heap: new HeapBudget(base, ttlBytesMax, stored),
+    heap: new HeapBudget(base, ttlBytesMax, { ...stored, bytesMaxElsewhere: () => services.surveyor.storedBytesMax }),
     taskErrors: new TaskErrors(base),
     router: new Router(),
     reservations: new RetryReservations(clock, () => attached?.intents),
