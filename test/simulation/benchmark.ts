@@ -58,10 +58,10 @@ function put({ client, stream }: Caller, among: readonly string[] = hot): Promis
   return client.put(stream.pick(among), "v");
 }
 
-/** Writes the same few of the shared keys several times in a row. */
-async function burst(caller: Caller, keys: number, write: typeof putTwo): Promise<void> {
-  const among = caller.stream.shuffled(keysOf(60)).slice(0, keys);
-  for (let count = 0; count < 4; count++) await write(caller, among);
+/** Writes one of the shared keys several times in a row. */
+async function putBurst(caller: Caller): Promise<void> {
+  const among = caller.stream.shuffled(keysOf(60)).slice(0, 1);
+  for (let count = 0; count < 4; count++) await put(caller, among);
 }
 
 function send({ client, stream }: Caller, senders: number, receivers: number): Promise<unknown> {
@@ -86,8 +86,7 @@ const workloads: Readonly<Record<string, Workload>> = {
   "own-puts": (caller) => put(caller, own(caller)),
   "own-txns": (caller) => putTwo(caller, own(caller)),
   "moving-txns": (caller) => putTwo(caller, moving(caller)),
-  "put-bursts": (caller) => burst(caller, 1, put),
-  "txn-bursts": (caller) => burst(caller, 2, putTwo),
+  "put-bursts": putBurst,
   "hot-receiver": (caller) => send(caller, 10_000, 1),
   "hot-sender": (caller) => send(caller, 1, 10_000),
   "busy-senders": (caller) => send(caller, callers, 1),
@@ -96,9 +95,7 @@ const workloads: Readonly<Record<string, Workload>> = {
 const networks: Readonly<Record<string, (run: number) => Setting & { readonly forMs: number }>> = {
   lan: () => ({ roundTripMs: 2, forMs: 800 }),
   "80ms": () => ({ roundTripMs: 80, forMs: 12_000 }),
-  "300ms": () => ({ roundTripMs: 300, forMs: 45_000 }),
-  "no-tickets": () => ({ roundTripMs: 2, forMs: 800, release: { protocol: 6, level: 5 } }),
-  "level-6": () => ({ roundTripMs: 2, forMs: 3_000, release: { protocol: 7, level: 6 } }),
+  "no-tickets": () => ({ roundTripMs: 80, forMs: 12_000, release: { protocol: 6, level: 5 } }),
   // The seed is the same in each run, so that the distant node is the preferred voter in one of them.
   "one-distant": (run) => ({ roundTripMs: 80, forMs: 1_500, distantNode: run, seed: firstSeed }),
 };
