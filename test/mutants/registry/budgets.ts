@@ -92,6 +92,13 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/rpc/watch-stream.test.ts", "serves the first watches"),
   },
   {
+    name: "takeover-ignores-distance",
+    rule: "R47",
+    breaks: "distant voters preempt the one that is doing due work",
+    rewrites: [{ file: "packages/services/src/base/scheduler.ts", from: "taskPhases = 3", to: "taskPhases = 0" }],
+    killer: byTest("packages/services/src/base/scheduler.test.ts", "takes a task over after"),
+  },
+  {
     name: "probes-not-shared",
     rule: "R38",
     breaks: "every survey makes every member probe every other",

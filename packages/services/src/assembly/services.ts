@@ -37,6 +37,7 @@ import { withMachineReadiness } from "../cluster/health/machine-readiness.ts";
 import { ReadinessMonitor } from "../cluster/health/readiness.ts";
 import { SharedProbes } from "../cluster/health/shared-probes.ts";
 import { TaskErrors } from "../base/task-errors.ts";
+import { phaseLatencyMs } from "../base/deadline.ts";
 import { HeapBudget } from "../base/heap-budget.ts";
 import { Surveyor } from "../cluster/health/surveyor.ts";
 import type { HostDiagnostics } from "../cluster/host.ts";
@@ -428,7 +429,8 @@ function createWriteSubscription(followers: Followers, locks: LockFollowers, log
 function startSchedulers(node: RequestContext): void {
   node.code.onActivated = () => resumeAfterReload(node);
   const index = localIndex(node);
-  const expiry = { rankOf: createExpiryRanker(node), end: createExpiredDeleter(node) };
+  const phaseMs = (): number => phaseLatencyMs(node);
+  const expiry = { rankOf: createExpiryRanker(node), phaseMs, end: createExpiredDeleter(node) };
   node.leaseExpiry.begin(expiry);
   node.ttlExpiry.begin(index, expiry);
   node.lockMaintenance.begin(node);
@@ -439,6 +441,7 @@ function startSchedulers(node: RequestContext): void {
     // Without code, as just after a start, the node could only postpone the overdue alarms, which loses their order.
     rankOf: (register) => (node.machines.size === 0 ? undefined : rankOf(node, register)),
     time: () => node.replica().time?.(),
+    phaseMs,
     fire: (register, alarm) => fireAlarm(node, register, alarm),
   });
 }

@@ -1,10 +1,10 @@
 import { Timer } from "@quorate/primitives";
 import type { Clock, IndexEntry, IndexWindow, LocalIndex } from "@quorate/replica";
 import { hasTimeJumped } from "./cluster-time.ts";
-import { Scheduler, failureRetryMs } from "./scheduler.ts";
+import { Scheduler, type SchedulerOptions, failureRetryMs } from "./scheduler.ts";
 
 /** The work of a {@link DueQueue}. */
-export interface DueQueueOptions {
+export interface DueQueueOptions extends Pick<SchedulerOptions, "phaseMs"> {
   readonly index: Pick<LocalIndex, "openWindow">;
   /** A queue of the index with at most one entry per register, whose order is its due time. */
   readonly queue: string;
@@ -80,6 +80,7 @@ export class DueQueue {
         const task = this.#tasks.get(register);
         return task && options.rankOf(task.entry, task.isOwn);
       },
+      phaseMs: options.phaseMs,
       act: (register) => this.#run(register, options),
     });
     this.#window = options.index.openWindow({

@@ -71,3 +71,15 @@ it.each([
   expect(length).toBeLessThanOrEqual(callsMax);
   expect(scheduler.size).toBe(10_000);
 });
+
+it.each([
+  [1, 800],
+  [300, 1_800],
+])("with phases of %i ms, the third member takes a task over after %i ms", async (phaseMs, afterMs) => {
+  const [clock, ranAtMs] = [new ManualClock(), [] as number[]];
+  const scheduler = new Scheduler(clock);
+  scheduler.start({ rankOf: () => 2, phaseMs: () => phaseMs, act: async () => void ranAtMs.push(clock.now()) });
+  scheduler.set("r", 0, 0);
+  await clock.advance(5_000);
+  expect(ranAtMs).toEqual([afterMs]);
+});

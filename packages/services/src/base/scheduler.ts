@@ -6,12 +6,16 @@ import { Heap, type HeapItem } from "./heap.ts";
 export interface SchedulerOptions {
   /** The number of members that try before this one; undefined while this node is not a member. */
   readonly rankOf: (register: string) => number | undefined;
+  /** The measured latency of a Paxos phase. Default: 0. */
+  readonly phaseMs?: (() => number) | undefined;
   /** Runs the task. It is retried if it rejects. */
   readonly act: (register: string) => Promise<void>;
   /** The maximum number of concurrent tasks. Default: 128. */
   readonly concurrency?: number;
 }
 
+/** A task takes a read and a round. An earlier takeover would preempt a member that is on time. */
+const taskPhases = 3;
 /** Before it takes over a task, a member also waits for this multiple of the other members' observed lateness. */
 const lagFactor = 3;
 /** The weight of a new lag sample that is lower than the current estimate. */
@@ -84,7 +88,7 @@ export class Scheduler {
   #unrankedUntil = 0;
   #isStopped = false;
 
-  /** Each member waits `rankMs` longer than the one ranked before it. */
+  /** Each member waits at least `rankMs` longer than the one ranked before it. */
   constructor(clock: Clock, rankMs = 400) {
     this.#clock = clock;
     this.#rankMs = rankMs;
@@ -203,7 +207,8 @@ export class Scheduler {
 
   /** Takes over the tasks that the `rank` members before this one have not completed in time. Returns when to continue. */
   #takeOverLateTasks(rank: number, queue: Queue, now: number): number {
-    const waitMs = rank * (this.#rankMs + lagFactor * this.#currentLagMs());
+    const taskMs = Math.max(this.#rankMs, taskPhases * (this.#options?.phaseMs?.() ?? 0));
+    const waitMs = rank * (taskMs + lagFactor * this.#currentLagMs());
     for (let steps = 0; ; steps++) {
       const task = queue.first;
       if (task === undefined) return Number.POSITIVE_INFINITY;

@@ -10,7 +10,7 @@ import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
  */
 export type EndLease = (register: string, renewal: string, isBatchable: boolean) => Promise<Current | undefined>;
 
-export interface LeaseExpiryOptions extends Pick<SchedulerOptions, "rankOf"> {
+export interface LeaseExpiryOptions extends Pick<SchedulerOptions, "rankOf" | "phaseMs"> {
   readonly end: EndLease;
 }
 
@@ -44,8 +44,8 @@ export class LeaseExpiry {
   }
 
   /** Starts deleting expired leases. */
-  begin({ rankOf, end: expireRegister }: LeaseExpiryOptions): void {
-    this.#tasks.start({ rankOf, act: (register) => this.#expireRegister(register, expireRegister) });
+  begin({ rankOf, phaseMs, end: expireRegister }: LeaseExpiryOptions): void {
+    this.#tasks.start({ rankOf, phaseMs, act: (register) => this.#expireRegister(register, expireRegister) });
     // The store reports the renewals that the previous process saved as unchanged, which schedules nothing.
     for (const [register, seen] of this.ages.entries()) this.#scheduleExpiry(register, seen);
   }

@@ -50,12 +50,13 @@ export class TtlExpiry {
   }
 
   /** Starts deleting expired registers. */
-  begin(index: LocalIndex, { rankOf, end }: LeaseExpiryOptions): void {
+  begin(index: LocalIndex, { rankOf, phaseMs, end }: LeaseExpiryOptions): void {
     this.#due.start({
       index,
       queue,
       time: () => this.#time.now(),
       rankOf: ({ key }) => rankOf(key),
+      phaseMs,
       // If this store has missed a later write, the stores that have it count its TTL.
       act: async ({ key, data }) => void (await end(key, data.slice(1), data.startsWith("+"))),
     });

@@ -4,7 +4,7 @@ import { DueQueue } from "../../base/due-queue.ts";
 import { type SchedulerOptions, failureRetryMs } from "../../base/scheduler.ts";
 import { type NamedAlarm, type Tag, activeWorkOf, parseActiveWork } from "../transitions/tag.ts";
 
-export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf"> {
+export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf" | "phaseMs"> {
   readonly index: Pick<LocalIndex, "openWindow" | "load" | "count">;
   /** The wall-clock time that a majority of the members have reached; undefined while it is unknown. */
   readonly time: () => number | undefined;
@@ -47,12 +47,13 @@ export class AlarmScheduler {
     return this.#index?.count(queue) ?? 0;
   }
 
-  begin({ index, rankOf, time, fire }: AlarmSchedulerOptions): void {
+  begin({ index, rankOf, phaseMs, time, fire }: AlarmSchedulerOptions): void {
     this.#index = index;
     this.#due.start({
       index,
       queue,
       time,
+      phaseMs,
       isPunctual: true,
       rankOf: ({ key, order }, isOwn) => {
         const isLate = order < (time() ?? 0) - lateMs;

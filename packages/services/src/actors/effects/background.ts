@@ -1,4 +1,5 @@
 import { clusterTime } from "../../base/cluster-time.ts";
+import { phaseLatencyMs } from "../../base/deadline.ts";
 import { localIndex } from "../../base/local-index.ts";
 import type { TaskErrors } from "../../base/task-errors.ts";
 import { rankOf } from "../../leases/lease.ts";
@@ -14,6 +15,7 @@ export function createEffectTasks(node: EffectContext, errors: TaskErrors): Effe
   return {
     index: localIndex(node),
     rankOf: (register) => rankOf(node, register),
+    phaseMs: () => phaseLatencyMs(node),
     time: () => clusterTime(node),
     rolloutLeftMs: (at) => remainingRolloutMs(node, at),
     expire: (register) => errors.observe("time out an effect", expireAttempts(node, register), { register }),

@@ -33,7 +33,7 @@ export interface EffectIndexOptions {
 }
 
 /** The background work of an {@link EffectIndex}. */
-export interface EffectTasks extends Pick<SchedulerOptions, "rankOf"> {
+export interface EffectTasks extends Pick<SchedulerOptions, "rankOf" | "phaseMs"> {
   readonly index: LocalIndex;
   /** The wall-clock time that a majority of the members have reached. */
   readonly time: () => number;
@@ -119,7 +119,7 @@ export class EffectIndex {
   }
 
   begin(tasks: EffectTasks): void {
-    const [{ index, time, rankOf, expire }, { clock, workCounters }] = [tasks, this.#options];
+    const [{ index, time, rankOf, phaseMs, expire }, { clock, workCounters }] = [tasks, this.#options];
     this.#tasks = tasks;
     workCounters.countEffects = () => countEffects(index);
     this.#loader = new QueueLoader({
@@ -134,10 +134,12 @@ export class EffectIndex {
       queue: effectQueues.deadlines,
       time,
       rankOf: ({ key }) => rankOf(key),
+      phaseMs,
       act: ({ key }) => expire(key),
     });
     this.#checks.start({
       rankOf,
+      phaseMs,
       act: async (register) => {
         const retryMs = await expire(register);
         this.#scheduleCheck(register, retryMs ?? 1);
