@@ -91,12 +91,17 @@ it("survives two losses of its quorum with --force-new-cluster, which does not s
   expect([...(await listMembers(root)).keys()]).toEqual([m1.peerUrl]);
 });
 
-it.for(["none", "m3"])(
-  "finds all members at new addresses through --initial-cluster (witness: %s)",
-  async (witness, context) => {
+it.for([
+  { witness: "none", isSuspended: false },
+  { witness: "m3", isSuspended: false },
+  { witness: "m3", isSuspended: true },
+])(
+  "finds all members at new addresses through --initial-cluster (witness: $witness, suspended: $isSuspended)",
+  async ({ witness, isSuspended }, context) => {
     const members = await startThreeMembers({ witness });
     await etcdctl(context, [members[0].url]).run("put", "a", "1");
     const plans = await Promise.all(members.map(({ dataDir, name }) => planMember(dirname(dataDir), name)));
+    if (isSuspended) await members[0].kill().then(() => members[1].waitFor(/voter m1 is suspended/));
     await Promise.all(members.map((member) => member.kill()));
     const moved = plans.map((plan) =>
       endWithTest(spawnMember(plan, [initialCluster(plans), `--witness=${plan.name === witness}`])),

@@ -54,4 +54,13 @@ export const changeHealth: readonly Mutant[] = [
     ],
     killer: byTest(tests, "promotes the healthy standby"),
   },
+  {
+    name: "moved-voter-assessed",
+    rule: "R44",
+    breaks: "members that have all moved cannot record their addresses while a voter is suspended",
+    rewrites: [
+      { file: "packages/services/src/cluster/health/change-rule.ts", from: ".every(hasMoved)", to: ".length === 0" },
+    ],
+    killer: byTest("packages/services/src/cluster/health/change-rule.test.ts", "restored over broken links"),
+  },
 ];

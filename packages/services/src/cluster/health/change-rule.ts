@@ -24,9 +24,14 @@ export function areFaultless(members: readonly Member[], survey: ChangeSurvey): 
   return describeFaults(healthOf(members, survey)).length === 0;
 }
 
-/** Whether a change only updates addresses. That repairs links, so it must be possible however many are broken. */
+/**
+ * Whether a change only updates addresses, which also restores a suspended voter that has moved. That repairs links, so
+ * it must be possible however many are broken.
+ */
 export function keepsAllStores(change: ProposedChange): boolean {
-  return change.old.length === change.new.length && joiningMembersOf(change).length === 0;
+  const hasMoved = ({ store, address }: Member) =>
+    change.old.some((old) => old.store === store && old.address !== address);
+  return change.old.length === change.new.length && joiningMembersOf(change).every(hasMoved);
 }
 
 /** Compares the health of the old members with that of the new ones. */
