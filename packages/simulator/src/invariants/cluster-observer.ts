@@ -126,8 +126,8 @@ export class ClusterObserver {
    * catch-up copy instead, or a proposer's own vote that may have been overwritten within its batch.
    */
   readonly #ambiguous = new Map<string, { readonly ballot: Ballot; readonly store: StoreId }[]>();
-  /** The ballot of each store's last conditional accept, by key. */
-  readonly #conditional = new Map<string, Map<StoreId, Ballot>>();
+  /** The ballot of each store's last accept request, by key. */
+  readonly #proposed = new Map<string, Map<StoreId, { readonly ballot: Ballot; readonly isConditional: boolean }>>();
   /** Target sets, as node names, for which a change may commit with a lagging new member (R31). */
   readonly #degradable = new Set<string>();
   /** The store of each process that has sent a request. */
@@ -202,8 +202,11 @@ export class ClusterObserver {
     for (const message of messages) {
       if (message.kind !== "question") continue;
       const body = withoutConditions(message.body);
-      for (const { key, ballot } of message.body.kind === "acceptIf" ? proposedValuesOf(body) : [])
-        getOrInsert(this.#conditional, key, () => new Map()).set(from.store, ballot);
+      const isConditional = message.body.kind === "acceptIf";
+      for (const { key, ballot } of isConditional || body.kind === "accept" || body.kind === "acceptAll"
+        ? proposedValuesOf(body)
+        : [])
+        getOrInsert(this.#proposed, key, () => new Map()).set(from.store, { ballot, isConditional });
       if (body.kind === "ticket") this.tickets.add(formatBallot(body.ticket));
       this.transactions.onRequest(body, from.store);
       if (body.kind === "accept" && body.key === configurationKey) this.#recordProposal(body.value, from.store);
@@ -292,13 +295,17 @@ export class ClusterObserver {
   }
 
   /**
-   * A proposer votes last for its conditional accept (R50), so another node's successor can share that batch. Neither
-   * the disk nor a frame shows the vote then.
+   * A proposer's own vote can share a batch with another node's successor if either is a conditional accept (R50), for
+   * which the proposer votes last and asks for no promise. Neither the disk nor a frame shows the vote then.
    */
   #recordSkippedVote(store: StoreId, key: string, promisedBefore: Ballot, accepted: Ballot): void {
-    const ballot = this.#conditional.get(key)?.get(store);
-    if (ballot === undefined || !this.wasAccepted(key, ballot)) return;
-    if (compareBallots(promisedBefore, ballot) <= 0 && compareBallots(ballot, accepted) < 0)
+    const proposed = this.#proposed.get(key);
+    const own = proposed?.get(store);
+    if (proposed === undefined || own === undefined || compareBallots(own.ballot, accepted) >= 0) return;
+    const { ballot } = own;
+    const successor = [...proposed.values()].find((each) => sameBallot(each.ballot, accepted));
+    if (!own.isConditional && successor?.isConditional !== true) return;
+    if (compareBallots(promisedBefore, ballot) <= 0 && this.wasAccepted(key, ballot))
       getOrInsert(this.#ambiguous, key, () => []).push({ ballot, store });
   }
 

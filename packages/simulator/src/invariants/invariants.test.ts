@@ -343,6 +343,21 @@ it("invariant: a proposer cannot have voted for its conditional accept before an
   expect(resultsAreChosen().onClientResult?.(result, harness.observer)).toContain("the highest chosen ballot is 3.5.p");
 });
 
+it.each([true, false])(
+  "invariant: only a conditional successor can hide a proposer's ordinary vote (%s)",
+  (isConditional) => {
+    const harness = new InvariantHarness(resultsAreChosen());
+    for (const node of ["a", "b"]) harness.adopt(node, buildHistory("a", "b"));
+    const first = { kind: "accept", key: "k", ballot: ballot(3, 6), value: bytesOf("one"), next: undefined } as const;
+    harness.send("a", { question: first });
+    harness.write("b", { k: register(ballot(3, 6), ballot(3, 6), "one") });
+    const [accept, conditions] = [{ ...first, ballot: ballot(3, 8) }, [{ base: first.ballot, needsMark: false }]];
+    harness.send("b", { question: isConditional ? { kind: "acceptIf", accept, conditions } : accept });
+    harness.write("a", { k: register(ballot(3, 8), ballot(3, 8), "one") });
+    expect(harness.observer.possiblyChosen("k")).toEqual(isConditional ? first.ballot : undefined);
+  },
+);
+
 describe("invariant: ballot counters and listings are valid", () => {
   it("reports an implausibly large ballot counter, and a reserved key in a listing", () => {
     const harness = new InvariantHarness(framesAreValid());
