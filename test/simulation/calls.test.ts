@@ -135,7 +135,9 @@ describe("a timeout", () => {
     ["a snapshot list", "NO_QUORUM", (client) => Array.fromAsync(client.list({ snapshot: true, timeoutMs: 1_100 }))],
     ["a list", "NO_QUORUM", (client) => Array.fromAsync(client.list({ timeoutMs: 600 }))],
     ["a get", "NO_QUORUM", (client) => client.get("k0", { timeoutMs: 500 })],
-    ["an update", "DEADLINE", (client) => client.update<number>("k0", increment, { timeoutMs: 1_400 })],
+    // The first ends between two runs, and the second during a request of its retry.
+    ["an update", "DEADLINE", (client) => client.update<number>("k0", increment, { timeoutMs: 1_250 })],
+    ["an update", "NO_QUORUM", (client) => client.update<number>("k0", increment, { timeoutMs: 1_400 })],
   ])("of %s behind other writes names contention, with the reason %s", async (_, reason, call) => {
     const message = expect.stringMatching(/contention|conflicted/);
     // Otherwise the local vote would decide a read at once (R49).
