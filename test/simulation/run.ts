@@ -1,3 +1,4 @@
+import { OperationError } from "@quorate/replica";
 import { Simulation, type TraceEvent, type Violation } from "@quorate/simulator/services";
 import { ClientNetwork, drainMicrotasks } from "@quorate/testing/internal";
 import { AutopilotScenario } from "./autopilot.ts";
@@ -152,6 +153,12 @@ export async function runTwice(seed: number, traceEvents = 0): Promise<RunResult
     ...first,
     violation: { invariant: "a seed is reproducible", rule: "simulator", detail, atMs: first.virtualMs },
   };
+}
+
+/** A failover that was proposed during the faults can complete after them, on the node that a check is using. */
+function describeSuspension(error: unknown): string {
+  if (error instanceof OperationError && error.metadata["role"] === "suspended") return error.message;
+  throw error;
 }
 
 class SeedRun {
@@ -479,7 +486,7 @@ class SeedRun {
   async #eventually(invariant: string, problem: () => Promise<string | undefined>): Promise<void> {
     const { time, watch } = this.#simulation;
     for (const untilMs = time.nowMs + recoveryMsMax * slowdownFactor(this.#plan); ; await time.sleep(200)) {
-      const found = await problem();
+      const found = await problem().catch(describeSuspension);
       if (found === undefined) return;
       if (time.nowMs > untilMs) return watch.reportViolation(invariant, "liveness", found);
     }
