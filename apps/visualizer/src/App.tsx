@@ -39,7 +39,7 @@ export function App(): JSX.Element {
   return (
     <Shell route={route} hasLive={live === "there"} onShare={onShare} onHelp={() => setHelpOpen(true)}>
       <Section live={live} page={page} route={route} sharing={sharing} />
-      <HelpSheet isOpen={isHelpOpen} onClose={() => setHelpOpen(false)} />
+      <HelpSheet isCourse={route.kind === "course"} isOpen={isHelpOpen} onClose={() => setHelpOpen(false)} />
     </Shell>
   );
 }
@@ -63,7 +63,7 @@ function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
     case "lesson":
       return <Lazy key="lesson" load={loadLesson} props={{ page, route }} />;
     case "course":
-      return <Lazy key="course" load={loadCourse} props={{ route }} />;
+      return <Lazy key="course" load={loadCourse} props={{ route, onHelp: page.showHelp }} />;
     case "lessons":
       return <Lazy key="lessons" load={loadLessonList} props={{}} />;
     case "console":

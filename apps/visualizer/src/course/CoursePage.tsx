@@ -9,24 +9,30 @@ import { type Route, hashOf, replaceHash } from "../ui/routes.ts";
 import { Diagram } from "./Diagram.tsx";
 import { labels } from "./labels.ts";
 import { type Step, chapters } from "./script.ts";
-import { type Slide, buildSlides } from "./slides.ts";
+import { type Slide, buildSlides, indexOfStep } from "./slides.ts";
 import "./course.css";
 
 const slides = buildSlides();
 
-/** The result of the step with this id, or of the first step if there is none. */
+/** The result of the step that a link names. */
 function positionOf(id: string): { readonly index: number; readonly frame: number } {
-  const index = slides.findIndex((slide) => slide.id === id);
-  return { index: Math.max(0, index), frame: Infinity };
+  return { index: indexOfStep(slides, id), frame: Infinity };
+}
+
+interface CoursePageProps {
+  readonly route: Extract<Route, { kind: "course" }>;
+  readonly onHelp: () => void;
 }
 
 /** The first course. Each click shows one caption and animates its messages. */
-export function CoursePage({ route }: { readonly route: Extract<Route, { kind: "course" }> }): JSX.Element {
+export function CoursePage({ route, onHelp }: CoursePageProps): JSX.Element {
   const [{ index, frame }, setPosition] = useState(() => positionOf(route.step));
   useLayoutEffect(() => setPosition(positionOf(route.step)), [route]);
   const goTo = (target: number): void => {
     const step = slides[target]?.id;
     if (step === undefined) return;
+    // A message that is still moving keeps its element, so rendering does not restart it.
+    for (const animation of document.getAnimations()) animation.currentTime = 0;
     setPosition({ index: target, frame: target < index || prefersReducedMotion() ? Infinity : 0 });
     replaceHash(hashOf({ kind: "course", step }));
   };
@@ -35,10 +41,13 @@ export function CoursePage({ route }: { readonly route: Extract<Route, { kind: "
       const command = isHandledByTarget(event.target, event.key) ? undefined : commandOf(event);
       if (command === "step") goTo(index + 1);
       if (command === "back") goTo(index - 1);
+      if (command === "toStart") goTo(0);
+      if (command === "toEnd") goTo(slides.length - 1);
+      if (command === "help") onHelp();
     };
     document.addEventListener("keydown", onKeyDown);
     return () => document.removeEventListener("keydown", onKeyDown);
-  }, [index]);
+  }, [index, onHelp]);
   const [slide, next] = [slides[index] as Slide, slides[index + 1]];
   return (
     <main class="course">

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { checkLinearizability } from "../search/verdict.ts";
 import { sceneOf } from "./scene.ts";
 import { chapters } from "./script.ts";
-import { type Slide, buildSlides } from "./slides.ts";
+import { type Slide, buildSlides, indexOfStep } from "./slides.ts";
 
 const slides = buildSlides();
 const slideAt = (id: string): Slide => slides.find((slide) => slide.id === id) ?? expect.unreachable(id);
@@ -55,6 +55,34 @@ describe("the first course", () => {
       ],
     });
     expect(disksOf(endOf("highest-ballot"))).toEqual(["tea milk", "tea milk jam", "tea milk jam"]);
+  });
+
+  it.each([
+    ["promises/3", "promises/3"],
+    ["promises%2F3", "promises/3"],
+    ["promises/3/", "promises/3"],
+    ["promises/1", "promises"],
+    ["promises/99", "promises"],
+    ["%", "one-disk"],
+  ])("opens the link %s at %s", (link, id) => {
+    expect(slides[indexOfStep(slides, link)]?.id).toBe(id);
+  });
+
+  it("mentions every refusal in the caption of the step that sends it", () => {
+    const refusing = slides.filter(
+      (slide) => slide.transitions.length > 0 && sceneOf(slide).messages.some(({ kind }) => kind === "refusal"),
+    );
+    expect(refusing).not.toEqual([]);
+    for (const { step } of refusing) expect(step.caption).toContain("refuse");
+  });
+
+  it("shows a membership change as running only until it completes", () => {
+    const scenes = [sceneOf(slideAt("join/5")), sceneOf(slideAt("join/6"), 1), sceneOf(slideAt("join/6"))];
+    expect(scenes.map(({ clients }) => clients[1]?.status)).toEqual([
+      "replacing a member",
+      "replacing a member",
+      "member replaced",
+    ]);
   });
 
   it("runs the same state machine in every chapter", () => {

@@ -33,6 +33,7 @@ export const labels = {
   acceptedAt: (ballot: number): string => `accepted ${ballot}`,
   idle: "idle",
   changingMembers: "replacing a member",
+  changedMembers: "member replaced",
   highest: "highest",
   proposal: "New list",
   saved: "Saved",

@@ -110,10 +110,13 @@ function clientView({ world, events }: RunState, name: string, index: number, te
     .map(({ from, body }) => copyOf(from, body, terms));
   const ballots = new Set(copies.map(({ accepted = 0 }) => accepted));
   const marksHighest = terms.includes("highest accepted ballot") && ballots.size > 1;
+  const isChanging =
+    memberGroups(world).length > 1 || world.network.some(({ from, to }) => from === name || to === name);
+  const changeStatus = isChanging ? labels.changingMembers : labels.changedMembers;
   const stored = new Set(world.acceptors.flatMap(({ disk }) => listIn(slotsOf(disk)["list"])));
   return {
     name,
-    status: last?.handler === "adopt" || last?.handler === "install" ? labels.changingMembers : undefined,
+    status: last?.handler === "adopt" || last?.handler === "install" ? changeStatus : undefined,
     ballot: terms.includes("ballot") ? last?.ballot : undefined,
     replies: copies.map((copy) => ({ ...copy, isHighest: marksHighest && copy.accepted === Math.max(...ballots) })),
     proposal: last !== undefined && isWrite(last) ? listIn(last.body) : undefined,

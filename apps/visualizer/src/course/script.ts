@@ -230,7 +230,7 @@ const join: Chapter = {
       moves: roundTrip("Ross", "A1", "A2", "A3"),
     },
     {
-      caption: "Meanwhile, Lee tries to add oil with the old members. They tell him about the change.",
+      caption: "Meanwhile, Lee tries to add oil with the old members. They refuse and report the change.",
       moves: roundTrip("Lee", "A1", "A2"),
     },
     {

@@ -41,6 +41,15 @@ export function buildSlides(): readonly Slide[] {
   return slides;
 }
 
+/** The index of the step that a link names. An unknown step selects the start of its chapter, or of the course. */
+export function indexOfStep(slides: readonly Slide[], link: string): number {
+  const [chapter, step = "1"] = link.split(/\/|%2F/i);
+  return Math.max(
+    0,
+    slides.findLastIndex(({ id }) => id === chapter || id === `${chapter}/${step}`),
+  );
+}
+
 function initialStateOf({ id, run }: Chapter, previous: Slide | undefined): RunState {
   if (run === undefined && previous !== undefined) return previous.result;
   const preset = run && findPreset(run.preset);

@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { announced, toast } from "./announce.ts";
 import { Button, Select } from "./controls.tsx";
-import { keyTable } from "./keys.ts";
+import { type KeyCommand, keyTable } from "./keys.ts";
 import { type ConsoleRoute, type Route, consoleHash, hashOf } from "./routes.ts";
 import { applyTheme, theme, themes } from "./theme.ts";
 import { labels } from "./labels.ts";
@@ -88,12 +88,16 @@ function consoleLinks(route: ConsoleRoute): readonly Link[] {
 }
 
 interface HelpSheetProps {
+  /** Whether to list the shortcuts of the first course instead of those of the code page. */
+  readonly isCourse: boolean;
   readonly isOpen: boolean;
   readonly onClose: () => void;
 }
 
 /** The keyboard help dialog, generated from the shortcut table. */
-export function HelpSheet({ isOpen, onClose }: HelpSheetProps): JSX.Element {
+export function HelpSheet({ isCourse, isOpen, onClose }: HelpSheetProps): JSX.Element {
+  const descriptions: Partial<Record<KeyCommand, string>> = isCourse ? labels.courseKeys : labels.keys;
+  const bindings = keyTable.filter(({ command }) => command in descriptions);
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => {
     if (isOpen) dialog.current?.showModal();
@@ -105,18 +109,18 @@ export function HelpSheet({ isOpen, onClose }: HelpSheetProps): JSX.Element {
         <h2 id="help-title">{labels.helpTitle}</h2>
         <Button label={labels.close} onPress={onClose} />
       </header>
-      <p>{labels.helpHow}</p>
+      {!isCourse && <p>{labels.helpHow}</p>}
       <dl class="help-keys">
-        {keyTable.map(({ command, label }) => (
+        {bindings.map(({ command, label }) => (
           <div key={command}>
             <dt>
               <kbd>{label}</kbd>
             </dt>
-            <dd>{labels.keys[command]}</dd>
+            <dd>{descriptions[command]}</dd>
           </div>
         ))}
       </dl>
-      <p class="help-note">{labels.helpNote}</p>
+      {!isCourse && <p class="help-note">{labels.helpNote}</p>}
     </dialog>
   );
 }

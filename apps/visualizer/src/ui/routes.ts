@@ -4,7 +4,7 @@ export type Route =
   | { readonly kind: "start" }
   | { readonly kind: "code" }
   | { readonly kind: "run"; readonly text: string }
-  /** A step of the first course. An empty or unknown step selects the first. */
+  /** A step of the first course. An unknown step selects the start of its chapter, or of the course. */
   | { readonly kind: "course"; readonly step: string }
   | { readonly kind: "lessons" }
   | { readonly kind: "lesson"; readonly id: string }
