@@ -59,6 +59,45 @@ it("a step of the course can be reached with the arrow keys, reloaded, and opene
   await expectText(page, "Verdict", "VIOLATION");
 });
 
+it("the caption stays visible when a short window is scrolled to the servers", async () => {
+  const page = await browserFixture.visit("#course=join/4", { viewport: { width: 844, height: 390 } });
+  const top = await page.locator(".course-caption").evaluate((caption) => {
+    scrollTo(0, document.documentElement.scrollHeight);
+    return caption.getBoundingClientRect().top;
+  });
+  expect(top).toBeGreaterThanOrEqual(0);
+});
+
+it("a step finishes if reduced motion is enabled while it plays", async () => {
+  const page = await browserFixture.visit("#course", { reducedMotion: "no-preference" });
+  await page.getByRole("button", { name: "Next" }).click();
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await expectText(page, "Diagram", "Saved tea");
+});
+
+it("Replay restarts a message that is still moving", async () => {
+  const page = await browserFixture.visit("#course", { reducedMotion: "no-preference" });
+  await page.getByRole("button", { name: "Next" }).click();
+  const elapsed = await page.getByRole("button", { name: "Replay" }).evaluate(async (button: HTMLElement) => {
+    for (const animation of document.getAnimations()) animation.currentTime = 500;
+    button.click();
+    await Promise.resolve();
+    return document.querySelector(".course-message")?.getAnimations()[0]?.currentTime;
+  });
+  expect(elapsed).toBeLessThan(500);
+});
+
+it("the help of the course lists only its own shortcuts, and they work", async () => {
+  const page = await browserFixture.visit("#course");
+  await page.getByRole("button", { name: "Next" }).press("End");
+  expect(page.url()).toMatch(/=join\/7$/);
+  await page.keyboard.press("Home");
+  expect(page.url()).toMatch(/=one-disk$/);
+  await page.keyboard.press("?");
+  await page.getByRole("dialog").waitFor();
+  expect(await page.locator("dialog kbd").allInnerTexts()).toEqual(["→ or .", "← or ,", "Home", "End", "?"]);
+});
+
 async function findLayoutProblems(page: Page): Promise<readonly string[]> {
   return await page.evaluate(() => {
     const overflowing = [...document.querySelectorAll("html, .course-client, .course-server, .course-card")].filter(
