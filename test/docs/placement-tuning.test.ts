@@ -11,6 +11,5 @@ it("tuning.md lists every placement constant with its value", () => {
   const rows = read("docs/internals/tuning.md").matchAll(/^\| `(\w+)` +\| ([\d,.]+) +\|/gm);
   const listed = Object.fromEntries([...rows].map(([, name = "", value]) => [name, parseNumber(value)] as const));
   const ownerHintTtlMs = parseNumber(/ownerHintTtlMs = ([\d_]+);/.exec(read("packages/client/src/limits.ts"))?.[1]);
-  const deprecated = { sharedTakeoverStreak: 12 };
-  expect({ ...listed, ...deprecated }).toEqual({ ...placementTuning, ownerHintTtlMs });
+  expect(listed).toEqual({ ...placementTuning, ownerHintTtlMs });
 });

@@ -17,7 +17,7 @@ export const placementTuning = {
   windowPhases: 50,
   /** A node takes a key over after this many consecutive operations without another user. */
   takeoverStreak: 3,
-  /** @deprecated It has no effect. `takeoverStreak` applies to all keys. */
+  /** The same, once it has competed for the key. One of several users rarely reaches it by chance. */
   sharedTakeoverStreak: 12,
   /** The number of keys whose use is remembered. */
   keysMax: 16_384,

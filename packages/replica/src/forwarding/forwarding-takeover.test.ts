@@ -259,9 +259,9 @@ describe("a key whose operations are forwarded to a responsive node", () => {
     expect(sent?.request.body).toMatchObject({ kind: expected, key: "other" });
   });
 
-  it("is taken over only after three further operations if another node writes it", async () => {
+  it("is taken over after twelve operations without another writer once it has been contended", async () => {
     node.replica.relay?.avoid(node.self.store);
-    expect(await countForwardsUntilTakeover((count) => count !== 1)).toBe(2 + 3);
+    expect(await countForwardsUntilTakeover((count) => count !== 1)).toBe(2 + 12);
   });
 
   it("is not taken over if other nodes write it between all forwarded operations", async () => {

@@ -4,10 +4,7 @@ import { placementTuning } from "../api/placement-tuning.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** Rounds are counted in windows of `refreshMs`, and the result of one window holds during the next. */
-const { refreshMs: windowMs, dominantShare } = placementTuning;
-
-/** Under a lighter load, forwarding costs little, and hides the other member's failure from the clients. */
-const roundsMin = 13;
+const { refreshMs: windowMs, dominantShare, sharedTakeoverStreak } = placementTuning;
 
 /** Finds the member that applies most of this node's writes, so that clients can send their writes there directly. */
 export class DominantOwner {
@@ -45,7 +42,9 @@ export class DominantOwner {
   #advanceWindow(): void {
     const nowMs = this.#clock.now();
     if (nowMs < this.#windowEndMs) return;
-    const needed = Math.max(roundsMin, dominantShare * this.#rounds);
+    // Fewer rounds may just precede a takeover. Under so light a load, forwarding also costs little, and hides that
+    // member's failure from the clients.
+    const needed = Math.max(sharedTakeoverStreak + 1, dominantShare * this.#rounds);
     const dominant = [...this.#forwarded.values()].find(({ rounds }) => rounds >= needed);
     this.#member = nowMs < this.#windowEndMs + windowMs ? dominant?.member : undefined;
     this.#forwarded.clear();

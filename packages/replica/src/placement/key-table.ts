@@ -3,7 +3,7 @@ import type { KeySharing } from "../api/placement.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
 
-const { keysMax, takeoverStreak } = placementTuning;
+const { keysMax, takeoverStreak, sharedTakeoverStreak } = placementTuning;
 
 /** The current time, and the durations with which the age of an observation is compared. */
 export interface Timing {
@@ -16,6 +16,8 @@ interface KeyState {
   contendedAtMs: number;
   /** Whether the latest observation showed another user. */
   isShared: boolean;
+  /** The streak after which this node takes the key over. It is longer once this node has competed for the key. */
+  streakMax: number;
   /** For how many consecutive forwarded operations of this node the owner reported no other user. */
   streak: number;
   /** When this node began to take the key over as its only user. */
@@ -67,7 +69,8 @@ export class KeyTable {
 
   /** Makes this node the key's only user without a streak of its own. */
   takeOver(key: string): void {
-    this.#stateOf(key).streak = takeoverStreak;
+    const state = this.#stateOf(key);
+    state.streak = state.streakMax;
   }
 
   /** Records what this node has learned about the other users of a key. */
@@ -124,6 +127,7 @@ export class KeyTable {
     const state: KeyState = {
       contendedAtMs: never,
       isShared: false,
+      streakMax: takeoverStreak,
       streak: 0,
       takenAtMs: undefined,
       lastUser: undefined,
@@ -135,11 +139,12 @@ export class KeyTable {
   }
 }
 
-function hasFullStreak({ streak }: KeyState): boolean {
-  return streak >= takeoverStreak;
+function hasFullStreak({ streak, streakMax }: KeyState): boolean {
+  return streak >= streakMax;
 }
 
 function markShared(state: KeyState, contendedAtMs?: number): void {
+  if (state.streak > 0 || contendedAtMs !== undefined) state.streakMax = sharedTakeoverStreak;
   state.contendedAtMs = contendedAtMs ?? state.contendedAtMs;
   state.isShared = true;
   state.streak = 0;
