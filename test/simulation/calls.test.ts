@@ -178,3 +178,23 @@ it("puts with one lease return their revisions while one node at a time pauses",
     });
   });
 });
+
+it.each([
+  [3, 200],
+  [3, 300],
+  [5, 300],
+])(
+  "clients that lose the race for a new lock on %i voters, %i ms apart, learn that nothing was applied",
+  async (voters, roundTripMs) => {
+    const setting = { voters, roundTripMs, isSlowFromStart: true, hasDefaultLimits: true, timeoutMs: 10_000 };
+    const races: string[] = [];
+    await withHealthyCluster(setting, async (_, processes) => {
+      for (let race = 0; race < 10; race++) {
+        const tryLock = (client: Client) => errorOf(client.lock(`job/${race}`, { timeoutMs: 0, ttlMs: 600_000 }));
+        const errors = await Promise.all(processes.slice(0, 3).map((each) => each.spawn(() => tryLock(each.client))));
+        races.push(errors.flatMap((error) => (error ? `${error.reason} ${error.outcome}` : [])).join(", "));
+      }
+    });
+    expect(races).toEqual(Array.from({ length: 10 }, () => "LOCKED not-applied, LOCKED not-applied"));
+  },
+);

@@ -66,11 +66,15 @@ export async function grantRenewedLease(runner: Runner, given: LeaseOptions = {}
   // The client chooses the ID, so that a retry refers to the same lease.
   const request = { id: runner.platform.uuid(), ttlMs: requireTtl(ttlMs) };
   let mayExist = false;
+  let roundMs = 0;
   try {
-    const granted = await runner.runUnary("lease", "read", services.Lease.Grant, request, options, (result) => {
-      mayExist ||= mayTakeEffect(result);
+    const granted = await runner.runUnary("lease", "read", services.Lease.Grant, request, options, {
+      onAttempt(result, tookMs) {
+        mayExist ||= mayTakeEffect(result);
+        roundMs = tookMs;
+      },
     });
-    return new RenewedLease(runner, granted.id, parseUint64(granted.ttlMs), sentAt);
+    return new RenewedLease(runner, granted.id, parseUint64(granted.ttlMs), sentAt, roundMs);
   } catch (error) {
     throw mayExist ? withUnknownOutcome(error, leftoverLease) : error;
   }
@@ -85,6 +89,8 @@ export function requireTtl(ttlMs: unknown): number {
 export class RenewedLease implements Lease {
   readonly id: string;
   readonly ttlMs: number;
+  /** The duration of the fastest grant or renewal, which is about that of a Paxos round. */
+  roundMs: number;
   private readonly runner: Runner;
   private readonly loss = new AbortController();
   private readonly timer: Timer;
@@ -96,7 +102,8 @@ export class RenewedLease implements Lease {
   private isEnding = false;
   private ended: Promise<void> | undefined;
 
-  constructor(runner: Runner, id: string, ttlMs: number, sentAt: Timestamp) {
+  constructor(runner: Runner, id: string, ttlMs: number, sentAt: Timestamp, roundMs: number) {
+    this.roundMs = roundMs;
     this.runner = runner;
     this.id = id;
     this.ttlMs = ttlMs;
@@ -163,6 +170,7 @@ export class RenewedLease implements Lease {
     const options = { timeoutMs, signal: this.loss.signal };
     try {
       await this.runner.runUnary("renewal", "read", services.Lease.KeepAlive, { id: this.id }, options);
+      this.roundMs = Math.min(this.roundMs, elapsedMs(this.runner.platform, sentAt));
       if (!this.isExpired) this.sentAt = sentAt;
     } catch (error) {
       // Only LEASE_NOT_FOUND ends the lease. After any other error, renewal is retried until the lease expires.

@@ -17,6 +17,9 @@ const releaseIntervalFraction = 1 / 3;
  */
 const joinMs = 250;
 
+/** The rounds for which a join may last. One that loses the race for a new lock takes up to ten. */
+const joinRoundsMax = 16;
+
 /** The position of an entry in the wait queue. */
 export interface QueuePosition {
   readonly acquired: boolean;
@@ -93,13 +96,19 @@ export class QueueEntry {
   private async join(value: string, waitMs: number, options: CallOptions): Promise<QueuePosition> {
     const request = { ...this.request, value, waitMs: Math.max(0, Math.floor(waitMs)) };
     const sentAt = this.runner.platform.now();
+    // An abandoned join has an unknown outcome, so a distant node gets more time. Half is left for another endpoint.
+    const { timeoutMs } = this.runner.resolveOptions("lock", options);
+    const attemptMs = Math.max(readAttemptMs, Math.min(joinRoundsMax * this.leaseRef.lease.roundMs, timeoutMs / 2));
     let isAnswered = false;
     try {
-      const response = await this.runner.runUnary("lock", "read", services.Lock.Acquire, request, options, (result) => {
-        if (result.kind === "answered") this.isStored = true;
-        else this.hasUnresolvedJoin ||= mayTakeEffect(result);
+      const response = await this.runner.runUnary("lock", "read", services.Lock.Acquire, request, options, {
+        attemptMs,
+        onAttempt: (result) => {
+          if (result.kind === "answered") this.isStored = true;
+          else this.hasUnresolvedJoin ||= mayTakeEffect(result);
+        },
       });
-      isAnswered = this.runner.platform.now() - sentAt < readAttemptMs;
+      isAnswered = this.runner.platform.now() - sentAt < attemptMs;
       this.fence = response.fence;
       return response;
     } finally {

@@ -25,6 +25,8 @@ export interface RetriedOperation<Response> {
   readonly timeoutMs: number;
   /** The time allowed for finding an endpoint that accepts the operation. */
   readonly startMs: number;
+  /** The timeout of a read's first attempt. Default: {@link readAttemptMs}. */
+  readonly attemptMs?: number | undefined;
   readonly call: (endpoint: Endpoint, limitMs: number) => Promise<CallResult<Response>>;
   readonly header: (response: Response) => SessionHeader | null;
 }
@@ -242,9 +244,9 @@ async function send<Response>(
   endpoint: Endpoint,
   { deadline, doublings, interruption }: AttemptContext,
 ): Promise<AttemptOutcome<Response>> {
-  const { kind } = operation;
+  const { kind, attemptMs = readAttemptMs } = operation;
   const left = deadline - endpoint.platform.now();
-  const limitMs = kind === "read" ? Math.min(left, readAttemptMs * 2 ** doublings) : left;
+  const limitMs = kind === "read" ? Math.min(left, attemptMs * 2 ** doublings) : left;
   const silence = kind === "write" ? startSilenceTimer(endpoint) : undefined;
   const answer = await operation.call(endpoint, limitMs);
   endpoint.platform.clear(silence);

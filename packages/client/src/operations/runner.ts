@@ -50,7 +50,7 @@ export type Attempt<Response> = (
 ) => Promise<CallResult<Response>>;
 
 /** A call that is retried across endpoints. */
-interface RetriedCall<Response> {
+interface RetriedCall<Response> extends Pick<RetriedOperation<Response>, "attemptMs"> {
   readonly kind: CallKind;
   /** Set if the call is an operation of a session. */
   readonly request?: SessionOperation;
@@ -58,6 +58,11 @@ interface RetriedCall<Response> {
   readonly header: (response: Response) => SessionHeader | null;
   /** Limits the time for finding an endpoint, if that is less than the timeout. */
   readonly startMsMax?: number;
+}
+
+interface UnaryAttempts<Response> extends Pick<RetriedOperation<Response>, "attemptMs"> {
+  /** Receives the result and duration of each attempt. */
+  readonly onAttempt?: (result: CallResult<Response>, tookMs: number) => void;
 }
 
 /** The response type of an operation. */
@@ -243,21 +248,23 @@ export class Runner implements DirectCallOwner, Operator {
     return { name, timeoutMs, signal: requireSignal(options.signal) };
   }
 
-  /** Runs a unary RPC, with failover. `onAttempt` receives the result of each attempt. */
+  /** Runs a unary RPC, with failover. */
   runUnary<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
     name: string,
     kind: CallKind,
     method: Method<Request, Response>,
     request: Request,
     options: CallOptions,
-    onAttempt?: (result: CallResult<Response>) => void,
+    { attemptMs, onAttempt }: UnaryAttempts<Response> = {},
   ): Promise<Response> {
     const run = (): Promise<Response> =>
       this.runCall<Response>(name, options, {
         kind,
+        attemptMs,
         attempt: async (endpoint, limitMs, stop) => {
+          const sentAt = this.platform.now();
           const result = await endpoint.unary(method, request, limitMs, stop);
-          onAttempt?.(result);
+          onAttempt?.(result, this.platform.now() - sentAt);
           return result;
         },
         header: (response) => decodeHeader(response.header),
@@ -269,12 +276,12 @@ export class Runner implements DirectCallOwner, Operator {
   private runCall<Response>(
     name: string,
     options: CallOptions,
-    { kind, request, attempt, header, startMsMax = Number.POSITIVE_INFINITY }: RetriedCall<Response>,
+    { kind, request, attempt, attemptMs, header, startMsMax = Number.POSITIVE_INFINITY }: RetriedCall<Response>,
     firstAttempt?: FirstAttempt<Response>,
   ): Promise<Response> {
     return this.runCancellable(name, options, (timeoutMs, stop, interruption) => {
       const call = (endpoint: Endpoint, limitMs: number) => attempt(endpoint, limitMs, stop);
-      const operation = { timeoutMs, startMs: Math.min(timeoutMs, startMsMax), call, header };
+      const operation = { timeoutMs, startMs: Math.min(timeoutMs, startMsMax), attemptMs, call, header };
       return kind === "idempotent"
         ? this.runIdempotent(name, operation, new SentAttempts(request), stop, interruption, firstAttempt)
         : runWithFailover(this.network, { ...operation, kind }, stop, interruption, firstAttempt);
