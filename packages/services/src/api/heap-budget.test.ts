@@ -113,6 +113,12 @@ it("grants no lease for which another voter lacks the memory", async () => {
   vi.spyOn(idle.leaseExpiry.ages, "bytes", "get").mockReturnValue(120 * callBytes);
   const grant = () => idle.surveyor.update(idle).then(() => grantLease(idle, { id: "one", ttlMs: 60_000 }, Infinity));
   await expect(grant()).rejects.toMatchObject(overloaded);
+  expect(currentHealth(idle).problems).toMatchObject([
+    {
+      message: expect.stringContaining("leases use 100% of another voter's limit"),
+      advice: expect.stringContaining("give all voters more memory"),
+    },
+  ]);
   for (const release of releases) release();
   await expect(grant()).resolves.toMatchObject({ id: "one" });
 });

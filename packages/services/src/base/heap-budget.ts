@@ -9,6 +9,8 @@ export interface HeapUsage {
   readonly bytesMax: number;
   /** Whether a request was rejected recently, although the usage may be low now. */
   readonly isRejecting?: boolean;
+  /** Whether the limit is that of another voter, so that more memory for this node would not raise it. */
+  readonly isLimitedElsewhere?: boolean;
   /** How to reduce the usage. */
   readonly advice: string;
 }
@@ -85,7 +87,8 @@ export class HeapBudget {
   /** Every use except watches, which the replica reports. */
   get usages(): readonly HeapUsage[] {
     const bytesMax = Math.min(this.#bytesMax, this.leaseBytesMax);
-    const leases = { use: "leases", bytes: this.#stored.leaseBytes(), bytesMax };
+    const isLimitedElsewhere = bytesMax < this.#bytesMax && this.#hasOtherVoterLessMemory;
+    const leases = { use: "leases", bytes: this.#stored.leaseBytes(), bytesMax, isLimitedElsewhere };
     return [
       this.#callUsage,
       this.#sessionUsage,
@@ -122,6 +125,10 @@ export class HeapBudget {
     return this.#bytesLeftBy(otherBytes, Math.min(this.storedBytesMax, this.#stored.bytesMaxElsewhere()));
   }
 
+  get #hasOtherVoterLessMemory(): boolean {
+    return this.#stored.bytesMaxElsewhere() < this.storedBytesMax;
+  }
+
   get #bytesLeftForCalls(): number {
     return this.#bytesLeftBy(this.#stored.leaseBytes() + this.#stored.heldLocks.bytes);
   }
@@ -142,7 +149,14 @@ export class HeapBudget {
   get #lockUsage(): HeapUsage {
     const bytesLeft = this.#bytesLeftOnAllVoters(this.#stored.leaseBytes());
     const bytesMax = Math.min(Math.floor(shares.locks * this.#bytesMax), bytesLeft);
-    return { use: "held locks", bytes: this.#stored.heldLocks.bytes, bytesMax, advice: "release some locks" };
+    const isLimitedElsewhere = bytesMax === bytesLeft && this.#hasOtherVoterLessMemory;
+    return {
+      use: "held locks",
+      bytes: this.#stored.heldLocks.bytes,
+      bytesMax,
+      isLimitedElsewhere,
+      advice: "release some locks",
+    };
   }
 
   #overloadedError({ use, bytesMax, advice }: HeapUsage): ServiceError {
