@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { heapFlags } from "../start/memory/heap.ts";
 
@@ -15,7 +16,9 @@ function evaluateMebibytes(expression: string, flags: readonly string[], nodeOpt
     `console.log(String(${expression}))`,
   ];
   return (
-    Number(execFileSync(process.execPath, args, { env: { NODE_OPTIONS: nodeOptions }, encoding: "utf8" })) / mebibyte
+    Number(
+      execFileSync(process.execPath, args, { env: { NODE_OPTIONS: nodeOptions }, encoding: "utf8", timeout: hangMs }),
+    ) / mebibyte
   );
 }
 
