@@ -41,7 +41,7 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     node.sessionFailure = new NodeRejection(status.RESOURCE_EXHAUSTED, "OVERLOADED", "not-applied", { limit: "1" });
     for (const value of ["one", "two"]) await client.put("k", value);
     node.sessionFailure = undefined;
-    expect(await client.get("k")).toMatchObject({ version: 2 });
+    expect(new TextDecoder().decode((await client.get("k"))?.value)).toBe("two");
     expect(node.sessions.size).toBe(1);
   });
 
