@@ -162,7 +162,7 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/membership/register.ts",
-        from: "(found) => (found.id === from ? to : found)",
+        from: "(found) => (found.id === from && isWanted() ? to : found)",
         to: "(found) => (found.epoch <= to.epoch ? to : found)",
       },
     ],

@@ -75,7 +75,7 @@ export const failover: readonly Mutant[] = [
     rewrites: [
       {
         file: monitor,
-        from: "await register.decide(configuration.id, next)",
+        from: 'await register.decide(configuration.id, next, () => this.#shutdown === "none")',
         to: '{ kind: "chosen", link: { configuration: next, ballot: { ...current.ballot, epoch: configuration.epoch } } }',
       },
     ],
@@ -183,6 +183,13 @@ export const failover: readonly Mutant[] = [
       },
     ],
     killer: bySimulator(34),
+  },
+  {
+    name: "failover-outlasts-drain",
+    rule: "W8",
+    breaks: "a voter that begins to shut down during a failover still makes itself the only voter",
+    rewrites: [{ file: monitor, from: ', () => this.#shutdown === "none"', to: "" }],
+    killer: byTest("packages/replica/src/membership/failover.test.ts", "begins to drain during the prepare phase"),
   },
   {
     name: "failover-to-silent-peer",

@@ -194,8 +194,9 @@ export class FailoverMonitor {
     }
     this.#logOnce(`proposing a failover from epoch ${configuration.epoch}: ${cause}`);
     const next = failOver(configuration, self, newId());
-    const result = await register.decide(configuration.id, next);
-    if (result.kind !== "chosen") return;
+    // A shutdown may begin while the round waits for its turn or its promises (W8).
+    const result = await register.decide(configuration.id, next, () => this.#shutdown === "none");
+    if (result.kind !== "chosen" || result.link.configuration.id === configuration.id) return;
     // Adopt the chosen configuration, even if another node proposed it. The heartbeats bring it to the other members.
     await currentConfiguration.adopt([result.link]);
     if (result.link.configuration.id !== next.id) return;

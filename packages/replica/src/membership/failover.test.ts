@@ -173,6 +173,23 @@ describe("failover in a cluster of two voters and a witness", () => {
     expect(cluster.now() - startedAtMs).toBeLessThan(failoverMs / 2);
   });
 
+  it("is abandoned by a voter that begins to drain during the prepare phase", async () => {
+    const cluster = await startWitnessCluster(9);
+    const { a, b, w } = cluster;
+    let drained: Promise<unknown> | undefined;
+    cluster.isolate(b);
+    cluster.network.filter((frame, from) => {
+      if (from === a.address && containsKind(frame, "prepare")) drained ??= a.replica.drain(Number.POSITIVE_INFINITY);
+      return "deliver";
+    });
+    await cluster.until("the failover has begun", () => drained !== undefined);
+    await Promise.all([drained, cluster.pause(failoverMs)]);
+    expect([a, w].map(describeRoles)).toEqual([healthy, healthy]);
+    a.crash();
+    cluster.network.heal();
+    await cluster.untilLayout("a:suspended b w:witness", b, w);
+  });
+
   it("does not happen when both voters drain", async () => {
     const cluster = await startWitnessCluster(9);
     const { a, b } = cluster;

@@ -43,9 +43,12 @@ export class ConfigurationRegister {
     return this.#enqueue(() => this.#runRound(epoch, (found) => found));
   }
 
-  /** Replaces `from` with `to` if the register still holds `from`. Resolves with the chosen value. */
-  decide(from: ConfigurationId, to: Configuration): Promise<RegisterResult> {
-    return this.#enqueue(() => this.#runRound(to.epoch - 1, (found) => (found.id === from ? to : found)));
+  /**
+   * Replaces `from` with `to` if the register still holds `from`, and `isWanted` holds just before the accept phase.
+   * Resolves with the chosen value.
+   */
+  decide(from: ConfigurationId, to: Configuration, isWanted: () => boolean = () => true): Promise<RegisterResult> {
+    return this.#enqueue(() => this.#runRound(to.epoch - 1, (found) => (found.id === from && isWanted() ? to : found)));
   }
 
   /** Reads the register with a quorum read (R8), and falls back to a full round if that is inconclusive. */
