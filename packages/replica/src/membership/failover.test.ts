@@ -176,6 +176,8 @@ describe("failover in a cluster of two voters and a witness", () => {
   it("is abandoned by a voter that begins to drain during the prepare phase", async () => {
     const cluster = await startWitnessCluster(9);
     const { a, b, w } = cluster;
+    // The rounds that follow the last membership change must not trigger the drain.
+    await cluster.pause(5 * failoverMs);
     let drained: Promise<unknown> | undefined;
     cluster.isolate(b);
     cluster.network.filter((frame, from) => {
