@@ -26,10 +26,8 @@ it(`${seeds} simulated clusters violate no invariant`, { timeout: deadlineMs }, 
   expect(summary.completed).toBeGreaterThanOrEqual(seeds);
   const shareOf = (situation: string) => (summary.situations[situation] ?? 0) / seeds;
   const returned = "a node returned from a long isolation with an unchosen";
-  // From 80,000,000 on, the odd seeds run at the latest format level, where transactions take no locks.
-  const lockingShare = Number(from) < 80_000_000 ? 1 : 1 / 2;
-  expect(shareOf(`${returned} commit record`) / lockingShare).toBeGreaterThan(0.04);
-  expect(shareOf(`${returned} lock`) / lockingShare).toBeGreaterThan(0.02);
+  expect(shareOf(`${returned} commit record`)).toBeGreaterThan(0.04);
+  expect(shareOf(`${returned} lock`)).toBeGreaterThan(0.02);
   expect(shareOf(`${returned} tombstone`)).toBeGreaterThan(0.003);
   expect(shareOf("a transaction at the size limit was applied")).toBeGreaterThan(0.01);
 });
