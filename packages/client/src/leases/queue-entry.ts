@@ -17,7 +17,7 @@ const releaseIntervalFraction = 1 / 3;
  */
 const joinMs = 250;
 
-/** The rounds for which a join may last. One that loses the race for a new lock takes up to ten. */
+/** The rounds for which a join may last. One that loses the race for a new lock can take about ten. */
 const joinRoundsMax = 16;
 
 /** The position of an entry in the wait queue. */
