@@ -70,6 +70,7 @@ it("the caption stays visible when a short window is scrolled to the servers", a
 
 it("a step finishes if reduced motion is enabled while it plays", async () => {
   const page = await browserFixture.visit("#course", { reducedMotion: "no-preference" });
+  await freezeAnimations(page);
   await page.getByRole("button", { name: "Next" }).click();
   await page.emulateMedia({ reducedMotion: "reduce" });
   await expectText(page, "Diagram", "Saved tea");
@@ -77,6 +78,7 @@ it("a step finishes if reduced motion is enabled while it plays", async () => {
 
 it("Replay restarts a message that is still moving", async () => {
   const page = await browserFixture.visit("#course", { reducedMotion: "no-preference" });
+  await freezeAnimations(page);
   await page.getByRole("button", { name: "Next" }).click();
   const elapsed = await page.getByRole("button", { name: "Replay" }).evaluate(async (button: HTMLElement) => {
     for (const animation of document.getAnimations()) animation.currentTime = 500;
@@ -97,6 +99,15 @@ it("the help of the course lists only its own shortcuts, and they work", async (
   await page.getByRole("dialog").waitFor();
   expect(await page.locator("dialog kbd").allInnerTexts()).toEqual(["→ or .", "← or ,", "Home", "End", "?"]);
 });
+
+/** Keeps the first message in flight, however slow the host is. */
+async function freezeAnimations(page: Page): Promise<void> {
+  await page.evaluate(() => {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync(".course-message { animation-play-state: paused !important }");
+    document.adoptedStyleSheets.push(sheet);
+  });
+}
 
 async function findLayoutProblems(page: Page): Promise<readonly string[]> {
   return await page.evaluate(() => {
