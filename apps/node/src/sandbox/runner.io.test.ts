@@ -5,6 +5,8 @@ import { hangMs } from "@quorate/harness/wait";
 import { beforeAll, describe, expect, it } from "vitest";
 import { FailureLog } from "@quorate/services/actors/transitions/failure-log";
 import { withUncheckedInput } from "@quorate/services/actors/transitions/job";
+import type { RunnerResult } from "@quorate/services/internal";
+import type { Step } from "@quorate/services/runner";
 import { Runner, type Subject } from "./runner.ts";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 
@@ -13,9 +15,20 @@ const untidy = fileURLToPath(new URL("./untidy.test-support.ts", import.meta.url
 describe("the sandboxed state machine Runner", () => {
   let runner: Runner;
   const log: Logger = pino({ level: "silent" });
+  /** A job ends early if the host is slow. Like a node, this resubmits the remaining steps. */
+  const runSteps = async (
+    id: string,
+    state: string | undefined,
+    steps: readonly Step[],
+  ): Promise<readonly RunnerResult[]> => {
+    const results = await runner.run(createSubject(id), { state, version: 1 }, steps);
+    const last = results.at(-1);
+    if (results.length === steps.length || last?.kind !== "applied") return results;
+    return [...results, ...(await runSteps(id, last.isDeleted ? undefined : last.state, steps.slice(results.length)))];
+  };
   const runInInstance = (id: string, ...transitions: readonly string[]) => {
     const steps = transitions.map((name) => [name] as const);
-    return runner.run(createSubject(id), { state: undefined, version: 1 }, steps);
+    return runSteps(id, undefined, steps);
   };
   const run = (...transitions: readonly string[]) => runInInstance("a", ...transitions);
 
@@ -80,7 +93,7 @@ describe("the sandboxed state machine Runner", () => {
 
   it("passes the instance ID, returns messages, and continues from the initial state after a deletion", async () => {
     const steps = ["add", "leave", "add"].map((name) => [name, null, 1, 1] as const);
-    await expect(runner.run(createSubject("x7"), { state: "5", version: 1 }, steps)).resolves.toMatchObject([
+    await expect(runSteps("x7", "5", steps)).resolves.toMatchObject([
       { state: "6" },
       { isDeleted: true, send: [{ machine: "untidy", id: "after x7", transition: "add" }] },
       { state: "1" },
