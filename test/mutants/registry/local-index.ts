@@ -56,10 +56,45 @@ export const localIndex: readonly Mutant[] = [
     name: "countdown-ignores-renewal",
     rule: "R46",
     breaks: "a renewal does not restart a countdown",
-    rewrites: [
-      { file: `${replica}/indexing/draft.ts`, from: "countdown?.renewal === old?.renewal", to: "!countdown === !old" },
-    ],
+    rewrites: [{ file: `${replica}/indexing/countdown.ts`, from: "renewal === old?.renewal", to: "old !== undefined" }],
     killer: byTest(`${replica}/indexing/replica-index.test.ts`, "restarts a countdown only"),
+  },
+  {
+    name: "placeholder-after-due-time",
+    rule: "R47",
+    breaks: "a shorter TTL leaves the entry at its later time",
+    rewrites: [{ file: `${replica}/indexing/countdown.ts`, from: "queued <= order && ", to: "" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "keeps a renewed entry"),
+  },
+  {
+    name: "placeholder-stays-cached",
+    rule: "R47",
+    breaks: "a write is compared with a placeholder that has been moved",
+    rewrites: [{ file: `${replica}/indexing/stored-index.ts`, from: "this.#recent.delete(entry.key);", to: "" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "keeps a renewed entry"),
+  },
+  {
+    name: "removed-placeholder-requeued",
+    rule: "R47",
+    breaks: "a placeholder that a write has removed returns as an entry",
+    rewrites: [{ file: `${replica}/indexing/stored-index.ts`, from: ' || read(entry.position) !== ""', to: "" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "requeues a placeholder twice"),
+  },
+  {
+    name: "placeholder-moved-on-full-disk",
+    rule: "R47",
+    breaks: "a placeholder is moved on a disk without space",
+    rewrites: [
+      { file: `${replica}/indexing/replica-index.ts`, from: 'this.#options.store.room?.() !== "none"', to: "true" },
+    ],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "once the disk has space"),
+  },
+  {
+    name: "placeholder-never-moved",
+    rule: "R47",
+    breaks: "a renewed key never expires",
+    rewrites: [{ file: "packages/services/src/leases/ttl-expiry.ts", from: 'data === ""', to: "false" }],
+    killer: byTest("packages/services/src/leases/key-ttl.test.ts", "frequent renewals"),
   },
   {
     name: "cached-entries-outlive-removal",

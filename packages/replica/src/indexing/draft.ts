@@ -1,11 +1,12 @@
-import type { CountdownClock, IndexChange, IndexEntry, IndexItem, StoredCountdown } from "../api/local-index.ts";
+import type { CountdownClock, IndexChange, IndexEntry, IndexItem } from "../api/local-index.ts";
+import { type CountdownRecord, countdownKeyOf, encodeCountdown, nextCountdown } from "./countdown.ts";
 import { createEntry } from "./positions.ts";
 
 /** What the index holds for one register. */
 export interface Indexed {
   /** By position. */
   readonly entries: ReadonlyMap<string, WeightedEntry>;
-  readonly countdown: StoredCountdown | undefined;
+  readonly countdown: CountdownRecord | undefined;
 }
 
 /** A register's items after a write. */
@@ -21,21 +22,6 @@ interface WeightedEntry {
 }
 
 export const notIndexed: Indexed = { entries: new Map(), countdown: undefined };
-
-/** The key of the record that holds the order of a register's countdown, which the register does not determine. */
-export function countdownKeyOf(key: string): string {
-  return `.due\0${key}`;
-}
-
-export function decodeCountdown(record: string | undefined): StoredCountdown | undefined {
-  if (record === undefined) return undefined;
-  const [order, renewal] = JSON.parse(record) as [number, string];
-  return { order, renewal };
-}
-
-export function hasCountdown({ countdown }: IndexItem): boolean {
-  return countdown !== undefined;
-}
 
 /** The changes that one batch makes to the index. */
 export class IndexDraft {
@@ -57,8 +43,13 @@ export class IndexDraft {
 
   /** Adds the difference between a register's old and new entries, and returns the new ones. */
   add({ key, items, isOwn }: ItemsWrite, { entries: previous, countdown: old }: Indexed): Indexed {
-    const countdown = this.#updateCountdown(key, old, items);
-    const next = entriesOf(key, items, countdown?.order);
+    const countdown = nextCountdown(this.#clock, key, items, old);
+    if (countdown !== old) {
+      this.records.set(countdownKeyOf(key), countdown && encodeCountdown(countdown));
+      this.#startsCountdown ||= countdown !== undefined;
+    }
+    if (keepsOnlyPlaceholder(previous, items, countdown)) return { entries: previous, countdown };
+    const next = entriesOf(key, items, countdown);
     for (const [position, { entry, weight }] of previous) {
       this.#grow(entry.queue, -weight);
       if (!next.has(position)) this.#record({ kind: "removed", entry, isOwn });
@@ -71,14 +62,12 @@ export class IndexDraft {
     return { entries: next, countdown };
   }
 
-  #updateCountdown(key: string, old: Indexed["countdown"], items: readonly IndexItem[]): Indexed["countdown"] {
-    const countdown = items.find(hasCountdown)?.countdown;
-    if (countdown?.renewal === old?.renewal) return old;
-    if (countdown === undefined) return void this.records.set(countdownKeyOf(key), undefined);
-    const order = Math.min(Math.ceil(this.#clock?.dueOf(key, countdown) ?? Infinity), Number.MAX_SAFE_INTEGER);
-    this.records.set(countdownKeyOf(key), JSON.stringify([order, countdown.renewal]));
-    this.#startsCountdown = true;
-    return { order, renewal: countdown.renewal };
+  /** Replaces a placeholder with the entry that it stands for. Does nothing if `entry` is not one. */
+  requeue(entry: IndexEntry, { order, renewal, placeholder }: CountdownRecord): void {
+    if (placeholder?.[0] !== entry.order) return;
+    this.records.set(countdownKeyOf(entry.key), encodeCountdown({ order, renewal }));
+    this.#record({ kind: "removed", entry, isOwn: false });
+    this.#record({ kind: "added", entry: createEntry({ ...entry, order, data: placeholder[1] }), isOwn: false });
   }
 
   #record(change: IndexChange): void {
@@ -93,12 +82,30 @@ export class IndexDraft {
   }
 }
 
+/** Recognizes the usual renewal without encoding its entry. */
+function keepsOnlyPlaceholder(
+  previous: Indexed["entries"],
+  items: readonly IndexItem[],
+  record: CountdownRecord | undefined,
+): boolean {
+  if (record?.placeholder === undefined || previous.size !== 1 || items.length !== 1) return false;
+  const { entry, weight: oldWeight } = previous.values().next().value as WeightedEntry;
+  const { queue, group = "", id = "", weight = 1 } = items[0] as IndexItem;
+  return entry.data === "" && entry.queue === queue && entry.group === group && entry.id === id && oldWeight === weight;
+}
+
 /** Returns a register's entries by position. */
-export function entriesOf(key: string, items: readonly IndexItem[], due = 0): ReadonlyMap<string, WeightedEntry> {
+export function entriesOf(
+  key: string,
+  items: readonly IndexItem[],
+  record?: CountdownRecord,
+): ReadonlyMap<string, WeightedEntry> {
   if (items.length === 0) return notIndexed.entries;
   const entries = new Map<string, WeightedEntry>();
   for (const { queue, group = "", order = 0, id = "", data = "", weight = 1, countdown } of items) {
-    const entry = createEntry({ queue, group, order: countdown === undefined ? order : due, key, id, data });
+    const due = countdown && record;
+    const queued = due?.placeholder?.[0] ?? due?.order ?? order;
+    const entry = createEntry({ queue, group, order: queued, key, id, data: due?.placeholder ? "" : data });
     // Readers take a count of zero for an empty queue.
     entries.set(entry.position, { entry, weight: Number.isSafeInteger(weight) && weight > 0 ? weight : 1 });
   }

@@ -5,7 +5,7 @@ import { decodeContent, hasTag, hasTransactionState, isTombstone, currentIgnorin
 import { isReserved } from "../encoding/keys.ts";
 
 /** Change it whenever the replica's own entries or the format of the records change. */
-export const indexFormat = 1;
+export const indexFormat = 2;
 
 /** The replica's own queues. */
 export const replicaQueues = {

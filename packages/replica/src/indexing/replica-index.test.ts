@@ -129,6 +129,40 @@ describe.each([true, false])("the index, on a store with index records: %s", (ha
     await verify();
   });
 
+  it("keeps a renewed entry in place until it is requeued, half a TTL early, or too late", async () => {
+    const { time, index, put, page, verify } = await start({ hasIndex });
+    const entries = async () => (await page()).map(({ order, data }) => `${order}:${data}`).join();
+    const renew = async (nowMs: number, ttlMs = 100) => {
+      time.nowMs = nowMs;
+      await put("a", { queue, countdown: { ttlMs, renewal: `${nowMs}` }, data: `${nowMs}` });
+      await verify();
+      return entries();
+    };
+    expect([await renew(0), await renew(10), await renew(49)]).toEqual(["100:0", "100:", "100:"]);
+    expect(await index().dueOf("w/a")).toEqual({ order: 149, renewal: "49" });
+    await index().requeue((await page())[0]);
+    expect([await entries(), index().count(queue)]).toEqual(["149:49", 1]);
+    expect([await renew(50), await renew(99), await renew(100, 98)]).toEqual(["149:", "199:99", "198:100"]);
+  });
+
+  it.each<[string, Partial<IndexItem>, string[]]>([
+    ["a renewal", { countdown: { ttlMs: 120, renewal: "3" }, data: "3" }, ["120:3"]],
+    ["a shorter TTL", { countdown: { ttlMs: 5, renewal: "3" }, data: "3" }, ["5:3"]],
+    ["new data", { data: "3" }, ["110:3"]],
+    ["a move to another queue", { queue: "other" }, []],
+    ["the removal of its countdown", { countdown: undefined, order: 100, data: "" }, ["100:"]],
+  ])("requeues a placeholder twice after %s", async (_, change, expected) => {
+    const { index, put, page, verify } = await start({ hasIndex });
+    const renewed = { queue, countdown: { ttlMs: 110, renewal: "2" }, data: "2" };
+    await put("a", { queue, countdown: { ttlMs: 100, renewal: "1" }, data: "1" });
+    await put("a", renewed);
+    const [placeholder] = await page();
+    await put("a", { ...renewed, ...change });
+    await Promise.all([index().requeue(placeholder), index().requeue(placeholder)]);
+    expect((await page()).map(({ order, data }) => `${order}:${data}`)).toEqual(expected);
+    await verify();
+  });
+
   it("includes the writes that a page of the build has missed", async () => {
     const { stores, indexer, index, put, fill, page, restart, verify } = await start({ hasIndex });
     await fill(20);
@@ -153,6 +187,25 @@ describe("the stored index", () => {
     stores.onWritten = (batch) => batches.push(batch);
     for (const key of ["first", "second"]) await cluster.put(node, key, "y");
     expect(batches.map(({ index = [], meta }) => [...index, ...meta])).toEqual([[], []]);
+  });
+
+  it("writes one record for a frequent renewal, and moves its placeholder once the disk has space", async () => {
+    const { stores, index, put, page, restart, verify } = await start();
+    const renew = (ttlMs: number) => put("a", { queue, countdown: { ttlMs, renewal: `${ttlMs}` }, data: "x" });
+    await renew(100);
+    const records: number[] = [];
+    stores.onWritten = (batch) => records.push(batch.index?.length ?? 0);
+    for (const ttlMs of [101, 102, 103]) await renew(ttlMs);
+    expect(records).toEqual([2, 1, 1]);
+    await restart();
+    const orders: number[] = [];
+    for (const room of ["none", "low"] as const) {
+      stores.room = room;
+      await index().requeue((await page())[0]);
+      orders.push(...(await page()).map(({ order }) => order));
+    }
+    expect(orders).toEqual([100, 103]);
+    await verify();
   });
 
   it("reads a countdown from the store only if the register was not written recently", async () => {

@@ -15,7 +15,7 @@ import type {
 import type { ReplicaOptions } from "../api/replica.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { buildIndex } from "./build.ts";
-import { countdownKeyOf, decodeCountdown } from "./draft.ts";
+import { countdownKeyOf, decodeCountdown } from "./countdown.ts";
 import { indexedContentOf } from "./items.ts";
 import { spanOf, startOf } from "./positions.ts";
 import { RangeReader } from "./range-reader.ts";
@@ -133,7 +133,16 @@ export class ReplicaIndex implements LocalIndex {
   dueOf(key: string): Promise<StoredCountdown | undefined> {
     return this.#read(async ({ stored, isComplete }) => {
       if (!isComplete || !key.isWellFormed()) return undefined;
-      return decodeCountdown((await stored.records.getIndex([countdownKeyOf(key)]))[0]);
+      const record = decodeCountdown((await stored.records.getIndex([countdownKeyOf(key)]))[0]);
+      return record && { order: record.order, renewal: record.renewal };
+    });
+  }
+
+  async requeue(entry: IndexEntry): Promise<void> {
+    const source = this.#source;
+    if (source?.isComplete !== true) throw this.#notReadyError();
+    await source.host.runInBatch((pending) => {
+      if (this.#options.store.room?.() !== "none") source.stored.requeue(pending, entry);
     });
   }
 

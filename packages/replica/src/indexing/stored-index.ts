@@ -1,19 +1,11 @@
 import { type ProposerId, type Register, sameBallot } from "@quorate/synod";
 import type { BatchIndexer, PendingBatch } from "../acceptor/pending-batch.ts";
-import type { IndexChange, IndexItem, Indexer } from "../api/local-index.ts";
+import type { IndexChange, IndexEntry, IndexItem, Indexer } from "../api/local-index.ts";
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
 import { MemoryIndexRecords } from "../memory/index-records.ts";
-import {
-  IndexDraft,
-  type Indexed,
-  type ItemsWrite,
-  countdownKeyOf,
-  decodeCountdown,
-  entriesOf,
-  hasCountdown,
-  notIndexed,
-} from "./draft.ts";
+import { countdownKeyOf, decodeCountdown, hasCountdown } from "./countdown.ts";
+import { IndexDraft, type Indexed, type ItemsWrite, entriesOf, notIndexed } from "./draft.ts";
 import { itemsOfRegister } from "./items.ts";
 import { spanOf } from "./positions.ts";
 import {
@@ -73,6 +65,8 @@ export class StoredIndex implements BatchIndexer {
   readonly #observers = new Set<Map<string, Register | undefined>>();
   /** The entries of recently written registers, so that the next write need not decode the old value or read the index. */
   readonly #recent: ClockCache<Indexed>;
+  /** The placeholders that the current batch moves. */
+  readonly #requeued: IndexEntry[] = [];
   #draft: IndexDraft | undefined;
   #build: BuildState;
   #savedBuild: BuildState;
@@ -126,6 +120,15 @@ export class StoredIndex implements BatchIndexer {
     pending.whenDurable(() => this.#publish());
   }
 
+  /** Moves a placeholder in a batch, after the batch's own writes. */
+  requeue(pending: PendingBatch, entry: IndexEntry): void {
+    const clock = this.#options.indexer?.countdowns;
+    if (clock === undefined) return;
+    this.#requeued.push(entry);
+    // An empty batch is neither extended nor written.
+    if (pending.isEmpty) pending.putMeta(encodeStampMeta(clock.stamp()));
+  }
+
   extend(batch: StoreBatch, replaced: Registers): StoreBatch | Promise<StoreBatch> {
     const { indexer, process } = this.#options;
     const countdowns: UnreadCountdown[] = [];
@@ -140,7 +143,8 @@ export class StoredIndex implements BatchIndexer {
       if (before?.some(hasCountdown)) countdowns.push({ write, before });
       else this.#addWrite(write, cached ?? { entries: entriesOf(key, before ?? []), countdown: undefined });
     }
-    return countdowns.length === 0 ? this.#addDraftTo(batch) : this.#extendWithCountdowns(batch, countdowns);
+    const needsRead = countdowns.length > 0 || this.#requeued.length > 0;
+    return needsRead ? this.#extendWithCountdowns(batch, countdowns) : this.#addDraftTo(batch);
   }
 
   onDurable(written: Registers): void {
@@ -149,11 +153,22 @@ export class StoredIndex implements BatchIndexer {
   }
 
   async #extendWithCountdowns(batch: StoreBatch, unread: readonly UnreadCountdown[]): Promise<StoreBatch> {
-    const records = await this.records.getIndex(unread.map(({ write }) => countdownKeyOf(write.key)));
-    for (const [at, { write, before }] of unread.entries()) {
-      // A build may have started the countdown in this same batch.
-      const countdown = decodeCountdown(this.#draft?.records.get(countdownKeyOf(write.key)) ?? records[at]);
-      this.#addWrite(write, { entries: entriesOf(write.key, before, countdown?.order), countdown });
+    const requeued = this.#requeued.splice(0);
+    const names = unread.map(({ write }) => countdownKeyOf(write.key));
+    for (const { key, position } of requeued) names.push(countdownKeyOf(key), position);
+    const stored = new Map((await this.records.getIndex(names)).map((record, at) => [names[at], record]));
+    const draft = this.#openDraft();
+    // A build or a write may have changed the record in this same batch.
+    const read = (name: string) => (draft.records.has(name) ? draft.records : stored).get(name);
+    for (const { write, before } of unread) {
+      const countdown = decodeCountdown(read(countdownKeyOf(write.key)));
+      this.#addWrite(write, { entries: entriesOf(write.key, before, countdown), countdown });
+    }
+    for (const entry of requeued) {
+      const countdown = decodeCountdown(read(countdownKeyOf(entry.key)));
+      if (countdown === undefined || read(entry.position) !== "") continue;
+      draft.requeue(entry, countdown);
+      this.#recent.delete(entry.key);
     }
     return this.#addDraftTo(batch);
   }

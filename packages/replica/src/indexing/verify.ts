@@ -2,7 +2,8 @@ import type { Register } from "@quorate/synod";
 import { wasLastOpenedWithIndex } from "../acceptor/start-history.ts";
 import type { Indexer } from "../api/local-index.ts";
 import type { IndexRecord, StoreHead } from "../api/ports.ts";
-import { countdownKeyOf, decodeCountdown, entriesOf, hasCountdown } from "./draft.ts";
+import { countdownKeyOf, decodeCountdown, hasCountdown } from "./countdown.ts";
+import { entriesOf } from "./draft.ts";
 import { itemsOfRegister } from "./items.ts";
 import { spanOf } from "./positions.ts";
 import { isCovered, readIndexState } from "./state.ts";
@@ -23,9 +24,14 @@ export function findIndexMismatch(content: StoreContent, indexer: Indexer | unde
     if (!isCovered(state.build, key)) continue;
     const items = itemsOfRegister(indexer, key, register);
     const countdown = decodeCountdown(records.get(countdownKeyOf(key)));
-    if (countdown?.renewal !== items.find(hasCountdown)?.countdown?.renewal) return `${key} has a wrong countdown`;
+    const item = items.find(hasCountdown);
+    if (countdown?.renewal !== item?.countdown?.renewal) return `${key} has a wrong countdown`;
+    if (countdown?.placeholder !== undefined) {
+      const [order, data] = countdown.placeholder;
+      if (order > countdown.order || data !== (item?.data ?? "")) return `${key} has a late or outdated placeholder`;
+    }
     records.delete(countdownKeyOf(key));
-    for (const [position, { entry, weight }] of entriesOf(key, items, countdown?.order)) {
+    for (const [position, { entry, weight }] of entriesOf(key, items, countdown)) {
       if (records.get(position) !== entry.data) return `the entry ${JSON.stringify(position)} is missing or outdated`;
       records.delete(position);
       excess.set(entry.queue, (excess.get(entry.queue) ?? 0) - weight);

@@ -176,6 +176,25 @@ describe("R24: the expiry of a key", () => {
     await expectExpiry(cluster, "n3", "k", dueMs);
   });
 
+  it.each([{ down: [] }, { down: ["n3"] }])(
+    "R47: follows the last of frequent renewals, with these voters down: $down",
+    async ({ down }) => {
+      const cluster = await VirtualCluster.of(names);
+      for (const name of down) await cluster.stop(name);
+      const [n1, keys] = [cluster.node("n1"), Array.from({ length: 12 }, (_, at) => `k${at}`)];
+      const requeue = vi.spyOn(n1.replica().index!, "requeue");
+      let dueMs = 0;
+      for (let renewals = 0; renewals < 9; renewals++) {
+        await cluster.sleep(1_000);
+        dueMs = cluster.now() + ttlMs;
+        await Promise.all(keys.map((key) => write(n1, key, { expiry })));
+      }
+      expect(requeue).not.toHaveBeenCalled();
+      await Promise.all(keys.map((key) => expectExpiry(cluster, "n2", key, dueMs)));
+      expect(requeue).toHaveBeenCalledTimes(keys.length);
+    },
+  );
+
   it("is run by exactly one current member, and the keys are spread over all members", async () => {
     const cluster = await VirtualCluster.of(names);
     const keys = Array.from({ length: 60 }, (_, index) => `k${index}`);

@@ -1,7 +1,8 @@
-import type { IndexItem, Indexer, LocalIndex } from "@quorate/replica";
+import type { IndexEntry, IndexItem, Indexer, LocalIndex } from "@quorate/replica";
 import type { BaseContext } from "../base/context.ts";
 import { DueQueue } from "../base/due-queue.ts";
 import type { IndexSource } from "../base/local-index.ts";
+import { failureRetryMs } from "../base/scheduler.ts";
 import type { Countdown } from "./countdown.ts";
 import type { LeaseExpiry, LeaseExpiryOptions } from "./expiry.ts";
 import { RunningTime } from "./running-time.ts";
@@ -55,10 +56,14 @@ export class TtlExpiry {
       index,
       queue,
       time: () => this.#time.now(),
-      rankOf: ({ key }) => rankOf(key),
+      // Each store moves its own placeholders.
+      rankOf: (entry) => (isPlaceholder(entry) ? 0 : rankOf(entry.key)),
       phaseMs,
-      // If this store has missed a later write, the stores that have it count its TTL.
-      act: async ({ key, data }) => void (await end(key, data.slice(1), data.startsWith("+"))),
+      act: async (entry) => {
+        if (isPlaceholder(entry)) return index.requeue(entry).then(() => failureRetryMs);
+        // If this store has missed a later write, the stores that have it count its TTL.
+        return void (await end(entry.key, entry.data.slice(1), entry.data.startsWith("+")));
+      },
     });
     index.whenReady(Number.POSITIVE_INFINITY).then(
       () => this.#leases.dropIndexed(),
@@ -79,8 +84,12 @@ export class TtlExpiry {
     return due?.renewal === renewal ? Math.max(0, due.order - this.#time.now()) : undefined;
   }
 
-  /** The remaining TTLs of the registers that expire next. They are negative once they have elapsed. */
+  /** The times until the next entries are due. They are negative once they have elapsed. */
   nextLeftMs(): readonly number[] {
     return this.#due.entries().map(({ order }) => order - this.#time.now());
   }
+}
+
+function isPlaceholder({ data }: IndexEntry): boolean {
+  return data === "";
 }

@@ -1,6 +1,6 @@
 import { FlushLimiter } from "../flush-limiter.ts";
 import type { Database } from "../records/head.ts";
-import type { Change } from "../records/record.ts";
+import { type Change, kinds } from "../records/record.ts";
 import { type FreedRange, FreedRanges } from "./freed-ranges.ts";
 import { type Compactable, aboveAllKeys, belowAllKeys, countTables, flushMemtable, tablesInUse } from "./reclaim.ts";
 import { RecordSizes } from "./record-sizes.ts";
@@ -46,6 +46,8 @@ export class Compactor {
 
   onWritten(changes: readonly Change[]): void {
     for (const [key, record] of changes) {
+      // Index records are small, so only their deletion frees space.
+      if (record !== undefined && key[0] === kinds.index) continue;
       const bytes = this.#sizes.onWritten(key, record?.length);
       if (bytes === 0) continue;
       const text = key.toString("latin1");
