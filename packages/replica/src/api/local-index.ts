@@ -19,8 +19,8 @@ export interface IndexItem {
   readonly weight?: number | undefined;
   /**
    * Replaces `order` with a time from {@link Indexer.countdowns}. At most one entry of a register may have it. A renewal
-   * may leave the entry at its earlier order with empty data. Pass such a placeholder to {@link LocalIndex.requeue} when
-   * it is due.
+   * may leave an entry that has data at its earlier order, with empty data. Pass such a placeholder to
+   * {@link LocalIndex.requeue} when it is due.
    */
   readonly countdown?: Countdown | undefined;
 }
@@ -167,7 +167,7 @@ export interface LocalIndex {
   load(keys: readonly string[]): Promise<readonly (Current | undefined)[]>;
   /** Returns a register's countdown. Undefined if it has none, or while the index is being built. */
   dueOf(key: string): Promise<StoredCountdown | undefined>;
-  /** Moves a placeholder to the end of its countdown. Does nothing if it is gone, or while the disk has no space. */
+  /** Moves a placeholder to the end of its countdown in the next batch, unless it is gone or the disk has no space. */
   requeue(entry: IndexEntry): Promise<void>;
   /**
    * Reports the changes of the queues with this prefix, including the entries that a build adds. Returns a function

@@ -37,6 +37,8 @@ export function nextCountdown(
   const { renewal, ttlMs } = countdown;
   if (renewal === old?.renewal) return (old.placeholder?.[1] ?? data) === data ? old : { order: old.order, renewal };
   const order = Math.min(Math.ceil(clock?.dueOf(key, countdown) ?? Infinity), Number.MAX_SAFE_INTEGER);
+  // A placeholder has no data, so it would look like such an entry.
+  if (data === "") return { order, renewal };
   const queued = old?.placeholder?.[0] ?? old?.order ?? Infinity;
   // With more than half a TTL left, the next of a series of regular renewals comes before the placeholder is due.
   const mayStay = queued <= order && order - queued < ttlMs / 2;

@@ -143,11 +143,14 @@ describe.each([true, false])("the index, on a store with index records: %s", (ha
     await index().requeue((await page())[0]);
     expect([await entries(), index().count(queue)]).toEqual(["149:49", 1]);
     expect([await renew(50), await renew(99), await renew(100, 98)]).toEqual(["149:", "199:99", "198:100"]);
+    await put("a", { queue, countdown: { ttlMs: 100, renewal: "without data" } });
+    expect(await entries()).toBe("200:");
   });
 
   it.each<[string, Partial<IndexItem>, string[]]>([
     ["a renewal", { countdown: { ttlMs: 120, renewal: "3" }, data: "3" }, ["120:3"]],
     ["a shorter TTL", { countdown: { ttlMs: 5, renewal: "3" }, data: "3" }, ["5:3"]],
+    ["a renewal without data", { countdown: { ttlMs: 120, renewal: "3" }, data: "" }, ["120:"]],
     ["new data", { data: "3" }, ["110:3"]],
     ["a move to another queue", { queue: "other" }, []],
     ["the removal of its countdown", { countdown: undefined, order: 100, data: "" }, ["100:"]],
