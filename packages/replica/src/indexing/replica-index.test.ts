@@ -140,7 +140,7 @@ describe.each([true, false])("the index, on a store with index records: %s", (ha
     };
     expect([await renew(0), await renew(10), await renew(49)]).toEqual(["100:0", "100:", "100:"]);
     expect(await index().dueOf("w/a")).toEqual({ order: 149, renewal: "49" });
-    await index().requeue((await page())[0]);
+    await index().requeue((await page()).at(0)!);
     expect([await entries(), index().count(queue)]).toEqual(["149:49", 1]);
     expect([await renew(50), await renew(99), await renew(100, 98)]).toEqual(["149:", "199:99", "198:100"]);
     await put("a", { queue, countdown: { ttlMs: 100, renewal: "without data" } });
@@ -159,7 +159,7 @@ describe.each([true, false])("the index, on a store with index records: %s", (ha
     const renewed = { queue, countdown: { ttlMs: 110, renewal: "2" }, data: "2" };
     await put("a", { queue, countdown: { ttlMs: 100, renewal: "1" }, data: "1" });
     await put("a", renewed);
-    const [placeholder] = await page();
+    const placeholder = (await page()).at(0)!;
     await put("a", { ...renewed, ...change });
     await Promise.all([index().requeue(placeholder), index().requeue(placeholder)]);
     expect((await page()).map(({ order, data }) => `${order}:${data}`)).toEqual(expected);
@@ -204,7 +204,7 @@ describe("the stored index", () => {
     const orders: number[] = [];
     for (const room of ["none", "low"] as const) {
       stores.room = room;
-      await index().requeue((await page())[0]);
+      await index().requeue((await page()).at(0)!);
       orders.push(...(await page()).map(({ order }) => order));
     }
     expect(orders).toEqual([100, 103]);
