@@ -1,5 +1,13 @@
 import type { Member } from "@quorate/membership";
-import type { Answer, Observed, Quorum, Refused, StoreId, Ballot } from "@quorate/synod";
+import {
+  type Answer,
+  type Observed,
+  type Quorum,
+  type Refused,
+  type StoreId,
+  type Ballot,
+  isQuorum,
+} from "@quorate/synod";
 import type { Context } from "./exchange.ts";
 import type { ConditionalAcceptBody, ResponseBody } from "../api/frame.ts";
 import type { AdaptiveTimeout } from "./adaptive-timeout.ts";
@@ -166,7 +174,9 @@ export class Phase<Reply extends ResponseBody, Verdict extends { readonly kind: 
     if (verdict.kind !== "pending") {
       const now = this.#clock.now();
       this.tookMs = now - this.#startedAtMs;
-      this.#timeouts.recordVerdict(this.#startedAtMs, this.#earlyEnd?.atMs, now);
+      // The local store alone can reject a phase that needs every member, which says nothing about the network.
+      if (positiveKinds.has(body.kind) || isQuorum(this.quorumContext.quorum, this.responders))
+        this.#timeouts.recordVerdict(this.#startedAtMs, this.#earlyEnd?.atMs, now);
       this.#finish(verdict as InTime<Verdict>);
       return false;
     }

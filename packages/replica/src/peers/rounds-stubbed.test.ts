@@ -3,7 +3,7 @@ import { type ProposerId, type StoreId, quorumOf } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { Ballots } from "../acceptor/ballots.ts";
 import { newestPeerProtocol } from "../api/protocol.ts";
-import type { Exchange } from "./exchange.ts";
+import type { Exchange, OnResponse } from "./exchange.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Peers } from "./peers.ts";
 import type { QuorumContext } from "./phase.ts";
@@ -92,4 +92,21 @@ it.each([
   );
   expect(await clock.run(accepting)).toMatchObject({ kind: "won" });
   expect(pendingRequests).toBe(pending);
+});
+
+it("a phase that is lost before a quorum has replied does not lower the latency estimate", async () => {
+  const far = "far" as StoreId;
+  const both = { ...quorumContext, quorum: quorumOf([store, far]) };
+  let respond: OnResponse = () => {};
+  const { clock, ballots, rounds } = createRounds((_, __, ___, onResponse) => {
+    respond = onResponse;
+    return () => {};
+  });
+  const accept = () => rounds.accept(both, "k", { ballot: ballots.draw(1), value: Uint8Array.of(1), next: undefined });
+  const won = accept();
+  await clock.advance(100);
+  for (const from of [store, far]) respond(from, { kind: "accepted", nextPromised: false });
+  const lost = accept();
+  respond(store, { kind: "conflict", highest: ballots.draw(1) });
+  expect([await won, await lost, rounds.latencyMs]).toMatchObject([{ kind: "won" }, { kind: "lost" }, 30]);
 });
