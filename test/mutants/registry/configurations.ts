@@ -143,6 +143,13 @@ export const configurations: readonly Mutant[] = [
     killer: byTest("packages/replica/src/membership/register.test.ts", "unless a quorum accepted it"),
   },
   {
+    name: "configuration-ticket-released-after-conflict",
+    rule: "R39",
+    breaks: "the oldest ticket defeats another node's round without completing its own",
+    rewrites: [{ file: "packages/replica/src/membership/register.ts", from: "ticket === this.#ticket", to: "false" }],
+    killer: byTest("packages/replica/src/membership/register.test.ts", "repeats a lost round once"),
+  },
+  {
     name: "configuration-register-not-written",
     rule: "R3",
     breaks: "adoption does not write the configuration register",

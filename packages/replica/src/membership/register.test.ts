@@ -1,9 +1,10 @@
 import { type Configuration, type ConfigurationId, enterJoint } from "@quorate/membership";
 import { type ProposerId, zeroBallot } from "@quorate/synod";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { buildGrowthHistory, memberOf } from "../test-support/acceptor.test-support.ts";
 import { Ballots } from "../acceptor/ballots.ts";
 import { decodeConfiguration, encodeConfiguration } from "../encoding/configuration-codec.ts";
+import type { Ticket } from "../operations/ticket.ts";
 import { ConfigurationRegister } from "./register.ts";
 
 const { first, last } = buildGrowthHistory([memberOf("a"), memberOf("b")]);
@@ -19,7 +20,7 @@ function jointConfigWith(node: string, id: string): Configuration {
  */
 function createRegisterWith(
   found: Configuration,
-  { isAccepted = true } = {},
+  { isAccepted = true, conflicts = 0, ticket = undefined as Ticket | undefined } = {},
 ): {
   readonly register: ConfigurationRegister;
   readonly written: Configuration[];
@@ -27,7 +28,7 @@ function createRegisterWith(
   const written: Configuration[] = [];
   const context = { cluster: "cluster", epoch: stable.epoch, configuration: stable.id };
   const register = new ConfigurationRegister({
-    tickets: { take: () => undefined, isBlocked: () => false },
+    tickets: { take: () => ticket, isBlocked: () => false },
     clock: { now: () => 0 },
     currentConfiguration: {
       entryAt: () => undefined,
@@ -35,10 +36,12 @@ function createRegisterWith(
     },
     rounds: {
       prepare: () =>
-        Promise.resolve({
-          kind: "won",
-          found: { accepted: first.ballot, value: encodeConfiguration(found), floor: zeroBallot },
-        }),
+        conflicts-- > 0
+          ? Promise.resolve({ kind: "lost", highest: { ...first.ballot, counter: 9 } })
+          : Promise.resolve({
+              kind: "won",
+              found: { accepted: first.ballot, value: encodeConfiguration(found), floor: zeroBallot },
+            }),
       accept: (_electorate, _key, { value }) => {
         written.push(decodeConfiguration(value));
         return Promise.resolve(isAccepted ? { kind: "won", nextPromised: false } : { kind: "late" });
@@ -63,6 +66,18 @@ describe("configuration register (R9)", () => {
     const mine = jointConfigWith("b", "mine");
     expect(await register.decide(stable.id, mine)).toMatchObject({ kind: "undecided" });
     expect(written).toEqual([mine]);
+  });
+
+  it.each([
+    [2, "chosen"],
+    [3, "undecided"],
+  ])("repeats a lost round once before it releases its ticket (R39): %i conflicts", async (conflicts, kind) => {
+    const release = vi.fn<() => void>();
+    const ticket = { isBlocked: false, reserve: () => {}, release } as unknown as Ticket;
+    const { register } = createRegisterWith(stable, { conflicts, ticket });
+    expect(await register.consult(stable.epoch)).toMatchObject({ kind: "undecided" });
+    expect(await register.consult(stable.epoch)).toMatchObject({ kind });
+    expect(release).toHaveBeenCalledOnce();
   });
 
   it("completes another coordinator's possibly chosen proposal instead of overwriting it", async () => {

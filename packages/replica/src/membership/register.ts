@@ -79,10 +79,14 @@ export class ConfigurationRegister {
     const ticket = this.#ticket;
     ticket?.reserve([configurationKey]);
     try {
-      // Each older ticket is released after one round. If one remains, the stores refuse this round.
+      // Each older ticket is released after two rounds. If one remains, the stores refuse this round.
       const untilMs = clock.now() + reservationMsMax;
       while (ticket?.isBlocked === true && clock.now() < untilMs) await ticket.wait();
-      const result = await this.#propose(epoch, choose);
+      let result = await this.#propose(epoch, choose);
+      // The reservation may have defeated the round that had the higher ballot. If both nodes waited for their next
+      // retry, that could repeat forever.
+      if (result.kind === "undecided" && ticket?.isBlocked === false && ticket === this.#ticket)
+        result = await this.#propose(epoch, choose);
       if (result.kind === "chosen") this.#ticket = undefined;
       return result;
     } finally {
