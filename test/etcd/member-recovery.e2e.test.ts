@@ -115,6 +115,22 @@ it.for([
   },
 );
 
+it("finds all members at new addresses if only the active voter has --initial-cluster", async (context) => {
+  const members = await startThreeMembers({ witness: "m3" });
+  const plans = await Promise.all(members.map(({ dataDir, name }) => planMember(dirname(dataDir), name)));
+  await members[0].kill().then(() => members[1].waitFor(/voter m1 is suspended/));
+  await Promise.all(members.map((member) => member.kill()));
+  const move = (at: number, ...flags: string[]) => endWithTest(spawnMember(plans.at(at)!, flags));
+  // Without the list, these two cannot ask the voter for a change.
+  const others = [move(0), move(2, "--witness=true")];
+  await Promise.all(others.map((member) => member.waitFor(/cannot update the peer URL/)));
+  const moved = [move(1, initialCluster(plans)), ...others];
+  await Promise.all(moved.map((member) => member.waitFor(/updated the peer URL/)));
+  const urls = new Set(plans.map(({ peerUrl }) => peerUrl));
+  const client = etcdctl(context, [moved.at(0)!.url]);
+  await eventually(async () => expect(new Set((await listMembers(client)).keys())).toEqual(urls));
+});
+
 function initialCluster(plans: readonly MemberPlan[]): string {
   return `--initial-cluster=${plans.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join()}`;
 }
