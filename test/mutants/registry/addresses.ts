@@ -51,4 +51,11 @@ export const addresses: readonly Mutant[] = [
     rewrites: [{ file: "packages/membership/src/coordinator/displaced.ts", from: "!isDisplaced ||", to: "true ||" }],
     killer: byTest(simulation, "swapped addresses converge"),
   },
+  {
+    name: "member-moved-to-load-balancer",
+    rule: "R44",
+    breaks: "the only active voter records its --join URL for the member that responds there",
+    rewrites: [{ file: "apps/node/src/start/joining/moved-members.ts", from: "others.every(", to: "others.some(" }],
+    killer: byTest("apps/node/src/start/joining/moved-members.test.ts", "does not record a load balancer"),
+  },
 ];

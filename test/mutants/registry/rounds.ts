@@ -224,4 +224,17 @@ export const rounds: readonly Mutant[] = [
     ],
     killer: bySimulator(9),
   },
+  {
+    name: "local-rejection-counts-as-round-trip",
+    rule: "Forwarding",
+    breaks: "timeouts shrink on a slow network, so a forwarded transaction cannot learn its outcome",
+    rewrites: [
+      {
+        file: "packages/replica/src/peers/phase.ts",
+        from: "isQuorum(this.quorumContext.quorum, this.responders)",
+        to: "true",
+      },
+    ],
+    killer: byTest("packages/replica/src/peers/rounds-stubbed.test.ts", "lost before a quorum has replied"),
+  },
 ];

@@ -5,6 +5,7 @@ import { type Occupants, locateMembers, planAddressUpdate } from "@quorate/repli
 import { formatUrl } from "@quorate/services/values";
 import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf } from "./identity.ts";
+import { followMovedMembers } from "./moved-members.ts";
 import { PeerRequestError, PeerClient, fetchMembers } from "./peer-client.ts";
 import { replicaLimits } from "../settings/limits.ts";
 import { type BootstrapMode, initialClusterUrlOf } from "../settings/bootstrap-mode.ts";
@@ -162,14 +163,16 @@ async function tryUpdateViaPeer(
 
 /** The only voter of a cluster makes the change itself. */
 async function updateAsSoleVoter(
-  bootstrap: Bootstrap,
+  { replica, options, address }: Bootstrap,
   { members, epoch }: Stable,
   occupants: Occupants,
 ): Promise<string | undefined> {
-  const { replica, options, address } = bootstrap;
   const { store } = replica.status();
+  const planned = planAddressUpdate(members, store, address, occupants);
+  const storeAt = async (url: string) =>
+    (await replica.probe?.(url, performance.now() + 2 * replicaLimits(options).roundMs))?.store;
   // A change needs every member. One that cannot reach them would wait, and meanwhile reject their own updates.
-  const target = await followMovedMembers(bootstrap, planAddressUpdate(members, store, address, occupants));
+  const target = await followMovedMembers(planned, store, bootstrapUrlsOf(options.bootstrapMode), storeAt);
   const request = { target, replace: [], expectedEpoch: epoch, dryRun: false };
   const deadline = performance.now() + Math.max(soleVoterTimeoutMs, options.requestTimeoutMs);
   try {
@@ -179,23 +182,6 @@ async function updateAsSoleVoter(
     if (error instanceof OperationError) return error.message;
     throw error;
   }
-}
-
-/** Moves each other member whose store responds at a URL in the flags, and not at its recorded address. */
-async function followMovedMembers(
-  { replica, options }: Bootstrap,
-  members: readonly Member[],
-): Promise<readonly Member[]> {
-  const recorded = members.map(({ address }) => address);
-  const listed = bootstrapUrlsOf(options.bootstrapMode).filter((url) => !recorded.includes(url));
-  if (listed.length === 0 || members.length === 1) return members;
-  const deadline = performance.now() + 2 * replicaLimits(options).roundMs;
-  const probe = async (url: string) => [url, (await replica.probe?.(url, deadline))?.store] as const;
-  const stores = new Map(await Promise.all([...recorded, ...listed].map(probe)));
-  return members.map((member) => {
-    if (member.node === options.name || stores.get(member.address) === member.store) return member;
-    return { ...member, address: listed.find((url) => stores.get(url) === member.store) ?? member.address };
-  });
 }
 
 function bootstrapUrlsOf(bootstrapMode: BootstrapMode): readonly string[] {
