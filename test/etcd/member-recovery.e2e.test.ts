@@ -3,9 +3,11 @@ import { dirname, join } from "node:path";
 import { type MemberPlan, planMember, quorate, resolveCliScript, spawnMember, startMembers } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
+import { createTestPki } from "../../apps/node/src/net/tls/pki.test-support.ts";
 import { enableAuth, expectProtected, runQuorateEtcd } from "./support/copies.ts";
 import { etcdctl } from "./support/etcd.ts";
 import { addMember, listMembers, removeMember, startThreeMembers } from "./support/member-cluster.ts";
+import { tlsFlags } from "./support/member-failures.ts";
 import { endWithTest, startProcess, temporaryDirectory } from "./support/server-process.ts";
 
 const doctor = async (url: string): Promise<string> => (await quorate(["doctor", `--endpoints=${url}`])).stdout;
@@ -115,19 +117,25 @@ it.for([
   },
 );
 
-it("finds all members at new addresses if only the active voter has --initial-cluster", async (context) => {
-  const members = await startThreeMembers({ witness: "m3" });
-  const plans = await Promise.all(members.map(({ dataDir, name }) => planMember(dirname(dataDir), name)));
+it("finds all members at new addresses if only the active voter has --initial-cluster, with TLS and authentication", async (context) => {
+  const { issue } = createTestPki();
+  const ca = await issue("ca", { subject: "CN=ca", isCa: true });
+  const own = await issue("member", { subject: "CN=member", issuer: ca });
+  const files = [`cert-file=${own.certFile}`, `key-file=${own.keyFile}`, `trusted-ca-file=${ca.certFile}`];
+  const tls = files.flatMap((flag) => [`--${flag}`, `--peer-${flag}`]);
+  const members = await startThreeMembers({ witness: "m3", scheme: "https", flags: tls });
+  await enableAuth(etcdctl(context, [members[0].url], ...tlsFlags(ca, own)));
+  const plans = await Promise.all(members.map(({ dataDir, name }) => planMember(dirname(dataDir), name, "https")));
   await members[0].kill().then(() => members[1].waitFor(/voter m1 is suspended/));
   await Promise.all(members.map((member) => member.kill()));
-  const move = (at: number, ...flags: string[]) => endWithTest(spawnMember(plans.at(at)!, flags));
+  const move = (at: number, ...flags: string[]) => endWithTest(spawnMember(plans.at(at)!, [...tls, ...flags]));
   // Without the list, these two cannot ask the voter for a change.
   const others = [move(0), move(2, "--witness=true")];
   await Promise.all(others.map((member) => member.waitFor(/cannot update the peer URL/)));
   const moved = [move(1, initialCluster(plans)), ...others];
   await Promise.all(moved.map((member) => member.waitFor(/updated the peer URL/)));
   const urls = new Set(plans.map(({ peerUrl }) => peerUrl));
-  const client = etcdctl(context, [moved.at(0)!.url]);
+  const client = etcdctl(context, [moved.at(0)!.url], ...tlsFlags(ca, own), "--user=root:secret");
   await eventually(async () => expect(new Set((await listMembers(client)).keys())).toEqual(urls));
 });
 
