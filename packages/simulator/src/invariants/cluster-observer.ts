@@ -296,16 +296,18 @@ export class ClusterObserver {
 
   /**
    * A proposer's own vote can share a batch with another node's successor if either is a conditional accept (R50), for
-   * which the proposer votes last and asks for no promise. Neither the disk nor a frame shows the vote then.
+   * which the proposer votes last and asks for no promise, or if the other stores' promises suffice for the successor.
+   * Neither the disk nor a frame shows the vote then.
    */
   #recordSkippedVote(store: StoreId, key: string, promisedBefore: Ballot, accepted: Ballot): void {
     const proposed = this.#proposed.get(key);
     const own = proposed?.get(store);
     if (proposed === undefined || own === undefined || compareBallots(own.ballot, accepted) >= 0) return;
     const { ballot } = own;
+    if (compareBallots(promisedBefore, ballot) > 0 || !this.wasAccepted(key, ballot)) return;
     const successor = [...proposed.values()].find((each) => sameBallot(each.ballot, accepted));
-    if (!own.isConditional && successor?.isConditional !== true) return;
-    if (compareBallots(promisedBefore, ballot) <= 0 && this.wasAccepted(key, ballot))
+    const others = new Set([...this.stores.keys()].filter((id) => id !== store));
+    if (own.isConditional || successor?.isConditional === true || this.#isQuorum(key, accepted, others))
       getOrInsert(this.#ambiguous, key, () => []).push({ ballot, store });
   }
 

@@ -344,7 +344,7 @@ it("invariant: a proposer cannot have voted for its conditional accept before an
 });
 
 it.each([true, false])(
-  "invariant: only a conditional successor can hide a proposer's ordinary vote (%s)",
+  "invariant: with two voters, only a conditional successor can hide a proposer's ordinary vote (%s)",
   (isConditional) => {
     const harness = new InvariantHarness(resultsAreChosen());
     for (const node of ["a", "b"]) harness.adopt(node, buildHistory("a", "b"));
@@ -357,6 +357,21 @@ it.each([true, false])(
     expect(harness.observer.possiblyChosen("k")).toEqual(isConditional ? first.ballot : undefined);
   },
 );
+
+it.each([
+  ["can hide its vote", 6, ballot(3, 6)],
+  ["hides no vote after a higher promise", 7, undefined],
+])("invariant: a successor that does not need a proposer's promise %s", (_, promised, chosen) => {
+  const harness = new InvariantHarness(resultsAreChosen());
+  for (const node of ["a", "b", "c"]) harness.adopt(node, buildHistory("a", "b", "c"));
+  harness.write("a", { k: register(ballot(3, promised), ballot(3, 5), "one") });
+  const accept = { kind: "accept", key: "k", ballot: ballot(3, 6), value: bytesOf("two"), next: undefined } as const;
+  harness.send("a", { question: accept });
+  harness.write("b", { k: register(ballot(3, 6), ballot(3, 6), "two") });
+  expect(harness.observer.possiblyChosen("k")).toBeUndefined();
+  harness.write("a", { k: register(ballot(3, 8), ballot(3, 8), "two") });
+  expect(harness.observer.possiblyChosen("k")).toEqual(chosen);
+});
 
 describe("invariant: ballot counters and listings are valid", () => {
   it("reports an implausibly large ballot counter, and a reserved key in a listing", () => {
