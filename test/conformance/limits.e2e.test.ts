@@ -1,6 +1,7 @@
 // oxlint-disable unicorn/no-thenable -- `then` is a field of the transaction document.
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
 import { startNode } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
@@ -40,6 +41,26 @@ async function cli(url: string, ...argv: readonly string[]): Promise<string> {
   return stdout;
 }
 
+/** Resumes like a browser, because a standby ends the stream if its voter stalls. */
+async function* serverSentEvents(url: string, signal: AbortSignal): AsyncGenerator<{ kind: string; data: string }> {
+  const headers: Record<string, string> = { accept: "text/event-stream" };
+  for (; ; await sleep(500, undefined, { signal })) {
+    const { body, status } = await fetch(url, { headers, signal });
+    expect(status).toBe(200);
+    let text = "";
+    for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      const events = (text + chunk).split("\n\n");
+      text = events.pop() ?? "";
+      for (const [, kind = "", id = "", data = ""] of events
+        .join("\n")
+        .matchAll(/^event: (\w+)\nid: (.*)\ndata: (.*)/gm)) {
+        headers["last-event-id"] = id;
+        yield { kind, data };
+      }
+    }
+  }
+}
+
 /**
  * Records the number of keys after each group of changes, as seen by `client.follow` on a voter and on the standby, and
  * by server-sent events on the standby.
@@ -60,23 +81,20 @@ async function observeKeyCounts(
     map.on("change", () => seen.add(map.size));
     return seen;
   });
-  const { body } = await fetch(`${nodes[2].httpUrl}/v1/watch?keys-only=true&prefix=${prefix}`, { signal: stop.signal });
+  const url = `${nodes[2].httpUrl}/v1/watch?keys-only=true&prefix=${prefix}`;
   const [keys, overSse, synced] = [new Set<string>(), new Set<number>(), Promise.withResolvers<void>()];
   const read = async (): Promise<void> => {
-    let text = "";
-    for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
-      const events = (text + chunk).split("\n\n");
-      text = events.pop() ?? "";
-      for (const [, kind, data = ""] of events.map((event) => /^event: (\w+)\n.*\ndata: (.*)/.exec(event) ?? [])) {
-        if (kind === "synced") {
-          overSse.clear();
-          synced.resolve();
-        }
-        if (kind !== "put" && kind !== "delete") continue;
-        const { key, more } = JSON.parse(data) as { key: string; more?: true };
-        keys[kind === "put" ? "add" : "delete"](key);
-        if (more === undefined) overSse.add(keys.size);
-      }
+    let isLoading = true;
+    let size: number | undefined;
+    for await (const { kind, data } of serverSentEvents(url, stop.signal)) {
+      const { key, more } = JSON.parse(data) as { key: string; more?: true };
+      if (kind === "reset") keys.clear();
+      if (kind === "put" || kind === "delete") keys[kind === "put" ? "add" : "delete"](key);
+      if (kind === "reset" || kind === "synced") isLoading = kind === "reset";
+      if (isLoading || more) continue;
+      if (size !== undefined && size !== keys.size) overSse.add(keys.size);
+      size = keys.size;
+      synced.resolve();
     }
   };
   read().catch((error: unknown) => synced.reject(error));
