@@ -1,3 +1,4 @@
+// @isolated: counts all fake timers, which would include one that the background work of an earlier file sets.
 import { setTimeout as realSleep } from "node:timers/promises";
 import { defineMachine } from "@quorate/machine";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";

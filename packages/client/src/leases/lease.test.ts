@@ -1,3 +1,4 @@
+// @isolated: counts all fake timers, which would include one that the background work of an earlier file sets.
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { QuorateError } from "../error.ts";
 import type { Runner } from "../operations/runner.ts";

@@ -1,3 +1,4 @@
+// @isolated: counts all fake timers, which would include one that the background work of an earlier file sets.
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { CallResult } from "../connection/method.ts";
 import type { Runner } from "../operations/runner.ts";
