@@ -347,4 +347,31 @@ export const etcd: readonly Mutant[] = [
     rewrites: [{ file: `${source}/member/force-new-cluster.ts`, from: "serving !== undefined", to: "false" }],
     killer: byTest(forceTests, "another member has a quorum"),
   },
+  {
+    name: "etcd-turn-ends-early",
+    rule: "E12",
+    breaks: "the writer pauses for less time than a distant gateway needs to take over",
+    rewrites: [
+      {
+        file: `${source}/log/turns.ts`,
+        from: "this.#awaitWithdrawal(request, deadline)",
+        to: "sleep(timers, pauseMs)",
+      },
+    ],
+    killer: byTest(logTests, "can take over from a busy writer"),
+  },
+  {
+    name: "etcd-turn-is-stolen",
+    rule: "E12",
+    breaks: "a third gateway takes over from a writer that is pausing",
+    rewrites: [{ file: `${source}/log/turns.ts`, from: ": await this.#readBefore(deadline)", to: ": undefined" }],
+    killer: byTest(logTests, "do not starve a distant one"),
+  },
+  {
+    name: "etcd-turn-is-replaced",
+    rule: "E12",
+    breaks: "near gateways keep replacing a distant one's request for a turn",
+    rewrites: [{ file: `${source}/log/turns.ts`, from: "isReplaced ? undefined : ", to: "" }],
+    killer: byTest(logTests, "nor they each other"),
+  },
 ];

@@ -75,10 +75,7 @@ export class Checkpointer {
 
   async #step(): Promise<void> {
     const [state, storage] = [this.#state, this.#storage];
-    const [{ manifest, expected }, isLoading] = await Promise.all([
-      storage.readManifest(),
-      storage.takeRequest("load"),
-    ]);
+    const [{ manifest, expected }, isLoading] = await Promise.all([storage.readManifest(), storage.takeLoadRequest()]);
     if (isLoading) this.#pausedUntil = timers.now() + sweepPauseMs;
     state.noteCheckpoint(manifest.position);
     this.#storedBytes = sizeOf(manifest.segments);

@@ -116,7 +116,12 @@ export class TestLogs {
     return {
       get: (key) => this.#call(`${name} get ${key}`, () => entries.get(key)),
       put: (key, value) => this.#call(`${name} write ${key}`, () => put(key, value)),
-      delete: (key) => this.#call(`${name} delete ${key}`, () => ({ deleted: Number(entries.delete(key)) })),
+      delete: (key, { ifRevision } = {}) =>
+        this.#call(`${name} delete ${key}`, () => {
+          if (ifRevision !== undefined && entries.get(key)?.revision !== ifRevision)
+            throw clientError("REVISION_MISMATCH");
+          return { deleted: Number(entries.delete(key)) };
+        }),
       compareAndSet: (key, { revision }, value) =>
         this.#call(`${name} write ${key}`, () => {
           if (entries.get(key)?.revision !== revision) throw clientError("REVISION_MISMATCH");

@@ -204,6 +204,65 @@ it("a busy writer does not starve a gateway that cannot reach it", async () => {
   await settle(busy);
 });
 
+/** Keeps `a` and `b` busy, and opens a gateway that is ten times as far from the registers. Matching calls fail. */
+async function openDistantGateway(refused: RegExp | undefined) {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 100_000 });
+  const distant = await settle(logs.open("c"));
+  logs.intercept = async (call, run) => {
+    if (refused?.test(call) === true) throw clientError("UNAVAILABLE");
+    const oneWayMs = /^c | peer c/.test(call) ? 100 : 10;
+    await sleep(timers, oneWayMs);
+    return await run().finally(() => sleep(timers, oneWayMs));
+  };
+  const endsAt = timers.now() + 20_000;
+  const write = async (log: CounterLog): Promise<void> => {
+    while (timers.now() < endsAt) await submit(log, "+other");
+  };
+  const busy = Promise.all([a, b].map(write));
+  await vi.advanceTimersByTimeAsync(2_000);
+  return { distant, busy };
+}
+
+it.each([
+  ["the writer", /^c peer a|^a peer c/],
+  ["any other", /^c peer| peer c/],
+  ["any other, nor they each other", / peer /],
+])("busy gateways do not starve a distant one that cannot reach %s", async (_, refused) => {
+  const { distant, busy } = await openDistantGateway(refused);
+  expect(await settle(repeat(distant, 4, () => "+n"))).toEqual([1, 2, 3, 4]);
+  await settle(busy);
+});
+
+it("a distant gateway can take over from a busy writer, and then withdraws its request", async () => {
+  const { distant, busy } = await openDistantGateway(undefined);
+  await settle(distant.withoutForwarding(() => submit(distant, "+n")));
+  expect(distant.status.isWriter).toBe(true);
+  await vi.advanceTimersByTimeAsync(200);
+  expect(logs.entries.has("log/turn")).toBe(false);
+  await settle(busy);
+});
+
+it.each([
+  ["a gateway that has died", "gone", 5_000 / 3],
+  ["release 0.5.0", "", 10],
+])("a request for a turn by %s delays the writes only once", async (_, requester, pauseMs) => {
+  await settle(logs.close());
+  await start({ ringSize: 4_096, chunkBytes: 10_000, segmentBytes: 100_000 });
+  logs.entries.set("log/turn", { value: Buffer.from(requester), revision: "0", version: 1 });
+  const pauses: number[] = [];
+  const write = async (log: CounterLog): Promise<void> => {
+    for (let count = 0; count < 300; count++) {
+      const startedAt = timers.now();
+      await submit(log, "+n");
+      if (count > 0 || requester !== "") pauses.push(timers.now() - startedAt);
+    }
+  };
+  await settle(write(a).then(() => b.withoutForwarding(() => write(b))));
+  expect(pauses.filter((ms) => ms >= pauseMs)).toHaveLength(1);
+  expect(Math.max(...pauses)).toBeLessThan(pauseMs + 100);
+});
+
 it("a lagging gateway reads only the segments that it missed", async () => {
   const { machine } = b;
   const release = logs.hold(/^b /);

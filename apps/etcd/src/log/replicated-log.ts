@@ -10,6 +10,7 @@ import { isSameSecret } from "./secrets.ts";
 import { Sequencer } from "./sequencer.ts";
 import { Storage, defaultSizes, randomId, toLogError } from "./storage.ts";
 import { Condition, timers } from "./timing.ts";
+import { Turns } from "./turns.ts";
 import { type MajorityDistance, WriterDistance } from "./writer-distance.ts";
 
 /** Callers that join the same read within this time also share a timer. */
@@ -42,6 +43,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
   readonly #checkpointer: Checkpointer;
   readonly #peers: PeerClient;
   readonly #sequencer: Sequencer<Result>;
+  readonly #turns: Turns;
   readonly #distance: MajorityDistance;
   readonly #writerDistance: WriterDistance;
   readonly #changed = new Condition();
@@ -78,7 +80,8 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     const checkpointer = (this.#checkpointer = new Checkpointer(state, storage));
     const peers = (this.#peers = new PeerClient(state, { transport, timeoutMs, onError: this.#report }));
     this.#distance = storage.distance;
-    const writerDistance = (this.#writerDistance = new WriterDistance(() => storage.readRequest("turn")));
+    const writerDistance = (this.#writerDistance = new WriterDistance(() => storage.readTurn()));
+    const turns = (this.#turns = new Turns(self.id, storage, timeoutMs / 3));
     this.#sequencer = new Sequencer({
       self,
       timeoutMs,
@@ -89,6 +92,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
       checkpointer,
       peers,
       proposals,
+      turns,
       writerDistance,
     });
   }
@@ -192,7 +196,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
         // A read of the next position competes with its write, and is unnecessary while entries arrive anyway.
         if (state.position === polledPosition) await this.#reader.sync();
         polledPosition = state.position;
-        if (sequencer.isWriter && this.#changedAt > startedAt - pollMs) await sequencer.checkTurnRequest();
+        if (sequencer.isWriter && this.#changedAt > startedAt - pollMs) await this.#turns.poll();
         if (state.position > position && !sequencer.isWriter && this.#options.hasWatchers()) continue;
       } catch (error) {
         this.#report("follow", error);

@@ -8,13 +8,12 @@ import type { Lane, Proposal, Proposals } from "./proposals.ts";
 import type { Reader } from "./reader.ts";
 import type { Storage } from "./storage.ts";
 import { RoundTime, timers } from "./timing.ts";
+import type { Turns } from "./turns.ts";
 import type { WriterDistance } from "./writer-distance.ts";
 
 /** The shortest timeout of one attempt to write an entry. The next attempt can use another node. */
 const attemptMsMin = 1_000;
 const retryMs = 10;
-/** After losing this many positions in a row, a gateway asks the writer for a turn. */
-const lossesMax = 2;
 
 interface SequencerParts<Result> {
   readonly self: Peer;
@@ -26,6 +25,7 @@ interface SequencerParts<Result> {
   readonly checkpointer: Checkpointer;
   readonly peers: PeerClient;
   readonly proposals: Proposals<Result>;
+  readonly turns: Turns;
   readonly writerDistance: WriterDistance;
 }
 
@@ -42,8 +42,6 @@ export class Sequencer<Result> {
   /** The position at which the writer last returned a proposal without writing it. */
   #declinedAt = -1;
   #takeovers = 0;
-  #losses = 0;
-  #shouldPause = false;
 
   constructor(parts: SequencerParts<Result>) {
     this.#parts = parts;
@@ -79,11 +77,6 @@ export class Sequencer<Result> {
     return await isDeclined;
   }
 
-  /** A busy writer wins every race, so it must pause for a gateway that cannot forward to it. */
-  async checkTurnRequest(): Promise<void> {
-    if (await this.#parts.storage.takeRequest("turn")) this.#shouldPause = true;
-  }
-
   #laneOf(commands: readonly Uint8Array[]): Lane<Result> {
     const { isUrgent, proposals } = this.#parts;
     return commands.every((command) => isUrgent?.(command) === true) ? proposals.urgent : proposals.ordinary;
@@ -106,6 +99,7 @@ export class Sequencer<Result> {
       }
     }
     this.#running.delete(lane);
+    if (this.#running.size === 0) this.#parts.turns.reset();
   }
 
   async #step(lane: Lane<Result>): Promise<void> {
@@ -127,13 +121,10 @@ export class Sequencer<Result> {
   }
 
   async #takeTurn(lane: Lane<Result>): Promise<void> {
-    const { proposals, checkpointer, storage, timeoutMs } = this.#parts;
-    // The other lane's turn may have changed any of these.
+    const { proposals, checkpointer, storage, turns, timeoutMs } = this.#parts;
+    await turns.giveWay(this.isWriter, this.#roundTime.boundMs(retryMs, timeoutMs / 3));
+    // The turn of the other lane, or of another gateway, may have changed any of these.
     if (lane.isEmpty || this.#remoteWriter !== undefined || !checkpointer.hasRoom) return;
-    if (this.#shouldPause) {
-      this.#shouldPause = false;
-      return await sleep(timers, this.#roundTime.boundMs(retryMs, timeoutMs / 3));
-    }
     const ordinary = checkpointer.isBehind ? [] : proposals.ordinary.nextEntry();
     // Urgent batches always come first, so that a renewal precedes an expiry. Only small batches may join their turn.
     const isShared = totalBytes(ordinary.flatMap(({ commands }) => commands)) <= storage.sizes.chunkBytes;
@@ -142,8 +133,9 @@ export class Sequencer<Result> {
   }
 
   async #forward(writer: Peer, proposal: Proposal): Promise<void> {
-    const { state, proposals, peers, reader, checkpointer, storage } = this.#parts;
+    const { state, proposals, peers, reader, checkpointer, storage, turns } = this.#parts;
     const { position } = state;
+    turns.withdraw();
     proposal.attemptsInDoubt++;
     const isBulk = checkpointer.isBehind || totalBytes(proposal.commands) > storage.sizes.chunkBytes;
     const response = await peers.forward(
@@ -152,13 +144,14 @@ export class Sequencer<Result> {
       isBulk && this.#laneOf(proposal.commands) === proposals.ordinary,
     );
     if (response?.isDeclined === true) proposal.attemptsInDoubt--;
-    if (response === undefined || !proposals.isOwn(proposal.id)) return;
+    if (response === undefined) return;
+    if (!proposals.isOwn(proposal.id)) return turns.reset();
     this.#declinedAt = position;
     await reader.sync();
   }
 
   async #write(batches: readonly Proposal[]): Promise<void> {
-    const { self, state, storage, reader, timeoutMs } = this.#parts;
+    const { self, state, storage, reader, turns, timeoutMs } = this.#parts;
     const position = state.position + 1;
     const { checkpointPosition, digest: previousDigest } = state;
     const entry = entryCodec.encode({ writer: self, checkpointPosition, batches, previousDigest });
@@ -171,11 +164,8 @@ export class Sequencer<Result> {
     });
     if (stored !== entry) noteFailure();
     if (stored !== "trimmed") state.apply(position, stored);
-    if (stored !== "trimmed" && this.isWriter) {
-      this.#losses = 0;
-      return;
-    }
-    await Promise.all([reader.sync(), ++this.#losses % lossesMax === 0 ? storage.request("turn") : undefined]);
+    if (stored !== "trimmed" && this.isWriter) turns.reset();
+    else await Promise.all([reader.sync(), turns.recordLoss()]);
   }
 }
 

@@ -17,8 +17,14 @@ import { MajorityDistance } from "./writer-distance.ts";
 
 /** `entries` are numbered by their position, and `segments` by the generation of the manifest that adds them. */
 type BlobKind = "entries" | "segments";
-/** Asks the writer to pause its writes (`turn`) or its sweep (`load`). */
+/** Asks the other gateways to pause their writes (`turn`), or the writer to pause its sweep (`load`). */
 type PauseRequest = "turn" | "load";
+
+export interface TurnRequest {
+  /** The ID of a gateway process. Releases up to 0.5.0 leave it empty. */
+  readonly requester: string;
+  readonly revision: string;
+}
 
 const concurrentChunks = 4;
 const concurrentKeys = 64;
@@ -48,7 +54,7 @@ export class Storage {
   readonly #largeEntries = new Map<BlobRef, number>();
   /** By register, the position of the last small entry that this gateway wrote. It can overwrite that in one round. */
   readonly #smallEntries = new Map<number, number>();
-  readonly #takenRequests = new Map<PauseRequest, string | undefined>();
+  #takenLoadRevision: string | undefined;
 
   constructor(client: Registers, prefix: string, sizes: LogSizes, signal: AbortSignal | undefined) {
     this.sizes = sizes;
@@ -205,20 +211,31 @@ export class Storage {
     await Promise.all([collect("entries", trimmedThrough), collect("versions", generation - 1)]);
   }
 
-  async request(kind: PauseRequest): Promise<void> {
-    await this.#client.put(`${this.#prefix}${kind}`, "", this.#options);
+  /** Resolves with the request's revision. */
+  async request(kind: PauseRequest, requester = ""): Promise<string> {
+    return (await this.#client.put(`${this.#prefix}${kind}`, requester, this.#options)).revision;
   }
 
-  readRequest(kind: PauseRequest): Promise<Entry | undefined> {
-    return this.#client.get(`${this.#prefix}${kind}`, this.#options);
+  async readTurn(): Promise<TurnRequest | undefined> {
+    const entry = await this.#readRequest("turn");
+    return entry && { requester: Buffer.from(entry.value).toString(), revision: entry.revision };
   }
 
-  /** Whether there was a {@link request} since the last call. */
-  async takeRequest(kind: PauseRequest): Promise<boolean> {
-    const revision = (await this.distance.measure(this.readRequest(kind)))?.revision;
-    const isNew = revision !== this.#takenRequests.get(kind);
-    this.#takenRequests.set(kind, revision);
+  /** Rejects if another request has replaced this one. */
+  async deleteTurn(revision: string): Promise<void> {
+    await this.#client.delete(`${this.#prefix}turn`, { ...this.#options, ifRevision: revision });
+  }
+
+  /** Whether a load has made a {@link request} since the last call. */
+  async takeLoadRequest(): Promise<boolean> {
+    const revision = (await this.#readRequest("load"))?.revision;
+    const isNew = revision !== this.#takenLoadRevision;
+    this.#takenLoadRevision = revision;
     return isNew;
+  }
+
+  #readRequest(kind: PauseRequest): Promise<Entry | undefined> {
+    return this.distance.measure(this.#client.get(`${this.#prefix}${kind}`, this.#options));
   }
 
   /** Resolves with the position or generation of each key. */

@@ -1,0 +1,83 @@
+import { sleep, withTimeout } from "@quorate/primitives";
+import type { Storage, TurnRequest } from "./storage.ts";
+import { timers } from "./timing.ts";
+
+/** After losing this many positions in a row, a gateway asks the others for a turn. */
+const lossesMax = 2;
+const recheckMs = 10;
+
+/**
+ * A busy writer wins every race, so the gateways pause for one that keeps losing. They cannot know how long its write
+ * takes, so its request stands until it withdraws it. Safety does not depend on any of this.
+ */
+export class Turns {
+  readonly #id: string;
+  readonly #storage: Storage;
+  readonly #waitMsMax: number;
+  #losses = 0;
+  /** The revision of this gateway's request. */
+  #ownRevision: string | undefined;
+  #lastRead: TurnRequest | undefined;
+  #grantedRevision: string | undefined;
+
+  constructor(id: string, storage: Storage, waitMsMax: number) {
+    this.#id = id;
+    this.#storage = storage;
+    this.#waitMsMax = waitMsMax;
+  }
+
+  /** A busy writer calls this periodically, so that its entries need no further read. */
+  async poll(): Promise<void> {
+    this.#lastRead = await this.#storage.readTurn();
+  }
+
+  async recordLoss(): Promise<void> {
+    if (++this.#losses % lossesMax !== 0) return;
+    // A near gateway loses more often than a distant one, and would keep replacing its request.
+    const current = this.#ownRevision === undefined ? undefined : await this.#storage.readTurn();
+    const isReplaced = current !== undefined && current.requester !== this.#id;
+    this.#ownRevision = isReplaced ? undefined : await this.#storage.request("turn", this.#id);
+  }
+
+  /** Call it when the commands that lost have been written or have failed. */
+  reset(): void {
+    this.#losses = 0;
+    this.withdraw();
+  }
+
+  withdraw(): void {
+    if (this.#ownRevision !== undefined) this.#delete(this.#ownRevision);
+    this.#ownRevision = undefined;
+  }
+
+  /** Waits while it is another gateway's turn. Releases up to 0.5.0 never withdraw a request, and get `pauseMs`. */
+  async giveWay(isWriter: boolean, pauseMs: number): Promise<void> {
+    if (this.#ownRevision !== undefined) return;
+    const deadline = timers.now() + this.#waitMsMax;
+    // The writer may only appear to have failed because it is pausing.
+    const request = isWriter ? this.#lastRead : await this.#readBefore(deadline);
+    if (request === undefined || request.revision === this.#grantedRevision) return;
+    this.#grantedRevision = request.revision;
+    if (request.requester === this.#id) this.#delete(request.revision);
+    else if (request.requester !== "") await this.#awaitWithdrawal(request, deadline);
+    else if (isWriter) await sleep(timers, pauseMs);
+  }
+
+  async #awaitWithdrawal({ requester, revision }: TurnRequest, deadline: number): Promise<void> {
+    while ((await this.#readBefore(deadline))?.requester === requester) await sleep(timers, recheckMs);
+    // The requester has probably died.
+    if (timers.now() >= deadline - recheckMs) this.#delete(revision);
+  }
+
+  /** A failed or late read counts as no request, because the write can still succeed. */
+  async #readBefore(deadline: number): Promise<TurnRequest | undefined> {
+    const remainingMs = deadline - timers.now();
+    if (remainingMs <= 0) return undefined;
+    return await withTimeout(timers, remainingMs, this.#storage.readTurn()).catch(() => undefined);
+  }
+
+  #delete(revision: string): void {
+    // A request that remains delays each gateway at most once.
+    this.#storage.deleteTurn(revision).catch(() => undefined);
+  }
+}
