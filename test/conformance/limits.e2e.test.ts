@@ -44,13 +44,14 @@ async function cli(url: string, ...argv: readonly string[]): Promise<string> {
 /** Resumes like a browser, because a standby ends the stream if its voter stalls. */
 async function* serverSentEvents(url: string, signal: AbortSignal): AsyncGenerator<{ kind: string; data: string }> {
   const headers: Record<string, string> = { accept: "text/event-stream" };
-  for (; ; await sleep(500, undefined, { signal })) {
+  for (let retryMs = 0; ; await sleep(retryMs, undefined, { signal })) {
     const { body, status } = await fetch(url, { headers, signal });
     expect(status).toBe(200);
     let text = "";
     for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
       const events = (text + chunk).split("\n\n");
       text = events.pop() ?? "";
+      retryMs = Number(/^retry: (\d+)$/.exec(events[0] ?? "")?.[1] ?? retryMs);
       for (const [, kind = "", id = "", data = ""] of events
         .join("\n")
         .matchAll(/^event: (\w+)\nid: (.*)\ndata: (.*)/gm)) {
@@ -92,14 +93,19 @@ async function observeKeyCounts(
       if (kind === "put" || kind === "delete") keys[kind === "put" ? "add" : "delete"](key);
       if (kind === "reset" || kind === "synced") isLoading = kind === "reset";
       if (isLoading || more) continue;
-      if (size !== undefined && size !== keys.size) overSse.add(keys.size);
+      // A reload can also bring a change.
+      if (kind === "put" || kind === "delete" || keys.size !== (size ?? keys.size)) overSse.add(keys.size);
       size = keys.size;
       synced.resolve();
     }
   };
-  read().catch((error: unknown) => synced.reject(error));
+  let failure: unknown;
+  read().catch((error: unknown) => synced.reject((failure = error)));
   await synced.promise;
-  return () => [...sizes, overSse].map((seen) => [...seen]);
+  return () => {
+    expect(failure).toBeUndefined();
+    return [...sizes, overSse].map((seen) => [...seen]);
+  };
 }
 
 /** Grants a lease, and attaches `count` of the longest keys. */
