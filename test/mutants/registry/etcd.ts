@@ -372,6 +372,6 @@ export const etcd: readonly Mutant[] = [
     rule: "E12",
     breaks: "near gateways keep replacing a distant one's request for a turn",
     rewrites: [{ file: `${source}/log/turns.ts`, from: "isReplaced ? undefined : ", to: "" }],
-    killer: byTest(logTests, "nor they each other"),
+    killer: byTest(logTests, "does not replace a newer request"),
   },
 ];

@@ -74,7 +74,7 @@ export class TestLogs {
 
   async open(name: string): Promise<CounterLog> {
     const log = await openReplicatedLog<Counters, number>({
-      client: this.#createClient(name),
+      client: this.createClient(name),
       prefix: "log/",
       url: name,
       transport: (url, request) =>
@@ -104,7 +104,7 @@ export class TestLogs {
     return resolve;
   }
 
-  #createClient(name: string): Registers {
+  createClient(name: string): Registers {
     const { entries } = this;
     const put = (key: string, value: string | Uint8Array) => {
       const entry = { value: Buffer.from(value), revision: String(++this.#revisions), version: 1, created: true };

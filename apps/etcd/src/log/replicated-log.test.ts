@@ -3,7 +3,9 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { LogSizes } from "./api.ts";
 import { totalBytes } from "./format.ts";
 import { type CounterLog, TestLogs, clientError, settle } from "./logs.test-support.ts";
+import { Storage, defaultSizes } from "./storage.ts";
 import { timers } from "./timing.ts";
+import { Turns } from "./turns.ts";
 import { distancePeriodMs } from "./writer-distance.ts";
 
 let logs: TestLogs;
@@ -204,16 +206,20 @@ it("a busy writer does not starve a gateway that cannot reach it", async () => {
   await settle(busy);
 });
 
-/** Keeps `a` and `b` busy, and opens a gateway that is ten times as far from the registers. Matching calls fail. */
-async function openDistantGateway(refused: RegExp | undefined) {
+/** Keeps `a` and `b` busy, and opens a gateway that is far from the registers. Matching calls fail. */
+async function openDistantGateway(refused: RegExp | undefined, roundTripMs = 200) {
   await settle(logs.close());
   await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 100_000 });
   const distant = await settle(logs.open("c"));
   logs.intercept = async (call, run) => {
     if (refused?.test(call) === true) throw clientError("UNAVAILABLE");
-    const oneWayMs = /^c | peer c/.test(call) ? 100 : 10;
+    const oneWayMs = /^c | peer c/.test(call) ? roundTripMs / 2 : 10;
     await sleep(timers, oneWayMs);
-    return await run().finally(() => sleep(timers, oneWayMs));
+    try {
+      return await run();
+    } finally {
+      await sleep(timers, oneWayMs);
+    }
   };
   const endsAt = timers.now() + 20_000;
   const write = async (log: CounterLog): Promise<void> => {
@@ -225,11 +231,11 @@ async function openDistantGateway(refused: RegExp | undefined) {
 }
 
 it.each([
-  ["the writer", /^c peer a|^a peer c/],
-  ["any other", /^c peer| peer c/],
-  ["any other, nor they each other", / peer /],
-])("busy gateways do not starve a distant one that cannot reach %s", async (_, refused) => {
-  const { distant, busy } = await openDistantGateway(refused);
+  ["the writer", 200, /^c peer a|^a peer c/],
+  ["any other", 200, /^c peer| peer c/],
+  ["any other", 300, /^c peer| peer c/],
+])("busy gateways do not starve a distant one that cannot reach %s (%i ms)", async (_, ms, refused) => {
+  const { distant, busy } = await openDistantGateway(refused, ms);
   expect(await settle(repeat(distant, 4, () => "+n"))).toEqual([1, 2, 3, 4]);
   await settle(busy);
 });
@@ -243,8 +249,26 @@ it("a distant gateway can take over from a busy writer, and then withdraws its r
   await settle(busy);
 });
 
+it("a gateway that closes withdraws its request for a turn", async () => {
+  const { distant, busy } = await openDistantGateway(/^c peer/);
+  const outcome = submit(distant, "+n").catch(String);
+  while (!logs.entries.has("log/turn")) await vi.advanceTimersByTimeAsync(10);
+  await vi.advanceTimersByTimeAsync(110);
+  await settle(distant.close());
+  expect([logs.entries.has("log/turn"), await outcome]).toEqual([false, "Error: the log is closed"]);
+  await settle(busy);
+});
+
+it("a gateway that keeps losing does not replace a newer request for a turn", async () => {
+  const storage = new Storage(logs.createClient("c"), "log/", defaultSizes, undefined);
+  const [near, distant] = [new Turns("near", storage), new Turns("distant", storage)];
+  for (const turns of [near, near, distant, distant, near, near]) await settle(turns.recordLoss());
+  await settle(near.close());
+  expect(await settle(storage.readTurn())).toMatchObject({ requester: "distant" });
+});
+
 it.each([
-  ["a gateway that has died", "gone", 5_000 / 3],
+  ["a gateway that has died", "gone", 1_000],
   ["release 0.5.0", "", 10],
 ])("a request for a turn by %s delays the writes only once", async (_, requester, pauseMs) => {
   await settle(logs.close());

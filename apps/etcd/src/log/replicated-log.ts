@@ -81,7 +81,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     const peers = (this.#peers = new PeerClient(state, { transport, timeoutMs, onError: this.#report }));
     this.#distance = storage.distance;
     const writerDistance = (this.#writerDistance = new WriterDistance(() => storage.readTurn()));
-    const turns = (this.#turns = new Turns(self.id, storage, timeoutMs / 3));
+    const turns = (this.#turns = new Turns(self.id, storage));
     this.#sequencer = new Sequencer({
       self,
       timeoutMs,
@@ -176,7 +176,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     this.#closing.abort();
     this.#peers.close();
     for (const condition of [this.#changed, this.#woken, this.#closed]) condition.notifyAll();
-    await this.#background;
+    await Promise.all([this.#background, this.#turns.close()]);
   }
 
   /** Learns the entries of other gateways: from the writer while it has any, and otherwise from the registers. */

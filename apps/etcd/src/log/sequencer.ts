@@ -103,12 +103,13 @@ export class Sequencer<Result> {
   }
 
   async #step(lane: Lane<Result>): Promise<void> {
-    const { proposals, checkpointer } = this.#parts;
+    const { proposals, checkpointer, turns } = this.#parts;
     if (!this.isWriter) lane.dropForwarded();
     if (lane.isEmpty) return;
     const writer = this.#remoteWriter;
     if (writer !== undefined) return await this.#forward(writer, lane.own() as Proposal);
     const mustWait = lane === proposals.urgent ? !checkpointer.hasRoom : checkpointer.isBehind;
+    if (mustWait) turns.withdraw();
     await (mustWait ? checkpointer.step() : this.#writing.run(() => this.#takeTurn(lane)));
   }
 
@@ -122,9 +123,10 @@ export class Sequencer<Result> {
 
   async #takeTurn(lane: Lane<Result>): Promise<void> {
     const { proposals, checkpointer, storage, turns, timeoutMs } = this.#parts;
-    await turns.giveWay(this.isWriter, this.#roundTime.boundMs(retryMs, timeoutMs / 3));
     // The turn of the other lane, or of another gateway, may have changed any of these.
-    if (lane.isEmpty || this.#remoteWriter !== undefined || !checkpointer.hasRoom) return;
+    const mayWrite = (): boolean => !lane.isEmpty && this.#remoteWriter === undefined && checkpointer.hasRoom;
+    if (mayWrite()) await turns.giveWay(this.isWriter, this.#roundTime.boundMs(retryMs, timeoutMs / 3));
+    if (!mayWrite()) return;
     const ordinary = checkpointer.isBehind ? [] : proposals.ordinary.nextEntry();
     // Urgent batches always come first, so that a renewal precedes an expiry. Only small batches may join their turn.
     const isShared = totalBytes(ordinary.flatMap(({ commands }) => commands)) <= storage.sizes.chunkBytes;
@@ -163,9 +165,17 @@ export class Sequencer<Result> {
       throw error;
     });
     if (stored !== entry) noteFailure();
-    if (stored !== "trimmed") state.apply(position, stored);
-    if (stored !== "trimmed" && this.isWriter) turns.reset();
-    else await Promise.all([reader.sync(), turns.recordLoss()]);
+    if (stored === "trimmed") {
+      // The others must not wait while this gateway loads a checkpoint.
+      turns.withdraw();
+      await reader.sync();
+      return await turns.recordLoss();
+    }
+    state.apply(position, stored);
+    if (this.isWriter) return turns.reset();
+    await Promise.all([reader.sync(), turns.recordLoss()]);
+    // That read preceded the pause, and losing another position would use up the turn.
+    if (turns.isRequested) await reader.sync();
   }
 }
 

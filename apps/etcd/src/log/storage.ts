@@ -221,9 +221,9 @@ export class Storage {
     return entry && { requester: Buffer.from(entry.value).toString(), revision: entry.revision };
   }
 
-  /** Rejects if another request has replaced this one. */
-  async deleteTurn(revision: string): Promise<void> {
-    await this.#client.delete(`${this.#prefix}turn`, { ...this.#options, ifRevision: revision });
+  /** Rejects if another request has replaced this one. Closing the log does not cancel it. */
+  async deleteTurn(revision: string, timeoutMs: number): Promise<void> {
+    await this.#client.delete(`${this.#prefix}turn`, { ifRevision: revision, timeoutMs });
   }
 
   /** Whether a load has made a {@link request} since the last call. */

@@ -5,6 +5,8 @@ import { timers } from "./timing.ts";
 /** After losing this many positions in a row, a gateway asks the others for a turn. */
 const lossesMax = 2;
 const recheckMs = 10;
+/** How long a turn can last on a fast network. The shortest lease, renewed after a third of its 2 s, must outlast it. */
+const turnMs = 1_000;
 
 /**
  * A busy writer wins every race, so the gateways pause for one that keeps losing. They cannot know how long its write
@@ -13,17 +15,20 @@ const recheckMs = 10;
 export class Turns {
   readonly #id: string;
   readonly #storage: Storage;
-  readonly #waitMsMax: number;
   #losses = 0;
   /** The revision of this gateway's request. */
   #ownRevision: string | undefined;
   #lastRead: TurnRequest | undefined;
   #grantedRevision: string | undefined;
+  #deleting: Promise<void> | undefined;
 
-  constructor(id: string, storage: Storage, waitMsMax: number) {
+  constructor(id: string, storage: Storage) {
     this.#id = id;
     this.#storage = storage;
-    this.#waitMsMax = waitMsMax;
+  }
+
+  get isRequested(): boolean {
+    return this.#ownRevision !== undefined;
   }
 
   /** A busy writer calls this periodically, so that its entries need no further read. */
@@ -35,7 +40,7 @@ export class Turns {
     if (++this.#losses % lossesMax !== 0) return;
     // A near gateway loses more often than a distant one, and would keep replacing its request.
     const current = this.#ownRevision === undefined ? undefined : await this.#storage.readTurn();
-    const isReplaced = current !== undefined && current.requester !== this.#id;
+    const isReplaced = current !== undefined && current.requester !== "" && current.requester !== this.#id;
     this.#ownRevision = isReplaced ? undefined : await this.#storage.request("turn", this.#id);
   }
 
@@ -50,10 +55,15 @@ export class Turns {
     this.#ownRevision = undefined;
   }
 
+  async close(): Promise<void> {
+    this.withdraw();
+    await this.#deleting;
+  }
+
   /** Waits while it is another gateway's turn. Releases up to 0.5.0 never withdraw a request, and get `pauseMs`. */
   async giveWay(isWriter: boolean, pauseMs: number): Promise<void> {
     if (this.#ownRevision !== undefined) return;
-    const deadline = timers.now() + this.#waitMsMax;
+    const deadline = timers.now() + Math.max(turnMs, pauseMs);
     // The writer may only appear to have failed because it is pausing.
     const request = isWriter ? this.#lastRead : await this.#readBefore(deadline);
     if (request === undefined || request.revision === this.#grantedRevision) return;
@@ -63,8 +73,14 @@ export class Turns {
     else if (isWriter) await sleep(timers, pauseMs);
   }
 
-  async #awaitWithdrawal({ requester, revision }: TurnRequest, deadline: number): Promise<void> {
-    while ((await this.#readBefore(deadline))?.requester === requester) await sleep(timers, recheckMs);
+  async #awaitWithdrawal(request: TurnRequest, deadline: number): Promise<void> {
+    let { revision } = request;
+    for (; ; await sleep(timers, recheckMs)) {
+      const current = await this.#readBefore(deadline);
+      if (current?.requester !== request.requester) break;
+      this.#lastRead = current;
+      this.#grantedRevision = revision = current.revision;
+    }
     // The requester has probably died.
     if (timers.now() >= deadline - recheckMs) this.#delete(revision);
   }
@@ -78,6 +94,6 @@ export class Turns {
 
   #delete(revision: string): void {
     // A request that remains delays each gateway at most once.
-    this.#storage.deleteTurn(revision).catch(() => undefined);
+    this.#deleting = this.#storage.deleteTurn(revision, turnMs).catch(() => undefined);
   }
 }
