@@ -137,7 +137,7 @@ export const etcd: readonly Mutant[] = [
         to: "this.#state.position === 0",
       },
     ],
-    killer: byClientSimulation(8_000_006),
+    killer: byClientSimulation(8_000_005),
   },
   {
     name: "etcd-expiry-ignores-renewal",
@@ -251,7 +251,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E10",
     breaks: "a rescued log is opened as it is",
     rewrites: [{ file: `${source}/gateway/recovery.ts`, from: "marker?.clusterId === clusterId", to: "true" }],
-    killer: byClientSimulation(13_000_002),
+    killer: byClientSimulation(13_000_001),
   },
   {
     name: "etcd-rescue-keeps-stale-registers",
@@ -291,14 +291,14 @@ export const etcd: readonly Mutant[] = [
         to: "return { steps: later.filter(({ key }) => storedSegments.has(key)),",
       },
     ],
-    killer: byClientSimulation(13_000_001),
+    killer: byClientSimulation(13_000_005),
   },
   {
     name: "etcd-rescue-keeps-orphaned-keys",
     rule: "E10",
     breaks: "a key whose lease was lost never expires",
     rewrites: [{ file: `${source}/store/repair-partial.ts`, from: "!state.leases.has(id)", to: "false" }],
-    killer: byClientSimulation(13_000_001),
+    killer: byClientSimulation(13_000_019),
   },
   {
     name: "etcd-rescue-applies-lost-entry",
