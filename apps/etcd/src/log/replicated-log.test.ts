@@ -252,8 +252,9 @@ it("a distant gateway can take over from a busy writer, and then withdraws its r
 it("a gateway that closes withdraws its request for a turn", async () => {
   const { distant, busy } = await openDistantGateway(/^c peer/);
   const outcome = submit(distant, "+n").catch(String);
-  while (!logs.entries.has("log/turn")) await vi.advanceTimersByTimeAsync(10);
+  for (let ms = 0; ms < 5_000 && !logs.entries.has("log/turn"); ms += 10) await vi.advanceTimersByTimeAsync(10);
   await vi.advanceTimersByTimeAsync(110);
+  expect(logs.entries.has("log/turn")).toBe(true);
   await settle(distant.close());
   expect([logs.entries.has("log/turn"), await outcome]).toEqual([false, "Error: the log is closed"]);
   await settle(busy);
