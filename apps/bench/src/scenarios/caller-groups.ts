@@ -1,6 +1,6 @@
-import { Network } from "@quorate/harness/network";
 import { getOrInsert } from "@quorate/primitives";
 import type { StoreCluster } from "../clusters/cluster.ts";
+import { DistantNetwork } from "../clusters/distant-network.ts";
 import { startStore } from "../clusters/start.ts";
 import { OPERATION_TIMEOUT_MS, driverOptions } from "../generators/driver.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
@@ -32,30 +32,14 @@ export interface GroupCell extends Cell {
 /** The round trips between the nodes 1 and 2, 1 and 3, and 2 and 3, in ms. */
 export type RoundTrips = readonly [number, number, number];
 
-/** Delays a node's links from its start. It would otherwise remember a local network during the first cell. */
-class DistantNetwork extends Network {
-  readonly #roundTrips: RoundTrips;
-  readonly #nodes: string[] = [];
-
-  constructor(roundTrips: RoundTrips) {
-    super();
-    this.#roundTrips = roundTrips;
-  }
-
-  override registerProcess(node: string, pid: number): void {
-    for (const [index, other] of this.#nodes.entries())
-      this.delay(node, other, (this.#roundTrips[this.#nodes.length + index - 1] ?? 0) / 2);
-    this.#nodes.push(node);
-    super.registerProcess(node, pid);
-  }
-}
-
 /** Starts three nodes at these distances. Each client stays with its node, and reaches it without a delay. */
 export async function deployAtDistances(
   { system, onClose }: DeployContext,
   roundTrips: RoundTrips,
 ): Promise<Deployment<GroupCell> & { readonly cluster: StoreCluster }> {
-  const proxies = roundTrips.some((ms) => ms > 0) ? new DistantNetwork(roundTrips) : undefined;
+  const proxies = roundTrips.some((ms) => ms > 0)
+    ? new DistantNetwork((one, other) => roundTrips[one + other - 1] ?? 0)
+    : undefined;
   onClose(() => proxies?.close());
   const cluster = await startStore(system, { machine: "tally", ...(proxies && { proxies }) });
   onClose(() => cluster.close());

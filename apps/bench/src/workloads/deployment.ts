@@ -1,8 +1,8 @@
 import { extname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Network } from "@quorate/harness/network";
 import { getOrInsert } from "@quorate/primitives";
 import { leaderFirst, pidsOf, type StoreCluster } from "../clusters/cluster.ts";
+import { DistantNetwork } from "../clusters/distant-network.ts";
 import type { QuorateOptions } from "../clusters/quorate.ts";
 import { startStore } from "../clusters/start.ts";
 import { measureUsage } from "../clusters/usage.ts";
@@ -68,14 +68,11 @@ export async function deployStore(
 
 async function startCluster({ system, onClose }: DeployContext, environment: Environment): Promise<StoreCluster> {
   const { roundTripMs = 0, expiresRecords = false, ...options } = environment;
-  const proxies = roundTripMs > 0 ? new Network() : undefined;
+  const proxies = roundTripMs > 0 ? new DistantNetwork(() => roundTripMs) : undefined;
   onClose(() => proxies?.[Symbol.dispose]());
   const hook = new URL(`./short-record-ttl${extname(import.meta.url)}`, import.meta.url);
   const env = expiresRecords ? { NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${hook.href}` } : {};
   const cluster = await startStore(system, { ...options, env, ...(proxies && { proxies }) });
   onClose(() => cluster.close());
-  for (const one of cluster.nodes) {
-    for (const other of cluster.nodes) proxies?.delay(one.name, other.name, roundTripMs / 2);
-  }
   return cluster;
 }
