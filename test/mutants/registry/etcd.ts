@@ -364,14 +364,21 @@ export const etcd: readonly Mutant[] = [
     name: "etcd-turn-is-stolen",
     rule: "E12",
     breaks: "a third gateway takes over from a writer that is pausing",
-    rewrites: [{ file: `${source}/log/turns.ts`, from: ": await this.#readBefore(deadline)", to: ": undefined" }],
+    rewrites: [{ file: `${source}/log/turns.ts`, from: "this.#mustRead || !isWriter", to: "this.#mustRead" }],
     killer: byTest(logTests, "do not starve a distant one"),
   },
   {
     name: "etcd-turn-is-replaced",
     rule: "E12",
     breaks: "near gateways keep replacing a distant one's request for a turn",
-    rewrites: [{ file: `${source}/log/turns.ts`, from: "isReplaced ? undefined : ", to: "" }],
+    rewrites: [{ file: `${source}/log/turns.ts`, from: "< seniorityMs", to: "< 0" }],
     killer: byTest(logTests, "does not replace a newer request"),
+  },
+  {
+    name: "etcd-turn-is-overlooked",
+    rule: "E12",
+    breaks: "a new writer overlooks the request that replaced its own",
+    rewrites: [{ file: `${source}/log/turns.ts`, from: "this.#mustRead || !isWriter", to: "!isWriter" }],
+    killer: byTest(logTests, "leave turns to a distant one"),
   },
 ];

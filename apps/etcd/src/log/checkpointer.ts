@@ -40,6 +40,7 @@ export class Checkpointer {
   #pausedUntil = Number.NEGATIVE_INFINITY;
   /** The size of the checkpoint. Unknown until the first step, which also prepares the ring. */
   #storedBytes: number | undefined;
+  #isRingStale = false;
 
   constructor(state: AnyState, storage: Storage) {
     this.#state = state;
@@ -65,6 +66,23 @@ export class Checkpointer {
     const { ringSize, segmentBytes } = this.#storage.sizes;
     if (position - checkpointPosition >= ringSize * (1 - reservedRingShare)) return true;
     return unsavedBytes >= unsavedSegmentsMax * segmentBytes;
+  }
+
+  /** Whether another gateway has written since this one prepared the ring. Each entry could take three rounds. */
+  get isRingStale(): boolean {
+    return this.#isRingStale;
+  }
+
+  noteOtherWriter(): void {
+    this.#isRingStale = true;
+    this.#storage.forgetOwnEntries();
+  }
+
+  /** Prepares the registers that are needed before the next step. Unlike a step, it is cheap if writers alternate. */
+  prepareRing(): Promise<void> {
+    const { position, checkpointPosition } = this.#state;
+    this.#isRingStale = false;
+    return this.#storage.trim(checkpointPosition - Math.ceil(this.#storage.sizes.ringSize / 2), position);
   }
 
   /** Runs one step, or joins the one in progress. */

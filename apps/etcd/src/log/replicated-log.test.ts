@@ -207,7 +207,7 @@ it("a busy writer does not starve a gateway that cannot reach it", async () => {
 });
 
 /** Keeps `a` and `b` busy, and opens a gateway that is far from the registers. Matching calls fail. */
-async function openDistantGateway(refused: RegExp | undefined, roundTripMs = 200) {
+async function openDistantGateway(refused: RegExp | undefined, roundTripMs = 200, busyMs = 20_000) {
   await settle(logs.close());
   await start({ ringSize: 512, chunkBytes: 10_000, segmentBytes: 100_000 });
   const distant = await settle(logs.open("c"));
@@ -221,7 +221,7 @@ async function openDistantGateway(refused: RegExp | undefined, roundTripMs = 200
       await sleep(timers, oneWayMs);
     }
   };
-  const endsAt = timers.now() + 20_000;
+  const endsAt = timers.now() + busyMs;
   const write = async (log: CounterLog): Promise<void> => {
     while (timers.now() < endsAt) await submit(log, "+other");
   };
@@ -237,6 +237,12 @@ it.each([
 ])("busy gateways do not starve a distant one that cannot reach %s (%i ms)", async (_, ms, refused) => {
   const { distant, busy } = await openDistantGateway(refused, ms);
   expect(await settle(repeat(distant, 4, () => "+n"))).toEqual([1, 2, 3, 4]);
+  await settle(busy);
+});
+
+it.each([170, 200])("gateways that race each other leave turns to a distant one (%i ms)", async (ms) => {
+  const { distant, busy } = await openDistantGateway(/ peer /, ms, 60_000);
+  expect((await settle(repeat(distant, 20, () => "+n"))).at(-1)).toBe(20);
   await settle(busy);
 });
 
@@ -263,9 +269,28 @@ it("a gateway that closes withdraws its request for a turn", async () => {
 it("a gateway that keeps losing does not replace a newer request for a turn", async () => {
   const storage = new Storage(logs.createClient("c"), "log/", defaultSizes, undefined);
   const [near, distant] = [new Turns("near", storage), new Turns("distant", storage)];
-  for (const turns of [near, near, distant, distant, near, near]) await settle(turns.recordLoss());
+  await settle(distant.recordLoss());
+  await vi.advanceTimersByTimeAsync(600);
+  for (const turns of [near, near, distant, near, near, near, near]) await settle(turns.recordLoss());
   await settle(near.close());
   expect(await settle(storage.readTurn())).toMatchObject({ requester: "distant" });
+});
+
+it("two distant gateways do not keep replacing each other's request for a turn", async () => {
+  const storage = new Storage(logs.createClient("c"), "log/", defaultSizes, undefined);
+  const [first, second] = [new Turns("first", storage), new Turns("second", storage)];
+  for (const turns of [first, second]) await settle(turns.recordLoss());
+  await vi.advanceTimersByTimeAsync(600);
+  for (const turns of [first, second, first, first]) await settle(turns.recordLoss());
+  expect(await settle(storage.readTurn())).toMatchObject({ requester: "second" });
+});
+
+it("a request for a turn replaces one that release 0.5.0 left behind", async () => {
+  const storage = new Storage(logs.createClient("c"), "log/", defaultSizes, undefined);
+  const turns = new Turns("near", storage);
+  await settle(storage.request("turn"));
+  for (let count = 0; count < 2; count++) await settle(turns.giveWay(false, 10).then(() => turns.recordLoss()));
+  expect(await settle(storage.readTurn())).toMatchObject({ requester: "near" });
 });
 
 it.each([
@@ -286,6 +311,26 @@ it.each([
   await settle(write(a).then(() => b.withoutForwarding(() => write(b))));
   expect(pauses.filter((ms) => ms >= pauseMs)).toHaveLength(1);
   expect(Math.max(...pauses)).toBeLessThan(pauseMs + 100);
+});
+
+it.each([1, 300])("a writer that returns after %i entries of another needs one call per entry", async (absence) => {
+  await settle(logs.close());
+  await start({ ringSize: 256, chunkBytes: 10_000, segmentBytes: 100_000 });
+  await settle(repeat(a, 400, () => "+n"));
+  await settle(b.withoutForwarding(() => repeat(b, absence, () => "+n")));
+  await vi.advanceTimersByTimeAsync(1_000);
+  await settle(a.withoutForwarding(() => submit(a, "+n")));
+  await vi.advanceTimersByTimeAsync(1_000);
+  const durations = new Set<number>();
+  const write = async (): Promise<void> => {
+    for (let count = 0; count < 300; count++) {
+      const startedAt = timers.now();
+      await submit(a, "+n");
+      durations.add(timers.now() - startedAt);
+    }
+  };
+  await settle(write());
+  expect(Math.max(...durations)).toBeLessThan(4);
 });
 
 it("a lagging gateway reads only the segments that it missed", async () => {

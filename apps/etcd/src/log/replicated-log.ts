@@ -210,6 +210,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
     for (let failures = 0; this.#isOpen; ) {
       try {
         if (this.#sequencer.isWriter && this.#checkpointer.isDue) await this.#checkpointer.step();
+        else if (this.#sequencer.isWriter && this.#checkpointer.isRingStale) await this.#checkpointer.prepareRing();
         else await this.#changed.wait(sweepPauseMs);
         failures = 0;
       } catch (error) {
@@ -222,6 +223,7 @@ class Log<Machine extends StateMachine<Result>, Result> implements ReplicatedLog
   #handleChange(): void {
     if (this.#isOpen && this.#state.writer?.id !== this.#writerId) this.#writerChanges++;
     this.#writerId = this.#state.writer?.id;
+    if (this.lastWriter?.id !== this.#self.id) this.#checkpointer.noteOtherWriter();
     this.#changedAt = timers.now();
     this.#changed.notifyAll();
     if (this.#isOpen) this.#options.onChange();

@@ -169,13 +169,14 @@ export class Sequencer<Result> {
       // The others must not wait while this gateway loads a checkpoint.
       turns.withdraw();
       await reader.sync();
-      return await turns.recordLoss();
+      await turns.recordLoss();
+      return;
     }
     state.apply(position, stored);
     if (this.isWriter) return turns.reset();
-    await Promise.all([reader.sync(), turns.recordLoss()]);
+    const [, isNewRequest] = await Promise.all([reader.sync(), turns.recordLoss()]);
     // That read preceded the pause, and losing another position would use up the turn.
-    if (turns.isRequested) await reader.sync();
+    if (isNewRequest) await reader.sync();
   }
 }
 

@@ -102,6 +102,11 @@ export class Storage {
     for (const blob of discarded) this.#largeEntries.delete(blob);
   }
 
+  /** Another writer reserves the registers in which this gateway left entries, so {@link trim} must not skip them. */
+  forgetOwnEntries(): void {
+    this.#smallEntries.clear();
+  }
+
   /** Reads the registers of the positions after `position`, in that order. */
   inspectRing(position: number): Promise<readonly Slot[]> {
     return mapConcurrently(this.#lapAfter(position), concurrentKeys, (next) =>
@@ -122,14 +127,7 @@ export class Storage {
 
   /** Resolves with false if another gateway changed the manifest first. */
   async writeManifest(manifest: Manifest, expected: ExpectedEntry): Promise<boolean> {
-    const value = manifestCodec.encode(manifest);
-    try {
-      await this.#client.compareAndSet(`${this.#prefix}manifest`, expected, value, this.#options);
-      return true;
-    } catch (error) {
-      if (hasReason(error, "REVISION_MISMATCH") || hasReason(error, "KEY_EXISTS")) return false;
-      throw error;
-    }
+    return (await this.#compareAndSet("manifest", expected, manifestCodec.encode(manifest))) !== undefined;
   }
 
   /**
@@ -216,6 +214,11 @@ export class Storage {
     return (await this.#client.put(`${this.#prefix}${kind}`, requester, this.#options)).revision;
   }
 
+  /** Like {@link request}, but it replaces only the request of this revision, and otherwise resolves with undefined. */
+  tryRequestTurn(requester: string, revision: string | undefined): Promise<string | undefined> {
+    return this.#compareAndSet("turn", revision === undefined ? { absent: true } : { revision }, requester);
+  }
+
   async readTurn(): Promise<TurnRequest | undefined> {
     const entry = await this.#readRequest("turn");
     return entry && { requester: Buffer.from(entry.value).toString(), revision: entry.revision };
@@ -232,6 +235,16 @@ export class Storage {
     const isNew = revision !== this.#takenLoadRevision;
     this.#takenLoadRevision = revision;
     return isNew;
+  }
+
+  /** Resolves with the new revision, or with undefined if the register is not as expected. */
+  async #compareAndSet(name: string, expected: ExpectedEntry, value: string | Uint8Array): Promise<string | undefined> {
+    try {
+      return (await this.#client.compareAndSet(`${this.#prefix}${name}`, expected, value, this.#options)).revision;
+    } catch (error) {
+      if (hasReason(error, "REVISION_MISMATCH") || hasReason(error, "KEY_EXISTS")) return undefined;
+      throw error;
+    }
   }
 
   #readRequest(kind: PauseRequest): Promise<Entry | undefined> {

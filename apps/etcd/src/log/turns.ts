@@ -7,6 +7,8 @@ const lossesMax = 2;
 const recheckMs = 10;
 /** How long a turn can last on a fast network. The shortest lease, renewed after a third of its 2 s, must outlast it. */
 const turnMs = 1_000;
+/** A gateway that has been losing for this long may replace another's request. A near one gets its turn sooner. */
+const seniorityMs = turnMs / 2;
 
 /**
  * A busy writer wins every race, so the gateways pause for one that keeps losing. They cannot know how long its write
@@ -16,9 +18,12 @@ export class Turns {
   readonly #id: string;
   readonly #storage: Storage;
   #losses = 0;
+  #firstLossAt = 0;
   /** The revision of this gateway's request. */
   #ownRevision: string | undefined;
   #lastRead: TurnRequest | undefined;
+  /** Set from a request until the next read: another gateway may have replaced the request, and be waiting. */
+  #mustRead = false;
   #grantedRevision: string | undefined;
   #deleting: Promise<void> | undefined;
 
@@ -27,7 +32,7 @@ export class Turns {
     this.#storage = storage;
   }
 
-  get isRequested(): boolean {
+  get #isRequested(): boolean {
     return this.#ownRevision !== undefined;
   }
 
@@ -36,12 +41,17 @@ export class Turns {
     this.#lastRead = await this.#storage.readTurn();
   }
 
-  async recordLoss(): Promise<void> {
-    if (++this.#losses % lossesMax !== 0) return;
+  /** Resolves with whether it has made a request. */
+  async recordLoss(): Promise<boolean> {
+    if (this.#losses === 0) this.#firstLossAt = timers.now();
+    if (++this.#losses % lossesMax !== 0) return false;
     // A near gateway loses more often than a distant one, and would keep replacing its request.
-    const current = this.#ownRevision === undefined ? undefined : await this.#storage.readTurn();
-    const isReplaced = current !== undefined && current.requester !== "" && current.requester !== this.#id;
-    this.#ownRevision = isReplaced ? undefined : await this.#storage.request("turn", this.#id);
+    const mustYield = this.#isRequested || timers.now() - this.#firstLossAt < seniorityMs;
+    const leftover = this.#lastRead?.requester === "" ? this.#lastRead.revision : undefined;
+    this.#ownRevision = await (mustYield
+      ? this.#storage.tryRequestTurn(this.#id, this.#ownRevision ?? leftover)
+      : this.#storage.request("turn", this.#id));
+    return this.#isRequested;
   }
 
   /** Call it when the commands that lost have been written or have failed. */
@@ -62,10 +72,13 @@ export class Turns {
 
   /** Waits while it is another gateway's turn. Releases up to 0.5.0 never withdraw a request, and get `pauseMs`. */
   async giveWay(isWriter: boolean, pauseMs: number): Promise<void> {
-    if (this.#ownRevision !== undefined) return;
-    const deadline = timers.now() + Math.max(turnMs, pauseMs);
     // The writer may only appear to have failed because it is pausing.
-    const request = isWriter ? this.#lastRead : await this.#readBefore(deadline);
+    const mustRead = this.#mustRead || !isWriter;
+    this.#mustRead = this.#isRequested;
+    if (this.#isRequested) return;
+    const deadline = timers.now() + Math.max(turnMs, pauseMs);
+    if (mustRead) this.#lastRead = await this.#readBefore(deadline);
+    const request = this.#lastRead;
     if (request === undefined || request.revision === this.#grantedRevision) return;
     this.#grantedRevision = request.revision;
     if (request.requester === this.#id) this.#delete(request.revision);
