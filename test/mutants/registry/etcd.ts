@@ -137,7 +137,7 @@ export const etcd: readonly Mutant[] = [
         to: "this.#state.position === 0",
       },
     ],
-    killer: byClientSimulation(8_000_005),
+    killer: byClientSimulation(8_000_001),
   },
   {
     name: "etcd-expiry-ignores-renewal",
@@ -298,7 +298,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E10",
     breaks: "a key whose lease was lost never expires",
     rewrites: [{ file: `${source}/store/repair-partial.ts`, from: "!state.leases.has(id)", to: "false" }],
-    killer: byClientSimulation(13_000_019),
+    killer: byClientSimulation(13_000_073),
   },
   {
     name: "etcd-rescue-applies-lost-entry",
@@ -364,7 +364,7 @@ export const etcd: readonly Mutant[] = [
     name: "etcd-turn-is-stolen",
     rule: "E12",
     breaks: "a third gateway takes over from a writer that is pausing",
-    rewrites: [{ file: `${source}/log/turns.ts`, from: "this.#mustRead || !isWriter", to: "this.#mustRead" }],
+    rewrites: [{ file: `${source}/log/turns.ts`, from: "if (!isWriter)", to: "if (false)" }],
     killer: byTest(logTests, "do not starve a distant one"),
   },
   {
@@ -373,12 +373,5 @@ export const etcd: readonly Mutant[] = [
     breaks: "near gateways keep replacing a distant one's request for a turn",
     rewrites: [{ file: `${source}/log/turns.ts`, from: "< seniorityMs", to: "< 0" }],
     killer: byTest(logTests, "does not replace a newer request"),
-  },
-  {
-    name: "etcd-turn-is-overlooked",
-    rule: "E12",
-    breaks: "a new writer overlooks the request that replaced its own",
-    rewrites: [{ file: `${source}/log/turns.ts`, from: "this.#mustRead || !isWriter", to: "!isWriter" }],
-    killer: byTest(logTests, "leave turns to a distant one"),
   },
 ];

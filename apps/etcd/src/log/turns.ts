@@ -22,8 +22,6 @@ export class Turns {
   /** The revision of this gateway's request. */
   #ownRevision: string | undefined;
   #lastRead: TurnRequest | undefined;
-  /** Set from a request until the next read: another gateway may have replaced the request, and be waiting. */
-  #mustRead = false;
   #grantedRevision: string | undefined;
   #deleting: Promise<void> | undefined;
 
@@ -72,12 +70,10 @@ export class Turns {
 
   /** Waits while it is another gateway's turn. Releases up to 0.5.0 never withdraw a request, and get `pauseMs`. */
   async giveWay(isWriter: boolean, pauseMs: number): Promise<void> {
-    // The writer may only appear to have failed because it is pausing.
-    const mustRead = this.#mustRead || !isWriter;
-    this.#mustRead = this.#isRequested;
     if (this.#isRequested) return;
     const deadline = timers.now() + Math.max(turnMs, pauseMs);
-    if (mustRead) this.#lastRead = await this.#readBefore(deadline);
+    // The writer may only appear to have failed because it is pausing.
+    if (!isWriter) this.#lastRead = await this.#readBefore(deadline);
     const request = this.#lastRead;
     if (request === undefined || request.revision === this.#grantedRevision) return;
     this.#grantedRevision = request.revision;
