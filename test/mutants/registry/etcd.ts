@@ -374,4 +374,11 @@ export const etcd: readonly Mutant[] = [
     rewrites: [{ file: `${source}/log/turns.ts`, from: "< seniorityMs", to: "< 0" }],
     killer: byTest(logTests, "does not replace a newer request"),
   },
+  {
+    name: "etcd-returning-writer-trusts-its-ring",
+    rule: "E1",
+    breaks: "a gateway that becomes the writer again needs three rounds per entry",
+    rewrites: [{ file: `${source}/log/checkpointer.ts`, from: "this.#storage.forgetOwnEntries();", to: "" }],
+    killer: byTest(logTests, "needs one call per entry"),
+  },
 ];
