@@ -26,7 +26,7 @@ export const collection: readonly Mutant[] = [
         to: "const settled = sameBallot(register.accepted, ballot);",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(36),
   },
   {
     name: "collection-of-any-tombstone",

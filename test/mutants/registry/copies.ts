@@ -13,7 +13,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch <= epoch) return { ...installChosen(",
       },
     ],
-    killer: bySimulator(47),
+    killer: bySimulator(128),
   },
   {
     name: "copy-lowers-the-promise",

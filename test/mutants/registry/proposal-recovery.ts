@@ -59,7 +59,7 @@ export const proposalRecovery: readonly Mutant[] = [
     rule: "M6",
     breaks: "an unmarked transaction is rolled back although it is the highest on all its keys",
     rewrites: [{ file: recovery, from: "record?.id === id)) {", to: "record?.id === id && record.isCommitted)) {" }],
-    killer: bySimulator(4),
+    killer: bySimulator(25),
   },
   {
     name: "recovery-never-rolls-back",

@@ -115,7 +115,7 @@ export const rounds: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(7),
   },
   {
     name: "promise-survives-its-configuration",
@@ -128,7 +128,7 @@ export const rounds: readonly Mutant[] = [
         to: "return promise;",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(6),
   },
   {
     name: "stale-response-counted",

@@ -39,7 +39,7 @@ export const truncation: readonly Mutant[] = [
     rule: "T2",
     breaks: "retirement is derived from the retained configuration entries only",
     rewrites: [{ file: adoption, from: ", ...(retired && { retired }) }", to: " }" }],
-    killer: bySimulator(1),
+    killer: bySimulator(6),
   },
   {
     name: "retirement-not-read",
