@@ -158,7 +158,7 @@ export const roles: readonly Mutant[] = [
     rule: "W8",
     breaks: "a voter that is shutting down makes itself the only voter",
     rewrites: [{ file: policy, from: ' || own === "leaving"', to: "" }],
-    killer: byTest(failoverTest, "does not happen when both voters drain"),
+    killer: byTest(policyTest, "does nothing if this node is leaving"),
   },
   {
     name: "own-pause-counts-as-silence",

@@ -19,7 +19,7 @@ export const truncation: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest(absence, "reads a key without rewriting it"),
+    killer: byTest(steps, "keeps the first epoch of the current members"),
   },
   {
     name: "since-survives-a-change",

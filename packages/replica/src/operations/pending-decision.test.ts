@@ -112,6 +112,14 @@ describe("a change that computes its result asynchronously", () => {
   it("is applied after a long wait, even if its round's promise was garbage-collected meanwhile", async () => {
     const [a] = cluster.nodes;
     if (a === undefined) throw new Error("no node");
-    await expect(cluster.change(a, "k", slowAppend("x", 60_000), 120_000)).resolves.toMatchObject({ output: "x" });
+    const applied = cluster.change(a, "k", slowAppend("x", 60_000), 120_000);
+    await cluster.pause(59_000);
+    const sent: string[] = [];
+    cluster.network.filter(({ messages }) => {
+      for (const { body } of messages) if ("key" in body && body.key === "k") sent.push(body.kind);
+      return "deliver";
+    });
+    await expect(applied).resolves.toMatchObject({ output: "x" });
+    expect(sent[0]).toBe("prepare");
   });
 });
