@@ -33,14 +33,16 @@ it("every interface conforms with round trips of up to 300 ms between the nodes"
     network.delay(Network.clients, name, roundTripMs / 2);
   }
   onTestFinished(() => network.heal());
-  const found = drivers.map((driver) => {
+  const found: string[] = [];
+  // All drivers at once would saturate this process on a slow host, and requests would exceed the nodes' 5 s timeout.
+  for (const driver of drivers) {
     const sample = Object.values(cases).flatMap((group) =>
       random
         .shuffled(group)
         .filter((one) => whyUnsupported(driver, one) === undefined)
         .slice(0, 1),
     );
-    return findModelMismatches(cluster, driver, sample);
-  });
-  expect((await Promise.all(found)).flat()).toEqual([]);
+    found.push(...(await findModelMismatches(cluster, driver, sample)));
+  }
+  expect(found).toEqual([]);
 });
