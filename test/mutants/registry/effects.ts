@@ -14,11 +14,24 @@ export const effects: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/actors/transitions/consume-work.ts",
+        from: "effect.id === id) !== true) return undefined;",
+        to: "effect.id === id) !== true) return tag;",
+      },
+    ],
+    killer: byTest(resultTests, "is applied once"),
+  },
+  {
+    name: "effect-result-of-superseded-attempt",
+    rule: "R34",
+    breaks: "a result runs its transition although the effect has changed since it was read",
+    rewrites: [
+      {
+        file: "packages/services/src/actors/transitions/consume-work.ts",
         from: "remaining.length < effects.length",
         to: "remaining.length <= effects.length",
       },
     ],
-    killer: byTest(resultTests, "is applied once"),
+    killer: byTest("packages/services/src/actors/transitions/consume-work.test.ts", "superseded attempt"),
   },
   {
     name: "effect-result-before-alarm",
