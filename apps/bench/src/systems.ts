@@ -28,6 +28,7 @@ const releaseCommits: ReadonlyMap<string, string> = new Map([
   ["0.3.0", "6ac90b2f"],
   ["0.4.0", "cea0216f"],
   ["0.5.0", "2a953a33"],
+  ["0.6.0", "00fe271d"],
 ]);
 const repository = resolve(import.meta.dirname, "../../..");
 /** The cache is outside the repository, where the workspace's tools would find a second copy of every package. */
