@@ -126,6 +126,10 @@ const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
     files: [`${folder.path}/**/*.{ts,tsx}`],
     rules: { ...importRule(folder, []), ...(folder.pure ? purity(folder) : {}) },
   },
+  ...Object.entries(folder.importsOfFile ?? {}).map(([file, names]) => ({
+    files: [`${folder.path}/${file}`],
+    rules: importRule({ ...folder, imports: [...folder.imports, ...names] }, []),
+  })),
   // A later override wins, so a layer must come before its subfolders.
   ...(folder.layers ?? []).toReversed().flatMap((layer) =>
     Array.from({ length: depthMax + 1 }, (_, depth) => ({

@@ -90,12 +90,18 @@ catalogs:
     '@vitest/coverage-v8':
       specifier: 5.1.1
       version: 5.1.1
+    abstract-level:
+      specifier: 3.1.1
+      version: 3.1.1
     acorn:
       specifier: 8.19.0
       version: 8.19.0
     amaro:
       specifier: 1.3.0
       version: 1.3.0
+    classic-level:
+      specifier: 3.0.0
+      version: 3.0.0
     commander:
       specifier: 15.1.0
       version: 15.1.0
@@ -637,6 +643,12 @@ importers:
       '@quorate/replica':
         specifier: workspace:*
         version: link:../replica
+      abstract-level:
+        specifier: 'catalog:'
+        version: 3.1.1
+      classic-level:
+        specifier: 'catalog:'
+        version: 3.0.0
       level:
         specifier: 'catalog:'
         version: 10.0.0

@@ -8,6 +8,8 @@ export interface Folder {
   readonly importsTypes?: readonly string[];
   /** Modules from which sources may import only the given names. */
   readonly importsOnly?: Readonly<Record<string, readonly string[]>>;
+  /** Packages that only one source file may import, by that file's path in the folder. */
+  readonly importsOfFile?: Readonly<Record<string, readonly string[]>>;
   /**
    * Whether the platform's clock, timers and random numbers are banned, because time and randomness must be injected.
    */
@@ -56,7 +58,14 @@ const libraries: readonly Folder[] = [
       "testing",
     ],
   },
-  { path: "packages/store-level", name: "@quorate/store-level", imports: ["@quorate/replica", "level", "node:*"] },
+  {
+    path: "packages/store-level",
+    name: "@quorate/store-level",
+    imports: ["@quorate/replica", "node:*"],
+    // Any other read of LevelDB could hold a snapshot during a write (R51).
+    importsOfFile: { "src/leveldb/database.ts": ["level", "classic-level"] },
+    inTests: ["level", "classic-level"],
+  },
   {
     path: "packages/transport-grpc",
     name: "@quorate/transport-grpc",

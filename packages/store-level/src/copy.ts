@@ -1,21 +1,23 @@
-import { copyFile, mkdir, readFile, readdir, realpath, rm, stat, symlink } from "node:fs/promises";
+import { copyFile, mkdir, readdir, realpath, rm, stat, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import type { Register, StoreHead, StorePage } from "@quorate/replica";
-import { Level } from "level";
 import { lockDirectory } from "./directory-lock.ts";
-import { isLocked, lockedError, toFileCheckError } from "./directory.ts";
+import { isHeldByProcess, lockedError, toFileCheckError } from "./directory.ts";
 import { Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
 import { toStoreError } from "./failure.ts";
 import { checkDatabaseFiles } from "./files/check.ts";
-import { type Database, type OpenedStore, keyRangeOfKind, decodeRegisterOrThrow } from "./records/head.ts";
-import { rangeAbove, readPage } from "./records/page.ts";
-import { kinds, decodeTextKey } from "./records/record.ts";
+import type { HealedRecord } from "./files/heal.ts";
+import { Database } from "./leveldb/database.ts";
+import { forEachEntry } from "./leveldb/scan.ts";
+import { type OpenedStore, decodeRegisterOrThrow } from "./records/head.ts";
+import { allRegisters, assertPageLimits, rangeAbove, readPage } from "./records/page.ts";
+import { decodeTextKey } from "./records/record.ts";
 import { tryDecode, salvageHead } from "./records/salvage.ts";
 import { dataFilePattern } from "./files/names.ts";
 
 const mebibyte = 1024 * 1024;
-const plan = { writeBufferBytes: 4 * mebibyte, tableBytesMax: 16 * mebibyte, workBytesMax: 0 };
+const sizes = { writeBufferBytes: 4 * mebibyte, tableBytesMax: 16 * mebibyte };
 const zeroBallot: Register["accepted"] = { epoch: 0, counter: 0, proposer: "" as Register["accepted"]["proposer"] };
 /** The placeholder listed for an unreadable register. */
 const unreadableRegister: Register = { promised: zeroBallot, accepted: zeroBallot, value: undefined };
@@ -28,6 +30,8 @@ export interface StoreCopy {
    * The corruption found in the store, if any. Readable registers are still listed, and unreadable ones have no value.
    */
   readonly damage: StoreError | undefined;
+  /** The records that were healed in the copy. Default: none. */
+  readonly healed?: readonly HealedRecord[];
   /** Lists registers, like `AcceptorStore.list`. */
   list(after: string | undefined, entriesMax: number, bytesMax: number): Promise<StorePage>;
   /** Removes the scratch directory and unlocks the store's directory. */
@@ -45,6 +49,7 @@ interface Source {
 interface ScratchDatabase extends OpenedStore {
   readonly database: Database;
   readonly damage?: StoreError;
+  readonly healed: readonly HealedRecord[];
   readonly close: () => Promise<void>;
 }
 
@@ -87,33 +92,37 @@ export async function openStoreCopy(directory: string, scratch: string): Promise
 }
 
 async function openIntact({ directory, path, scratch }: Source): Promise<ScratchDatabase> {
-  const tables = await checkDatabaseFiles(path).catch((error: unknown) => {
+  const files = await checkDatabaseFiles(path).catch((error: unknown) => {
     throw toFileCheckError(directory, error);
   });
-  await populateScratch(path, scratch, tables);
-  const engine = await Engine.open({ directory, path: scratch, plan, writeBufferBytesMax: undefined });
+  await populateScratch(
+    path,
+    scratch,
+    files.manifest.tables.map(({ name }) => name),
+  );
+  let healed: readonly HealedRecord[] = [];
+  const engine = await Engine.open({ directory, path: scratch, files, sizes, onHealed: (all) => (healed = all) });
   const { database, codec, head } = engine;
   try {
     // Intact files can contain records that were corrupted before they were written.
-    for await (const [key, record] of database.iterator(keyRangeOfKind(kinds.register))) {
-      decodeRegisterOrThrow(directory, codec, decodeTextKey(key), record);
-    }
+    await forEachEntry(database, allRegisters, Number.POSITIVE_INFINITY, ([key, record]) =>
+      decodeRegisterOrThrow(directory, codec, decodeTextKey(key), record),
+    );
   } catch (error) {
     await engine.close();
     throw error;
   }
-  return { database, codec, head, close: () => engine.close() };
+  return { database, codec, head, healed, close: () => engine.close() };
 }
 
 /** Lets LevelDB recover what it can read. Each record's checksum then decides whether it is valid. */
 async function openDamaged({ directory, path, scratch }: Source, damage: StoreError): Promise<ScratchDatabase> {
   const tables = (await readdir(path)).filter((name) => /\.(ldb|sst)$/.test(name));
   await populateScratch(path, scratch, tables);
-  await (Level as unknown as { repair(location: string): Promise<void> }).repair(scratch);
-  const database: Database = new Level(scratch, { keyEncoding: "buffer", valueEncoding: "buffer", compression: false });
-  await database.open();
+  await Database.repair(scratch);
+  const database = await Database.open(scratch, sizes);
   try {
-    return { database, ...(await salvageHead(database, directory)), damage, close: () => database.close() };
+    return { database, ...(await salvageHead(database, directory)), damage, healed: [], close: () => database.close() };
   } catch (error) {
     await database.close();
     throw error;
@@ -122,7 +131,7 @@ async function openDamaged({ directory, path, scratch }: Source, damage: StoreEr
 
 function toStoreCopy(
   directory: string,
-  { head, database, codec, damage }: ScratchDatabase,
+  { head, database, codec, damage, healed }: ScratchDatabase,
   close: () => Promise<void>,
 ): StoreCopy {
   const decode = (key: string, record: Buffer): Register => {
@@ -132,8 +141,9 @@ function toStoreCopy(
   return {
     head,
     damage,
-    list: (after, entriesMax, bytesMax) => {
-      return readPage(database, rangeAbove(after, undefined), { entriesMax, bytesMax }, decode);
+    healed,
+    list: async (after, entriesMax, bytesMax) => {
+      return await readPage(database, rangeAbove(after, undefined), assertPageLimits(entriesMax, bytesMax), decode);
     },
     close,
   };
@@ -143,22 +153,12 @@ function toStoreCopy(
 async function populateScratch(path: string, scratch: string, tables: readonly string[]): Promise<void> {
   await mkdir(scratch);
   for (const name of await readdir(path)) {
-    if (/^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.log)$/.test(name)) await copyFile(join(path, name), join(scratch, name));
+    if (/^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.log(\.kept)?|UNWRITTEN-\d+)$/.test(name))
+      await copyFile(join(path, name), join(scratch, name));
   }
   for (const name of tables) {
     const [from, to] = [join(path, name), join(scratch, name)];
     // On Windows, creating links requires administrator rights.
     await symlink(from, to).catch(() => copyFile(from, to));
   }
-}
-
-/**
- * Whether a process holds LevelDB's lock. On Linux an open attempt, which writes to LevelDB's LOG file, is rarely needed.
- */
-async function isHeldByProcess(path: string): Promise<boolean> {
-  const file = await stat(join(path, "LOCK")).catch(() => undefined);
-  if (file === undefined) return false;
-  const locks = await readFile("/proc/locks", "utf8").catch(() => undefined);
-  // A file on another disk can have the same inode number, and the listed device is not always the one that stat reports.
-  return (locks === undefined || locks.includes(`:${file.ino} `)) && (await isLocked(path));
 }

@@ -1,40 +1,33 @@
-import { access, constants, mkdir, open, readFile, readdir, realpath, rm, stat } from "node:fs/promises";
+import { access, constants, mkdir, readFile, readdir, realpath, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { Level } from "level";
 import { StoreError } from "./error.ts";
-import { checkDatabaseFiles } from "./files/check.ts";
+import type { DatabaseFiles } from "./files/check.ts";
 import { FileDamage, ForeignDatabase } from "./files/damage.ts";
-import { dataFilePattern, tableFilePattern } from "./files/names.ts";
-
-/** Syncs a directory, which makes file creations and renames in it durable. */
-export async function syncDirectory(path: string): Promise<void> {
-  // Windows cannot open directories, and its file systems journal directory entries.
-  if (process.platform === "win32") return;
-  const handle = await open(path, "r");
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-}
+import { dataFilePattern, keptSuffix, tableFilePattern } from "./files/names.ts";
+import { syncDirectory } from "./files/sync-directory.ts";
+import { Database } from "./leveldb/database.ts";
 
 /**
- * Checks a locked directory before LevelDB opens it: it must be unused or hold a database with intact files. Resolves
- * with the table names, or rejects with a {@link StoreError}. Tables in `verified` are not read again.
+ * Checks a locked directory before LevelDB opens it: it must be unused or hold a database whose files pass `check`.
+ * Resolves with those files, or rejects with a {@link StoreError}.
  */
-export async function inspectDirectory(path: string, verified?: ReadonlySet<string>): Promise<readonly string[]> {
+export async function inspectDirectory(
+  path: string,
+  check: (path: string) => Promise<DatabaseFiles>,
+): Promise<DatabaseFiles | undefined> {
   const names = await readdir(path);
   if (!names.includes("CURRENT") || (await resetInterruptedFormat(path, names))) {
     refuseLeftovers(path, await readdir(path));
-    return [];
+    return undefined;
   }
+  // Files that another process is writing can appear corrupt or misplaced, and must not be modified.
+  if (await isHeldByProcess(path)) throw lockedError(path, undefined);
   try {
-    const tables = await checkDatabaseFiles(path, verified);
-    await removeOrphanedTables(path, tables);
-    return tables;
+    const files = await check(path);
+    await removeOrphanedTables(path, files);
+    return files;
   } catch (error) {
-    // Files that another process is writing can appear corrupt.
-    if (await isLocked(path)) throw lockedError(path, error);
+    if (await Database.isLocked(path)) throw lockedError(path, error);
     throw toFileCheckError(path, error);
   }
 }
@@ -51,9 +44,11 @@ export function toFileCheckError(path: string, error: unknown): unknown {
  * Removes tables that are not in the manifest. LevelDB does this too, but only after further writes, and the leftovers
  * of a compaction that ran out of space may occupy all the remaining space.
  */
-async function removeOrphanedTables(path: string, tables: readonly string[]): Promise<void> {
+async function removeOrphanedTables(path: string, { manifest }: DatabaseFiles): Promise<void> {
+  const live = new Set(manifest.tables.map(({ name }) => name));
   for (const name of await readdir(path)) {
-    if (tableFilePattern.test(name) && !tables.includes(name)) await rm(join(path, name));
+    // An interrupted background check leaves second names.
+    if (tableFilePattern.test(name.replace(keptSuffix, "")) && !live.has(name)) await rm(join(path, name));
   }
 }
 
@@ -66,7 +61,7 @@ async function resetInterruptedFormat(path: string, names: readonly string[]): P
   if ((await readFile(join(path, "CURRENT"), "latin1")) !== "MANIFEST-000001\n") return false;
   const files = names.filter((name) => /^\d{6,}\.(log|ldb|sst)$/.test(name));
   for (const name of files) if ((await stat(join(path, name))).size > 0) return false;
-  if (await isLocked(path)) throw lockedError(path, undefined);
+  if (await Database.isLocked(path)) throw lockedError(path, undefined);
   const manifests = names.filter((name) => /^MANIFEST-\d{6,}$/.test(name));
   for (const name of [...manifests, ...files, "CURRENT"]) await rm(join(path, name));
   await syncDirectory(path);
@@ -84,12 +79,6 @@ export function damagedError(path: string, cause: FileDamage): StoreError {
 export function lockedError(path: string, cause: unknown): StoreError {
   const what = "Another process or thread has the store open";
   return new StoreError(path, { code: "LOCKED", what, item: "file LOCK", cause });
-}
-
-/** Whether LevelDB failed to open because the directory is locked. */
-export function isLockedError(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : undefined;
-  return cause instanceof Error && "code" in cause && cause.code === "LEVEL_LOCKED";
 }
 
 /** Creates a directory if it is absent, durably. Resolves with its real path. */
@@ -147,16 +136,12 @@ export function refuseLeftovers(path: string, names: readonly string[]): void {
 }
 
 /**
- * Whether another process holds the lock. The probe changes nothing: LevelDB takes the lock first, and then refuses to
- * open an existing database.
+ * Whether a process holds LevelDB's lock. On Linux an open attempt, which writes to LevelDB's LOG file, is rarely needed.
  */
-export async function isLocked(path: string): Promise<boolean> {
-  const probe = new Level(path, { createIfMissing: false, errorIfExists: true });
-  try {
-    await probe.open();
-  } catch (error) {
-    return isLockedError(error);
-  }
-  await probe.close();
-  return false;
+export async function isHeldByProcess(path: string): Promise<boolean> {
+  const file = await stat(join(path, "LOCK")).catch(() => undefined);
+  if (file === undefined) return false;
+  const locks = await readFile("/proc/locks", "utf8").catch(() => undefined);
+  // A file on another disk can have the same inode number, and the listed device is not always the one that stat reports.
+  return (locks === undefined || locks.includes(`:${file.ino} `)) && (await Database.isLocked(path));
 }

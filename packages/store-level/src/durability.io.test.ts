@@ -1,7 +1,15 @@
 // @isolated: replaces methods of LevelDB
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { Level } from "level";
 import { afterEach, describe, expect, it, type MockInstance, vi } from "vitest";
-import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } from "./level-store.test-support.ts";
+import {
+  batchOf,
+  registerAt,
+  requireDefined,
+  scratchDirectory,
+  storeErrorOf,
+  createTestStore,
+} from "./level-store.test-support.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -18,15 +26,18 @@ async function spyOnWrites(): Promise<MockInstance<(options?: unknown) => Promis
   return vi.spyOn(proto, "write");
 }
 
-/** Spies on the batches that are passed to LevelDB as arrays, as formatting and erasing do. */
-function spyOnArrayBatches(): MockInstance<(operations: readonly unknown[], options?: unknown) => Promise<void>> {
-  return vi.spyOn(Level.prototype, "batch") as unknown as ReturnType<typeof spyOnArrayBatches>;
+async function iteratorPrototype(): Promise<{ nextv(count: number): Promise<unknown[]> }> {
+  const database = new Level(await scratchDirectory());
+  await database.open();
+  const iterator = database.iterator();
+  await database.close();
+  return Object.getPrototypeOf(Object.getPrototypeOf(iterator));
 }
 
 describe("write batches", () => {
   it("are synced before they are acknowledged, including those for formatting and erasing", async () => {
     const writes = await spyOnWrites();
-    const arrays = spyOnArrayBatches();
+    const batches = vi.spyOn(Level.prototype, "batch");
     const unsynced = [
       vi.spyOn(Level.prototype, "put"),
       vi.spyOn(Level.prototype, "del"),
@@ -37,11 +48,10 @@ describe("write batches", () => {
     await store.write(batchOf([["key", registerAt(1, 10)]], 1));
     await store.write(batchOf([["key", undefined]], 0));
     await store.erase();
-    expect(writes.mock.calls).toEqual([[{ sync: true }], [{ sync: true }]]);
-    // One array batch for formatting, and three for erasing: its marker, the deletes and the new format. The calls
-    // without arguments created the two chained batches.
-    const options = arrays.mock.calls.filter((call) => call.length > 0).map((call) => call.at(1));
-    expect(options).toEqual(Array.from({ length: 4 }, () => ({ sync: true })));
+    // One for formatting, two batches, and three for erasing: its marker, the deletes and the new format.
+    expect(writes.mock.calls).toEqual(Array.from({ length: 6 }, () => [{ sync: true }]));
+    // With arguments, `batch` would write instead of creating a chained batch.
+    expect(batches.mock.calls.flat()).toEqual([]);
     for (const spy of unsynced) expect(spy).not.toHaveBeenCalled();
   });
 
@@ -58,7 +68,7 @@ describe("write batches", () => {
     const settled: number[] = [];
     const writes = [1, 2].map(async () => settled.push(await store.write(batchOf([], 0))));
     await started.promise;
-    await store.get(["key"]);
+    await nextTurn();
     expect([settled, written.mock.calls.length]).toEqual([[], 1]);
     release.resolve();
     await Promise.all(writes);
@@ -88,15 +98,21 @@ describe("the first storage error", () => {
   it("also rejects a read that was already in progress", async () => {
     const store = createTestStore(await scratchDirectory());
     await store.open();
-    const read = Promise.withResolvers<void>();
-    vi.spyOn(Level.prototype, "getMany").mockImplementationOnce(async () => {
-      await read.promise;
+    const snapshot = requireDefined(store.snapshot?.());
+    await snapshot.list(undefined, 1, 1);
+    const cause = new Error("IO error: 000003.log: Input/output error");
+    const [started, release] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const iterator = await iteratorPrototype();
+    vi.spyOn(iterator, "nextv").mockImplementationOnce(async () => {
+      started.resolve();
+      await release.promise;
       return [];
     });
-    const reading = storeErrorOf(store.get(["key"]));
-    (await spyOnWrites()).mockRejectedValueOnce(new Error("no space left on device"));
+    const reading = storeErrorOf(snapshot.list(undefined, 1, 1));
+    await started.promise;
+    (await spyOnWrites()).mockRejectedValueOnce(cause);
     const writing = await storeErrorOf(store.write(batchOf([], 0)));
-    read.resolve();
+    release.resolve();
     expect(await reading).toBe(writing);
   });
 });

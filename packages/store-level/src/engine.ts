@@ -1,29 +1,29 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
 import type { StoreHead } from "@quorate/replica";
-import { Level } from "level";
-import { lockedError, isLockedError, syncDirectory } from "./directory.ts";
-import { type Database, readHead } from "./records/head.ts";
+import { lockedError } from "./directory.ts";
 import { DirectoryMonitor } from "./directory-monitor.ts";
-import { flushMemtable } from "./disk-space/reclaim.ts";
-import { OverwriteCounter } from "./overwrite-counter.ts";
-import type { Change, RecordCodec } from "./records/record.ts";
-import type { DiskPlan } from "./disk-space/reserve.ts";
 import { removeFailedBatchMarkers, writeFailedBatchMarker } from "./disk-space/failed-write-marker.ts";
+import { StoreError } from "./error.ts";
+import { type DatabaseFiles, type Log, checkManifestAndLogs } from "./files/check.ts";
+import { type HealedRecord, healMisplacedVersions } from "./files/heal.ts";
+import { hasRecoveredLogs, keepLogs, removeKeptFiles, restoreKeptLogs } from "./files/kept-logs.ts";
+import { syncDirectory } from "./files/sync-directory.ts";
+import { type Change, Database, type DatabaseSizes, isLockedError } from "./leveldb/database.ts";
+import { OverwriteCounter } from "./overwrite-counter.ts";
+import { readHead } from "./records/head.ts";
+import type { RecordCodec } from "./records/record.ts";
 
 export interface EngineOptions {
   /** The directory as configured. */
   readonly directory: string;
   /** The real path of the directory. */
   readonly path: string;
-  readonly plan: DiskPlan;
-  readonly writeBufferBytesMax: number | undefined;
+  /** The verified files, unless the directory is unused. */
+  readonly files: DatabaseFiles | undefined;
+  readonly sizes: DatabaseSizes;
+  readonly onHealed?: ((records: readonly HealedRecord[]) => void) | undefined;
 }
-
-/**
- * The number of tables that LevelDB keeps open and memory-mapped. Their cached pages count toward the process's memory.
- */
-const openFilesMax = 256;
 
 type EngineParts = Pick<Engine, "database" | "monitor" | "head" | "codec">;
 
@@ -33,9 +33,9 @@ export class Engine {
   readonly monitor: DirectoryMonitor;
   readonly head: StoreHead;
   readonly codec: RecordCodec;
-  /** The open snapshots. A compaction cannot discard the values that they hold. */
-  readonly snapshots: Set<object> = new Set();
-  readonly #path: string;
+  /** The open snapshots. A compaction cannot free the tables that they hold. */
+  readonly snapshots: Set<{ readonly keepsMemtables: boolean }> = new Set();
+  readonly path: string;
   /** On macOS, LevelDB's sync only reaches the drive's cache. A Node.js sync of any file flushes the whole cache. */
   readonly #drive: FileHandle | undefined;
   readonly #overwrites: OverwriteCounter;
@@ -43,7 +43,7 @@ export class Engine {
 
   private constructor(path: string, parts: EngineParts, drive: FileHandle | undefined, writeBufferBytes: number) {
     this.#overwrites = new OverwriteCounter(writeBufferBytes);
-    this.#path = path;
+    this.path = path;
     this.database = parts.database;
     this.monitor = parts.monitor;
     this.head = parts.head;
@@ -51,43 +51,31 @@ export class Engine {
     this.#drive = drive;
   }
 
-  /** Opens the database. The caller must have verified its files with `inspectDirectory`. */
-  static async open({ directory, path, plan, writeBufferBytesMax }: EngineOptions): Promise<Engine> {
-    const { writeBufferBytes, tableBytesMax } = plan;
-    const writeBufferSize = Math.min(writeBufferBytes, writeBufferBytesMax ?? writeBufferBytes);
-    // Records of this size compress poorly, and the file checks then need no decompressor.
-    const database: Database = new Level(path, {
-      keyEncoding: "buffer",
-      valueEncoding: "buffer",
-      compression: false,
-      writeBufferSize,
-      maxFileSize: tableBytesMax,
-      maxOpenFiles: openFilesMax,
+  static async open(options: EngineOptions): Promise<Engine> {
+    const { directory, path, sizes } = options;
+    const logs = await prepareLogs(options);
+    const database = await Database.open(path, sizes).catch((error: unknown) => {
+      throw isLockedError(error) ? lockedError(directory, error) : error;
     });
     try {
-      await database.open();
+      if (!(await hasRecoveredLogs(database, logs))) throw unreadLogError(directory);
+      await removeKeptFiles(path);
       await removeFailedBatchMarkers(path);
       // LevelDB renames CURRENT into place without syncing the directory.
       await syncDirectory(path);
       const monitor = await DirectoryMonitor.create(directory, path);
       const { head, codec } = await readHead(database, directory);
       const drive = process.platform === "darwin" ? await open(join(path, "CURRENT"), "r") : undefined;
-      return new Engine(path, { database, monitor, head, codec }, drive, writeBufferSize);
+      return new Engine(path, { database, monitor, head, codec }, drive, sizes.writeBufferBytes);
     } catch (error) {
       await database.close();
-      throw isLockedError(error) ? lockedError(directory, error) : error;
+      throw error;
     }
   }
 
   /** Writes the changes atomically and durably. */
   async write(changes: readonly Change[]): Promise<void> {
-    // A chained batch is ten times cheaper to pass to LevelDB than an array of operations.
-    const chained = this.database.batch();
-    for (const [key, record] of changes) {
-      if (record === undefined) chained.del(key);
-      else chained.put(key, record);
-    }
-    await this.withFailureMarker(changes.length, () => chained.write({ sync: true }));
+    await this.withFailureMarker(changes.length, () => this.database.write(changes));
     await this.#drive?.sync();
     this.monitor.checkLock();
   }
@@ -97,7 +85,8 @@ export class Engine {
     if (!this.#overwrites.add(records, bytes, liveRecords, performance.now()) || this.#isFlushing) return;
     this.#isFlushing = true;
     // Errors are ignored here, because the next write batch reports them.
-    void flushMemtable(this.database)
+    void this.database
+      .flush()
       .catch(() => undefined)
       .finally(() => (this.#isFlushing = false));
   }
@@ -108,7 +97,7 @@ export class Engine {
       return await write();
     } catch (error) {
       try {
-        writeFailedBatchMarker(this.#path, operations);
+        writeFailedBatchMarker(this.path, operations);
       } catch {
         // Without the marker the next start may report corruption, but the original error is the more useful one.
       }
@@ -123,4 +112,25 @@ export class Engine {
       await this.#drive?.close();
     }
   }
+}
+
+/** Makes the logs contain all that LevelDB must replay, and protects them from its recovery. */
+async function prepareLogs({ path, files, onHealed }: EngineOptions): Promise<readonly Log[]> {
+  if (files === undefined) return [];
+  let checked = (await restoreKeptLogs(path, files)) ? await checkManifestAndLogs(path) : files;
+  const healed = await healMisplacedVersions(path, { ...checked, misplaced: files.misplaced });
+  if (healed.length > 0) {
+    onHealed?.(healed);
+    checked = await checkManifestAndLogs(path);
+  }
+  await keepLogs(path, checked.logs);
+  return checked.logs;
+}
+
+function unreadLogError(directory: string): StoreError {
+  const what = "LevelDB could not read its log, and opened the store without the latest writes";
+  const next =
+    "check the limit on open files and the disk's health, then restart the process with this release; the log was " +
+    "kept, and no acknowledged write is lost. LevelDB's file LOG may name the cause.";
+  return new StoreError(directory, { code: "FAILED", what, next });
 }

@@ -14,10 +14,14 @@ export async function retryWhileOutOfDescriptors<Result>(read: () => Promise<Res
     try {
       return await read();
     } catch (error) {
-      if (waitedMs >= descriptorMs || !/Too many open files/.test(rootMessageOf(error))) throw error;
+      if (waitedMs >= descriptorMs || !isOutOfDescriptorsError(error)) throw error;
       await sleep(descriptorEveryMs);
     }
   }
+}
+
+export function isOutOfDescriptorsError(error: unknown): boolean {
+  return /Too many open files|EMFILE|ENFILE/.test(rootMessageOf(error));
 }
 
 /** Wraps a LevelDB or file system error in a {@link StoreError}, unless it is one. */
@@ -43,7 +47,7 @@ export function toStoreError(directory: string, cause: unknown): StoreError {
 
 /** Whether an error means that the disk is full. */
 export function isDiskFullError(error: unknown): boolean {
-  return /No space left on device|[Qq]uota exceeded/.test(rootMessageOf(error));
+  return /No space left on device|ENOSPC|[Qq]uota exceeded/.test(rootMessageOf(error));
 }
 
 /** Creates the error for a full disk. The stored data is intact. */

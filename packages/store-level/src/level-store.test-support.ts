@@ -2,6 +2,7 @@ import { cp, link, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AcceptorStore, Register, StoreBatch } from "@quorate/replica";
+import type { ClassicLevel } from "classic-level";
 import { Level } from "level";
 import { onTestFinished } from "vitest";
 import { openLevelStore, StoreError } from "./index.ts";
@@ -72,4 +73,9 @@ export async function copyStore(from: string, to: string, changed: string): Prom
     const isShared = name.endsWith(".ldb") && name !== changed;
     await (isShared ? link(join(from, name), join(to, name)) : cp(join(from, name), join(to, name)));
   }
+}
+
+/** Compacts all tables of a raw database. */
+export async function compactAll(database: Level<Buffer, Buffer>): Promise<void> {
+  await (database as ClassicLevel<Buffer, Buffer>).compactRange(Buffer.of(0), Buffer.of(0xff));
 }

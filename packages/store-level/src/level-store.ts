@@ -16,7 +16,15 @@ import { assertCount } from "./records/assert-count.ts";
 import { encodeBatch } from "./write-batch.ts";
 import { Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
-import { toStoreError, diskFullError, isDiskFullError, retryWhileOutOfDescriptors } from "./failure.ts";
+import {
+  toStoreError,
+  diskFullError,
+  isDiskFullError,
+  isOutOfDescriptorsError,
+  retryWhileOutOfDescriptors,
+} from "./failure.ts";
+import { type DatabaseFiles, checkDatabaseFiles, checkManifestAndLogs } from "./files/check.ts";
+import type { HealedRecord } from "./files/heal.ts";
 import { FileDamage } from "./files/damage.ts";
 import { Scrubber } from "./files/scrubber.ts";
 import {
@@ -25,28 +33,24 @@ import {
   eraseBatchMax,
   decodeIndexRecordOrThrow,
   decodeRegisterOrThrow,
+  readDigest,
 } from "./records/head.ts";
-import {
-  type PageLimits,
-  type PageRange,
-  indexRange,
-  rangeAbove,
-  readFirstRecords,
-  readLastKeys,
-  readPage,
-} from "./records/page.ts";
+import { assertPageLimits, indexRange, rangeAbove, readLastKeys, readPage } from "./records/page.ts";
 import { checkIntervalMs } from "./directory-monitor.ts";
-import { type Change, kinds, RecordCodec, decodeTextKey, encodeTextKey } from "./records/record.ts";
-import { SpaceReclaimer, belowAllKeys, aboveAllKeys, compactRecentWrites } from "./disk-space/reclaim.ts";
+import { type Change, aboveAllKeys, belowAllKeys } from "./leveldb/database.ts";
+import { readEntries } from "./leveldb/scan.ts";
+import { RunningDigest } from "./records/digest.ts";
+import { kinds, RecordCodec, decodeTextKey, digestKey, encodeDigest, encodeTextKey } from "./records/record.ts";
+import { type CompactRange, SpaceReclaimer, compactRecentWrites } from "./disk-space/reclaim.ts";
 import { Compactor } from "./disk-space/compactor.ts";
 import { DiskReserve, spacePollMs } from "./disk-space/reserve.ts";
-import { type Read, createSnapshot } from "./snapshot.ts";
+import { createSnapshot } from "./snapshot.ts";
 
 /** Options for {@link openLevelStore}. */
 export interface LevelStoreOptions {
   /** The data directory, which the store uses exclusively. It is created if it does not exist. */
   readonly directory: string;
-  /** The size of LevelDB's write buffer (memtable), in bytes. Up to two are in memory at once. Default: 32 MiB. */
+  /** The size of LevelDB's write buffer (memtable), in bytes. Up to two are in memory at once, and open snapshots keep up to two more. Default: 32 MiB. */
   readonly writeBufferBytesMax?: number;
   /**
    * Called once if the store detects a fatal error in the background, such as the deletion of its files. The next
@@ -55,6 +59,8 @@ export interface LevelStoreOptions {
   readonly onFailure?: (error: StoreError) => void;
   /** Called within about a second after the result of `room()` changes. */
   readonly onRoom?: (room: FreeSpace) => void;
+  /** Called during `open` if it has rewritten records that release 0.6.0 or earlier left in the wrong place. */
+  readonly onHealed?: (records: readonly HealedRecord[]) => void;
 }
 
 /**
@@ -75,6 +81,8 @@ interface OpenState {
   /** Replaced when LevelDB is reopened. */
   engine: Engine;
   scrubber: Scrubber;
+  /** Replaced when the store is erased. */
+  digest: RunningDigest;
   codec: RecordCodec;
   /** The sequence numbers of the last submitted batch and the last written batch. */
   sequence: number;
@@ -119,8 +127,9 @@ class LevelStore implements AcceptorStore {
 
   async get(keys: readonly string[]): Promise<readonly (Register | undefined)[]> {
     const encoded = keys.map((key) => encodeTextKey(kinds.register, key));
-    return await this.#read(async ({ engine, codec }) => {
-      const records = await engine.database.getMany(encoded);
+    return await this.#read(async ({ engine, codec, digest }) => {
+      const records = await engine.database.get(encoded);
+      digest.onRead(encoded, records);
       this.#compactor.onRead(encoded, records);
       return keys.map((key, index) => {
         const record = records[index];
@@ -130,25 +139,24 @@ class LevelStore implements AcceptorStore {
   }
 
   async list(after: string | undefined, entriesMax: number, bytesMax: number, end?: string): Promise<StorePage> {
-    return await this.#read((opened) =>
-      this.#readRegisterPage(opened, rangeAbove(after, end), { entriesMax, bytesMax }),
+    const [range, limits] = [rangeAbove(after, end), assertPageLimits(entriesMax, bytesMax)];
+    return await this.#read(({ engine, codec }) =>
+      readPage(engine.database, range, limits, (key, record) =>
+        decodeRegisterOrThrow(this.#directory, codec, key, record),
+      ),
     );
   }
 
   snapshot(): StoreSnapshot {
-    const { engine, codec } = this.#requireOpen();
-    const read: Read = (task) => this.#read(task);
-    return createSnapshot(engine, read, (...args) => this.#readRegisterPage({ engine, codec }, ...args));
-  }
-
-  #readRegisterPage(
-    { engine, codec }: Pick<OpenState, "engine" | "codec">,
-    range: PageRange,
-    limits: PageLimits,
-  ): Promise<StorePage> {
-    return readPage(engine.database, range, limits, (key, record) =>
-      decodeRegisterOrThrow(this.#directory, codec, key, record),
-    );
+    const opened = this.#requireOpen();
+    const { codec, reserve } = opened;
+    return createSnapshot({
+      betweenWrites: (task) => this.#enqueueChange(() => task(opened.engine)),
+      read: (task) => this.#read(({ engine }) => task(engine)),
+      decode: (key, record) => decodeRegisterOrThrow(this.#directory, codec, key, record),
+      hasSpace: () => reserve.spaceState === "ample",
+      onClosed: () => this.#compactor.onSnapshotClosed(),
+    });
   }
 
   async lastKeys(from: string, end: string | undefined, entriesMax: number): Promise<readonly string[]> {
@@ -160,7 +168,7 @@ class LevelStore implements AcceptorStore {
     assertCount("entriesMax", entriesMax, 1);
     const range = indexRange(from, end);
     return await this.#read(async ({ engine, codec }) =>
-      (await readFirstRecords(engine.database, range, entriesMax)).map(
+      (await readEntries(engine.database, range, entriesMax)).map(
         ([key, record]): IndexRecord => [
           decodeTextKey(key),
           decodeIndexRecordOrThrow(this.#directory, codec, key, record),
@@ -172,7 +180,7 @@ class LevelStore implements AcceptorStore {
   async getIndex(keys: readonly string[]): Promise<readonly (string | undefined)[]> {
     const encoded = keys.map((key) => encodeTextKey(kinds.index, key));
     return await this.#read(async ({ engine, codec }) => {
-      const records = await engine.database.getMany(encoded);
+      const records = await engine.database.get(encoded);
       return encoded.map((key, at) => {
         const record = records[at];
         return record === undefined ? undefined : decodeIndexRecordOrThrow(this.#directory, codec, key, record);
@@ -198,7 +206,11 @@ class LevelStore implements AcceptorStore {
       // A write that runs out of space would leave LevelDB unusable.
       await opened.reserve.waitForSpace(spaceTimeoutMs);
       if (isCompactionDue) await this.#forceCompaction(opened);
-      await this.#writeWithRecovery(opened, changes);
+      const update = await opened.digest.plan(changes, (keys) =>
+        retryWhileOutOfDescriptors(() => opened.engine.database.get(keys)),
+      );
+      await this.#writeWithRecovery(opened, [...changes, [digestKey, encodeDigest({ sequence, sum: update.sum })]]);
+      opened.digest.onWritten(update);
       opened.written = sequence;
       this.#compactor.onWritten(changes);
       // While space is low, only the reserve decides when LevelDB writes tables.
@@ -254,9 +266,10 @@ class LevelStore implements AcceptorStore {
     opened.sequence = 0;
     opened.written = 0;
     opened.hasIndexGuards = false;
-    const erased = this.#enqueueChange(({ engine } = opened) =>
-      engine.withFailureMarker(eraseBatchMax, () => eraseAll(engine.database, binding)),
-    );
+    const erased = this.#enqueueChange(async ({ engine } = opened) => {
+      await engine.withFailureMarker(eraseBatchMax, () => eraseAll(engine.database, binding));
+      opened.digest = new RunningDigest(0);
+    });
     this.#readable = erased.catch(() => undefined);
     await erased;
   }
@@ -268,24 +281,25 @@ class LevelStore implements AcceptorStore {
 
   async #openOnce(): Promise<StoreHead> {
     let lock: DirectoryLock | undefined;
+    let engine: Engine | undefined;
     try {
       lock = await lockDirectory(this.#directory, await createDirectory(this.#directory));
-      const tables = await inspectDirectory(lock.path);
+      const files = await inspectDirectory(lock.path, checkDatabaseFiles);
       const reserve = new DiskReserve(lock.path);
       // Opening needs disk space. Only an open store can serve reads, so the ballast file may be deleted to make room.
       if (!(await reserve.recover(0, false))) throw diskFullError(this.#directory, undefined);
-      const engine = await this.#openEngine(lock, reserve);
-      reserve.onBatchWritten();
-      const { codec, head } = engine;
-      const scrubber = new Scrubber(lock.path, tables);
-      const reclaimer = new SpaceReclaimer();
+      engine = await this.#openEngine(lock, reserve, files);
+      const { database, codec, head } = engine;
       const { sequence } = head;
+      const sum = await engine.withFailureMarker(1, () => readDigest(database, this.#directory, sequence));
+      reserve.onBatchWritten();
       this.#opened = {
         lock,
         reserve,
-        reclaimer,
+        reclaimer: new SpaceReclaimer(),
         engine,
-        scrubber,
+        scrubber: createScrubber(lock, reserve),
+        digest: new RunningDigest(sum),
         codec,
         sequence,
         written: sequence,
@@ -294,14 +308,16 @@ class LevelStore implements AcceptorStore {
       this.#scheduleCheck(this.#opened);
       return head;
     } catch (error) {
+      await engine?.close().catch(() => undefined);
       lock?.release();
       throw this.#fail(error);
     }
   }
 
-  #openEngine({ path }: DirectoryLock, { plan }: DiskReserve): Promise<Engine> {
-    const { writeBufferBytesMax } = this.#options;
-    return Engine.open({ directory: this.#directory, path, plan, writeBufferBytesMax });
+  #openEngine({ path }: DirectoryLock, { plan }: DiskReserve, files: DatabaseFiles | undefined): Promise<Engine> {
+    const { writeBufferBytesMax = plan.writeBufferBytes, onHealed } = this.#options;
+    const sizes = { ...plan, writeBufferBytes: Math.min(plan.writeBufferBytes, writeBufferBytesMax) };
+    return Engine.open({ directory: this.#directory, path, files, sizes, onHealed });
   }
 
   /**
@@ -311,10 +327,12 @@ class LevelStore implements AcceptorStore {
   async #reopenEngine(opened: OpenState, isRetry: boolean): Promise<void> {
     const { lock, reserve, engine, scrubber, written } = opened;
     const reopen = async (): Promise<void> => {
+      await scrubber.stop();
       await engine.close();
-      opened.scrubber = new Scrubber(lock.path, await inspectDirectory(lock.path, scrubber.verified));
+      const files = await inspectDirectory(lock.path, checkManifestAndLogs);
       if (!(await reserve.recover(recoveryMs, isRetry))) throw diskFullError(this.#directory, undefined);
-      opened.engine = await this.#openEngine(lock, reserve);
+      opened.engine = await this.#openEngine(lock, reserve, files);
+      opened.scrubber = createScrubber(lock, reserve);
       const found = opened.engine.head.sequence;
       if (found >= written) return;
       const what = `Write batch ${written} was synced but is missing: the last batch on disk is ${found}`;
@@ -335,7 +353,7 @@ class LevelStore implements AcceptorStore {
     const everyMs = opened.reserve.spaceState === "none" ? spacePollMs : checkIntervalMs;
     const timer = setTimeout(() => {
       if (!this.#isRunning) return;
-      const { engine, scrubber, reserve } = opened;
+      const { engine, reserve } = opened;
       const runChecks = async (): Promise<void> => {
         await engine.monitor.check();
         reserve.checkSpace();
@@ -344,11 +362,7 @@ class LevelStore implements AcceptorStore {
         this.#reclaimInBackground(opened);
         this.#compactInBackground(opened);
         reserve.growBallast();
-        await scrubber.checkIfDue().catch((error: unknown) => {
-          throw error instanceof FileDamage
-            ? damagedError(this.#directory, error)
-            : toStoreError(this.#directory, error);
-        });
+        this.#scrubInBackground(opened);
       };
       runChecks().then(
         () => this.#scheduleCheck(opened),
@@ -393,13 +407,30 @@ class LevelStore implements AcceptorStore {
     this.#options.onRoom?.(room);
   }
 
-  #reclaimInBackground({ lock, engine, reserve, reclaimer }: OpenState): void {
+  #scrubInBackground({ engine, scrubber }: OpenState): void {
+    scrubber.runIfDue().catch(async (error: unknown) => {
+      // Running out of file descriptors or space does not indicate damage.
+      if (!this.#isRunning || isOutOfDescriptorsError(error) || isDiskFullError(error)) return;
+      const displaced = await engine.monitor.check().catch((cause: unknown) => cause);
+      const damage = error instanceof FileDamage ? damagedError(this.#directory, error) : error;
+      this.#reportFailure(this.#fail(displaced instanceof StoreError ? displaced : damage));
+    });
+  }
+
+  #reclaimInBackground(opened: OpenState): void {
+    const { lock, engine, reserve, reclaimer } = opened;
     if (reserve.spaceState !== "low") return;
     const shouldCompact = (): boolean => this.#isRunning && reserve.spaceState === "low";
+    const compactRange: CompactRange = async (start, end) => {
+      const compact = (): Promise<void> => engine.database.compactRange(start, end);
+      if (!reserve.isTight) return await compact();
+      // LevelDB crashes if a write or flush fails during a requested compaction, which is likely without space for both.
+      await this.#enqueueChange(async () => (engine === opened.engine ? await compact() : undefined));
+    };
     // Errors are ignored here, because the next write batch reports them.
     reclaimer
-      .run(engine.database, shouldCompact)
-      .then(() => reclaimer.deleteObsoleteTables(engine.database, lock.path))
+      .run(engine.database, shouldCompact, compactRange)
+      .then(() => reclaimer.deleteObsoleteTables(engine.database, lock.path, compactRange))
       .catch(() => undefined);
   }
 
@@ -418,6 +449,7 @@ class LevelStore implements AcceptorStore {
     const opened = this.#opened;
     if (opened === undefined) return;
     try {
+      await opened.scrubber.stop();
       await opened.engine.close();
     } catch (error) {
       throw this.#fail(error);
@@ -497,4 +529,8 @@ class LevelStore implements AcceptorStore {
   #closedError(state: string): StoreError {
     return new StoreError(this.#directory, { code: "CLOSED", what: `The store ${state}` });
   }
+}
+
+function createScrubber({ path }: DirectoryLock, reserve: DiskReserve): Scrubber {
+  return new Scrubber(path, () => reserve.spaceState === "ample");
 }

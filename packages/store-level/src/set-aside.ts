@@ -2,14 +2,17 @@ import { mkdir, readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "@quorate/primitives";
 import { lockDirectory } from "./directory-lock.ts";
-import { createDirectory, isLocked, lockedError, syncDirectory } from "./directory.ts";
+import { createDirectory, lockedError } from "./directory.ts";
+import { syncDirectory } from "./files/sync-directory.ts";
+import { Database } from "./leveldb/database.ts";
 import { StoreError } from "./error.ts";
 
 /** The name prefix of the subdirectories that hold damaged stores. */
 export const asidePrefix = "damaged-";
 
 /** Matches LevelDB's files, including those that its repair leaves behind. */
-const storeFilePattern = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)|UNWRITTEN-\d+|lost)$/;
+const storeFilePattern =
+  /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)(\.kept)?|UNWRITTEN-\d+|lost)$/;
 
 /**
  * Moves a closed store's files, unmodified, into the subdirectory `folder`, so that a new store can be created in
@@ -21,7 +24,8 @@ export async function setAsideStore(directory: string, folder: string): Promise<
   const lock = await lockDirectory(directory, await createDirectory(directory));
   try {
     const { path } = lock;
-    if ((await readdir(path)).includes("CURRENT") && (await isLocked(path))) throw lockedError(directory, undefined);
+    if ((await readdir(path)).includes("CURRENT") && (await Database.isLocked(path)))
+      throw lockedError(directory, undefined);
     const names = (await readdir(path)).filter((name) => storeFilePattern.test(name));
     await mkdir(join(path, folder), { recursive: true });
     for (const name of names) await rename(join(path, name), join(path, folder, name));

@@ -1,16 +1,9 @@
 import type { StoreBatch } from "@quorate/replica";
 import type { SpaceReclaimer } from "./disk-space/reclaim.ts";
+import type { Change } from "./leveldb/database.ts";
 import { assertCount } from "./records/assert-count.ts";
 import { indexGuards } from "./records/page.ts";
-import {
-  type Change,
-  type RecordCodec,
-  encodeFormat,
-  formatKey,
-  kinds,
-  batchRecordKey,
-  encodeTextKey,
-} from "./records/record.ts";
+import { type RecordCodec, encodeFormat, formatKey, kinds, batchRecordKey, encodeTextKey } from "./records/record.ts";
 import type { DiskReserve } from "./disk-space/reserve.ts";
 
 export interface EncodedBatch {

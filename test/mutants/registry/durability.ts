@@ -204,7 +204,7 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/store-level/src/records/page.ts",
-        from: "          await assertNothingSkipped(iterator, range);\n",
+        from: "        await assertNothingSkipped(iterator, range);\n",
         to: "",
       },
     ],
@@ -217,8 +217,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/store-level/src/files/scrubber.ts",
-        from: "if (this.#verified.has(file)) throw error;",
-        to: "",
+        from: "if (error instanceof Interruption || this.#stopping.signal.aborted) return 0;",
+        to: "return 0;",
       },
     ],
     killer: byTest(
@@ -281,8 +281,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/store-level/src/files/check.ts",
-        from: "expected + failedOperationsIn(names) <= manifest.lastSequence",
-        to: "expected <= manifest.lastSequence",
+        from: "next + failedOperationsIn(names) > lastSequence",
+        to: "next > lastSequence",
       },
     ],
     killer: byTest(

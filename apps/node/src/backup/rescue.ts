@@ -31,6 +31,7 @@ export interface RescueResult {
   readonly survey: Survey<SurvivingStore>;
   /** Whether the backup contains every acknowledged write. */
   readonly isWhole: boolean;
+  readonly healed: Survivors["healed"];
 }
 
 /**
@@ -48,7 +49,7 @@ async function writeRescuedBackup(
   options: RescueOptions,
   target: BackupTarget,
 ): Promise<RescueResult> {
-  const { survey, voters: members, mayMiss } = survivors;
+  const { survey, voters: members, mayMiss, healed } = survivors;
   const { cluster, configuration } = survey;
   const metadata: BackupMetadata = {
     id: crypto.randomUUID(),
@@ -66,7 +67,7 @@ async function writeRescuedBackup(
     options.onProgress(writer.count);
   }
   const totals = await writer.end();
-  return { metadata, totals, fileBytes: writer.bytes, survey, isWhole: metadata.rescued?.length === 0 };
+  return { metadata, totals, fileBytes: writer.bytes, survey, healed, isWhole: metadata.rescued?.length === 0 };
 }
 
 /**

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { hasWitness } from "@quorate/membership";
 import { type Survey, findUndecidedTransactions, surveyStores } from "@quorate/replica";
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
+import { describeHealedRecords } from "../base/healed-records.ts";
 import { BackupError } from "./format/backup-error.ts";
 
 /** A surviving store and the time of its last write. */
@@ -18,6 +19,8 @@ export interface Survivors {
   readonly voters: Survey<SurvivingStore>["members"];
   /** Describes the data that may be missing; empty if the stores have every acknowledged write. */
   readonly mayMiss: readonly string[];
+  /** Describes the records that were healed in the copies of the stores. */
+  readonly healed: readonly string[];
   /** A temporary directory. */
   readonly scratch: string;
 }
@@ -44,6 +47,9 @@ export async function withSurvivors<Result>(
       survey,
       voters: membersWithData(survey),
       mayMiss: await describePossibleLosses(survey),
+      healed: stores.flatMap(({ directory, healed = [] }) =>
+        healed.length === 0 ? [] : [`${directory}: ${describeHealedRecords(healed)}`],
+      ),
       scratch,
     });
   } finally {

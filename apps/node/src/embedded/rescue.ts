@@ -43,7 +43,7 @@ export async function rescue({ from, dir, name, advertise }: RescueOptions): Pro
     ]),
   );
   await mkdir(dir, { recursive: true, mode: 0o700 });
-  return await withSurvivors(from, `${resolve(dir)}.scratch-`, async ({ survey, voters, mayMiss }) => {
+  return await withSurvivors(from, `${resolve(dir)}.scratch-`, async ({ survey, voters, mayMiss, healed }) => {
     const pages = rescueRegisters(voters.map(({ store }) => store));
     const source = { epoch: survey.configuration.epoch, isPartial: mayMiss.length > 0, pages };
     const target = {
@@ -53,6 +53,6 @@ export async function rescue({ from, dir, name, advertise }: RescueOptions): Pro
       random: systemRandom,
     };
     const { cluster, repairs } = await restoreFrom(async () => source, target, Date.now());
-    return { clusterId: cluster, previousClusterId: survey.cluster, mayMiss, repairs };
+    return { clusterId: cluster, previousClusterId: survey.cluster, mayMiss, repairs: [...healed, ...repairs] };
   });
 }

@@ -7,7 +7,7 @@ import { ExitCode } from "../base/exit-code.ts";
 import { persistLeaseAges } from "./lease-age-file.ts";
 import { createNameResolver } from "../telemetry/slow-log.ts";
 import { combineHooks } from "../telemetry/tracing.ts";
-import { logEvent, logDiskSpace } from "../telemetry/event-log.ts";
+import { logEvent, logDiskSpace, logHealedRecords } from "../telemetry/event-log.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { restoreIfRequested } from "./joining/restore.ts";
 import { createStartupEncryption } from "../net/tls/dial.ts";
@@ -164,6 +164,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
     writeBufferBytesMax: nodeMemoryBudget(options).writeBuffer,
     onFailure: (error) => onReplicaEvent({ kind: "fatal", error }),
     onRoom: (room) => logDiskSpace(room, log),
+    onHealed: (records) => logHealedRecords(records, log),
   });
   const opening = openReplica({
     node: name,

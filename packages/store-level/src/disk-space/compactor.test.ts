@@ -12,7 +12,11 @@ function afterWriting(record: Buffer | undefined, overrides: Partial<CompactionT
   compactor.onRead([key], [large]);
   compactor.onWritten([[key, record]]);
   const compactRange = vi.fn<() => Promise<void>>(async () => {});
-  const database = { compactRange } as unknown as CompactionTarget["database"];
+  const database = {
+    compactRange,
+    flush: compactRange,
+    bytesBelow: async () => 0,
+  } as unknown as CompactionTarget["database"];
   const target = { database, path: import.meta.dirname, isAllowed: () => true, write: async () => {}, ...overrides };
   return { compactRange, run: () => compactor.run(target) };
 }

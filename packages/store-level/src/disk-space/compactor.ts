@@ -1,12 +1,12 @@
 import { FlushLimiter } from "../flush-limiter.ts";
-import type { Database } from "../records/head.ts";
-import { type Change, kinds } from "../records/record.ts";
+import { type Change, type Database, aboveAllKeys } from "../leveldb/database.ts";
+import { kinds } from "../records/record.ts";
 import { type FreedRange, FreedRanges } from "./freed-ranges.ts";
-import { type Compactable, aboveAllKeys, belowAllKeys, countTables, flushMemtable, tablesInUse } from "./reclaim.ts";
+import { countTables } from "./reclaim.ts";
 import { RecordSizes } from "./record-sizes.ts";
 
 export interface CompactionTarget {
-  readonly database: Database & Partial<Compactable>;
+  readonly database: Database;
   readonly path: string;
   /** Checked before each step that writes. */
   readonly isAllowed: () => boolean;
@@ -56,6 +56,11 @@ export class Compactor {
     }
   }
 
+  /** A snapshot may have been the last user of some tables. */
+  onSnapshotClosed(): void {
+    this.#sweepsLeft = sweepsMax;
+  }
+
   /** Compacts at most one range. Call it periodically. */
   async run(target: CompactionTarget): Promise<void> {
     const startedAtMs = performance.now();
@@ -73,7 +78,7 @@ export class Compactor {
   }
 
   async #compactDueRange(target: CompactionTarget): Promise<void> {
-    const bytesBelow = async (key: Buffer) => (await target.database.approximateSize?.(belowAllKeys, key)) ?? 0;
+    const bytesBelow = (key: Buffer): Promise<number> => target.database.bytesBelow(key);
     this.#bytesUntilMeasure = measureEveryBytes;
     const storeBytes = await bytesBelow(aboveAllKeys);
     const range = await this.#freed.takeDue(storeBytes, (key) => bytesBelow(Buffer.from(key, "latin1")));
@@ -92,9 +97,9 @@ export class Compactor {
 
   /** LevelDB deletes a table that a read was using only when it next writes one. */
   async #deleteObsoleteTables({ database, path, isAllowed }: CompactionTarget): Promise<void> {
-    const hasLeftovers = (await countTables(path)) > tablesInUse(database);
+    const hasLeftovers = (await countTables(path)) > database.tablesInUse;
     this.#sweepsLeft = hasLeftovers ? this.#sweepsLeft - 1 : 0;
-    if (hasLeftovers && isAllowed()) await flushMemtable(database);
+    if (hasLeftovers && isAllowed()) await database.flush();
   }
 }
 
@@ -105,11 +110,11 @@ export class Compactor {
 async function compact({ database, isAllowed, write }: CompactionTarget, range: FreedRange): Promise<boolean> {
   const [start, end] = unusedKeysAround(range);
   if (!isAllowed()) return false;
-  await flushMemtable(database);
+  await database.flush();
   if (!isAllowed()) return false;
   await write([start, end].map((key) => [key, undefined]));
   if (!isAllowed()) return false;
-  await database.compactRange?.(start, end);
+  await database.compactRange(start, end);
   return true;
 }
 

@@ -1,44 +1,18 @@
 import { readdir } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Database } from "../records/head.ts";
-
-/** LevelDB methods that the portable `Level` type omits. */
-export interface Compactable {
-  approximateSize(start: Buffer, end: Buffer): Promise<number>;
-  compactRange(start: Buffer, end: Buffer): Promise<void>;
-  getProperty(name: string): string;
-}
-
-const levels = [0, 1, 2, 3, 4, 5, 6];
-
-/** Returns the number of live tables in the database. */
-export function tablesInUse(database: Database & Partial<Compactable>): number {
-  return levels.reduce((sum, level) => {
-    return sum + Number(database.getProperty?.(`leveldb.num-files-at-level${level}`));
-  }, 0);
-}
-
-/** Bounds outside the range of all store keys. */
-export const belowAllKeys: Buffer = Buffer.of(0);
-export const aboveAllKeys: Buffer = Buffer.of(0xff);
-/** Unlike those two, this key is never written, so no table covers it. */
-const beyondAllKeys = Buffer.of(0xff, 0xff);
+import { type Database, aboveAllKeys } from "../leveldb/database.ts";
+import { readKeys } from "../leveldb/scan.ts";
 
 /** The number of attempts to delete tables that reads still use, and the delay between attempts. */
 const sweepsMax = 5;
 const readMs = 5;
 
-/** Writes the memtable to a table. LevelDB does that before it compacts any range, even an empty one. */
-export async function flushMemtable(database: Database & Partial<Compactable>): Promise<void> {
-  await database.compactRange?.(beyondAllKeys, beyondAllKeys);
-}
-
 /** Compacts the tables that hold the greatest key and deletes the obsolete ones, which reads may briefly still use. */
-export async function compactRecentWrites(database: Database & Partial<Compactable>, path: string): Promise<void> {
-  await database.compactRange?.(aboveAllKeys, aboveAllKeys);
-  for (let sweeps = 0; sweeps < sweepsMax && (await countTables(path)) > tablesInUse(database); sweeps++) {
+export async function compactRecentWrites(database: Database, path: string): Promise<void> {
+  await database.compactRange(aboveAllKeys, aboveAllKeys);
+  for (let sweeps = 0; sweeps < sweepsMax && (await countTables(path)) > database.tablesInUse; sweeps++) {
     if (sweeps > 0) await sleep(readMs);
-    await database.compactRange?.(aboveAllKeys, aboveAllKeys);
+    await database.compactRange(aboveAllKeys, aboveAllKeys);
   }
 }
 
@@ -53,6 +27,8 @@ const waitMsMax = 5_000;
 
 /** The number of keys compacted at a time, which bounds how long `close` waits. */
 const keysPerCompaction = 4096;
+
+export type CompactRange = Database["compactRange"];
 
 interface GarbageRange {
   readonly from: Buffer;
@@ -84,17 +60,17 @@ export class SpaceReclaimer {
    * Makes LevelDB delete obsolete tables. After a compaction it keeps those that a read is using until it next writes a
    * table, which may never happen on a full disk.
    */
-  async deleteObsoleteTables(database: Database & Partial<Compactable>, path: string): Promise<void> {
+  async deleteObsoleteTables(database: Database, path: string, compactRange: CompactRange): Promise<void> {
     if (this.#isRunning) return;
-    const hasLeftovers = (await countTables(path)) > tablesInUse(database);
+    const hasLeftovers = (await countTables(path)) > database.tablesInUse;
     // Extra tables may belong to a running compaction, so act only if they are still there at the next check.
     const isPersistent = hasLeftovers && this.#hasLeftovers;
     this.#hasLeftovers = hasLeftovers && !isPersistent;
-    if (isPersistent) await database.compactRange?.(aboveAllKeys, aboveAllKeys);
+    if (isPersistent) await compactRange(aboveAllKeys, aboveAllKeys);
   }
 
   /** Compacts the recorded ranges while `isWanted` returns true, using at most a third of the time. */
-  async run(database: Database & Partial<Compactable>, isWanted: () => boolean): Promise<void> {
+  async run(database: Database, isWanted: () => boolean, compactRange: CompactRange): Promise<void> {
     const startedAt = performance.now();
     const ranges = [...this.#ranges.values()];
     if (ranges.length === 0 || this.#isRunning || startedAt < this.#pausedUntilMs) return;
@@ -105,7 +81,7 @@ export class SpaceReclaimer {
     this.#ranges.clear();
     this.#pendingSinceMs = undefined;
     try {
-      for (const range of ranges) await compactInSteps(database, range, isWanted);
+      for (const range of ranges) await compactInSteps(database, range, isWanted, compactRange);
     } catch (error) {
       for (const key of ranges.flatMap(({ from, to }) => [from, to])) this.recordGarbage(key);
       throw error;
@@ -117,14 +93,16 @@ export class SpaceReclaimer {
 }
 
 async function compactInSteps(
-  database: Database & Partial<Compactable>,
+  database: Database,
   range: GarbageRange,
   isWanted: () => boolean,
+  compactRange: CompactRange,
 ): Promise<void> {
+  const lt = Buffer.concat([range.to, Buffer.of(0)]);
   for (let { from } = range; isWanted() && from.compare(range.to) <= 0; ) {
-    const keys = await database.keys({ gt: from, lte: range.to, limit: keysPerCompaction }).all();
-    const end = keys.length < keysPerCompaction ? Buffer.concat([range.to, Buffer.of(0)]) : (keys.at(-1) ?? range.to);
-    await database.compactRange?.(from, end);
+    const keys = await readKeys(database, { gt: from, lt }, keysPerCompaction);
+    const end = keys.length < keysPerCompaction ? lt : (keys.at(-1) ?? range.to);
+    await compactRange(from, end);
     from = end;
   }
 }

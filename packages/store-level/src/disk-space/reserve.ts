@@ -131,6 +131,11 @@ export class DiskReserve {
     );
   }
 
+  /** Whether free space may be less than LevelDB needs. */
+  get isTight(): boolean {
+    return this.#freeBytes < this.#workBytes;
+  }
+
   /** Records that a batch was written. */
   onBatchWritten(): void {
     this.#isWriteBlocked = this.#isExhausted;
@@ -192,11 +197,11 @@ export class DiskReserve {
    */
   async recover(timeoutMs: number, wasInsufficient: boolean): Promise<boolean> {
     this.checkSpace();
-    for (let waitedMs = 0; waitedMs < timeoutMs && !this.#isFreeSpaceStable && this.#isTight; waitedMs += spacePollMs) {
+    for (let waitedMs = 0; waitedMs < timeoutMs && !this.#isFreeSpaceStable && this.isTight; waitedMs += spacePollMs) {
       await sleep(spacePollMs);
       this.checkSpace();
     }
-    if (this.#isTight || wasInsufficient) this.#releaseBallast();
+    if (this.isTight || wasInsufficient) this.#releaseBallast();
     return !this.#isExhausted;
   }
 
@@ -253,11 +258,6 @@ export class DiskReserve {
   get #isFreeSpaceStable(): boolean {
     const nowMs = performance.now();
     return nowMs - this.#fellAtMs >= stableMs || nowMs - this.#exhaustedSinceMs >= stableMsMax;
-  }
-
-  /** Whether free space may be less than LevelDB needs. */
-  get #isTight(): boolean {
-    return this.#freeBytes < this.#workBytes;
   }
 
   #releaseBallast(): void {

@@ -6,7 +6,7 @@ import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } 
 import { writeFailedBatchMarker } from "../disk-space/failed-write-marker.ts";
 import { writeLog } from "./log-file.test-support.ts";
 import { readLogFile } from "./log-file.ts";
-import { checkTable } from "./table.ts";
+import { TableReader } from "./table.ts";
 
 const batches = 20;
 
@@ -68,9 +68,9 @@ describe("LevelDB log verification on open", () => {
     expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the file is truncated");
     // LevelDB also counts the operations of failed batches, so the failed-batch marker file must cover all missing
     // operations.
-    writeFailedBatchMarker(directory, 100 - (1 + 2 * batches) - 1);
+    writeFailedBatchMarker(directory, 100 - (1 + 3 * batches) - 1);
     expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the file is truncated");
-    writeFailedBatchMarker(directory, 100 - (1 + 2 * batches));
+    writeFailedBatchMarker(directory, 100 - (1 + 3 * batches));
     expect((await createTestStore(directory).open()).sequence).toBe(batches);
     expect((await readdir(directory)).filter((each) => each.startsWith("UNWRITTEN"))).toEqual([]);
   });
@@ -91,6 +91,11 @@ describe("LevelDB log verification on open", () => {
   });
 });
 
+async function checkTable(name: string, content: Buffer): Promise<void> {
+  const read = async (bytes: Buffer, offset: number) => bytes.subarray(0, content.copy(bytes, 0, offset));
+  for await (const _ of new TableReader(1_000).read({ name, size: content.length, read }));
+}
+
 describe("LevelDB table verification", () => {
   it("detects a bit flip in any byte, and a missing table file", async () => {
     const { directory } = await createStoreWithLog();
@@ -102,9 +107,9 @@ describe("LevelDB table verification", () => {
     for (let at = 0; at < bytes.length; at += 1) {
       const damaged = Buffer.from(bytes);
       damaged[at] = (damaged[at] ?? 0) ^ (1 << (at % 8));
-      expect(() => checkTable(name, damaged), `byte ${at} of ${bytes.length}`).toThrow();
+      await expect(checkTable(name, damaged), `byte ${at} of ${bytes.length}`).rejects.toMatchObject({ file: name });
     }
-    expect(() => checkTable(name, bytes)).not.toThrow();
+    await checkTable(name, bytes);
     await rm(join(directory, name));
     expect((await storeErrorOf(createTestStore(directory).open())).message).toContain("the table is missing");
   });

@@ -1,128 +1,125 @@
-import { open, readFile, readdir } from "node:fs/promises";
+import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { FileDamage } from "./damage.ts";
-import { type LogContent, readLogFile } from "./log-file.ts";
-import { type Manifest, readManifest } from "./manifest.ts";
 import { failedOperationsIn } from "../disk-space/failed-write-marker.ts";
-import { checkTable } from "./table.ts";
+import { type MisplacedVersion, auditTables } from "./audit.ts";
+import { FileDamage } from "./damage.ts";
+import { batchHeaderBytes, operationsInBatch, sequenceOfBatch } from "./log-batch.ts";
+import { type LogFile, readLogFile } from "./log-file.ts";
+import { type Manifest, readManifest } from "./manifest.ts";
+import { fileName, keptSuffix } from "./names.ts";
+import { openTableFile } from "./table-file.ts";
 
-/** The sequence number and the number of operations that precede each batch in a log. */
-const batchHeaderBytes = 12;
-
-interface Log {
-  readonly file: string;
-  readonly content: LogContent;
+/** The verified files of a closed database. */
+export interface DatabaseFiles {
+  readonly manifest: Manifest;
+  /** The logs that LevelDB must replay, oldest first. */
+  readonly logs: readonly Log[];
+  /** LevelDB's sequence number for the next operation in the logs. */
+  readonly nextSequence: number;
+  /** By key, in Latin-1. Empty unless the tables were read. */
+  readonly misplaced: ReadonlyMap<string, MisplacedVersion>;
 }
+
+export interface Log extends LogFile {
+  readonly number: number;
+}
+
+const chunkBytes = 1024 ** 2;
 
 /**
- * Verifies the files of a closed LevelDB database (R19). LevelDB itself silently drops corrupt log records, does not
- * verify tables and ignores missing logs. Reads each file once, sequentially, skipping the tables in `verified`.
- * Resolves with the table names. Throws {@link FileDamage} or ForeignDatabase.
+ * Verifies the files of a closed LevelDB database (R19), and modifies none. LevelDB itself silently drops corrupt log
+ * records, does not verify tables and ignores missing logs. Throws {@link FileDamage} or ForeignDatabase.
  */
-export async function checkDatabaseFiles(
-  directory: string,
-  verified: ReadonlySet<string> = new Set(),
-): Promise<readonly string[]> {
-  const manifestFile = await readCurrent(directory);
-  const manifest = readManifest(manifestFile, await readStoreFile(directory, manifestFile));
-  const names = await readdir(directory);
-  const tables = await checkTables(directory, manifest, new Set(names), verified);
-  await checkLogs(directory, manifest, names);
-  return tables;
+export async function checkDatabaseFiles(directory: string): Promise<DatabaseFiles> {
+  const files = await checkManifestAndLogs(directory);
+  const audit = await auditTables(files.manifest.tables, {
+    open: (table) => openTableFile(directory, table),
+    chunkBytes,
+  });
+  const firstBatch = files.logs.find(({ records }) => records.length > 0)?.records[0];
+  // After a failed recovery, the tables can have later batches without earlier ones until the logs are replayed.
+  const isReplayed = firstBatch !== undefined && sequenceOfBatch(firstBatch) <= audit.lastSequence;
+  if (audit.mismatch !== undefined && !isReplayed) throw audit.mismatch;
+  return { ...files, misplaced: audit.misplaced };
 }
 
-async function readCurrent(directory: string): Promise<string> {
+/** Like {@link checkDatabaseFiles}, but only checks that the tables exist. */
+export async function checkManifestAndLogs(directory: string): Promise<DatabaseFiles> {
+  const names = await readdir(directory);
+  const manifest = await readCurrentManifest(directory, names);
+  const present = new Set(names);
+  const missing = manifest.tables.find(({ name }) => !present.has(name));
+  if (missing !== undefined) throw new FileDamage(missing.name, "the table is missing");
+  const { logNumber, lastSequence } = manifest;
+  const live = await readLogs(directory, names, "", (number) => number >= logNumber);
+  // LevelDB creates a log before its manifest names it, and deletes it only after the manifest names a later one.
+  if (logNumber > 0 && live[0]?.number !== logNumber) {
+    throw new FileDamage(fileName(logNumber, "log"), "the log is missing");
+  }
+  const reachesManifest = (next: number): boolean => next + failedOperationsIn(names) > lastSequence;
+  const next = checkBatches(live, manifest);
+  if (next !== undefined && !reachesManifest(next)) {
+    throw new FileDamage(live.findLast(isUsed)?.name ?? "", "the file is truncated");
+  }
+  const files = { manifest, logs: live, nextSequence: next ?? lastSequence + 1, misplaced: new Map() };
+  if (live.some(isUsed)) return files;
+  // An earlier open has not confirmed that LevelDB recovered these. They are obsolete if anything was written since.
+  const kept = await readLogs(directory, names, keptSuffix, (number) => number < logNumber);
+  const nextSequence = checkBatches(kept, manifest);
+  const isCurrent = nextSequence !== undefined && reachesManifest(nextSequence);
+  return isCurrent ? { ...files, logs: [...kept, ...live], nextSequence } : files;
+}
+
+/** Reads the manifest that CURRENT names. `names` are the entries of the directory. */
+export async function readCurrentManifest(directory: string, names: readonly string[]): Promise<Manifest> {
   const current = (await readStoreFile(directory, "CURRENT")).toString("latin1");
   if (!/^MANIFEST-\d{6,}\n$/.test(current))
     throw new FileDamage("CURRENT", "it does not contain the name of a manifest file");
-  return current.trimEnd();
+  const name = current.trimEnd();
+  return readManifest(readLogFile(name, await readStoreFile(directory, name)), new Set(names));
 }
 
-async function checkTables(
+async function readLogs(
   directory: string,
-  manifest: Manifest,
-  names: ReadonlySet<string>,
-  verified: ReadonlySet<string>,
-): Promise<readonly string[]> {
-  const tables: string[] = [];
-  // A new buffer for each table would cost more in page faults than the read itself.
-  const buffer = Buffer.allocUnsafe([...manifest.tables.values()].reduce((max, size) => Math.max(max, size), 0));
-  for (const [number, size] of manifest.tables) {
-    const candidates = [fileName(number, "ldb"), fileName(number, "sst")];
-    const file = candidates.find((name) => names.has(name));
-    if (file === undefined) throw new FileDamage(fileName(number, "ldb"), "the table is missing");
-    tables.push(file);
-    if (verified.has(file)) continue;
-    checkTable(file, await readTable(directory, file, buffer.subarray(0, size)));
+  names: readonly string[],
+  suffix: string,
+  isWanted: (number: number) => boolean,
+): Promise<readonly Log[]> {
+  const logs: Log[] = [];
+  for (const name of names) {
+    const number = Number.parseInt(name, 10);
+    if (name !== fileName(number, "log") + suffix || !isWanted(number)) continue;
+    logs.push({ number, ...readLogFile(name, await readStoreFile(directory, name)) });
   }
-  return tables;
+  return logs.toSorted((a, b) => a.number - b.number);
 }
 
-/** Fills `bytes` with a table, which must have exactly that size. */
-async function readTable(directory: string, file: string, bytes: Buffer): Promise<Buffer> {
-  const handle = await open(join(directory, file)).catch((error: unknown) => throwReadError(file, error));
-  try {
-    const { size } = await handle.stat();
-    if (size !== bytes.length) throw new FileDamage(file, `expected ${bytes.length} bytes, found ${size}`);
-    for (let at = 0; at < size; ) {
-      const { bytesRead } = await handle.read(bytes, at, size - at, at);
-      if (bytesRead === 0) throw new FileDamage(file, "the file is truncated");
-      at += bytesRead;
-    }
-    return bytes;
-  } finally {
-    await handle.close();
-  }
-}
-
-async function checkLogs(directory: string, manifest: Manifest, names: readonly string[]): Promise<void> {
-  const numbers = names
-    .flatMap((name) => /^(\d{6,})\.log$/.exec(name)?.[1] ?? [])
-    .map(Number)
-    .filter((number) => number >= manifest.logNumber)
-    .toSorted((a, b) => a - b);
-  // LevelDB creates a log before its manifest names it, and deletes it only after the manifest names a later one.
-  if (manifest.logNumber > 0 && numbers[0] !== manifest.logNumber) {
-    throw new FileDamage(fileName(manifest.logNumber, "log"), "the log is missing");
-  }
-  let previous: Log | undefined;
-  let expected: number | undefined;
-  for (const number of numbers) {
-    const file = fileName(number, "log");
-    const content = readLogFile(file, await readStoreFile(directory, file));
-    const isUnused = content.records.length === 0 && content.tornAt === undefined;
-    // LevelDB starts a log only after the previous one is synced. A restart also starts one, which may be empty.
-    if (previous?.content.tornAt !== undefined && !isUnused)
-      throw new FileDamage(previous.file, "the file is truncated");
-    expected = checkBatches({ file, content }, expected, manifest);
-    if (!isUnused) previous = { file, content };
-  }
-  if (expected !== undefined && expected + failedOperationsIn(names) <= manifest.lastSequence) {
-    throw new FileDamage(previous?.file ?? "", "the file is truncated");
-  }
+/** Whether anything was written to a log. A restart starts a log, which may remain empty. */
+export function isUsed({ records, isTorn }: LogFile): boolean {
+  return records.length > 0 || isTorn;
 }
 
 /** Checks that LevelDB's sequence numbers are consecutive across the logs, and returns the next one. */
-function checkBatches({ file, content }: Log, start: number | undefined, manifest: Manifest): number | undefined {
-  let expected = start;
-  for (const record of content.records) {
-    if (record.length < batchHeaderBytes) throw new FileDamage(file, "a write batch is too short");
-    const sequence = Number(record.readBigUInt64LE(0));
-    const follows = expected === undefined ? sequence <= manifest.lastSequence + 1 : sequence === expected;
-    if (!follows) throw new FileDamage(file, `write batches are missing before LevelDB sequence number ${sequence}`);
-    expected = sequence + record.readUInt32LE(8);
+function checkBatches(logs: readonly Log[], manifest: Manifest): number | undefined {
+  let expected: number | undefined;
+  const used = logs.filter(isUsed);
+  for (const log of used) {
+    const { name, records, isTorn } = log;
+    // LevelDB starts a log only after the previous one is synced.
+    if (isTorn && log !== used.at(-1)) throw new FileDamage(name, "the file is truncated");
+    for (const record of records) {
+      if (record.length < batchHeaderBytes) throw new FileDamage(name, "a write batch is too short");
+      const sequence = sequenceOfBatch(record);
+      const follows = expected === undefined ? sequence <= manifest.lastSequence + 1 : sequence === expected;
+      if (!follows) throw new FileDamage(name, `write batches are missing before LevelDB sequence number ${sequence}`);
+      expected = sequence + operationsInBatch(record);
+    }
   }
   return expected;
 }
 
 function readStoreFile(directory: string, file: string): Promise<Buffer> {
-  return readFile(join(directory, file)).catch((error: unknown) => throwReadError(file, error));
-}
-
-function throwReadError(file: string, error: unknown): never {
-  throw (error as NodeJS.ErrnoException).code === "ENOENT" ? new FileDamage(file, "the file is missing") : error;
-}
-
-function fileName(number: number, extension: string): string {
-  return `${String(number).padStart(6, "0")}.${extension}`;
+  return readFile(join(directory, file)).catch((error: NodeJS.ErrnoException) => {
+    throw error.code === "ENOENT" ? new FileDamage(file, "the file is missing") : error;
+  });
 }

@@ -18,9 +18,8 @@ export function crc32c(bytes: Uint8Array, start: number, end: number): number {
 }
 
 /** LevelDB stores checksums masked, so that the checksum of data that holds checksums stays useful. */
-export function unmask(masked: number): number {
-  const rotated = (masked - 0xa282ead8) >>> 0;
-  return ((rotated >>> 17) | (rotated << 15)) >>> 0;
+export function mask(crc: number): number {
+  return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0;
 }
 
 /** The remainder of four little-endian bytes that are followed by `zeros` zero bytes. */

@@ -40,7 +40,7 @@ describe("readLogFile", () => {
   const { bytes, ends } = writeLog(payloads);
 
   it("returns all records, including those that span blocks", () => {
-    expect(readLogFile("log", bytes)).toEqual({ records: payloads, tornAt: undefined });
+    expect(readLogFile("log", bytes)).toEqual({ name: "log", records: payloads, end: bytes.length, isTorn: false });
   });
 
   it("returns the complete records of a file that is truncated at any offset", () => {
@@ -76,10 +76,10 @@ describe("readLogFile", () => {
     for (const at of [first + 6, first + 20, blockBytes + 6, blockBytes + 500, log.length - 1]) {
       const torn = Buffer.from(log);
       torn[at] = (torn[at] ?? 0) ^ 64;
-      expect(readLogFile("log", torn)).toEqual({ records: [Buffer.alloc(100, 1)], tornAt: first });
+      expect(readLogFile("log", torn)).toMatchObject({ records: [Buffer.alloc(100, 1)], end: first, isTorn: true });
     }
     const zeroed = Buffer.from(log).fill(0, first, blockBytes);
-    expect(readLogFile("log", zeroed)).toEqual({ records: [Buffer.alloc(100, 1)], tornAt: first });
+    expect(readLogFile("log", zeroed)).toMatchObject({ records: [Buffer.alloc(100, 1)], end: first, isTorn: true });
   });
 
   it("rejects a file in which a record fragment is missing", () => {

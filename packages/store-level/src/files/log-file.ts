@@ -1,4 +1,4 @@
-import { crc32c, unmask } from "./crc32c.ts";
+import { crc32c, mask } from "./crc32c.ts";
 import { FileDamage } from "./damage.ts";
 
 /** LevelDB's log format, which both its write-ahead logs and its manifest use. */
@@ -6,17 +6,21 @@ const blockBytes = 32 * 1024;
 const headerBytes = 7;
 
 /**
- * A record that fits in its block is one fragment. A longer one has a first, any middle (type 3) and a last fragment.
+ * A record that fits in its block is one fragment. A longer one has a first, any middle and a last fragment.
  */
 const full = 1;
 const first = 2;
+const middle = 3;
 const last = 4;
 
-/** The records of a log file, in order. */
-export interface LogContent {
+/** The content of a log file. */
+export interface LogFile {
+  readonly name: string;
   readonly records: readonly Buffer[];
-  /** The offset of a torn record at the end of the file, or undefined if the file ends with a complete record. */
-  readonly tornAt: number | undefined;
+  /** The offset at which the complete records end. */
+  readonly end: number;
+  /** Whether a torn record follows them. */
+  readonly isTorn: boolean;
 }
 
 interface Fragment {
@@ -29,10 +33,10 @@ interface Fragment {
  * Reads a log file and rejects what LevelDB would skip: a corrupt record followed by a valid one. Only the end may be
  * torn, as after a crash during a write. Corruption of the last record is indistinguishable from that.
  */
-export function readLogFile(file: string, bytes: Buffer): LogContent {
+export function readLogFile(file: string, bytes: Buffer): LogFile {
   const records: Buffer[] = [];
   let open: Buffer[] | undefined;
-  let openedAt = 0;
+  let end = 0;
   let at = 0;
   for (;;) {
     at = skipTrailer(at);
@@ -43,18 +47,36 @@ export function readLogFile(file: string, bytes: Buffer): LogContent {
       if (next !== undefined) {
         throw new FileDamage(file, `a damaged record at byte ${at} is followed by a valid one at byte ${next}`);
       }
-      return { records, tornAt: open === undefined ? at : openedAt };
+      return { name: file, records, end, isTorn: true };
     }
     const starts = startsRecord(fragment);
     if (starts !== (open === undefined)) throw new FileDamage(file, `a record fragment is missing at byte ${at}`);
-    if (starts) openedAt = at;
     const parts: Buffer[] = [...(open ?? []), fragment.payload];
     const ends = fragment.type === full || fragment.type === last;
     if (ends) records.push(parts.length === 1 ? fragment.payload : Buffer.concat(parts));
     open = ends ? undefined : parts;
     at = fragment.end;
+    if (ends) end = at;
   }
-  return { records, tornAt: open === undefined ? undefined : openedAt };
+  return { name: file, records, end, isTorn: open !== undefined };
+}
+
+/** Encodes a record that will be written at `offset` of a log file. */
+export function encodeLogRecord(offset: number, record: Buffer): Buffer {
+  const pieces: Buffer[] = [];
+  for (let [at, rest, isFirst] = [offset, record, true]; isFirst || rest.length > 0; isFirst = false) {
+    const start = skipTrailer(at);
+    const payload = rest.subarray(0, blockBytes - (start % blockBytes) - headerBytes);
+    rest = rest.subarray(payload.length);
+    const isLast = rest.length === 0;
+    const fragment = Buffer.concat([Buffer.alloc(headerBytes), payload]);
+    fragment[6] = isFirst ? (isLast ? full : first) : isLast ? last : middle;
+    fragment.writeUInt16LE(payload.length, 4);
+    fragment.writeUInt32LE(mask(crc32c(fragment, 6, fragment.length)));
+    pieces.push(Buffer.alloc(start - at), fragment);
+    at = start + fragment.length;
+  }
+  return Buffer.concat(pieces);
 }
 
 /** Returns the physical record at an offset, or undefined if it is not valid. */
@@ -66,7 +88,7 @@ function readFragment(bytes: Buffer, at: number): Fragment | undefined {
   const end = at + headerBytes + length;
   if (type < full || type > last || headerBytes + length > freeInBlock || end > bytes.length) return undefined;
   // The checksum covers the type and the payload.
-  if (unmask(bytes.readUInt32LE(at)) !== crc32c(bytes, at + 6, end)) return undefined;
+  if (bytes.readUInt32LE(at) !== mask(crc32c(bytes, at + 6, end))) return undefined;
   return { type, payload: bytes.subarray(at + headerBytes, end), end };
 }
 

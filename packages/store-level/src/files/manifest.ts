@@ -1,6 +1,8 @@
 import { ByteReader, DecodeError } from "../records/bytes.ts";
 import { FileDamage, ForeignDatabase } from "./damage.ts";
-import { readLogFile } from "./log-file.ts";
+import { encodeVarint } from "./log-batch.ts";
+import type { LogFile } from "./log-file.ts";
+import { fileName } from "./names.ts";
 
 /** The live files according to LevelDB's manifest. */
 export interface Manifest {
@@ -8,22 +10,37 @@ export interface Manifest {
   readonly logNumber: number;
   /** LevelDB's last durable sequence number when the manifest was written. */
   readonly lastSequence: number;
-  /** Table files by number, with their sizes in bytes. */
-  readonly tables: ReadonlyMap<number, number>;
+  readonly tables: readonly Table[];
+  readonly file: Pick<LogFile, "name" | "end">;
+}
+
+/** A live table. */
+export interface Table {
+  readonly name: string;
+  readonly number: number;
+  readonly level: number;
+  readonly size: number;
+  /** Its first key, followed by that entry's type and sequence number. */
+  readonly smallest: Buffer;
 }
 
 interface Draft {
   logNumber: number | undefined;
   lastSequence: number | undefined;
-  readonly tables: Map<number, number>;
+  readonly tables: Map<number, Omit<Table, "name">>;
 }
+
+const logNumberTag = 2;
 
 const comparator = "leveldb.BytewiseComparator";
 
-/** Replays a manifest file. Throws {@link FileDamage}, or {@link ForeignDatabase} for another key order. */
-export function readManifest(file: string, bytes: Buffer): Manifest {
+/**
+ * Replays a manifest file. `names` are the entries of its directory. Throws {@link FileDamage}, or {@link ForeignDatabase}
+ * for another key order.
+ */
+export function readManifest({ name: file, records, end }: LogFile, names: ReadonlySet<string>): Manifest {
   const draft: Draft = { logNumber: undefined, lastSequence: undefined, tables: new Map() };
-  for (const record of readLogFile(file, bytes).records) {
+  for (const record of records) {
     try {
       applyEdit(draft, new ByteReader(record));
     } catch (error) {
@@ -31,10 +48,15 @@ export function readManifest(file: string, bytes: Buffer): Manifest {
       throw error;
     }
   }
-  const { logNumber, lastSequence, tables } = draft;
+  const { logNumber, lastSequence } = draft;
   if (logNumber === undefined || lastSequence === undefined)
     throw new FileDamage(file, "its first entries are missing");
-  return { logNumber, lastSequence, tables };
+  const tables = [...draft.tables.values()].map((table) => {
+    // Early versions of LevelDB used the other extension.
+    const oldName = fileName(table.number, "sst");
+    return { ...table, name: names.has(oldName) ? oldName : fileName(table.number, "ldb") };
+  });
+  return { logNumber, lastSequence, tables, file: { name: file, end } };
 }
 
 function applyEdit(draft: Draft, reader: ByteReader): void {
@@ -46,7 +68,7 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
         if (name !== comparator) throw new ForeignDatabase(`it uses the key comparator ${JSON.stringify(name)}`);
         break;
       }
-      case 2:
+      case logNumberTag:
         draft.logNumber = reader.varint();
         break;
       case 3: // The next file number, which only LevelDB needs.
@@ -74,9 +96,12 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
 }
 
 function applyNewTable(draft: Draft, reader: ByteReader): void {
-  reader.varint();
-  const number = reader.varint();
-  draft.tables.set(number, reader.varint());
+  const [level, number, size] = [reader.varint(), reader.varint(), reader.varint()];
+  draft.tables.set(number, { level, number, size, smallest: reader.lengthPrefixed() });
   reader.lengthPrefixed();
-  reader.lengthPrefixed();
+}
+
+/** Encodes a manifest entry that makes LevelDB replay the logs from this one on. */
+export function encodeLogNumberEdit(logNumber: number): Buffer {
+  return Buffer.concat([Buffer.of(logNumberTag), encodeVarint(logNumber)]);
 }

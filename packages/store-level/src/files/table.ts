@@ -1,92 +1,170 @@
 import { ByteReader, DecodeError } from "../records/bytes.ts";
-import { crc32c, unmask } from "./crc32c.ts";
+import { crc32c, mask } from "./crc32c.ts";
 import { FileDamage, ForeignDatabase } from "./damage.ts";
 
 const footerBytes = 48;
-const trailerBytes = 5;
-const stepBytes = 128 * 1024;
+/** Each block is followed by its type and checksum. */
+export const trailerBytes = 5;
 const magic: Buffer = Buffer.from("57fb808b247547db", "hex");
+
+/** An open table. */
+export interface TableFile {
+  readonly name: string;
+  readonly size: number;
+  /** Fills `bytes` with the file's content from `offset` on. */
+  read(bytes: Buffer, offset: number): Promise<Buffer>;
+}
+
+/** Consecutive data blocks. Each begins where the trailer of the one before it ends. */
+export interface Chunk {
+  readonly bytes: Buffer;
+  /** The position of `bytes` in the file. */
+  readonly offset: number;
+  readonly blockSizes: readonly number[];
+}
 
 interface Handle {
   readonly offset: number;
   readonly size: number;
 }
 
-/**
- * Checks every byte of a table file: its blocks must be contiguous, and each must have the right checksum. LevelDB
- * itself does not verify them, and damage to the keys, index or filter would make it miss a record or resurrect an
- * older one.
- */
-export function checkTable(file: string, bytes: Buffer): void {
-  for (const _ of checkTableInSteps(file, bytes));
+interface ChunkPlan {
+  readonly offset: number;
+  length: number;
+  readonly blockSizes: number[];
 }
 
-/** Like {@link checkTable}, but yields at least every millisecond so that it does not block the event loop. */
-export function* checkTableInSteps(file: string, bytes: Buffer): Generator<void> {
+/** Reads tables in chunks. It reuses two buffers, because new ones would cost more in page faults than the reads do. */
+export class TableReader {
+  readonly #chunkBytes: number;
+  readonly #buffers: Buffer[] = [];
+
+  constructor(chunkBytes: number) {
+    this.#chunkBytes = chunkBytes;
+  }
+
+  /**
+   * Yields the data blocks of a table, and checks every byte of it: its blocks must be contiguous, and each must have the
+   * right checksum. LevelDB itself does not verify them, and damage to the keys, index or filter would make it miss a
+   * record or resurrect an older one. A chunk is valid until the next one is requested.
+   */
+  async *read(table: TableFile): AsyncGenerator<Chunk, void, void> {
+    const plans = planChunks(await readBlockSizes(table), this.#chunkBytes);
+    let reading = this.#startRead(table, plans, 0);
+    for (const [index, { offset, blockSizes }] of plans.entries()) {
+      const bytes = (await reading) as Buffer;
+      reading = this.#startRead(table, plans, index + 1);
+      let at = 0;
+      for (const size of blockSizes) {
+        checkBlock(table.name, bytes, { offset: at, size }, offset);
+        at += size + trailerBytes;
+      }
+      yield { bytes, offset, blockSizes };
+    }
+  }
+
+  /** Reads a chunk while the one before it is processed. */
+  #startRead(table: TableFile, plans: readonly ChunkPlan[], index: number): Promise<Buffer> | undefined {
+    const plan = plans[index];
+    if (plan === undefined) return undefined;
+    const slot = index % 2;
+    if ((this.#buffers[slot]?.length ?? 0) < plan.length) this.#buffers[slot] = Buffer.allocUnsafe(plan.length);
+    const reading = table.read((this.#buffers[slot] as Buffer).subarray(0, plan.length), plan.offset);
+    // Nobody awaits it if the chunk before it is damaged.
+    reading.catch(() => undefined);
+    return reading;
+  }
+}
+
+function planChunks(blockSizes: readonly number[], chunkBytes: number): readonly ChunkPlan[] {
+  const plans: ChunkPlan[] = [];
+  let offset = 0;
+  for (const size of blockSizes) {
+    const length = size + trailerBytes;
+    const last = plans.at(-1);
+    if (last === undefined || last.length + length > chunkBytes) plans.push({ offset, length, blockSizes: [size] });
+    else {
+      last.length += length;
+      last.blockSizes.push(size);
+    }
+    offset += length;
+  }
+  return plans;
+}
+
+/** Checks everything that follows the data blocks, and returns their sizes. */
+async function readBlockSizes(table: TableFile): Promise<readonly number[]> {
+  const { name } = table;
   try {
-    yield* checkBlocks(file, bytes);
+    const { metaIndex, index } = await readFooter(table);
+    if (endOf(metaIndex) !== index.offset || endOf(index) !== table.size - footerBytes) {
+      throw new FileDamage(name, "its blocks do not add up to the file size");
+    }
+    const sizes: number[] = [];
+    let at = 0;
+    for (const block of readIndex(await readBlock(table, index))) {
+      if (block.offset !== at) throw new FileDamage(name, `there is a gap before byte ${block.offset}`);
+      sizes.push(block.size);
+      at = endOf(block);
+    }
+    // Between the data and the meta index lies at most one block, the filter.
+    if (at !== metaIndex.offset) await readBlock(table, { offset: at, size: metaIndex.offset - at - trailerBytes });
+    await readBlock(table, metaIndex);
+    return sizes;
   } catch (error) {
-    if (error instanceof DecodeError) throw new FileDamage(file, `cannot decode the table index: ${error.message}`);
+    if (error instanceof DecodeError) throw new FileDamage(name, `cannot decode the table index: ${error.message}`);
     throw error;
   }
 }
 
-function* checkBlocks(file: string, bytes: Buffer): Generator<void> {
-  const footerAt = bytes.length - footerBytes;
-  if (footerAt < 0 || !bytes.subarray(bytes.length - magic.length).equals(magic)) {
-    throw new FileDamage(file, "its footer is damaged");
-  }
-  const footer = new ByteReader(bytes, footerAt, bytes.length - magic.length);
-  const metaIndex = readHandle(footer);
-  const index = readHandle(footer);
-  if (footer.rest().some((padding) => padding !== 0)) throw new FileDamage(file, "its footer is damaged");
-  checkBlock(file, bytes, index);
-  let at = 0;
-  for (const block of readIndex(bytes, index)) {
-    if (block.offset !== at) throw new FileDamage(file, `there is a gap before byte ${block.offset}`);
-    checkBlock(file, bytes, block);
-    if (Math.floor(at / stepBytes) < Math.floor(endOf(block) / stepBytes)) yield;
-    at = endOf(block);
-  }
-  // Between the data and the meta index lies at most one block, the filter.
-  if (at !== metaIndex.offset) {
-    const filter = { offset: at, size: metaIndex.offset - at - trailerBytes };
-    checkBlock(file, bytes, filter);
-  }
-  checkBlock(file, bytes, metaIndex);
-  if (endOf(metaIndex) !== index.offset || endOf(index) !== footerAt) {
-    throw new FileDamage(file, "its blocks do not add up to the file size");
-  }
+async function readFooter(table: TableFile): Promise<{ readonly metaIndex: Handle; readonly index: Handle }> {
+  const damage = (): FileDamage => new FileDamage(table.name, "its footer is damaged");
+  if (table.size < footerBytes) throw damage();
+  const bytes = await table.read(Buffer.allocUnsafe(footerBytes), table.size - footerBytes);
+  if (!bytes.subarray(-magic.length).equals(magic)) throw damage();
+  const footer = new ByteReader(bytes, 0, footerBytes - magic.length);
+  const handles = { metaIndex: readHandle(footer), index: readHandle(footer) };
+  if (footer.rest().some((padding) => padding !== 0)) throw damage();
+  return handles;
 }
 
-function checkBlock(file: string, bytes: Buffer, { offset, size }: Handle): void {
+/** Reads and checks a block. The result includes its trailer. */
+async function readBlock(table: TableFile, { offset, size }: Handle): Promise<Buffer> {
+  if (size < 0) throw new FileDamage(table.name, "its blocks do not add up to the file size");
+  const bytes = await table.read(Buffer.allocUnsafe(size + trailerBytes), offset);
+  checkBlock(table.name, bytes, { offset: 0, size }, offset);
+  return bytes;
+}
+
+/** Checks a block within `bytes`, which begin at `bytesOffset` in the file. */
+function checkBlock(file: string, bytes: Buffer, { offset, size }: Handle, bytesOffset: number): void {
   const end = offset + size;
-  if (size < 0 || end + trailerBytes > bytes.length - footerBytes) {
-    throw new FileDamage(file, `the block at byte ${offset} extends past the end of the file`);
-  }
   // The checksum covers the block and the type byte that follows it.
-  if (unmask(bytes.readUInt32LE(end + 1)) !== crc32c(bytes, offset, end + 1)) {
-    throw new FileDamage(file, `checksum mismatch in the block at byte ${offset}`);
+  if (bytes.readUInt32LE(end + 1) !== mask(crc32c(bytes, offset, end + 1))) {
+    throw new FileDamage(file, `checksum mismatch in the block at byte ${bytesOffset + offset}`);
   }
+  if (bytes[end] !== 0) throw new ForeignDatabase("its tables are compressed");
 }
 
 /** Yields the data blocks that an index block lists, in key order, which is also offset order. */
-function* readIndex(bytes: Buffer, { offset, size }: Handle): Generator<Handle> {
-  const compression = bytes[offset + size];
-  if (compression !== 0) throw new ForeignDatabase("its tables are compressed");
-  if (size < 4) throw new DecodeError("the index block is too short");
-  const restarts = bytes.readUInt32LE(offset + size - 4);
-  const entries = new ByteReader(bytes, offset, offset + size - 4 * (restarts + 1));
+function* readIndex(block: Buffer): Generator<Handle> {
+  const entries = new ByteReader(block, 0, endOfEntries(block, 0, block.length - trailerBytes));
   while (entries.remaining > 0) {
     entries.varint();
     const keyBytes = entries.varint();
     const valueBytes = entries.varint();
-    entries.take(keyBytes);
-    const value = new ByteReader(entries.take(valueBytes));
-    const block = readHandle(value);
-    value.assertEnd();
-    yield block;
+    entries.skip(keyBytes);
+    const end = entries.position + valueBytes;
+    yield readHandle(entries);
+    if (entries.position !== end) throw new DecodeError("a block handle has the wrong length");
   }
+}
+
+/** A block's entries are followed by the offsets of its restart points, and then by their number. */
+export function endOfEntries(bytes: Buffer, offset: number, size: number): number {
+  const entryBytes = size < 4 ? -1 : size - 4 * (bytes.readUInt32LE(offset + size - 4) + 1);
+  if (entryBytes < 0) throw new DecodeError("a block is too short");
+  return offset + entryBytes;
 }
 
 function readHandle(reader: ByteReader): Handle {

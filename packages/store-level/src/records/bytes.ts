@@ -21,6 +21,10 @@ export class ByteReader {
     return this.#end - this.#at;
   }
 
+  get position(): number {
+    return this.#at;
+  }
+
   byte(): number {
     const byte = this.#at < this.#end ? this.#bytes[this.#at] : undefined;
     if (byte === undefined) throw new DecodeError("unexpected end of data: expected 1 byte, found 0");
@@ -30,11 +34,14 @@ export class ByteReader {
 
   /** The next `length` bytes, sharing memory with the source. */
   take(length: number): Buffer {
+    this.skip(length);
+    return this.#bytes.subarray(this.#at - length, this.#at);
+  }
+
+  skip(length: number): void {
     if (length > this.remaining)
       throw new DecodeError(`unexpected end of data: expected ${length} bytes, found ${this.remaining}`);
-    const start = this.#at;
     this.#at += length;
-    return this.#bytes.subarray(start, this.#at);
   }
 
   /** Returns all remaining bytes. */

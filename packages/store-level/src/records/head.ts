@@ -1,11 +1,16 @@
 import { randomBytes } from "node:crypto";
 import { type StoreHead, levelFields, type Register } from "@quorate/replica";
-import type { Level } from "level";
+import type { Database } from "../leveldb/database.ts";
+import { forEachEntry, readEntries, readKeys } from "../leveldb/scan.ts";
 import { DecodeError } from "./bytes.ts";
+import { addHash, digestedRange, hashRecord } from "./digest.ts";
 import { StoreError, type StoreProblem } from "../error.ts";
 import {
   bindingBytes,
+  decodeDigest,
   decodeFormat,
+  digestKey,
+  encodeDigest,
   encodeFormat,
   formatKey,
   kinds,
@@ -16,9 +21,6 @@ import {
   UnknownVersion,
   type FormatRecord,
 } from "./record.ts";
-
-/** A LevelDB database of binary keys and values. */
-export type Database = Level<Buffer, Buffer>;
 
 /** The state of a store after it was opened or formatted. */
 export interface OpenedStore {
@@ -34,7 +36,7 @@ export const eraseBatchMax = 1000;
 
 /** Reads and verifies the metadata of an open database. Formats the database if it is empty. */
 export async function readHead(database: Database, directory: string): Promise<OpenedStore> {
-  const record = await database.get(formatKey);
+  const [record] = await database.get([formatKey]);
   if (record === undefined) {
     await assertEmptyIfUnformatted(database, directory);
     return await formatDatabase(database, generateBindingId());
@@ -47,6 +49,24 @@ export async function readHead(database: Database, directory: string): Promise<O
   if (last === undefined) await assertEmptyIfNoBatches(database, directory);
   const meta = await readMeta(database, directory, codec);
   return { codec, head: { ...(last ?? noBatch), meta, ...levelFields(level) } };
+}
+
+/** Returns the digest after the last batch. If an earlier release wrote that batch, computes and stores the digest. */
+export async function readDigest(database: Database, directory: string, sequence: number): Promise<number> {
+  if (sequence === 0) return 0;
+  const [record] = await database.get([digestKey]);
+  const stored = record && decodeOrThrow(directory, "the digest record", () => decodeDigest(record));
+  if (stored?.sequence === sequence) return stored.sum;
+  if (stored !== undefined && stored.sequence > sequence) {
+    const what = `Write batch ${stored.sequence} is missing: the last batch on disk is ${sequence}`;
+    throw new StoreError(directory, { code: "CORRUPT", what, item: "the batch sequence records" });
+  }
+  let sum = 0;
+  await forEachEntry(database, digestedRange, Number.POSITIVE_INFINITY, ([key, found]) => {
+    sum = addHash(sum, hashRecord(key, found));
+  });
+  await database.write([[digestKey, encodeDigest({ sequence, sum })]]);
+  return sum;
 }
 
 /** Generates the random binding id that is mixed into a store's checksums, and so ties its records to it. */
@@ -62,13 +82,10 @@ export async function eraseAll(database: Database, binding: Buffer): Promise<Ope
   await writeFormat(database, binding, true);
   // Continue after the last key, because LevelDB steps over every deleted key that it has not compacted away yet.
   for (let after = formatKey; ; ) {
-    const keys = await database.keys({ gt: after, limit: eraseBatchMax }).all();
+    const keys = await readKeys(database, { gt: after }, eraseBatchMax);
     if (keys.length === 0) break;
     after = keys.at(-1) as Buffer;
-    await database.batch(
-      keys.map((key) => ({ type: "del" as const, key })),
-      { sync: true },
-    );
+    await database.write(keys.map((key) => [key, undefined]));
   }
   return await formatDatabase(database, binding);
 }
@@ -122,7 +139,7 @@ export async function readRecords<Content>(
   decode: (key: Buffer, record: Buffer) => Content | undefined,
 ): Promise<readonly Content[]> {
   const found: Content[] = [];
-  for await (const [key, record] of database.iterator(keyRangeOfKind(kind))) {
+  for (const [key, record] of await readEntries(database, keyRangeOfKind(kind))) {
     const content = decode(key, record);
     if (content !== undefined) found.push(content);
   }
@@ -145,15 +162,14 @@ async function formatDatabase(database: Database, binding: Buffer): Promise<Open
 }
 
 async function writeFormat(database: Database, binding: Buffer, erasing: boolean): Promise<void> {
-  const value = encodeFormat({ binding, erasing, level: 1 });
-  await database.batch([{ type: "put", key: formatKey, value }], { sync: true });
+  await database.write([[formatKey, encodeFormat({ binding, erasing, level: 1 })]]);
 }
 
 async function assertEmptyIfUnformatted(database: Database, directory: string): Promise<void> {
-  const [first] = await database.keys({ limit: 1 }).all();
+  const [first] = await readKeys(database, {}, 1);
   if (first === undefined) return;
   const kind = first[0];
-  const isOurs = kind === kinds.ring || kind === kinds.meta || kind === kinds.register || kind === kinds.index;
+  const isOurs = Object.values<number | undefined>(kinds).includes(kind);
   const problem: StoreProblem = isOurs
     ? { code: "INCOMPLETE", what: "The format record is missing, but other records exist", item: "the format record" }
     : { code: "FOREIGN", what: "The directory contains another program's database" };
@@ -161,7 +177,7 @@ async function assertEmptyIfUnformatted(database: Database, directory: string): 
 }
 
 async function assertEmptyIfNoBatches(database: Database, directory: string): Promise<void> {
-  const [stray] = await database.keys({ gt: formatKey, limit: 1 }).all();
+  const [stray] = await readKeys(database, { gt: formatKey }, 1);
   if (stray === undefined) return;
   const what = "The records of the latest write batches are missing, but data or metadata records exist";
   throw new StoreError(directory, { code: "INCOMPLETE", what, item: "the batch sequence records" });

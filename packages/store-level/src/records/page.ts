@@ -1,26 +1,16 @@
-import type { Register, StorePage } from "@quorate/replica";
+import { type Register, type StorePage, compareKeys } from "@quorate/replica";
+import type { Database, DatabaseIterator, KeyRange } from "../leveldb/database.ts";
+import { assertNothingSkipped, readAheadEntries, readKeys } from "../leveldb/scan.ts";
 import { assertCount } from "./assert-count.ts";
-import { type Database, keyRangeOfKind } from "./head.ts";
+import { keyRangeOfKind } from "./head.ts";
 import { keysAsText, kinds, encodeTextKey, decodeTextKey } from "./record.ts";
 
-/** The number of bytes that LevelDB returns per call while a page is read. */
-const readAheadBytes = 256 * 1024;
-const readAheadEntries = 1000;
-
-/** The LevelDB key range of a page. */
-export interface PageRange {
-  readonly gte?: Buffer;
-  readonly gt?: Buffer;
-  readonly lt: Buffer;
-  /** The snapshot to read. Default: the current state. */
-  readonly snapshot?: ReturnType<Database["snapshot"]>;
-}
+export const allRegisters: { readonly gte: Buffer; readonly lt: Buffer } = keyRangeOfKind(kinds.register);
 
 /** Returns the key range of the registers above `after` and below `end`. An undefined bound is open. */
-export function rangeAbove(after: string | undefined, end: string | undefined): PageRange {
-  const { gte, lt: last } = keyRangeOfKind(kinds.register);
-  const lt = end === undefined ? last : encodeTextKey(kinds.register, end);
-  return after === undefined ? { gte, lt } : { gt: encodeTextKey(kinds.register, after), lt };
+export function rangeAbove(after: string | undefined, end: string | undefined): KeyRange {
+  const lt = end === undefined ? allRegisters.lt : encodeTextKey(kinds.register, end);
+  return after === undefined ? { gte: allRegisters.gte, lt } : { gt: encodeTextKey(kinds.register, after), lt };
 }
 
 export interface PageLimits {
@@ -28,40 +18,56 @@ export interface PageLimits {
   readonly bytesMax: number;
 }
 
+/** Returns the limits, or throws a RangeError. */
+export function assertPageLimits(entriesMax: number, bytesMax: number): PageLimits {
+  assertCount("entriesMax", entriesMax, 1);
+  assertCount("bytesMax", bytesMax, 0);
+  return { entriesMax, bytesMax };
+}
+
+type Decode = (key: string, record: Buffer) => Register;
+
 /** Reads a page of registers until either limit is reached. It includes at least one register, if there is any. */
 export async function readPage(
   database: Database,
-  range: PageRange,
-  { entriesMax, bytesMax }: PageLimits,
-  decode: (key: string, record: Buffer) => Register,
+  range: KeyRange,
+  limits: PageLimits,
+  decode: Decode,
 ): Promise<StorePage> {
-  assertCount("entriesMax", entriesMax, 1);
-  assertCount("bytesMax", bytesMax, 0);
-  const entries: (readonly [string, Register])[] = [];
-  let bytes = 0;
-  // The iterator has no limit, because one that has reached its limit no longer calls LevelDB.
-  const iterator = database.iterator<string | Buffer, Buffer>({
-    ...range,
-    keyEncoding: keysAsText,
-    highWaterMarkBytes: readAheadBytes,
-  });
+  const iterator = await database.openIterator(range, keysAsText);
   try {
-    for (;;) {
-      // Read one extra entry to find out whether this is the last page.
-      const chunk = await iterator.nextv(Math.min(readAheadEntries, entriesMax + 1 - entries.length));
-      if (chunk.length === 0) return { entries, last: true };
-      for (const [key, record] of chunk as [string, Buffer][]) {
-        bytes += Buffer.byteLength(key) + record.length;
-        const isFull = entries.length === entriesMax || bytes > bytesMax;
-        if (isFull && entries.length > 0) {
-          await assertNothingSkipped(iterator, range);
-          return { entries, last: false };
-        }
-        entries.push([key, decode(key, record)]);
-      }
-    }
+    return await readPageFrom(iterator, range, limits, decode);
   } finally {
     await iterator.close();
+  }
+}
+
+/** Reads a page from the position of an iterator over `range`. It omits the key `after`, and stops before `end`. */
+export async function readPageFrom(
+  iterator: DatabaseIterator<string>,
+  range: KeyRange,
+  { entriesMax, bytesMax }: PageLimits,
+  decode: Decode,
+  { after, end }: { readonly after?: string | undefined; readonly end?: string | undefined } = {},
+): Promise<StorePage> {
+  const entries: (readonly [string, Register])[] = [];
+  let bytes = 0;
+  // One extra entry tells whether this is the last page.
+  const extra = after === undefined ? 1 : 2;
+  for (;;) {
+    const chunk = await iterator.nextv(Math.min(readAheadEntries, entriesMax + extra - entries.length));
+    if (chunk.length === 0) return { entries, last: true };
+    for (const [key, record] of chunk) {
+      if (key === after) continue;
+      bytes += Buffer.byteLength(key) + record.length;
+      const isFull = entries.length === entriesMax || bytes > bytesMax;
+      const isPastEnd = end !== undefined && compareKeys(key, end) >= 0;
+      if (isPastEnd || (isFull && entries.length > 0)) {
+        await assertNothingSkipped(iterator, range);
+        return { entries, last: isPastEnd };
+      }
+      entries.push([key, decode(key, record)]);
+    }
   }
 }
 
@@ -72,30 +78,9 @@ export async function readPage(
 export const indexGuards: readonly [Buffer, Buffer] = [Buffer.of(kinds.index), Buffer.of(kinds.index + 1)];
 
 /** Returns the key range of the index records in [`from`, `end`). */
-export function indexRange(from: string, end: string | undefined): PageRange {
+export function indexRange(from: string, end: string | undefined): KeyRange {
   const lt = end === undefined ? indexGuards[1] : encodeTextKey(kinds.index, end);
   return from === "" ? { gt: indexGuards[0], lt } : { gte: encodeTextKey(kinds.index, from), lt };
-}
-
-/** Reads the first `entriesMax` keys and records of a range. */
-export async function readFirstRecords(
-  database: Database,
-  range: PageRange,
-  entriesMax: number,
-): Promise<readonly (readonly [Buffer, Buffer])[]> {
-  const found: [Buffer, Buffer][] = [];
-  const iterator = database.iterator({ ...range, highWaterMarkBytes: readAheadBytes });
-  try {
-    while (found.length < entriesMax) {
-      const chunk = await iterator.nextv(Math.min(readAheadEntries, entriesMax - found.length));
-      if (chunk.length === 0) return found;
-      found.push(...chunk);
-    }
-    await assertNothingSkipped(iterator, range);
-    return found;
-  } finally {
-    await iterator.close();
-  }
 }
 
 /** Returns the last register keys in the range from `from` up to but excluding `end`, in descending order. */
@@ -105,19 +90,6 @@ export async function readLastKeys(
   end: string | undefined,
   limit: number,
 ): Promise<readonly string[]> {
-  const lt = end === undefined ? keyRangeOfKind(kinds.register).lt : encodeTextKey(kinds.register, end);
-  const keys = await database.keys({ gte: encodeTextKey(kinds.register, from), lt, reverse: true, limit }).all();
-  return keys.map(decodeTextKey);
-}
-
-/**
- * Rejects if the iterator skipped data. LevelDB skips a table that it cannot open or read, and reports the error only
- * when the iterator ends, so this seeks to the end.
- */
-async function assertNothingSkipped(
-  iterator: Pick<ReturnType<Database["iterator"]>, "seek" | "nextv">,
-  { lt }: PageRange,
-): Promise<void> {
-  iterator.seek(lt);
-  await iterator.nextv(1);
+  const range = { ...rangeAbove(undefined, end), gte: encodeTextKey(kinds.register, from), reverse: true };
+  return (await readKeys(database, range, limit)).map(decodeTextKey);
 }

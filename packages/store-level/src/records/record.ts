@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
-import { type Ballot, type Register, newestLevel, varintLength, writeVarint } from "@quorate/replica";
+import { type Ballot, type Register, newestLevel, readVarint, varintLength, writeVarint } from "@quorate/replica";
+import type { KeyDecoder } from "../leveldb/database.ts";
 import { ByteReader, DecodeError } from "./bytes.ts";
 
 /**
@@ -37,9 +38,6 @@ export class UnknownVersion extends Error {
   override readonly name = "UnknownVersion";
 }
 
-/** A key and its new record, or undefined to delete the key. */
-export type Change = readonly [key: Buffer, record: Buffer | undefined];
-
 /** The record of one write batch. The most recent ones are kept in a ring of fixed size. */
 export interface RingRecord {
   readonly sequence: number;
@@ -59,6 +57,15 @@ export interface FormatRecord {
 
 /** The LevelDB key of the format record. */
 export const formatKey: Buffer = Buffer.of(kinds.format);
+
+/** The digest of the store after a batch (R52). Each batch rewrites it, unless a release before 0.7.0 writes the batch. */
+export interface DigestRecord {
+  readonly sequence: number;
+  readonly sum: number;
+}
+
+/** The LevelDB key of the digest record. Earlier releases ignore it, and remove it when they erase the store. */
+export const digestKey: Buffer = Buffer.of(kinds.format, 0);
 
 /** Returns the LevelDB key of the ring buffer slot that records the batch with this sequence number. */
 export function batchRecordKey(sequence: number): Buffer {
@@ -82,15 +89,35 @@ export function decodeTextKey(key: Buffer): string {
 }
 
 /**
- * Iterator options that decode keys as strings, at half the cost of buffers. The kind byte is invalid UTF-8, so it
- * decodes as one replacement character. Range bounds remain bytes.
+ * Decodes keys as strings, at half the cost of buffers. The kind byte is invalid UTF-8, so it
+ * decodes as one replacement character.
  */
-export const keysAsText: {
-  readonly name: string;
-  readonly format: "utf8";
-  readonly encode: (key: string | Buffer) => string | Buffer;
-  readonly decode: (key: string) => string;
-} = { name: "quorate-key", format: "utf8", encode: (key) => key, decode: (key) => key.slice(1) };
+export const keysAsText: KeyDecoder<string> = {
+  name: "quorate-key",
+  format: "utf8",
+  encode: (key) => key,
+  decode: (key: string) => key.slice(1),
+};
+
+/** Encodes the digest record. The tables are checked before the binding id is known, so its checksum omits that id. */
+export function encodeDigest({ sequence, sum }: DigestRecord): Buffer {
+  const record = allocateRecord(varintLength(sequence) + 4);
+  record.writeInt32LE(sum, writeVarint(record, sequence, 1));
+  return writeChecksum(digestKey, record, 0);
+}
+
+/** Decodes the digest record. Throws DecodeError or {@link UnknownVersion}. */
+export function decodeDigest(record: Buffer): DigestRecord {
+  const reader = verifyChecksum(record, crc32(digestKey));
+  const digest = { sequence: reader.varint(), sum: reader.take(4).readInt32LE() };
+  reader.assertEnd();
+  return digest;
+}
+
+/** Returns the sequence number in a batch record without verifying it, or a negative number if there is none. */
+export function sequenceInBatchRecord(record: Buffer): number {
+  return readVarint(record, 1, record.length);
+}
 
 /** Encodes the format record. It contains the binding id, so its own checksum does not depend on that id. */
 export function encodeFormat({ binding, erasing, level }: FormatRecord): Buffer {

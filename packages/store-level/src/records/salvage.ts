@@ -1,12 +1,15 @@
 import { levelFields } from "@quorate/replica";
 import { StoreError } from "../error.ts";
+import type { Database } from "../leveldb/database.ts";
+import { readEntries } from "../leveldb/scan.ts";
 import { DecodeError } from "./bytes.ts";
-import { type Database, type OpenedStore, decodeFormatOrThrow, lastBatchIn, noBatch, readRecords } from "./head.ts";
-import { RecordCodec, formatKey, kinds, decodeTextKey } from "./record.ts";
+import { type OpenedStore, decodeFormatOrThrow, lastBatchIn, noBatch, readRecords } from "./head.ts";
+import { RecordCodec, digestKey, formatKey, kinds, decodeTextKey } from "./record.ts";
 
 /** Reads the surviving metadata of a corrupt store. Such a store must never vote again (R19). */
 export async function salvageHead(database: Database, directory: string): Promise<OpenedStore> {
-  const record = await database.get(formatKey);
+  // After a repair, a get can return an older version, because the order of the tables is lost.
+  const record = (await readEntries(database, { gte: formatKey, lt: digestKey }))[0]?.[1];
   if (record === undefined) {
     const what = "The format record is missing, and the store cannot be read without it";
     throw new StoreError(directory, { code: "CORRUPT", what, item: "the format record" });

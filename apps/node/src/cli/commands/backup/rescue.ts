@@ -60,6 +60,7 @@ export function rescueCommand(shell: Shell): Command {
         .finally(() => line.finish());
       const sink = out === "-" ? shell.stderr : shell.stdout;
       if (writeOut === undefined || writeOut === "simple") sink.write(formatStores(rescued));
+      for (const line of rescued.healed) shell.stderr.write(`warning: ${line}\n`);
       const isEncrypted = passphrase !== undefined;
       const { metadata, totals, fileBytes, survey } = rescued;
       if (totals.deployments !== undefined) codeFlag = " --allow-deploy";
