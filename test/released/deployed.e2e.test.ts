@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort } from "@quorate/harness/ports";
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { unpack } from "./support/archive.ts";
 import { backupFile, passphraseFile, post, type Target } from "./support/features.ts";
+import { startArchivedMembers } from "./support/fixture.ts";
 import {
   type DeployedCluster,
   deployFlags,
@@ -15,7 +15,7 @@ import {
   readLevel6Data,
 } from "./support/level-6.ts";
 import { itemsOf } from "./support/pending-work.ts";
-import { extraArchivePath, redirectionEnv, releases } from "./support/release.ts";
+import { extraArchivePath, releases } from "./support/release.ts";
 
 async function unpackCluster(release: string, directory: string): Promise<DeployedCluster> {
   await unpack(extraArchivePath(release, "deployed"), directory);
@@ -41,15 +41,7 @@ describe.each(releases.slice(releases.indexOf("0.5.0")))(
     it("are served by current nodes, also by one that missed a deployment", async () => {
       await withEmptyCluster({ flags: deployFlags }, async (cluster) => {
         const { members, observed } = await unpackCluster(release, cluster.directory);
-        const nodes = await Promise.all(
-          Object.entries(members).map(async ([name, url]) => ({ name, url, port: await freePort() })),
-        );
-        const options = { env: redirectionEnv(nodes), settle: false };
-        await Promise.all(
-          nodes.map(({ name, url, port }) =>
-            cluster.start(name, ["--listen-url", `http://127.0.0.1:${port}`, "--advertise-url", url], options),
-          ),
-        );
+        await startArchivedMembers(cluster, members);
         await expectLevel6Data({ directory: cluster.directory, ...cluster.node("n3").info }, observed);
       });
     });

@@ -107,6 +107,15 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner", "Situation"],
     "@quorate/protos": ["WireReader", "WireWriter", "PeerMessage__Output"],
   },
+  "0.6.0": {
+    "@quorate/synod": ["Brand"],
+    "@quorate/membership": ["newestLevel", "Voters", "Deciders"],
+    "@quorate/client": ["ExecuteArguments"],
+    "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
+    "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
+    "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner"],
+    "@quorate/protos": ["WireReader", "WireWriter"],
+  },
 };
 
 /** Release 0.4.0 added required members to interfaces of these releases, and its callers rely on them. Do not add to this list. */

@@ -13,6 +13,7 @@ import { saveBackup, writeFeatureData } from "./support/features.ts";
 import { writeGatewayData } from "./support/gateway-log.ts";
 import { crashDuringTransactions, writeLevel5Data } from "./support/level-5.ts";
 import { archiveDeployedCluster } from "./support/level-6.ts";
+import { archiveUpgradedCluster } from "./support/level-7.ts";
 import { writePendingWork } from "./support/pending-work.ts";
 import { dataArchivePath, extraArchivePath, packagesArchivePath } from "./support/release.ts";
 
@@ -87,6 +88,7 @@ if (existsSync(dataArchivePath(version))) {
   await packPackages(await packAll(createTempDirectory("pack").path), packagesArchivePath(version));
   await archiveDeployedCluster(extraArchivePath(version, "deployed"));
   await archiveEtcdMembers(extraArchivePath(version, "etcd-members"));
+  await archiveUpgradedCluster(extraArchivePath(version, "upgraded"));
   await archiveData(dataArchivePath(version));
   console.log(`kept release ${version} in test/released/${version}`);
 }

@@ -19,6 +19,7 @@ const levelsBefore: Readonly<Record<string, readonly number[]>> = {
   "0.3.0": [4, 4, 4],
   "0.4.0": [5, 5, 5],
   "0.5.0": [6, 6, 6],
+  "0.6.0": [7, 7, 7],
 };
 
 /** A release at the current format level has no format upgrade. */

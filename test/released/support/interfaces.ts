@@ -17,6 +17,8 @@ const internalEntryPoints = [
   "@quorate/testing/internal",
 ];
 
+const privateMembers = /^ *(?:#private|private [\w ]+);\n/gm;
+
 /** Compiles files of a project with the strictest settings that a user may have. */
 export async function compile(project: string, files: readonly string[], paths: object = {}): Promise<RunResult> {
   const compilerOptions = {
@@ -59,7 +61,7 @@ export async function compileAgainstCurrent(
     writeFileSync(join(folder, "package.json"), JSON.stringify({ ...readPackage(folder), version: "0.0.0" }));
     for (const file of globSync("dist/**/*.d.ts", { cwd: folder }).map((found) => join(folder, found))) {
       // Without its private members, a class is compared by its public ones.
-      writeFileSync(file, withStrictMethods(readFileSync(file, "utf8").replaceAll(/^ *#private;\n/gm, "")));
+      writeFileSync(file, withStrictMethods(readFileSync(file, "utf8").replaceAll(privateMembers, "")));
     }
     // A decoded message has every field of its `.proto` file.
     const frozen = areInterfacesFrozen && manifest.name !== "@quorate/protos" ? declaredInterfaces(folder) : undefined;

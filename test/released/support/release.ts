@@ -23,8 +23,8 @@ export function dataArchivePath(release: string): string {
   return join(here, release, "data.tar.gz");
 }
 
-/** The clusters that are archived beside the main one, since release 0.5.0. */
-type ExtraArchive = "deployed" | "etcd-members";
+/** The clusters that are archived beside the main one: `upgraded` since release 0.6.0, and the others since 0.5.0. */
+type ExtraArchive = "deployed" | "etcd-members" | "upgraded";
 
 export function extraArchivePath(release: string, name: ExtraArchive): string {
   return join(here, release, `${name}.tar.gz`);
