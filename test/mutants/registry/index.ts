@@ -57,6 +57,7 @@ import { roleServices } from "./role-services.ts";
 import { roles } from "./roles.ts";
 import { rounds } from "./rounds.ts";
 import { standbys } from "./standbys.ts";
+import { storage } from "./storage.ts";
 import { time } from "./time.ts";
 import { tls } from "./tls.ts";
 import { transactionRecords } from "./transaction-records.ts";
@@ -125,6 +126,7 @@ export const mutants: readonly Mutant[] = [
   ...localIndex,
   ...batchedExpiry,
   ...archive,
+  ...storage,
   ...rescue,
   ...snapshots,
   ...access,

@@ -1,0 +1,234 @@
+import { type Mutant, byTest } from "../mutant.ts";
+
+const source = "packages/store-level/src";
+
+type Row = readonly [name: string, breaks: string, file: string, from: string, to: string, killer: Mutant["killer"]];
+
+function mutantsOf(rule: string, rows: readonly Row[]): readonly Mutant[] {
+  return rows.map(([name, breaks, file, from, to, killer]) => {
+    return { name, rule, breaks, rewrites: [{ file: `${source}/${file}`, from, to }], killer };
+  });
+}
+
+const inFile = (file: string) => (test: string) => byTest(`${source}/${file}.io.test.ts`, test);
+const overlap = inFile("leveldb/database")("never writes while LevelDB lists a snapshot");
+const memory = inFile("snapshot-memory")("keep the data of only one snapshot");
+const heal = inFile("files/heal");
+const digest = inFile("records/digest");
+const scrub = inFile("files/scrubber");
+const kept = inFile("files/kept-logs");
+
+const snapshots = mutantsOf("R51", [
+  [
+    "get-beside-write",
+    "a get holds a snapshot of LevelDB during a write",
+    "leveldb/database.ts",
+    "this.#lock.read(() => this.#level.getMany(keys as Buffer[]))",
+    "this.#level.getMany(keys as Buffer[])",
+    overlap,
+  ],
+  [
+    "write-beside-get",
+    "a write starts while a get holds a snapshot of LevelDB",
+    "leveldb/read-write-lock.ts",
+    "this.#isWriting || (isWrite && this.#reads > 0)",
+    "this.#isWriting",
+    overlap,
+  ],
+  [
+    "iterator-beside-write",
+    "an iterator is created during a write",
+    "leveldb/database.ts",
+    "return this.#lock.read(async () => {",
+    "return Promise.resolve().then(async () => {",
+    overlap,
+  ],
+  [
+    "iterator-keeps-snapshot",
+    "an iterator holds a snapshot of LevelDB until it is closed",
+    "leveldb/database.ts",
+    "{ ...options, snapshot, keyEncoding",
+    "{ ...options, keyEncoding",
+    overlap,
+  ],
+  [
+    "snapshot-keeps-full-memtable",
+    "every snapshot keeps the memtables that exist when it is taken",
+    "snapshot.ts",
+    "  if (!keepsMemtables) await emptyMemtables(database, path);\n  const iterators",
+    "  const iterators",
+    memory,
+  ],
+  [
+    "snapshot-memtable-grows",
+    "the memtable that a snapshot keeps is filled afterwards",
+    "snapshot.ts",
+    "  if (!keepsMemtables) await emptyMemtables(database, path);\n  return view;",
+    "  return view;",
+    memory,
+  ],
+  [
+    "buried-version-unhealed",
+    "a key whose newest version lies below an older one is not healed",
+    "files/audit.ts",
+    "cursor.rank <= this.#rank &&",
+    "cursor.rank === this.#rank &&",
+    heal("is healed and reported once"),
+  ],
+  [
+    "split-versions-unhealed",
+    "a key whose versions span two tables of a level is not healed",
+    "files/audit.ts",
+    "cursor.rank <= this.#rank &&",
+    "cursor.rank < this.#rank &&",
+    heal("is healed and reported once"),
+  ],
+  [
+    "healing-reverts-log",
+    "healing overwrites a newer version that is still in the log",
+    "files/heal.ts",
+    'misplaced.delete(key.toString("latin1"));',
+    "void key;",
+    heal("keeps a later write of the key"),
+  ],
+  [
+    "healing-after-torn-batch",
+    "healing appends to a log without removing the rest of a torn batch",
+    "files/append.ts",
+    "    await file.truncate(end);\n    await file.sync();\n    let at = end;",
+    "    let at = (await file.stat()).size;",
+    heal("continues a log that ends in a torn batch"),
+  ],
+  [
+    "rescue-unhealed",
+    "a rescue opens its copy without healing it",
+    "copy.ts",
+    "path: scratch, files,",
+    "path: scratch, files: { ...files, misplaced: new Map() },",
+    heal("is healed in a copy for a rescue"),
+  ],
+]);
+
+const digests = mutantsOf("R52", [
+  [
+    "digest-ignored-at-open",
+    "a store opens although a compaction has dropped a register",
+    "files/check.ts",
+    "if (audit.mismatch !== undefined && !isReplayed) throw audit.mismatch;",
+    "",
+    digest("turns a register into a deletion"),
+  ],
+  [
+    "digest-ignored-while-open",
+    "the background check does not compare the digest",
+    "files/scrubber.ts",
+    "if (mismatch !== undefined) throw mismatch;",
+    "",
+    scrub("detects a register that is missing from tables with valid checksums"),
+  ],
+  [
+    "digest-omits-keys",
+    "a register that has moved to another key leaves the digest unchanged",
+    "records/digest.ts",
+    "at < keyLength; at++",
+    "at < 0; at++",
+    digest("renames a register"),
+  ],
+  [
+    "digest-omits-records",
+    "a register that has reverted leaves the digest unchanged",
+    "records/digest.ts",
+    "Math.max(start, end - 4); at < end",
+    "end; at < end",
+    digest("makes a register older than its previous version"),
+  ],
+  [
+    "digest-omits-metadata",
+    "a lost metadata record leaves the digest unchanged",
+    "records/digest.ts",
+    " || key[0] === kinds.meta",
+    "",
+    digest("turns a metadata record into a deletion"),
+  ],
+  [
+    "digest-assumes-new-keys",
+    "a write of a key whose hash is forgotten does not subtract the old record",
+    "records/digest.ts",
+    "if (previous === undefined) unknown.push(key);",
+    "",
+    digest("follows writes of keys that were read"),
+  ],
+  [
+    "digest-survives-erase",
+    "an erased store continues its digest",
+    "level-store.ts",
+    "      opened.digest = new RunningDigest(0);\n",
+    "",
+    digest("starts over when the store is erased"),
+  ],
+  [
+    "outdated-digest-compared",
+    "a store that an earlier release has written is reported as corrupt",
+    "files/audit.ts",
+    "sequence < this.#lastBatch || ",
+    "",
+    digest("is computed again after an earlier release"),
+  ],
+  [
+    "scrubber-loses-tables",
+    "a compaction ends every background check",
+    "files/scrubber.ts",
+    "this.#hasSpace() && (await this.#keep(tables))",
+    "false",
+    scrub("finishes a pass although a compaction"),
+  ],
+]);
+
+const logs = mutantsOf("R53", [
+  [
+    "skipped-log-unnoticed",
+    "a store opens without the log that LevelDB could not read",
+    "engine.ts",
+    "if (!(await hasRecoveredLogs(database, logs))) throw unreadLogError(directory);",
+    "",
+    kept("the open fails and a later one finds every write"),
+  ],
+  [
+    "skipped-first-log-unnoticed",
+    "only the last of two logs is compared with the open database",
+    "files/kept-logs.ts",
+    "used.length > 1 ? 0 :",
+    "false ? 0 :",
+    kept("the first of two"),
+  ],
+  [
+    "skipped-log-deleted",
+    "LevelDB deletes the only copy of a log that it could not read",
+    "engine.ts",
+    "  await keepLogs(path, checked.logs);\n",
+    "",
+    kept("the open fails and a later one finds every write"),
+  ],
+  [
+    "obsolete-log-replayed",
+    "a kept log is replayed over later writes",
+    "files/check.ts",
+    "nextSequence !== undefined && reachesManifest(nextSequence)",
+    "nextSequence !== undefined",
+    kept("is not replayed over the writes of an earlier release"),
+  ],
+]);
+
+const compactions = mutantsOf("R18", [
+  [
+    "write-beside-tight-compaction",
+    "a write can fail for lack of space during a requested compaction, which crashes LevelDB",
+    "level-store.ts",
+    "if (!reserve.isTight) return await compact();",
+    "return await compact();",
+    inFile("disk-space/tight-disk")("holds writes back while it reclaims space"),
+  ],
+]);
+
+/** Mutants of the rules that protect a store from LevelDB's faults. */
+export const storage: readonly Mutant[] = [...snapshots, ...digests, ...logs, ...compactions];
