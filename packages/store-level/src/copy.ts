@@ -1,4 +1,4 @@
-import { copyFile, mkdir, readdir, realpath, rm, stat, symlink } from "node:fs/promises";
+import { copyFile, mkdir, readFile, readdir, realpath, rename, rm, stat, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import type { Register, StoreHead, StorePage } from "@quorate/replica";
 import { lockDirectory } from "./directory-lock.ts";
@@ -14,7 +14,7 @@ import { type OpenedStore, decodeRegisterOrThrow } from "./records/head.ts";
 import { allRegisters, assertPageLimits, rangeAbove, readPage } from "./records/page.ts";
 import { decodeTextKey } from "./records/record.ts";
 import { tryDecode, salvageHead } from "./records/salvage.ts";
-import { dataFilePattern } from "./files/names.ts";
+import { dataFilePattern, keptLogSuffix, manifestNumberOf } from "./files/names.ts";
 
 const mebibyte = 1024 * 1024;
 const sizes = { writeBufferBytes: 4 * mebibyte, tableBytesMax: 16 * mebibyte };
@@ -119,6 +119,7 @@ async function openIntact({ directory, path, scratch }: Source): Promise<Scratch
 async function openDamaged({ directory, path, scratch }: Source, damage: StoreError): Promise<ScratchDatabase> {
   const tables = (await readdir(path)).filter((name) => /\.(ldb|sst)$/.test(name));
   await populateScratch(path, scratch, tables);
+  await restoreLogNames(scratch);
   await Database.repair(scratch);
   const database = await Database.open(scratch, sizes);
   try {
@@ -126,6 +127,15 @@ async function openDamaged({ directory, path, scratch }: Source, damage: StoreEr
   } catch (error) {
     await database.close();
     throw error;
+  }
+}
+
+/** LevelDB's repair would ignore the logs that the last open kept (R53). */
+async function restoreLogNames(scratch: string): Promise<void> {
+  const current = await readFile(join(scratch, "CURRENT"), "latin1").catch(() => "");
+  const suffix = keptLogSuffix(manifestNumberOf(current));
+  for (const name of await readdir(scratch)) {
+    if (name.endsWith(suffix)) await rename(join(scratch, name), join(scratch, name.slice(0, -suffix.length)));
   }
 }
 
@@ -153,7 +163,7 @@ function toStoreCopy(
 async function populateScratch(path: string, scratch: string, tables: readonly string[]): Promise<void> {
   await mkdir(scratch);
   for (const name of await readdir(path)) {
-    if (/^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.log(\.kept)?|UNWRITTEN-\d+)$/.test(name))
+    if (/^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.log(\.\d+\.kept)?|UNWRITTEN-\d+)$/.test(name))
       await copyFile(join(path, name), join(scratch, name));
   }
   for (const name of tables) {

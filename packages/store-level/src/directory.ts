@@ -69,7 +69,7 @@ async function resetInterruptedFormat(path: string, names: readonly string[]): P
 }
 
 /** Creates the error for a corrupt file. */
-export function damagedError(path: string, cause: FileDamage): StoreError {
+function damagedError(path: string, cause: FileDamage): StoreError {
   const { file, detail } = cause;
   const what = `A file of the store is damaged: ${detail}`;
   return new StoreError(path, { code: "CORRUPT", what, item: `file ${file}`, cause });

@@ -5,7 +5,7 @@ import { lockedError } from "./directory.ts";
 import { DirectoryMonitor } from "./directory-monitor.ts";
 import { removeFailedBatchMarkers, writeFailedBatchMarker } from "./disk-space/failed-write-marker.ts";
 import { StoreError } from "./error.ts";
-import { type DatabaseFiles, type Log, checkManifestAndLogs } from "./files/check.ts";
+import { type DatabaseFiles, checkManifestAndLogs } from "./files/check.ts";
 import { type HealedRecord, healMisplacedVersions } from "./files/heal.ts";
 import { hasRecoveredLogs, keepLogs, removeKeptFiles, restoreKeptLogs } from "./files/kept-logs.ts";
 import { syncDirectory } from "./files/sync-directory.ts";
@@ -35,6 +35,8 @@ export class Engine {
   readonly codec: RecordCodec;
   /** The open snapshots. A compaction cannot free the tables that they hold. */
   readonly snapshots: Set<{ readonly keepsMemtables: boolean }> = new Set();
+  /** The flushes that the last snapshot has requested. */
+  readonly snapshotFlushes: Promise<unknown>[] = [];
   readonly path: string;
   /** On macOS, LevelDB's sync only reaches the drive's cache. A Node.js sync of any file flushes the whole cache. */
   readonly #drive: FileHandle | undefined;
@@ -53,12 +55,12 @@ export class Engine {
 
   static async open(options: EngineOptions): Promise<Engine> {
     const { directory, path, sizes } = options;
-    const logs = await prepareLogs(options);
+    const files = await prepareLogs(options);
     const database = await Database.open(path, sizes).catch((error: unknown) => {
       throw isLockedError(error) ? lockedError(directory, error) : error;
     });
     try {
-      if (!(await hasRecoveredLogs(database, logs))) throw unreadLogError(directory);
+      if (files && !(await hasRecoveredLogs(path, database, files))) throw unreadLogError(directory);
       await removeKeptFiles(path);
       await removeFailedBatchMarkers(path);
       // LevelDB renames CURRENT into place without syncing the directory.
@@ -115,16 +117,16 @@ export class Engine {
 }
 
 /** Makes the logs contain all that LevelDB must replay, and protects them from its recovery. */
-async function prepareLogs({ path, files, onHealed }: EngineOptions): Promise<readonly Log[]> {
-  if (files === undefined) return [];
+async function prepareLogs({ path, files, onHealed }: EngineOptions): Promise<DatabaseFiles | undefined> {
+  if (files === undefined) return undefined;
   let checked = (await restoreKeptLogs(path, files)) ? await checkManifestAndLogs(path) : files;
   const healed = await healMisplacedVersions(path, { ...checked, misplaced: files.misplaced });
   if (healed.length > 0) {
     onHealed?.(healed);
     checked = await checkManifestAndLogs(path);
   }
-  await keepLogs(path, checked.logs);
-  return checked.logs;
+  await keepLogs(path, checked);
+  return checked;
 }
 
 function unreadLogError(directory: string): StoreError {

@@ -11,7 +11,7 @@ import type {
   StoreSnapshot,
 } from "@quorate/replica";
 import { type DirectoryLock, lockDirectory } from "./directory-lock.ts";
-import { createDirectory, damagedError, inspectDirectory } from "./directory.ts";
+import { createDirectory, inspectDirectory, toFileCheckError } from "./directory.ts";
 import { assertCount } from "./records/assert-count.ts";
 import { encodeBatch } from "./write-batch.ts";
 import { Engine } from "./engine.ts";
@@ -25,7 +25,7 @@ import {
 } from "./failure.ts";
 import { type DatabaseFiles, checkDatabaseFiles, checkManifestAndLogs } from "./files/check.ts";
 import type { HealedRecord } from "./files/heal.ts";
-import { FileDamage } from "./files/damage.ts";
+import { auditLiveTables } from "./files/live-audit.ts";
 import { Scrubber } from "./files/scrubber.ts";
 import {
   generateBindingId,
@@ -291,7 +291,7 @@ class LevelStore implements AcceptorStore {
       engine = await this.#openEngine(lock, reserve, files);
       const { database, codec, head } = engine;
       const { sequence } = head;
-      const sum = await engine.withFailureMarker(1, () => readDigest(database, this.#directory, sequence));
+      const sum = (await readDigest(database, this.#directory, sequence)) ?? (await createDigest(engine, reserve));
       reserve.onBatchWritten();
       this.#opened = {
         lock,
@@ -310,7 +310,7 @@ class LevelStore implements AcceptorStore {
     } catch (error) {
       await engine?.close().catch(() => undefined);
       lock?.release();
-      throw this.#fail(error);
+      throw this.#fail(toFileCheckError(this.#directory, error));
     }
   }
 
@@ -412,7 +412,7 @@ class LevelStore implements AcceptorStore {
       // Running out of file descriptors or space does not indicate damage.
       if (!this.#isRunning || isOutOfDescriptorsError(error) || isDiskFullError(error)) return;
       const displaced = await engine.monitor.check().catch((cause: unknown) => cause);
-      const damage = error instanceof FileDamage ? damagedError(this.#directory, error) : error;
+      const damage = toFileCheckError(this.#directory, error);
       this.#reportFailure(this.#fail(displaced instanceof StoreError ? displaced : damage));
     });
   }
@@ -533,4 +533,15 @@ class LevelStore implements AcceptorStore {
 
 function createScrubber({ path }: DirectoryLock, reserve: DiskReserve): Scrubber {
   return new Scrubber(path, () => reserve.spaceState === "ample");
+}
+
+/** Computes and stores the digest of a store that an earlier release has written. The open has moved all records to tables. */
+async function createDigest(engine: Engine, reserve: DiskReserve): Promise<number> {
+  // Nothing is written meanwhile, so the compactions that can interrupt this come to an end.
+  for (;;) {
+    const audit = await auditLiveTables(engine.path, { hasSpace: () => reserve.spaceState === "ample" });
+    if (audit === undefined) continue;
+    await engine.write([[digestKey, encodeDigest({ sequence: engine.head.sequence, sum: audit.sum })]]);
+    return audit.sum;
+  }
 }

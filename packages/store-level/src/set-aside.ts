@@ -12,7 +12,7 @@ export const asidePrefix = "damaged-";
 
 /** Matches LevelDB's files, including those that its repair leaves behind. */
 const storeFilePattern =
-  /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)(\.kept)?|UNWRITTEN-\d+|lost)$/;
+  /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)|\d{6,}\..+\.kept|UNWRITTEN-\d+|lost)$/;
 
 /**
  * Moves a closed store's files, unmodified, into the subdirectory `folder`, so that a new store can be created in

@@ -1,5 +1,6 @@
 // @isolated: replaces functions of LevelDB's binding
 import { readdirSync, statSync } from "node:fs";
+import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { batchOf, createTestStore, registerAt, requireDefined, scratchDirectory } from "./level-store.test-support.ts";
@@ -27,4 +28,38 @@ it("any number of snapshots keep the data of only one snapshot's memtables in me
   expect(pages.map((page) => page?.entries)).toEqual(snapshots.map((_, at) => [["key", registerAt(at + 1, 1_000)]]));
   expect(kept.size).toBe(8);
   expect([...kept].filter((log) => used.has(log))).toHaveLength(1);
+});
+
+it("the first page of a snapshot makes no seek, which would block while it steps over deleted keys", async () => {
+  const store = createTestStore(await scratchDirectory());
+  await store.open();
+  await store.write(
+    batchOf(
+      ["a", "c"].map((key) => [key, registerAt(1, 10)]),
+      2,
+    ),
+  );
+  const seeks: unknown[] = [];
+  interceptNative("iterator_seek", (seek, [, target]) => (seeks.push(target), seek()));
+  const page = await store.snapshot?.().list("b", 10, 1e6);
+  expect([page, seeks]).toEqual([{ entries: [["c", registerAt(1, 10)]], last: true }, []]);
+});
+
+it("snapshots that are taken during one compaction block at most two threads", async () => {
+  const store = createTestStore(await scratchDirectory());
+  await store.open();
+  const compaction = Promise.withResolvers<void>();
+  let [blocked, blockedMax] = [0, 0];
+  interceptNative("db_compact_range", async (flush) => {
+    blockedMax = Math.max(blockedMax, ++blocked);
+    await Promise.all([flush(), compaction.promise]);
+    blocked--;
+  });
+  const [, second, third] = [1, 2, 3].map(() => requireDefined(store.snapshot?.()).list(undefined, 1, 1));
+  await second;
+  // These calls take longer than the third snapshot needs to request a flush.
+  for (let count = 0; count < 20; count++) await stat(import.meta.filename);
+  compaction.resolve();
+  await third;
+  expect(blockedMax).toBe(2);
 });

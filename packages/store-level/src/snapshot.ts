@@ -2,7 +2,7 @@ import { readdir } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Register, StorePage, StoreSnapshot } from "@quorate/replica";
 import type { Engine } from "./engine.ts";
-import type { Database, DatabaseIterator } from "./leveldb/database.ts";
+import type { DatabaseIterator } from "./leveldb/database.ts";
 import { allRegisters, assertPageLimits, rangeAbove, readPageFrom } from "./records/page.ts";
 import { keysAsText } from "./records/record.ts";
 
@@ -43,6 +43,7 @@ export function createSnapshot(host: SnapshotHost): StoreSnapshot {
     async list(after, entriesMax, bytesMax, end) {
       const limits = assertPageLimits(entriesMax, bytesMax);
       const { gt = allRegisters.gte } = rangeAbove(after, end);
+      const isFirst = pages === 0;
       const slot = pages++ % iteratorCount;
       const readPage = async (engine: Engine): Promise<StorePage | undefined> => {
         const view = await opening;
@@ -50,8 +51,9 @@ export function createSnapshot(host: SnapshotHost): StoreSnapshot {
         // Snapshots do not survive when LevelDB is reopened.
         if (!isOpen || iterator === undefined || view?.engine !== engine) return undefined;
         try {
-          // A seek blocks while it steps over deleted keys, so it goes to the previous page's last key and not past it.
-          iterator.seek(gt);
+          // A seek blocks the event loop while it steps over deleted keys. So it goes to the previous page's last key and
+          // not past it, and the first page, which follows no such key, is read from the start.
+          if (!isFirst) iterator.seek(gt);
           return await readPageFrom(iterator, allRegisters, limits, host.decode, { after, end });
         } catch (error) {
           // An iterator keeps its first error, so a repeated read must find the snapshot lost.
@@ -79,14 +81,18 @@ export function createSnapshot(host: SnapshotHost): StoreSnapshot {
  * other is taken between two flushes, so its memtable stays empty. Without the disk space for that, it is lost at once.
  */
 async function openView(engine: Engine, hasSpace: boolean): Promise<PinnedView | undefined> {
-  const { database, path, snapshots } = engine;
+  const { database, snapshots, snapshotFlushes } = engine;
   const keepsMemtables = ![...snapshots].some((other) => other.keepsMemtables);
   if (!keepsMemtables && !hasSpace) return undefined;
-  if (!keepsMemtables) await emptyMemtables(database, path);
+  if (!keepsMemtables) {
+    // Each flush blocks a thread until LevelDB's current compaction ends, and those of two snapshots would block all four.
+    await Promise.all(snapshotFlushes.splice(0));
+    await emptyMemtables(engine);
+  }
   const iterators = await database.openIterators(iteratorCount, allRegisters, keysAsText);
   const view = { engine, iterators, keepsMemtables };
   snapshots.add(view);
-  if (!keepsMemtables) await emptyMemtables(database, path);
+  if (!keepsMemtables) await emptyMemtables(engine);
   return view;
 }
 
@@ -94,7 +100,7 @@ async function openView(engine: Engine, hasSpace: boolean): Promise<PinnedView |
  * Flushes the memtables, and resolves when their logs are gone. The call itself also waits for any compaction that is
  * running, which would hold up the writes for seconds.
  */
-async function emptyMemtables(database: Database, path: string): Promise<void> {
+async function emptyMemtables({ database, path, snapshotFlushes }: Engine): Promise<void> {
   // Out of file descriptors, only the end of the flush tells.
   const readLogs = async () => (await readdir(path).catch(() => undefined))?.filter((name) => name.endsWith(".log"));
   const before = await readLogs();
@@ -104,6 +110,7 @@ async function emptyMemtables(database: Database, path: string): Promise<void> {
     .flush()
     .catch(() => undefined)
     .finally(() => (isFlushing = false));
+  snapshotFlushes.push(flush);
   while (isFlushing) {
     await Promise.race([flush, sleep(flushPollMs)]);
     if (before !== undefined && (await readLogs())?.every((name) => !before.includes(name))) return;

@@ -217,8 +217,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/store-level/src/files/scrubber.ts",
-        from: "if (error instanceof Interruption || this.#stopping.signal.aborted) return 0;",
-        to: "return 0;",
+        from: "if (!signal.aborted) throw error;",
+        to: "",
       },
     ],
     killer: byTest(

@@ -26,7 +26,7 @@ const markerName = "force-new-cluster.done";
 const partialName = "new-cluster.partial";
 /** The files of a node. If its store is at the top of the data directory, the operator's files can be there too. */
 const nodeFile =
-  /^(node|quorate-(pass|(member|standby|removed|damage|leases|peers|users)\.json)|CURRENT|LOCK|LOG(\.old)?|(MANIFEST|UNWRITTEN)-\d+|\d+\.(log|ldb|sst|dbtmp)(\.kept)?)$/;
+  /^(node|quorate-(pass|(member|standby|removed|damage|leases|peers|users)\.json)|CURRENT|LOCK|LOG(\.old)?|(MANIFEST|UNWRITTEN)-\d+|\d+\.(log|ldb|sst|dbtmp|.+\.kept))$/;
 
 /**
  * Replaces the member's store with that of a new one-member cluster, once per use of the flag (E11). Call it at every

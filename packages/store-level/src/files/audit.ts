@@ -1,6 +1,6 @@
 import { DecodeError } from "../records/bytes.ts";
 import { addHash, hashEntry, isDigested } from "../records/digest.ts";
-import { decodeDigest, digestKey, kinds, sequenceInBatchRecord } from "../records/record.ts";
+import { type DigestRecord, decodeDigest, digestKey, kinds, sequenceInBatchRecord } from "../records/record.ts";
 import { FileDamage } from "./damage.ts";
 import type { Table } from "./manifest.ts";
 import { TableCursor, type TableSource } from "./table-cursor.ts";
@@ -17,8 +17,10 @@ export interface MisplacedVersion {
 export interface Audit {
   /** By key, in Latin-1. */
   readonly misplaced: ReadonlyMap<string, MisplacedVersion>;
-  /** The highest of LevelDB's sequence numbers. */
+  /** LevelDB's sequence number for the record of the last batch. */
   readonly lastSequence: number;
+  /** The digest of the records. */
+  readonly sum: number;
   /** Set if the records differ from those that were written. */
   readonly mismatch: FileDamage | undefined;
 }
@@ -29,6 +31,18 @@ export interface Audit {
  * are not needed: a flush moves whole batches to a table, so the tables are the store as of an earlier batch.
  */
 export async function auditTables(tables: readonly Table[], source: TableSource): Promise<Audit> {
+  return (await mergeTables(tables, source, () => false)) as Audit;
+}
+
+/**
+ * Like {@link auditTables}, but verifies only the checksums and resolves with undefined if `isKnown` returns true. It is
+ * told whether the last batch in the tables stored a digest.
+ */
+export async function mergeTables(
+  tables: readonly Table[],
+  source: TableSource,
+  isKnown: (hasDigest: boolean) => boolean,
+): Promise<Audit | undefined> {
   const cursors = sortedRuns(tables).map((run, rank) => new TableCursor(rank, run, source));
   const auditor = new Auditor();
   try {
@@ -38,7 +52,12 @@ export async function auditTables(tables: readonly Table[], source: TableSource)
       queue.unshift(cursor);
       reorderFirst(queue);
     }
-    while (queue.length > 0) {
+    while (queue[0] !== undefined) {
+      // The digest and the batch records precede all others.
+      if (isDigested(queue[0].key) && isKnown(auditor.hasDigest)) {
+        for (const cursor of queue) await cursor.skipRest();
+        return undefined;
+      }
       if (await mergeUntilRefill(queue, auditor).refill()) reorderFirst(queue);
       else queue.shift();
     }
@@ -86,7 +105,7 @@ class Auditor {
   #lastSequence = 0;
   #sum = 0;
   #lastBatch = 0;
-  #digest: { readonly record: Buffer; readonly file: string } | undefined;
+  #digest: (DigestRecord & { readonly file: string }) | undefined;
   /** The newest version of the current key. */
   #key = new Uint8Array(0);
   #keyLength = -1;
@@ -101,8 +120,18 @@ class Auditor {
     else if (cursor.rank <= this.#rank && cursor.table !== this.#table) this.#noteMisplaced(cursor.rank < this.#rank);
   }
 
+  /** False if a release that keeps no digest has written the last batch. */
+  get hasDigest(): boolean {
+    return this.#digest !== undefined && this.#digest.sequence >= this.#lastBatch;
+  }
+
   result(): Audit {
-    return { misplaced: this.#misplaced, lastSequence: this.#lastSequence, mismatch: this.#findMismatch() };
+    return {
+      misplaced: this.#misplaced,
+      lastSequence: this.#lastSequence,
+      sum: this.#sum,
+      mismatch: this.#findMismatch(),
+    };
   }
 
   /** Makes the cursor's key the current one. Returns false if it is already. */
@@ -125,13 +154,18 @@ class Auditor {
     this.#table = cursor.table;
     this.#recordOffset = chunk.offset + recordStart;
     this.#recordLength = isDeletion ? -1 : recordEnd - recordStart;
-    if (cursor.sequence > this.#lastSequence) this.#lastSequence = cursor.sequence;
     if (isDeletion) return;
     if (isDigested(key)) this.#sum = addHash(this.#sum, hashEntry(key, keyLength, chunk.bytes, recordStart, recordEnd));
-    else if (key[0] === kinds.ring) {
+    else this.#visitOther(cursor);
+  }
+
+  #visitOther(cursor: TableCursor): void {
+    const { key, keyLength, chunk, recordStart, recordEnd, table } = cursor;
+    if (key[0] === kinds.ring) {
+      this.#lastSequence = Math.max(this.#lastSequence, cursor.sequence);
       this.#lastBatch = Math.max(this.#lastBatch, sequenceInBatchRecord(chunk.bytes.subarray(recordStart, recordEnd)));
     } else if (key[0] === kinds.format && digestKey.equals(key.subarray(0, keyLength))) {
-      this.#digest = { record: Buffer.from(chunk.bytes.subarray(recordStart, recordEnd)), file: cursor.table.name };
+      this.#digest = { ...decodeDigestIn(table.name, chunk.bytes.subarray(recordStart, recordEnd)), file: table.name };
     }
   }
 
@@ -144,17 +178,19 @@ class Auditor {
   }
 
   #findMismatch(): FileDamage | undefined {
-    if (this.#digest === undefined) return undefined;
-    const { record, file } = this.#digest;
-    try {
-      const { sequence, sum } = decodeDigest(record);
-      // A release that keeps no digest has written the later batches.
-      if (sequence < this.#lastBatch || sum === this.#sum) return undefined;
-      const detail = `the records in the tables do not match the digest of write batch ${sequence}, so one was lost or changed`;
-      return new FileDamage(file, detail);
-    } catch (error) {
-      if (error instanceof DecodeError) return new FileDamage(file, `cannot decode the digest: ${error.message}`);
-      throw error;
-    }
+    if (this.#digest === undefined || !this.hasDigest || this.#digest.sum === this.#sum) return undefined;
+    const { file, sequence } = this.#digest;
+    return new FileDamage(
+      file,
+      `the records do not match the digest of write batch ${sequence}, so one was lost or changed`,
+    );
+  }
+}
+
+function decodeDigestIn(file: string, record: Buffer): DigestRecord {
+  try {
+    return decodeDigest(record);
+  } catch (error) {
+    throw error instanceof DecodeError ? new FileDamage(file, `cannot decode the digest: ${error.message}`) : error;
   }
 }

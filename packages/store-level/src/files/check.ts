@@ -1,12 +1,13 @@
 import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { failedOperationsIn } from "../disk-space/failed-write-marker.ts";
-import { type MisplacedVersion, auditTables } from "./audit.ts";
+import { digestKey } from "../records/record.ts";
+import { type MisplacedVersion, mergeTables } from "./audit.ts";
 import { FileDamage } from "./damage.ts";
-import { batchHeaderBytes, operationsInBatch, sequenceOfBatch } from "./log-batch.ts";
+import { batchHeaderBytes, decodeLogBatch, operationsInBatch, sequenceOfBatch } from "./log-batch.ts";
 import { type LogFile, readLogFile } from "./log-file.ts";
-import { type Manifest, readManifest } from "./manifest.ts";
-import { fileName, keptSuffix } from "./names.ts";
+import { type Manifest, type Table, readManifest } from "./manifest.ts";
+import { fileName, keptLogSuffix, manifestNumberOf } from "./names.ts";
 import { openTableFile } from "./table-file.ts";
 
 /** The verified files of a closed database. */
@@ -16,7 +17,7 @@ export interface DatabaseFiles {
   readonly logs: readonly Log[];
   /** LevelDB's sequence number for the next operation in the logs. */
   readonly nextSequence: number;
-  /** By key, in Latin-1. Empty unless the tables were read. */
+  /** By key, in Latin-1. Empty unless the tables were merged. */
   readonly misplaced: ReadonlyMap<string, MisplacedVersion>;
 }
 
@@ -32,15 +33,25 @@ const chunkBytes = 1024 ** 2;
  */
 export async function checkDatabaseFiles(directory: string): Promise<DatabaseFiles> {
   const files = await checkManifestAndLogs(directory);
-  const audit = await auditTables(files.manifest.tables, {
-    open: (table) => openTableFile(directory, table),
-    chunkBytes,
-  });
-  const firstBatch = files.logs.find(({ records }) => records.length > 0)?.records[0];
+  const batches = files.logs.flatMap(({ records }) => records);
+  // Whatever wrote the first batch had opened the tables that exist now, or flushed them.
+  const isLogDigested = batches[0] !== undefined && storesDigest(batches[0]);
+  const source = { open: (table: Table) => openTableFile(directory, table), chunkBytes };
+  // Only a compaction loses or misplaces a version, and this release has audited the tables that it began the manifest with.
+  const audit = await mergeTables(
+    files.manifest.tables,
+    source,
+    (hasDigest) => !files.manifest.hasCompaction && (hasDigest || isLogDigested),
+  );
+  if (audit === undefined) return files;
   // After a failed recovery, the tables can have later batches without earlier ones until the logs are replayed.
-  const isReplayed = firstBatch !== undefined && sequenceOfBatch(firstBatch) <= audit.lastSequence;
+  const isReplayed = batches[0] !== undefined && sequenceOfBatch(batches[0]) <= audit.lastSequence;
   if (audit.mismatch !== undefined && !isReplayed) throw audit.mismatch;
   return { ...files, misplaced: audit.misplaced };
+}
+
+function storesDigest(batch: Buffer): boolean {
+  return decodeLogBatch(batch).some(([key, record]) => record !== undefined && key.equals(digestKey));
 }
 
 /** Like {@link checkDatabaseFiles}, but only checks that the tables exist. */
@@ -63,8 +74,9 @@ export async function checkManifestAndLogs(directory: string): Promise<DatabaseF
   }
   const files = { manifest, logs: live, nextSequence: next ?? lastSequence + 1, misplaced: new Map() };
   if (live.some(isUsed)) return files;
-  // An earlier open has not confirmed that LevelDB recovered these. They are obsolete if anything was written since.
-  const kept = await readLogs(directory, names, keptSuffix, (number) => number < logNumber);
+  // The last open has not confirmed that LevelDB recovered these. If the newest is gone, it had begun to remove them.
+  const suffix = keptLogSuffix(manifestNumberOf(manifest.file.name));
+  const kept = await readLogs(directory, names, suffix, (number) => number < logNumber);
   const nextSequence = checkBatches(kept, manifest);
   const isCurrent = nextSequence !== undefined && reachesManifest(nextSequence);
   return isCurrent ? { ...files, logs: [...kept, ...live], nextSequence } : files;

@@ -1,17 +1,23 @@
-/** Slicing-by-16 tables of the Castagnoli polynomial: table `n` advances a byte by `n` further zero bytes. */
-const tables: Int32Array = buildTables();
+/**
+ * Slicing-by-16 tables of the Castagnoli polynomial: the one that starts at `256 * n` advances a byte by `n` further zero
+ * bytes.
+ */
+const allTables: Int32Array = buildTables();
 
 /** The CRC-32C of a range of bytes, as an unsigned integer: the checksum LevelDB puts on blocks and log records. */
 export function crc32c(bytes: Uint8Array, start: number, end: number): number {
+  // V8 would otherwise load the module's constant again for each lookup.
+  const tables = allTables;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let crc = -1;
   let at = start;
   for (; at + 16 <= end; at += 16) {
+    // Only the first word depends on the previous step, so it comes last.
     crc =
-      advanceWord(crc ^ view.getInt32(at, true), 12) ^
-      advanceWord(view.getInt32(at + 4, true), 8) ^
-      advanceWord(view.getInt32(at + 8, true), 4) ^
-      advanceWord(view.getInt32(at + 12, true), 0);
+      advanceWord(tables, view.getInt32(at + 12, true), 0) ^
+      advanceWord(tables, view.getInt32(at + 8, true), 4) ^
+      advanceWord(tables, view.getInt32(at + 4, true), 8) ^
+      advanceWord(tables, crc ^ view.getInt32(at, true), 12);
   }
   for (; at < end; at++) crc = (tables[(crc ^ view.getUint8(at)) & 255] as number) ^ (crc >>> 8);
   return ~crc >>> 0;
@@ -23,7 +29,7 @@ export function mask(crc: number): number {
 }
 
 /** The remainder of four little-endian bytes that are followed by `zeros` zero bytes. */
-function advanceWord(word: number, zeros: number): number {
+function advanceWord(tables: Int32Array, word: number, zeros: number): number {
   const table = 256 * zeros;
   return (
     (tables[table + 768 + (word & 255)] as number) ^

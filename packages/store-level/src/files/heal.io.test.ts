@@ -91,6 +91,12 @@ describe("healing", () => {
     expect(await inspect(directory)).toEqual({ healed: [], counters: [3, 3] });
   });
 
+  it("also follows a run of the earlier release without a compaction", async () => {
+    const directory = await createDamagedStore(buried);
+    await withDatabase(directory, async () => {});
+    expect((await inspect(directory)).counters).toEqual(expectedCounters(buried));
+  });
+
   it("continues a log that ends in a torn batch", async () => {
     const directory = await createDamagedStore(buried, (earlier) => earlier.write("b", registerAt(3, 10)));
     await appendFile(await logOf(directory), "torn");

@@ -13,6 +13,8 @@ import {
   withDatabase,
 } from "../level-store.test-support.ts";
 import { interceptNative } from "../leveldb/binding.test-support.ts";
+import { EarlierRelease } from "../leveldb/misplaced.test-support.ts";
+import { encodeTextKey, kinds } from "../records/record.ts";
 import { writeLog } from "./log-file.test-support.ts";
 import { readLogFile } from "./log-file.ts";
 
@@ -108,28 +110,50 @@ describe("a log that was kept", () => {
     expect([copy.damage, entries.length]).toEqual([undefined, batches]);
   });
 
-  it("is harmless after a crash that followed a complete recovery", async () => {
-    const directory = await createStore(2);
-    const logs = filesOf(directory, ".log").map((name) => [name, readFileSync(join(directory, name))] as const);
-    for (const left of [logs, logs.slice(1), logs.slice(0, 1)]) {
-      await expectEveryWrite(directory);
-      for (const [name, bytes] of left) writeFileSync(join(directory, `${name}.kept`), bytes);
-    }
-    await expectEveryWrite(directory);
+  it("is read by the rescue of a damaged store", async () => {
+    const directory = await createStore(1);
+    await openWithFault(directory, 0, failOpen);
+    writeFileSync(
+      join(directory, requireDefined(filesOf(directory, "").find((name) => name.startsWith("MANIFEST")))),
+      "",
+    );
+    const copy = await openStoreCopy(directory, `${directory}-scratch`);
+    const { entries } = await copy.list(undefined, 1_000, 1e9);
+    await copy.close();
+    expect([copy.damage?.code, entries.length]).toEqual(["CORRUPT", batches]);
   });
+
+  it.each([[[]], [[0]], [[1]]])(
+    "is harmless after a crash that followed a complete recovery (removed: %j)",
+    async (removed) => {
+      const directory = await createStore(2);
+      const restore = interceptNative("db_get_many", () => Promise.reject(new Error("killed")));
+      await expect(createTestStore(directory).open()).rejects.toThrow("killed");
+      restore();
+      const kept = filesOf(directory, ".kept");
+      expect(kept).toHaveLength(2);
+      for (const index of removed) rmSync(join(directory, requireDefined(kept[index])));
+      await expectEveryWrite(directory);
+      await expectEveryWrite(directory);
+    },
+  );
 
   it.each([false, true])("is not replayed over the writes of an earlier release (flushed: %s)", async (isFlushed) => {
     const directory = await createStore(1);
-    const name = requireDefined(filesOf(directory, ".log")[0]);
-    const bytes = readFileSync(join(directory, name));
-    const store = createTestStore(directory);
-    await store.open();
-    await store.write(batchOf([["key 5", registerAt(2, 10)]], 0));
-    await store.close();
+    await openWithFault(directory, 0, failOpen);
+    const key = encodeTextKey(kinds.index, "entry");
+    await withDatabase(directory, (database) => database.del(key));
     if (isFlushed) await withDatabase(directory, async () => {});
-    writeFileSync(join(directory, `${name}.kept`), bytes);
-    const reopened = createTestStore(directory);
-    await reopened.open();
-    expect(await reopened.get(["key 5"])).toEqual([registerAt(2, 10)]);
+    expect((await createTestStore(directory).open()).sequence).toBe(1);
+  });
+
+  it("includes the batches that heal the store", async () => {
+    const directory = await scratchDirectory();
+    const earlier = await EarlierRelease.open(directory);
+    await earlier.misplace({ isDeleted: true, isBuried: false });
+    await earlier.level.close();
+    await openWithFault(directory, 0, failOpen);
+    await createTestStore(directory).open();
+    expect(filesOf(directory, ".kept")).toEqual([]);
   });
 });

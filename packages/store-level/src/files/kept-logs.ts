@@ -2,10 +2,10 @@ import { link, readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Change, Database } from "../leveldb/database.ts";
 import { appendRecords } from "./append.ts";
-import type { DatabaseFiles, Log } from "./check.ts";
+import { type DatabaseFiles, type Log, readCurrentManifest } from "./check.ts";
 import { decodeLogBatch } from "./log-batch.ts";
 import { encodeLogNumberEdit } from "./manifest.ts";
-import { fileName, keptFilePattern, keptSuffix } from "./names.ts";
+import { fileName, keptFilePattern, keptLogSuffix } from "./names.ts";
 import { syncDirectory } from "./sync-directory.ts";
 
 /*
@@ -24,10 +24,10 @@ export async function restoreKeptLogs(directory: string, { manifest, logs }: Dat
 }
 
 /** Durably gives each log its second name. */
-export async function keepLogs(directory: string, logs: readonly Log[]): Promise<void> {
+export async function keepLogs(directory: string, { manifest, logs }: DatabaseFiles): Promise<void> {
   const isChanged = await removeKeptFiles(directory);
   const used = logs.filter(({ records }) => records.length > 0);
-  for (const { name } of used) await addName(directory, name, name + keptSuffix);
+  for (const { name } of used) await addName(directory, name, name + keptLogSuffix(manifest.nextFileNumber));
   if (isChanged || used.length > 0) await syncDirectory(directory);
 }
 
@@ -40,20 +40,16 @@ export async function removeKeptFiles(directory: string): Promise<boolean> {
   return names.length > 0;
 }
 
-/**
- * Whether the open database has the batches of the logs. An error makes LevelDB drop the rest of a log, so for a single
- * log it is enough to compare the last batch that stores a record, which includes its own sequence number.
- */
-export async function hasRecoveredLogs(database: Database, logs: readonly Log[]): Promise<boolean> {
-  const used = logs.filter(({ records }) => records.length > 0);
-  const batches = used.flatMap(({ records }) => records);
-  const storesRecord = (batch: Buffer): boolean => decodeLogBatch(batch).some(([, record]) => record !== undefined);
-  const first = used.length > 1 ? 0 : Math.max(0, batches.findLastIndex(storesRecord));
-  const newest = new Map<string, Change>();
-  for (const batch of batches.slice(first)) {
-    for (const change of decodeLogBatch(batch)) newest.set(change[0].toString("latin1"), change);
-  }
-  const changes = [...newest.values()];
+/** Whether the open database has the batches of the logs. An error makes LevelDB drop the rest of a log. */
+export async function hasRecoveredLogs(
+  directory: string,
+  database: Database,
+  { logs, nextSequence }: DatabaseFiles,
+): Promise<boolean> {
+  // Only this reveals the loss of a healing batch, which rewrites a record that a get may find anyway.
+  const { lastSequence } = await readCurrentManifest(directory, await readdir(directory));
+  if (lastSequence < nextSequence - 1) return false;
+  const changes = findLastChanges(logs.filter(({ records }) => records.length > 0));
   for (let at = 0; at < changes.length; at += keysPerGet) {
     const part = changes.slice(at, at + keysPerGet);
     const found = await database.get(part.map(([key]) => key));
@@ -63,6 +59,28 @@ export async function hasRecoveredLogs(database: Database, logs: readonly Log[])
 }
 
 const keysPerGet = 64;
+
+/** A write can leave a record as it was, so one is not enough to tell. Comparing all would take seconds. */
+const comparedRecords = 256;
+
+/** Returns the last changes of each log that no later change overwrites. */
+function findLastChanges(logs: readonly Log[]): readonly Change[] {
+  const changes: Change[] = [];
+  const overwritten = new Set<string>();
+  for (const log of logs.toReversed()) {
+    let left = comparedRecords;
+    for (const batch of log.records.toReversed()) {
+      if (left === 0 && log === logs[0]) break;
+      for (const [key, record] of decodeLogBatch(batch).toReversed()) {
+        const { size } = overwritten;
+        if (overwritten.add(key.toString("latin1")).size === size || left === 0) continue;
+        changes.push([key, record]);
+        if (record !== undefined) left--;
+      }
+    }
+  }
+  return changes;
+}
 
 function isSameRecord(a: Buffer | undefined, b: Buffer | undefined): boolean {
   return a === undefined || b === undefined ? a === b : a.equals(b);

@@ -10,7 +10,11 @@ export interface Manifest {
   readonly logNumber: number;
   /** LevelDB's last durable sequence number when the manifest was written. */
   readonly lastSequence: number;
+  /** The number of the manifest that the next open creates. */
+  readonly nextFileNumber: number;
   readonly tables: readonly Table[];
+  /** Whether a compaction has rewritten any table since LevelDB last opened the database. */
+  readonly hasCompaction: boolean;
   readonly file: Pick<LogFile, "name" | "end">;
 }
 
@@ -27,7 +31,10 @@ export interface Table {
 interface Draft {
   logNumber: number | undefined;
   lastSequence: number | undefined;
+  nextFileNumber: number;
   readonly tables: Map<number, Omit<Table, "name">>;
+  /** A table that only moves to another level is removed and added again. */
+  readonly removed: Set<number>;
 }
 
 const logNumberTag = 2;
@@ -39,7 +46,13 @@ const comparator = "leveldb.BytewiseComparator";
  * for another key order.
  */
 export function readManifest({ name: file, records, end }: LogFile, names: ReadonlySet<string>): Manifest {
-  const draft: Draft = { logNumber: undefined, lastSequence: undefined, tables: new Map() };
+  const draft: Draft = {
+    logNumber: undefined,
+    lastSequence: undefined,
+    nextFileNumber: 0,
+    tables: new Map(),
+    removed: new Set(),
+  };
   for (const record of records) {
     try {
       applyEdit(draft, new ByteReader(record));
@@ -48,7 +61,7 @@ export function readManifest({ name: file, records, end }: LogFile, names: Reado
       throw error;
     }
   }
-  const { logNumber, lastSequence } = draft;
+  const { logNumber, lastSequence, nextFileNumber } = draft;
   if (logNumber === undefined || lastSequence === undefined)
     throw new FileDamage(file, "its first entries are missing");
   const tables = [...draft.tables.values()].map((table) => {
@@ -56,7 +69,14 @@ export function readManifest({ name: file, records, end }: LogFile, names: Reado
     const oldName = fileName(table.number, "sst");
     return { ...table, name: names.has(oldName) ? oldName : fileName(table.number, "ldb") };
   });
-  return { logNumber, lastSequence, tables, file: { name: file, end } };
+  return {
+    logNumber,
+    lastSequence,
+    nextFileNumber,
+    tables,
+    hasCompaction: draft.removed.size > 0,
+    file: { name: file, end },
+  };
 }
 
 function applyEdit(draft: Draft, reader: ByteReader): void {
@@ -71,7 +91,9 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
       case logNumberTag:
         draft.logNumber = reader.varint();
         break;
-      case 3: // The next file number, which only LevelDB needs.
+      case 3:
+        draft.nextFileNumber = reader.varint();
+        break;
       case 9: // The previous log number, an obsolete field.
         reader.varint();
         break;
@@ -83,8 +105,7 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
         reader.lengthPrefixed();
         break;
       case 6:
-        reader.varint();
-        draft.tables.delete(reader.varint());
+        applyRemovedTable(draft, reader);
         break;
       case 7:
         applyNewTable(draft, reader);
@@ -95,8 +116,15 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
   }
 }
 
+function applyRemovedTable(draft: Draft, reader: ByteReader): void {
+  const [, number] = [reader.varint(), reader.varint()];
+  draft.tables.delete(number);
+  draft.removed.add(number);
+}
+
 function applyNewTable(draft: Draft, reader: ByteReader): void {
   const [level, number, size] = [reader.varint(), reader.varint(), reader.varint()];
+  draft.removed.delete(number);
   draft.tables.set(number, { level, number, size, smallest: reader.lengthPrefixed() });
   reader.lengthPrefixed();
 }

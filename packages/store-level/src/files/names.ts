@@ -6,7 +6,20 @@ export const dataFilePattern: RegExp = /^(\d{6,}\.(log|ldb|sst)|MANIFEST-\d{6,})
 
 /** The suffix of a second name, which keeps a log or table when LevelDB deletes it. LevelDB ignores such names. */
 export const keptSuffix = ".kept";
-export const keptFilePattern: RegExp = /^\d{6,}\.(log|ldb|sst)\.kept$/;
+export const keptFilePattern: RegExp = /^\d{6,}\.(log\.\d+|ldb|sst)\.kept$/;
+
+/**
+ * The suffix of a kept log. It includes the number of the manifest that the open creates, so that the log is not replayed
+ * after an earlier release has used the store.
+ */
+export function keptLogSuffix(manifestNumber: number): string {
+  return `.${manifestNumber}${keptSuffix}`;
+}
+
+/** Returns the number in a manifest's name. */
+export function manifestNumberOf(name: string): number {
+  return Number.parseInt(name.slice("MANIFEST-".length), 10);
+}
 
 export function fileName(number: number, extension: "log" | "ldb" | "sst"): string {
   return `${String(number).padStart(6, "0")}.${extension}`;

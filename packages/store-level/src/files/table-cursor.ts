@@ -28,7 +28,6 @@ export class TableCursor {
   /** Only the first `keyLength` bytes are the key. */
   key: Uint8Array = new Uint8Array(256);
   keyLength = 0;
-  sequence = 0;
   isDeletion = false;
   /** The record lies between `recordStart` and `recordEnd` in this chunk. */
   chunk: Chunk = noChunk;
@@ -44,6 +43,13 @@ export class TableCursor {
     this.rank = rank;
     this.table = tables[0];
     this.#chunks = this.#readChunks(tables, source);
+  }
+
+  /** LevelDB's sequence number of the entry. */
+  get sequence(): number {
+    let sequence = 0;
+    for (let at = tagBytes - 1; at > 0; at--) sequence = sequence * 256 + (this.key[this.keyLength + at] as number);
+    return sequence;
   }
 
   /** Moves to the next entry. Returns false if that requires {@link refill}. */
@@ -68,7 +74,6 @@ export class TableCursor {
     if (type > 1) throw this.#damage();
     this.keyLength = tag;
     this.isDeletion = type === 0;
-    this.sequence = read24(key, tag + 1) + (read24(key, tag + 4) + (key[tag + 7] as number) * 2 ** 24) * 2 ** 24;
     return true;
   }
 
@@ -86,11 +91,17 @@ export class TableCursor {
 
   /** Whether this cursor's entry precedes the other's. */
   precedes(other: TableCursor): boolean {
-    const [mine, theirs] = [this.key, other.key];
+    const mine = this.key;
+    const theirs = other.key;
     const length = Math.min(this.keyLength, other.keyLength);
     for (let at = 0; at < length; at++)
       if (mine[at] !== theirs[at]) return (mine[at] as number) < (theirs[at] as number);
     return (this.keyLength - other.keyLength || other.sequence - this.sequence || this.rank - other.rank) < 0;
+  }
+
+  /** Verifies the remaining chunks without visiting their entries. */
+  async skipRest(): Promise<void> {
+    while (!(await this.#chunks.next()).done);
   }
 
   async close(): Promise<void> {
@@ -128,6 +139,13 @@ export class TableCursor {
   }
 
   #readVarint(bytes: Buffer): number {
+    const first = bytes[this.#at] as number;
+    if (first >= 128) return this.#readLongVarint(bytes);
+    this.#at++;
+    return first;
+  }
+
+  #readLongVarint(bytes: Buffer): number {
     for (let value = 0, shift = 0; shift < 32; shift += 7) {
       const byte = bytes[this.#at++] as number;
       value |= (byte & 127) << shift;
@@ -146,8 +164,4 @@ export class TableCursor {
   #damage(): FileDamage {
     return new FileDamage(this.table.name, `cannot decode the entry before byte ${this.chunk.offset + this.#at}`);
   }
-}
-
-function read24(bytes: Uint8Array, at: number): number {
-  return (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16);
 }

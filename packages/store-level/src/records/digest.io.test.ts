@@ -64,6 +64,16 @@ describe("damage that a compaction has copied into a table with valid checksums"
     await expectDamage(directory);
   });
 
+  it("fails the open of a large store", async () => {
+    const directory = await scratchDirectory();
+    const filler = Array.from({ length: 30 }, (_, index) => [`a ${index}`, registerAt(1, 100_000)] as const);
+    await runSession(directory, batchOf([...filler, ["zero", registerAt(1, 10)]], 31));
+    await runSession(directory);
+    await changeTable(directory, "zero", 0, 1);
+    await withDatabase(directory, compactAll);
+    await expectDamage(directory);
+  });
+
   it("is reported by a rescue, which reads the other registers", async () => {
     const directory = await scratchDirectory();
     await runSession(

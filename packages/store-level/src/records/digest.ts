@@ -10,12 +10,6 @@ export function isDigested(key: Uint8Array): boolean {
   return key[0] === kinds.register || key[0] === kinds.meta;
 }
 
-/** The keys that {@link isDigested} accepts. */
-export const digestedRange: { readonly gte: Buffer; readonly lt: Buffer } = {
-  gte: Buffer.of(kinds.meta),
-  lt: Buffer.of(kinds.register + 1),
-};
-
 /** Hashes a key and the record in a range of `bytes`. The record's last four bytes, its checksum, stand for all of it. */
 export function hashEntry(key: Uint8Array, keyLength: number, bytes: Uint8Array, start: number, end: number): number {
   let hash = end - start;
@@ -25,7 +19,7 @@ export function hashEntry(key: Uint8Array, keyLength: number, bytes: Uint8Array,
 }
 
 /** Returns what a record adds to the digest. An absent one adds nothing. */
-export function hashRecord(key: Buffer, record: Buffer | undefined): number {
+function hashRecord(key: Buffer, record: Buffer | undefined): number {
   return record === undefined ? 0 : hashEntry(key, key.length, record, 0, record.length);
 }
 

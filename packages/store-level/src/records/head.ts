@@ -1,16 +1,14 @@
 import { randomBytes } from "node:crypto";
 import { type StoreHead, levelFields, type Register } from "@quorate/replica";
 import type { Database } from "../leveldb/database.ts";
-import { forEachEntry, readEntries, readKeys } from "../leveldb/scan.ts";
+import { readEntries, readKeys } from "../leveldb/scan.ts";
 import { DecodeError } from "./bytes.ts";
-import { addHash, digestedRange, hashRecord } from "./digest.ts";
 import { StoreError, type StoreProblem } from "../error.ts";
 import {
   bindingBytes,
   decodeDigest,
   decodeFormat,
   digestKey,
-  encodeDigest,
   encodeFormat,
   formatKey,
   kinds,
@@ -51,22 +49,15 @@ export async function readHead(database: Database, directory: string): Promise<O
   return { codec, head: { ...(last ?? noBatch), meta, ...levelFields(level) } };
 }
 
-/** Returns the digest after the last batch. If an earlier release wrote that batch, computes and stores the digest. */
-export async function readDigest(database: Database, directory: string, sequence: number): Promise<number> {
+/** Returns the digest after the last batch, or undefined if an earlier release wrote that batch. */
+export async function readDigest(database: Database, directory: string, sequence: number): Promise<number | undefined> {
   if (sequence === 0) return 0;
   const [record] = await database.get([digestKey]);
   const stored = record && decodeOrThrow(directory, "the digest record", () => decodeDigest(record));
-  if (stored?.sequence === sequence) return stored.sum;
-  if (stored !== undefined && stored.sequence > sequence) {
-    const what = `Write batch ${stored.sequence} is missing: the last batch on disk is ${sequence}`;
-    throw new StoreError(directory, { code: "CORRUPT", what, item: "the batch sequence records" });
-  }
-  let sum = 0;
-  await forEachEntry(database, digestedRange, Number.POSITIVE_INFINITY, ([key, found]) => {
-    sum = addHash(sum, hashRecord(key, found));
-  });
-  await database.write([[digestKey, encodeDigest({ sequence, sum })]]);
-  return sum;
+  if (stored === undefined || stored.sequence < sequence) return undefined;
+  if (stored.sequence === sequence) return stored.sum;
+  const what = `Write batch ${stored.sequence} is missing: the last batch on disk is ${sequence}`;
+  throw new StoreError(directory, { code: "CORRUPT", what, item: "the batch sequence records" });
 }
 
 /** Generates the random binding id that is mixed into a store's checksums, and so ties its records to it. */

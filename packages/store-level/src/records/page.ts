@@ -42,7 +42,7 @@ export async function readPage(
   }
 }
 
-/** Reads a page from the position of an iterator over `range`. It omits the key `after`, and stops before `end`. */
+/** Reads a page from the position of an iterator over `range`. It omits keys up to `after`, and stops before `end`. */
 export async function readPageFrom(
   iterator: DatabaseIterator<string>,
   range: KeyRange,
@@ -58,7 +58,7 @@ export async function readPageFrom(
     const chunk = await iterator.nextv(Math.min(readAheadEntries, entriesMax + extra - entries.length));
     if (chunk.length === 0) return { entries, last: true };
     for (const [key, record] of chunk) {
-      if (key === after) continue;
+      if (entries.length === 0 && after !== undefined && compareKeys(key, after) <= 0) continue;
       bytes += Buffer.byteLength(key) + record.length;
       const isFull = entries.length === entriesMax || bytes > bytesMax;
       const isPastEnd = end !== undefined && compareKeys(key, end) >= 0;
