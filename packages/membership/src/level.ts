@@ -1,7 +1,7 @@
 /**
  * The newest format level that this release reads and writes (R26). The level increases whenever stored data changes in
- * a way that an older release would reject or misread. Levels up to 6 (release 0.5.0) are closed: new formats share
- * level 7 until the next release.
+ * a way that an older release would reject or misread. Levels up to 7 (release 0.6.0) are closed: new formats share
+ * level 8 until the next release.
  */
 export const newestLevel = 7;
 
