@@ -63,7 +63,7 @@ catalog:
   "@types/pngjs": 6.0.5
   "@valibot/to-json-schema": 1.8.0
   "@vitest/coverage-v8": 5.1.1
-  # store-level depends on the internals of these two (docs/internals/storage.md).
+  # store-level depends on the internals of these two (docs/internals/rules/storage.md).
   abstract-level: 3.1.1
   classic-level: 3.0.0
   acorn: 8.19.0

@@ -1,7 +1,7 @@
 import { copyFile, mkdir, readFile, readdir, realpath, rename, rm, stat, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import type { Register, StoreHead, StorePage } from "@quorate/replica";
-import { lockDirectory } from "./directory-lock.ts";
+import { type DirectoryLock, lockDirectory } from "./directory-lock.ts";
 import { isHeldByProcess, lockedError, toFileCheckError } from "./directory.ts";
 import { Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
@@ -61,12 +61,9 @@ interface ScratchDatabase extends OpenedStore {
  * is in use.
  */
 export async function openStoreCopy(directory: string, scratch: string): Promise<StoreCopy> {
-  const found = await stat(directory).catch(() => undefined);
-  if (found?.isDirectory() !== true) {
-    const what = found === undefined ? "The directory does not exist" : "The path is a file, not a directory";
-    throw new StoreError(directory, { code: "FOREIGN", what });
-  }
-  const lock = await lockDirectory(directory, await realpath(directory));
+  const lock = await lockExistingDirectory(directory).catch((error: unknown) => {
+    throw toStoreError(directory, error);
+  });
   const removeScratch = (): Promise<void> => rm(scratch, { recursive: true, force: true });
   try {
     if (await isHeldByProcess(lock.path)) throw lockedError(directory, undefined);
@@ -89,6 +86,18 @@ export async function openStoreCopy(directory: string, scratch: string): Promise
     lock.release();
     throw toStoreError(directory, error);
   }
+}
+
+async function lockExistingDirectory(directory: string): Promise<DirectoryLock> {
+  const found = await stat(directory).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== "ENOENT" && error.code !== "ENOTDIR") throw error;
+    return undefined;
+  });
+  if (found?.isDirectory() !== true) {
+    const what = found === undefined ? "The directory does not exist" : "The path is a file, not a directory";
+    throw new StoreError(directory, { code: "FOREIGN", what });
+  }
+  return await lockDirectory(directory, await realpath(directory));
 }
 
 async function openIntact({ directory, path, scratch }: Source): Promise<ScratchDatabase> {
@@ -121,7 +130,7 @@ async function openDamaged({ directory, path, scratch }: Source, damage: StoreEr
   await populateScratch(path, scratch, tables);
   await restoreLogNames(scratch);
   await Database.repair(scratch);
-  const database = await Database.open(scratch, sizes);
+  const database = await Database.open(scratch, sizes, false);
   try {
     return { database, ...(await salvageHead(database, directory)), damage, healed: [], close: () => database.close() };
   } catch (error) {

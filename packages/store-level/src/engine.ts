@@ -5,6 +5,8 @@ import { lockedError } from "./directory.ts";
 import { DirectoryMonitor } from "./directory-monitor.ts";
 import { removeFailedBatchMarkers, writeFailedBatchMarker } from "./disk-space/failed-write-marker.ts";
 import { StoreError } from "./error.ts";
+import { rootMessageOf } from "./failure.ts";
+import { appendRecords } from "./files/append.ts";
 import { type DatabaseFiles, checkManifestAndLogs } from "./files/check.ts";
 import { type HealedRecord, healMisplacedVersions } from "./files/heal.ts";
 import { hasRecoveredLogs, keepLogs, removeKeptFiles, restoreKeptLogs } from "./files/kept-logs.ts";
@@ -56,8 +58,8 @@ export class Engine {
   static async open(options: EngineOptions): Promise<Engine> {
     const { directory, path, sizes } = options;
     const files = await prepareLogs(options);
-    const database = await Database.open(path, sizes).catch((error: unknown) => {
-      throw isLockedError(error) ? lockedError(directory, error) : error;
+    const database = await Database.open(path, sizes, files === undefined).catch((error: unknown) => {
+      throw toOpenError(directory, error);
     });
     try {
       if (files && !(await hasRecoveredLogs(path, database, files))) throw unreadLogError(directory);
@@ -119,6 +121,8 @@ export class Engine {
 /** Makes the logs contain all that LevelDB must replay, and protects them from its recovery. */
 async function prepareLogs({ path, files, onHealed }: EngineOptions): Promise<DatabaseFiles | undefined> {
   if (files === undefined) return undefined;
+  // LevelDB rejects a torn manifest entry that has its full length, which a power loss can leave.
+  if (files.manifest.file.isTorn) await appendRecords(path, files.manifest.file, []);
   let checked = (await restoreKeptLogs(path, files)) ? await checkManifestAndLogs(path) : files;
   const healed = await healMisplacedVersions(path, { ...checked, misplaced: files.misplaced });
   if (healed.length > 0) {
@@ -127,6 +131,14 @@ async function prepareLogs({ path, files, onHealed }: EngineOptions): Promise<Da
   }
   await keepLogs(path, checked);
   return checked;
+}
+
+function toOpenError(directory: string, cause: unknown): unknown {
+  if (isLockedError(cause)) return lockedError(directory, cause);
+  // The store has just seen these files. LevelDB ignores errors in looking for them, so this is no damage.
+  if (!/missing files|does not exist \(create_if_missing/.test(rootMessageOf(cause))) return cause;
+  const what = `LevelDB could not read the store's directory: ${rootMessageOf(cause)}`;
+  return new StoreError(directory, { code: "FAILED", what, cause });
 }
 
 function unreadLogError(directory: string): StoreError {

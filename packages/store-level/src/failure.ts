@@ -7,7 +7,7 @@ const descriptorMs = 5_000;
 const descriptorEveryMs = 50;
 
 /**
- * Retries a read while the process is out of file descriptors. That condition is temporary and is not a disk failure.
+ * Retries a task while the process is out of file descriptors. That condition is temporary and is not a disk failure.
  */
 export async function retryWhileOutOfDescriptors<Result>(read: () => Promise<Result>): Promise<Result> {
   for (let waitedMs = 0; ; waitedMs += descriptorEveryMs) {
@@ -60,6 +60,7 @@ function errorCodesOf(error: unknown): readonly unknown[] {
   return ["code" in error ? error.code : undefined, ...errorCodesOf(error.cause)];
 }
 
-function rootMessageOf(error: unknown): string {
+/** Returns the message of the innermost cause. */
+export function rootMessageOf(error: unknown): string {
   return error instanceof Error && error.cause instanceof Error ? rootMessageOf(error.cause) : messageOf(error);
 }

@@ -94,7 +94,7 @@ interface OpenState {
 const spaceTimeoutMs = 1_000;
 const recoveryMs = 3_000;
 
-/** How many times one batch may fail for lack of space. */
+/** How many times one batch may fail for lack of space or file descriptors. */
 const failuresMax = 4;
 
 class LevelStore implements AcceptorStore {
@@ -251,9 +251,9 @@ class LevelStore implements AcceptorStore {
         await opened.engine.write(changes);
         return opened.reserve.onBatchWritten();
       } catch (error) {
-        if (!isDiskFullError(error) || ++failures > failuresMax) throw error;
+        if (!(isDiskFullError(error) || isOutOfDescriptorsError(error)) || ++failures > failuresMax) throw error;
         // The work that LevelDB resumes after the first failure may itself run out of space.
-        await this.#reopenEngine(opened, failures > 1);
+        await this.#reopenEngine(opened, failures > 1 && isDiskFullError(error));
       }
     }
   }
@@ -321,7 +321,7 @@ class LevelStore implements AcceptorStore {
   }
 
   /**
-   * Reopens LevelDB using the ballast's space, because it rejects all writes after running out of space once. Recovery
+   * Reopens LevelDB, which rejects all writes after running out of space or descriptors once, using the ballast's space. Recovery
    * rewrites and syncs the data in the logs, so nothing depends on a failed sync (R18). Reads wait meanwhile.
    */
   async #reopenEngine(opened: OpenState, isRetry: boolean): Promise<void> {
@@ -329,9 +329,11 @@ class LevelStore implements AcceptorStore {
     const reopen = async (): Promise<void> => {
       await scrubber.stop();
       await engine.close();
-      const files = await inspectDirectory(lock.path, checkManifestAndLogs);
-      if (!(await reserve.recover(recoveryMs, isRetry))) throw diskFullError(this.#directory, undefined);
-      opened.engine = await this.#openEngine(lock, reserve, files);
+      opened.engine = await retryWhileOutOfDescriptors(async () => {
+        const files = await inspectDirectory(lock.path, checkManifestAndLogs);
+        if (!(await reserve.recover(recoveryMs, isRetry))) throw diskFullError(this.#directory, undefined);
+        return await this.#openEngine(lock, reserve, files);
+      });
       opened.scrubber = createScrubber(lock, reserve);
       const found = opened.engine.head.sequence;
       if (found >= written) return;

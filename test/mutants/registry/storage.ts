@@ -202,6 +202,14 @@ const digests = mutantsOf("R52", [
 
 const logs = mutantsOf("R53", [
   [
+    "overlooked-store-replaced",
+    "LevelDB replaces a store whose file CURRENT it fails to find",
+    "leveldb/database.ts",
+    "createIfMissing: isNew,",
+    "createIfMissing: true,",
+    inFile("engine")("in which LevelDB overlooks the file"),
+  ],
+  [
     "skipped-log-unnoticed",
     "a store opens without the log that LevelDB could not read",
     "engine.ts",

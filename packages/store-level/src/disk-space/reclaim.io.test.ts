@@ -16,7 +16,11 @@ async function tableBytes(directory: string): Promise<number> {
 }
 
 async function openDatabase(directory: string): Promise<{ database: Database; compactRange: CompactRange }> {
-  const database = await Database.open(directory, { writeBufferBytes: 4 * 1024 ** 2, tableBytesMax: 2 * 1024 ** 2 });
+  const database = await Database.open(
+    directory,
+    { writeBufferBytes: 4 * 1024 ** 2, tableBytesMax: 2 * 1024 ** 2 },
+    true,
+  );
   onTestFinished(() => database.close());
   return { database, compactRange: (start, end) => database.compactRange(start, end) };
 }

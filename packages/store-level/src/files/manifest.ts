@@ -15,7 +15,7 @@ export interface Manifest {
   readonly tables: readonly Table[];
   /** Whether a compaction has rewritten any table since LevelDB last opened the database. */
   readonly hasCompaction: boolean;
-  readonly file: Pick<LogFile, "name" | "end">;
+  readonly file: Pick<LogFile, "name" | "end" | "isTorn">;
 }
 
 /** A live table. */
@@ -45,7 +45,7 @@ const comparator = "leveldb.BytewiseComparator";
  * Replays a manifest file. `names` are the entries of its directory. Throws {@link FileDamage}, or {@link ForeignDatabase}
  * for another key order.
  */
-export function readManifest({ name: file, records, end }: LogFile, names: ReadonlySet<string>): Manifest {
+export function readManifest({ name: file, records, end, isTorn }: LogFile, names: ReadonlySet<string>): Manifest {
   const draft: Draft = {
     logNumber: undefined,
     lastSequence: undefined,
@@ -75,7 +75,7 @@ export function readManifest({ name: file, records, end }: LogFile, names: Reado
     nextFileNumber,
     tables,
     hasCompaction: draft.removed.size > 0,
-    file: { name: file, end },
+    file: { name: file, end, isTorn },
   };
 }
 

@@ -8,7 +8,7 @@ import { interceptNative, nativeCalls } from "./binding.test-support.ts";
 import { Database, keysAsBytes } from "./database.ts";
 import { EarlierRelease, oldVersion, victim } from "./misplaced.test-support.ts";
 
-// If a test of this group fails after an upgrade, review every assumption in docs/internals/storage.md.
+// If a test of this group fails after an upgrade, review every assumption in docs/internals/rules/storage.md.
 describe("the storage engine", () => {
   it("is the version whose source was reviewed", () => {
     const fromStore = createRequire(import.meta.url);
@@ -34,7 +34,7 @@ describe("the storage engine", () => {
 
   it("keeps an iterator's view without a snapshot, while a compaction keeps one version of each key", async () => {
     const sizes = { writeBufferBytes: 2 ** 16, tableBytesMax: 2 ** 20 };
-    const database = await Database.open(await scratchDirectory(), sizes);
+    const database = await Database.open(await scratchDirectory(), sizes, true);
     onTestFinished(() => database.close());
     const [inTable, inMemory, end] = [Buffer.from("a"), Buffer.from("b"), Buffer.from("c")];
     const old = Buffer.alloc(10_000, 1);

@@ -69,7 +69,7 @@ const LevelDb = Level as unknown as typeof ClassicLevel;
  * The only access to LevelDB. It **never writes while LevelDB lists a snapshot** (R51), because a compaction in version
  * 1.20 would then keep several versions of a key, and a later one could move the newest below an older one. The binding
  * lists a snapshot for every get and iterator. So gets run between writes, and iterators are created between writes and
- * release their snapshot at once. See docs/internals/storage.md.
+ * release their snapshot at once. See docs/internals/rules/storage.md.
  */
 export class Database {
   readonly #level: ClassicLevel<Buffer, Buffer>;
@@ -79,8 +79,17 @@ export class Database {
     this.#level = level;
   }
 
-  static async open(path: string, { writeBufferBytes, tableBytesMax }: DatabaseSizes): Promise<Database> {
+  /**
+   * Creates the database only if `isNew`. LevelDB takes any error in looking for the file CURRENT to mean that there is no
+   * database, and creating one would delete all tables.
+   */
+  static async open(
+    path: string,
+    { writeBufferBytes, tableBytesMax }: DatabaseSizes,
+    isNew: boolean,
+  ): Promise<Database> {
     const level = new LevelDb<Buffer, Buffer>(path, {
+      createIfMissing: isNew,
       keyEncoding: "buffer",
       valueEncoding: "buffer",
       // Records of this size compress poorly, and the file checks then need no decompressor.
