@@ -16,7 +16,9 @@ const desktop = { width: 1280, height: 800 };
 const pages = [
   ["#code", "Network"],
   ["#course=majorities/5", "Diagram"],
+  ["#course=highest-ballot/2", "Diagram"],
   ["#course=highest-ballot/4", "Diagram"],
+  ["#course=switch/4", "Diagram"],
   ["#lessons", undefined],
   ["#lesson=joint", "Lesson"],
   ["#lesson=witness", "Cluster diagram"],

@@ -11,6 +11,7 @@ const clicksMax = 40;
 it.each([
   { width: 1280, height: 720 },
   { width: 390, height: 844 },
+  { width: 390, height: 664 },
 ])("the first course takes at most 40 clicks, and every step fits a $width x $height window", async (viewport) => {
   const page = await browserFixture.visit("", { viewport });
   await page.getByRole("link", { name: "Learn Paxos in ten minutes" }).click();
@@ -19,6 +20,7 @@ it.each([
   for (let clicks = 1, label = ""; label !== "Advanced lessons"; clicks++) {
     expect(clicks).toBeLessThan(clicksMax);
     label = await next.innerText();
+    expect(await findTextUnderButtons(page), page.url()).toEqual([]);
     expect(await findLayoutProblems(page), page.url()).toEqual([]);
     diagrams.push(await panelText(page, "Diagram"));
     await next.click();
@@ -27,7 +29,37 @@ it.each([
   expect(diagrams).toContainEqual(
     expect.stringContaining("A1 had tea, milk highest accepted 200 A2 had tea, jam accepted 101"),
   );
+  expect(diagrams).toContainEqual(expect.stringMatching(/Lee's majority ?: A0, A1 Ross's majority ?: A2, A3/));
+  expect(diagrams).toContainEqual(expect.stringMatching(/milk lost .* A0 removed/));
+  expect(diagrams).toContainEqual(expect.stringMatching(/Saved tea ?milk ?oil .* A3 acceptor tea, milk, oil, jam/));
   await expectText(page, "Lesson", "One proposer");
+});
+
+it("the learner picks the list that Ross builds on, without seeing which one is chosen", async () => {
+  const page = await browserFixture.visit("#course=highest-ballot/2", { viewport: { width: 390, height: 664 } });
+  const caption = page.locator(".course-caption");
+  await expectText(page, "Diagram", "A1 had tea, milk accepted 200");
+  expect(await panelText(page, "Diagram")).not.toMatch(/chosen|highest/);
+  for (const [name, response] of [
+    ["Take “tea, jam”", "No, that would erase the milk"],
+    ["Take “tea, milk”", "Right."],
+  ] as const) {
+    await page.getByRole("button", { name }).click();
+    await page.getByRole("button", { name, pressed: true }).waitFor();
+    expect(await caption.innerText()).toContain(response);
+    expect(await findTextUnderButtons(page)).toEqual([]);
+  }
+  await page.getByRole("button", { name: "Next" }).click();
+  await expectText(page, "Diagram", "chosen");
+  await page.getByRole("button", { name: "Back" }).click();
+  await caption.getByText("Which one should he build on?").waitFor();
+});
+
+it("a step plays to its end if its first message is delayed", async () => {
+  const page = await browserFixture.visit("#course=switch/4", { reducedMotion: "no-preference" });
+  await page.getByRole("button", { name: "Next chapter" }).click();
+  await expectText(page, "Diagram", "A2 had tea A3 had empty list");
+  await expectText(page, "Diagram", "delayed delayed ok ok");
 });
 
 it("one click animates all messages of a step in order, and Replay repeats them", async () => {
@@ -55,6 +87,12 @@ it("a step of the course can be reached with the arrow keys, reloaded, and opene
   await page.waitForURL(/#course=copies\/4$/);
   await page.reload();
   await expectText(page, "Diagram", "tea lost");
+  await page.getByRole("button", { name: "Open in Code view" }).click();
+  await expectText(page, "Verdict", "VIOLATION");
+});
+
+it("the Code view reports the direct switch of members as a violation", async () => {
+  const page = await browserFixture.visit("#course=switch/4");
   await page.getByRole("button", { name: "Open in Code view" }).click();
   await expectText(page, "Verdict", "VIOLATION");
 });
@@ -106,6 +144,23 @@ async function freezeAnimations(page: Page): Promise<void> {
     const sheet = new CSSStyleSheet();
     sheet.replaceSync(".course-message { animation-play-state: paused !important }");
     document.adoptedStyleSheets.push(sheet);
+  });
+}
+
+/** The brackets and labels that a button, or the opaque bar behind the buttons, covers. */
+async function findTextUnderButtons(page: Page): Promise<readonly string[]> {
+  return await page.evaluate(() => {
+    const covers = [...document.querySelectorAll(".course-actions, .course .button")].map((each) =>
+      each.getBoundingClientRect(),
+    );
+    return [...document.querySelectorAll(".course-caption, .course-diagram :is(p, li, pre)")]
+      .filter((label) => {
+        const { left, right, top, bottom } = label.getBoundingClientRect();
+        return covers.some(
+          (cover) => left < cover.right && right > cover.left && top < cover.bottom && bottom > cover.top,
+        );
+      })
+      .map((label) => label.textContent);
   });
 }
 

@@ -29,6 +29,7 @@ try {
     await captureView("code", `${site.url}#code`, setUpCodeView, "Network");
     await captureView("space-time", `${site.url}#lesson=conflict`, setUpSpaceTimeView, "Time");
     await captureView("course", `${site.url}#course=highest-ballot/3`, (page) => region(page, "Diagram").waitFor());
+    await captureView("switch", `${site.url}#course=switch/3`, (page) => region(page, "Diagram").waitFor());
     await captureView("lesson", `${site.url}#lesson=conflict`, (page) => advanceLesson(page, 21));
     await captureView("joint", `${site.url}#lesson=joint`, (page) => advanceLesson(page, 20));
     await captureView("witness", `${site.url}#lesson=witness`, setUpWitnessLesson);

@@ -14,8 +14,15 @@ import "./course.css";
 
 const slides = buildSlides();
 
+interface Position {
+  readonly index: number;
+  readonly frame: number;
+  /** Set when the learner has answered the step's question. */
+  readonly isRight?: boolean;
+}
+
 /** The result of the step that a link names. */
-function positionOf(id: string): { readonly index: number; readonly frame: number } {
+function positionOf(id: string): Position {
   return { index: indexOfStep(slides, id), frame: Infinity };
 }
 
@@ -26,7 +33,7 @@ interface CoursePageProps {
 
 /** The first course. Each click shows one caption and animates its messages. */
 export function CoursePage({ route, onHelp }: CoursePageProps): JSX.Element {
-  const [{ index, frame }, setPosition] = useState(() => positionOf(route.step));
+  const [{ index, frame, isRight }, setPosition] = useState(() => positionOf(route.step));
   useLayoutEffect(() => setPosition(positionOf(route.step)), [route]);
   const goTo = (target: number): void => {
     const step = slides[target]?.id;
@@ -57,8 +64,14 @@ export function CoursePage({ route, onHelp }: CoursePageProps): JSX.Element {
         <p>{labels.chapterOf(chapters.indexOf(slide.chapter) + 1, chapters.length)}</p>
         <Button kind="quiet" label={labels.openCode} onPress={() => void openInCodeView(slide)} />
       </header>
-      <Caption step={slide.step} />
-      <Diagram slide={slide} frame={frame} onArrival={() => setPosition({ index, frame: frame + 1 })} />
+      <Caption step={slide.step} isRight={isRight} />
+      <Diagram
+        slide={slide}
+        frame={frame}
+        onArrival={() => setPosition({ index, frame: frame + 1 })}
+        isRight={isRight}
+        onChoice={(choice) => setPosition({ index, frame, isRight: choice.isRight })}
+      />
       <div class="course-actions">
         <Button label={labels.back} reason={index === 0 ? labels.atStart : undefined} onPress={() => goTo(index - 1)} />
         {prefersReducedMotion() || (
@@ -102,7 +115,10 @@ function Progress({ index }: { readonly index: number }): JSX.Element {
   );
 }
 
-function Caption({ step: { caption, term } }: { readonly step: Step }): JSX.Element {
+function Caption({ step, isRight }: { readonly step: Step; readonly isRight: boolean | undefined }): JSX.Element {
+  const { term, question } = step;
+  const response = isRight === undefined ? undefined : question?.[isRight ? "ifRight" : "ifWrong"];
+  const caption = response ?? step.caption;
   const [before, ...after] = term === undefined ? [caption] : caption.split(term);
   return (
     <p class="course-caption" aria-live="polite" aria-atomic="true">

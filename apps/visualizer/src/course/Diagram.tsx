@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
+import { Button } from "../ui/controls.tsx";
 import { labels } from "./labels.ts";
-import { type ClientView, type Scene, type ServerView, sceneOf } from "./scene.ts";
+import { type Choice, type ClientView, type Scene, type ServerView, sceneOf } from "./scene.ts";
 import type { Slide } from "./slides.ts";
 
 interface DiagramProps {
@@ -8,10 +9,13 @@ interface DiagramProps {
   readonly frame: number;
   /** Called when the moving messages have arrived. */
   readonly onArrival: () => void;
+  /** Whether the learner's answer to the step's question is right; undefined before the first answer. */
+  readonly isRight: boolean | undefined;
+  readonly onChoice: (choice: Choice) => void;
 }
 
 /** The clients above the servers, with the network between them. */
-export function Diagram({ slide, frame, onArrival }: DiagramProps): JSX.Element {
+export function Diagram({ slide, frame, onArrival, isRight, onChoice }: DiagramProps): JSX.Element {
   const scene = sceneOf(slide, frame);
   const { terms, step } = slide;
   const columnOf = (name: string | undefined) => scene.servers.findIndex(({ server }) => server === name) + 1;
@@ -50,6 +54,18 @@ export function Diagram({ slide, frame, onArrival }: DiagramProps): JSX.Element 
             <span class="visually-hidden">: {servers.join(", ")}</span>
           </p>
         ))}
+        {scene.choices.length > 0 && (
+          <div class="course-choices" role="group" aria-label={labels.choices}>
+            {scene.choices.map((choice) => (
+              <Button
+                key={choice.list.join()}
+                label={labels.choice(choice.list)}
+                isPressed={choice.isRight === isRight}
+                onPress={() => onChoice(choice)}
+              />
+            ))}
+          </div>
+        )}
       </div>
     </section>
   );
@@ -105,13 +121,13 @@ function Client({
 
 /** A server's disk. Each field has its content as its key, so that a change restarts its highlight. */
 function Server({ view, kind }: { readonly view: ServerView; readonly kind: string }): JSX.Element {
-  const { server, list, isUp, isChosen } = view;
+  const { server, list, isUp, isChosen, role } = view;
   const content = isUp ? labels.list(list) : labels.diskFailed;
   const ballots = (["promised", "accepted"] as const).filter((field) => isUp && view[field] !== undefined);
   return (
-    <div class={`course-server ${isUp ? "" : "is-failed"} ${isChosen ? "has-chosen" : ""}`}>
+    <div class={`course-server ${isUp ? "" : "is-failed"} ${isChosen ? "has-chosen" : ""}`} data-role={role}>
       <p class="course-name">
-        <strong>{server}</strong> <small>{kind}</small>
+        <strong>{server}</strong> <small>{role === "member" ? kind : labels[role]}</small>
       </p>
       {ballots.map((field) => (
         <p key={`${field} ${view[field]}`} class="course-ballot">
@@ -157,7 +173,7 @@ function Network({ scene, onArrival }: { readonly scene: Scene; readonly onArriv
           style={{ "--client": centerOf(client, clients), "--server": centerOf(server, servers) }}
           onAnimationEnd={index === 0 ? onArrival : undefined}
         >
-          {kind === "dropped" && !isMoving ? labels.dropped : label}
+          {(kind === "dropped" || kind === "delayed") && !isMoving ? labels[kind] : label}
         </p>
       ))}
     </div>

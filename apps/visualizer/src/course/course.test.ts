@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { checkLinearizability } from "../search/verdict.ts";
+import { findPreset } from "../texts/presets.ts";
+import { startRun } from "./moves.ts";
 import { sceneOf } from "./scene.ts";
 import { chapters } from "./script.ts";
 import { type Slide, buildSlides, indexOfStep } from "./slides.ts";
@@ -8,6 +10,7 @@ const slides = buildSlides();
 const slideAt = (id: string): Slide => slides.find((slide) => slide.id === id) ?? expect.unreachable(id);
 const endOf = (id: string): Slide => slides.findLast(({ chapter }) => chapter.id === id) ?? expect.unreachable(id);
 const disksOf = (slide: Slide) => sceneOf(slide).servers.map(({ list }) => list.join(" "));
+const groupsOf = (id: string) => sceneOf(slideAt(id)).groups.map(({ servers }) => servers.join(" "));
 const lostItemsOf = (slide: Slide) =>
   sceneOf(slide).clients.flatMap(({ saved }) => saved.filter(({ isLost }) => isLost).map(({ item }) => item));
 
@@ -24,17 +27,17 @@ describe("the first course", () => {
     }
   });
 
-  it("loses an acknowledged write in each chapter without Paxos, and none with it", () => {
+  it("loses an acknowledged write in each unsafe chapter, and in no other", () => {
     const losses = slides.flatMap((slide) => lostItemsOf(slide).map((item) => `${slide.id} ${item}`));
-    expect(losses).toEqual(["one-disk/3 tea", "copies/4 tea", "majorities/5 milk"]);
-    const verdicts = ["copies", "majorities", "machine", "join"]
+    expect(losses).toEqual(["one-disk/3 tea", "copies/4 tea", "majorities/5 milk", "switch/4 milk"]);
+    const verdicts = ["copies", "majorities", "machine", "switch", "join"]
       .map((id) => endOf(id).result)
       .map(({ compiled, world }) => checkLinearizability(compiled, world).kind);
-    expect(verdicts).toEqual(["violation", "violation", "linearizable", "linearizable"]);
+    expect(verdicts).toEqual(["violation", "violation", "linearizable", "violation", "linearizable"]);
   });
 
   it.each(["majorities/3", "promises/6", "highest-ballot/4"])("shows two different quorums in %s", (id) => {
-    expect(sceneOf(slideAt(id)).groups.map(({ servers }) => servers.join(" "))).toEqual(["A0 A1", "A1 A2"]);
+    expect(groupsOf(id)).toEqual(["A0 A1", "A1 A2"]);
   });
 
   it("lets only the acceptor without a higher promise accept the outdated write", () => {
@@ -57,6 +60,18 @@ describe("the first course", () => {
     expect(disksOf(endOf("highest-ballot"))).toEqual(["tea milk", "tea milk jam", "tea milk jam"]);
   });
 
+  it("asks which list to build on, hides the chosen one, and expects the answer that the engine gives", () => {
+    const question = slideAt("highest-ballot/2");
+    expect(sceneOf(question).choices).toEqual([
+      { list: ["tea", "milk"], isRight: true },
+      { list: ["tea", "jam"], isRight: false },
+    ]);
+    expect(sceneOf(endOf("highest-ballot")).clients[1]?.proposal).toEqual(["tea", "milk", "jam"]);
+    expect(sceneOf(question, 1).choices).toEqual([]);
+    const scenes = [sceneOf(question, 0), sceneOf(question), sceneOf(slideAt("highest-ballot/3"))];
+    expect(scenes.map(({ servers }) => servers.some(({ isChosen }) => isChosen))).toEqual([false, false, true]);
+  });
+
   it.each([
     ["promises/3", "promises/3"],
     ["promises%2F3", "promises/3"],
@@ -77,10 +92,11 @@ describe("the first course", () => {
   });
 
   it("shows a membership change as running only until it completes", () => {
-    const scenes = [sceneOf(slideAt("join/5")), sceneOf(slideAt("join/6"), 1), sceneOf(slideAt("join/6"))];
-    expect(scenes.map(({ clients }) => clients[1]?.status)).toEqual([
+    const scenes = [sceneOf(slideAt("join/2")), ...[1, 2].map((frame) => sceneOf(slideAt("join/6"), frame))];
+    expect([...scenes, sceneOf(slideAt("switch/2"))].map(({ clients }) => clients[1]?.status)).toEqual([
+      "waiting for both majorities",
       "replacing a member",
-      "replacing a member",
+      undefined,
       "member replaced",
     ]);
   });
@@ -90,12 +106,35 @@ describe("the first course", () => {
     expect([...new Set(sources)]).toEqual([expect.stringContaining("function add(")]);
   });
 
+  it("loses a write in a direct switch, because an old and a new majority share no server", () => {
+    expect(groupsOf("switch/3")).toEqual(["A0 A1", "A2 A3"]);
+    expect(sceneOf(endOf("switch")).servers.map(({ role, list }) => `${role}: ${list.join(" ")}`)).toEqual([
+      "removed: tea milk",
+      "member: tea jam",
+      "member: tea jam",
+      "member: tea jam",
+    ]);
+  });
+
+  it("cannot run the schedule of the direct switch with joint consensus", () => {
+    const { run, steps } = slideAt("switch").chapter;
+    const moves = [...(run?.setup ?? []), ...steps.flatMap((step) => step.moves ?? [])];
+    const start = startRun(findPreset("list-joint") ?? expect.unreachable());
+    expect(() => moves.reduce((state, move) => move(state).after, start)).toThrow("none is in flight");
+  });
+
+  it("finds the same write through an old majority with joint consensus, and copies it to the new members", () => {
+    expect(disksOf(slideAt("join/2"))).toEqual(["tea milk", "tea milk", "tea", ""]);
+    expect(groupsOf("join/3")).toEqual(["A0 A1", "A1 A2 A3"]);
+    expect(sceneOf(slideAt("join/3")).clients[1]?.replies[0]).toMatchObject({ server: "A1", list: ["tea", "milk"] });
+    expect(disksOf(slideAt("join/4")).slice(2)).toEqual(["tea milk", "tea milk"]);
+  });
+
   it("acknowledges a write during the joint configuration, and keeps it on the new members", () => {
-    expect(disksOf(slideAt("join"))).toEqual([...disksOf(endOf("machine")), ""]);
-    const { groups, clients } = sceneOf(slideAt("join/5"));
-    expect(groups.map(({ servers }) => servers.join(" "))).toEqual(["A0 A1 A2", "A1 A2 A3"]);
+    const { clients } = sceneOf(slideAt("join/5"));
+    expect(groupsOf("join/5")).toEqual(["A0 A1 A2", "A1 A2 A3"]);
     expect(clients[0]?.saved.at(-1)?.item).toBe("oil");
     expect(sceneOf(endOf("join")).groups).toMatchObject([{ servers: ["A1", "A2", "A3"] }]);
-    expect(disksOf(endOf("join")).at(-1)).toBe("tea milk jam rice oil");
+    expect(disksOf(endOf("join")).at(-1)).toBe("tea milk oil jam");
   });
 });

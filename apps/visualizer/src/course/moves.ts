@@ -18,10 +18,11 @@ export interface RunState {
   readonly events: readonly WorldEvent[];
 }
 
-/** A message that crosses the network, or is lost on the way. */
+/** A message that crosses the network, or fails to. */
 export interface Flight {
   readonly message: Message;
-  readonly isLost: boolean;
+  /** A delayed message stays in the network. */
+  readonly fate: "delivered" | "dropped" | "delayed";
 }
 
 /** A group of messages that travel together, with the state before and after they arrive. */
@@ -48,13 +49,14 @@ export function begin(client: string): Move {
 
 /** Delivers a client's next requests to these servers, and drops those to the others. */
 export function send(client: string, ...servers: readonly string[]): Move {
-  return (state) => {
-    const before = runClient(state, client);
-    const requests = before.world.network.filter(({ from }) => from === client);
-    return transmit(
-      before,
-      requests.map((message) => ({ message, isLost: !servers.includes(message.to) })),
-    );
+  return sendRequests(client, servers, "dropped");
+}
+
+/** Delivers a client's latest delayed request to a server. */
+export function deliverDelayed(client: string, server: string): Move {
+  return (before) => {
+    const message = before.world.network.findLast(({ from, to }) => from === client && to === server);
+    return transmit(before, message === undefined ? [] : [{ message, fate: "delivered" }]);
   };
 }
 
@@ -64,7 +66,7 @@ export function reply(client: string): Move {
     const responses = before.world.network.filter(({ to }) => to === client);
     const transition = transmit(
       before,
-      responses.map((message) => ({ message, isLost: false })),
+      responses.map((message) => ({ message, fate: "delivered" })),
     );
     if (!responses.some(isWrite)) return transition;
     return { ...transition, after: runClient(transition.after, client, "returned") };
@@ -74,6 +76,11 @@ export function reply(client: string): Move {
 /** One request and its responses. */
 export function roundTrip(client: string, ...servers: readonly string[]): readonly Move[] {
   return [send(client, ...servers), reply(client)];
+}
+
+/** Like `roundTrip`, but the requests to the other servers are delayed instead of dropped. */
+export function slowRoundTrip(client: string, ...servers: readonly string[]): readonly Move[] {
+  return [sendRequests(client, servers, "delayed"), reply(client)];
 }
 
 /** Both round trips of an operation. */
@@ -97,11 +104,24 @@ export function isWrite({ handler }: Message): boolean {
   return handler === "write" || handler === "accept";
 }
 
+function sendRequests(client: string, servers: readonly string[], fateOfOthers: Flight["fate"]): Move {
+  return (state) => {
+    const before = runClient(state, client);
+    const requests = before.world.network.filter(({ from }) => from === client);
+    return transmit(
+      before,
+      requests
+        .filter(({ attempt }) => attempt === requests.at(-1)?.attempt)
+        .map((message) => ({ message, fate: servers.includes(message.to) ? "delivered" : fateOfOthers })),
+    );
+  };
+}
+
 function transmit(before: RunState, flights: readonly Flight[]): Transition {
   if (flights.length === 0) throw new Error("the script expects a message, but none is in flight");
-  const actions = flights.map(
-    ({ message, isLost }): Action => ({ kind: isLost ? "lose" : "deliver", message: message.id }),
-  );
+  const actions = flights
+    .filter(({ fate }) => fate !== "delayed")
+    .map(({ message, fate }): Action => ({ kind: fate === "dropped" ? "lose" : "deliver", message: message.id }));
   return { before, flights, after: actions.reduce(perform, before) };
 }
 

@@ -20,13 +20,14 @@ export interface ClientView {
   readonly ballot: number | undefined;
   readonly replies: readonly (Copy & { readonly isHighest: boolean })[];
   readonly proposal: readonly string[] | undefined;
-  /** The items whose write was acknowledged. An item is lost if no disk has it. */
+  /** The items whose write was acknowledged. An item is lost if no member has it. */
   readonly saved: readonly { readonly item: string; readonly isLost: boolean }[];
 }
 
 /** A server and its disk. */
 export interface ServerView extends Copy {
   readonly isUp: boolean;
+  readonly role: "member" | "spare" | "removed";
   readonly promised: number | undefined;
   readonly isChosen: boolean;
 }
@@ -36,7 +37,7 @@ interface MessageView {
   readonly id: number;
   readonly client: number;
   readonly server: number;
-  readonly kind: "request" | "answer" | "refusal" | "dropped";
+  readonly kind: "request" | "answer" | "refusal" | "dropped" | "delayed";
   readonly label: string;
 }
 
@@ -47,12 +48,19 @@ interface Group {
   readonly servers: readonly string[];
 }
 
+/** An answer to the step's question. */
+export interface Choice {
+  readonly list: readonly string[];
+  readonly isRight: boolean;
+}
+
 /** The content of the diagram at one moment. */
 export interface Scene {
   readonly clients: readonly ClientView[];
   readonly servers: readonly ServerView[];
   readonly messages: readonly MessageView[];
   readonly groups: readonly Group[];
+  readonly choices: readonly Choice[];
   readonly isMoving: boolean;
 }
 
@@ -65,19 +73,30 @@ export function sceneOf(slide: Slide, frame = Infinity): Scene {
   const terms = members.length > 0 ? [] : slide.terms;
   const messages = (playing?.flights ?? lastFlights(slide)).map((flight) => messageView(state, flight, terms));
   const showsMajorities = slide.step.showsMajorities === true && playing === undefined;
+  const clients = state.world.generals.map(({ name, open }, index) => {
+    const view = clientView(state, name, index, terms);
+    const isIdle = open === undefined && messages.every(({ client }) => client !== index);
+    return isIdle
+      ? { ...view, status: view.status ?? labels.idle, ballot: undefined, replies: [], proposal: undefined }
+      : view;
+  });
+  const { question } = slide.step;
+  // A client cannot see which list is chosen, so neither does the learner who decides for it.
+  const marksChosen = slide.terms.includes("chosen") && question === undefined;
+  const deciding = playing === undefined ? clients.find(({ name }) => name === question?.client) : undefined;
   return {
-    clients: state.world.generals.map(({ name, open }, index) => {
-      const view = clientView(state, name, index, terms);
-      const isIdle = open === undefined && messages.every(({ client }) => client !== index);
-      return isIdle
-        ? { ...view, status: view.status ?? labels.idle, ballot: undefined, replies: [], proposal: undefined }
-        : view;
-    }),
-    servers: serverViews(state, terms, slide.terms.includes("chosen")).slice(0, slide.chapter.servers),
+    clients,
+    servers: serverViews(state, terms, marksChosen).slice(0, slide.chapter.servers),
     messages,
     groups: showsMajorities ? majorityGroups(state) : members,
+    choices: choicesOf(deciding?.replies ?? []),
     isMoving: playing !== undefined,
   };
+}
+
+function choicesOf(replies: readonly Copy[]): readonly Choice[] {
+  const highest = Math.max(...replies.map(({ accepted = 0 }) => accepted));
+  return replies.map(({ list, accepted }) => ({ list, isRight: accepted === highest }));
 }
 
 /** The step's last message to or from each server. It stays visible, so the result is clear without the animation. */
@@ -98,25 +117,26 @@ function copyOf(server: string, slot: Value, terms: readonly Term[]): Copy {
   return { server, list: listIn(slot), accepted };
 }
 
-function clientView({ world, events }: RunState, name: string, index: number, terms: readonly Term[]): ClientView {
+function clientView(state: RunState, name: string, index: number, terms: readonly Term[]): ClientView {
+  const { world, events } = state;
   const requests = events.flatMap((event) =>
     event.kind === "sent" && event.message.from === name ? [event.message] : [],
   );
-  const [read, last] = [requests.findLast((message) => !isWrite(message)), requests.at(-1)];
+  const last = requests.at(-1);
+  // The first request of a membership change also reads the list.
+  const read = requests.findLast(({ handler }) => handler === "read" || handler === "promise") ?? requests[0];
   const copies = events
     .flatMap((event) => (event.kind === "delivered" && event.counted ? [event.message] : []))
     .filter(({ to, attempt, body }) => to === name && attempt === read?.attempt && !isRejectionBody(body))
-    .filter(({ handler }) => handler === "read" || handler === "promise")
-    .map(({ from, body }) => copyOf(from, body, terms));
+    .map(({ from, body }) => copyOf(from, body, terms))
+    .toSorted((a, b) => (a.server < b.server ? -1 : 1));
   const ballots = new Set(copies.map(({ accepted = 0 }) => accepted));
   const marksHighest = terms.includes("highest accepted ballot") && ballots.size > 1;
-  const isChanging =
-    memberGroups(world).length > 1 || world.network.some(({ from, to }) => from === name || to === name);
-  const changeStatus = isChanging ? labels.changingMembers : labels.changedMembers;
-  const stored = new Set(world.acceptors.flatMap(({ disk }) => listIn(slotsOf(disk)["list"])));
+  const members = world.acceptors.filter((acceptor) => roleOf(world, acceptor.name) === "member");
+  const stored = new Set(members.flatMap(({ disk }) => listIn(slotsOf(disk)["list"])));
   return {
     name,
-    status: last?.handler === "adopt" || last?.handler === "install" ? changeStatus : undefined,
+    status: last?.handler === "adopt" || last?.handler === "install" ? changeStatus(state, index) : undefined,
     ballot: terms.includes("ballot") ? last?.ballot : undefined,
     replies: copies.map((copy) => ({ ...copy, isHighest: marksHighest && copy.accepted === Math.max(...ballots) })),
     proposal: last !== undefined && isWrite(last) ? listIn(last.body) : undefined,
@@ -124,6 +144,15 @@ function clientView({ world, events }: RunState, name: string, index: number, te
       .filter(({ general, result }) => general === index && Array.isArray(result))
       .map(({ message }) => ({ item: message as string, isLost: !stored.has(message as string) })),
   };
+}
+
+/** The progress of a membership change, which sends `adopt` once to start and once to complete. */
+function changeStatus({ world, events }: RunState, client: number): string {
+  const { length: adoptions } = events.filter(
+    (event) => event.kind === "decided" && event.general === client && event.handler === "adopt",
+  );
+  if (adoptions === 0 && newestMembers(world).sets.length > 1) return labels.waitingForBoth;
+  return adoptions < 2 ? labels.changingMembers : labels.changedMembers;
 }
 
 function serverViews(state: RunState, terms: readonly Term[], marksChosen: boolean): readonly ServerView[] {
@@ -134,13 +163,14 @@ function serverViews(state: RunState, terms: readonly Term[], marksChosen: boole
     return {
       ...copyOf(name, slot, terms),
       isUp,
+      role: roleOf(state.world, name),
       promised: terms.includes("promise") ? Number(promised) : undefined,
       isChosen: accepted === chosen?.ballot,
     };
   });
 }
 
-function messageView({ world, compiled }: RunState, { message, isLost }: Flight, terms: readonly Term[]): MessageView {
+function messageView({ world, compiled }: RunState, { message, fate }: Flight, terms: readonly Term[]): MessageView {
   const { client, server } = endsOf(message);
   const isRefusal = isRejectionBody(message.body);
   const name = isRefusal ? labels.refused : (labels.messages[message.handler]?.[message.kind] ?? message.handler);
@@ -148,7 +178,7 @@ function messageView({ world, compiled }: RunState, { message, isLost }: Flight,
     id: message.id,
     client: world.generals.findIndex((general) => general.name === client),
     server: compiled.acceptors.indexOf(server),
-    kind: isLost ? "dropped" : isRefusal ? "refusal" : message.kind,
+    kind: fate !== "delivered" ? fate : isRefusal ? "refusal" : message.kind,
     label: terms.includes("ballot") ? `${name} ${message.ballot}` : name,
   };
 }
@@ -161,14 +191,27 @@ function majorityGroups({ world, events }: RunState): readonly Group[] {
   });
 }
 
-/** The member sets of the newest epoch that a client knows. Empty if the engine has fixed members. */
-function memberGroups({ generals }: World): readonly Group[] {
-  const [newest] = generals
+/** The newest epoch that a client knows. It has no sets if the engine has fixed members. */
+function newestMembers({ generals }: World): {
+  readonly isFirst: boolean;
+  readonly sets: readonly (readonly string[])[];
+} {
+  const [{ epoch, sets = [] } = {}] = generals
     .map(({ memory }) => fieldsOf(fieldsOf(memory)["members"]))
     .toSorted((a, b) => Number(b["epoch"] ?? 0) - Number(a["epoch"] ?? 0));
-  const sets = (newest?.["sets"] ?? []) as readonly (readonly string[])[];
+  return { isFirst: epoch === 1, sets: sets as readonly (readonly string[])[] };
+}
+
+function roleOf(world: World, server: string): ServerView["role"] {
+  const { isFirst, sets } = newestMembers(world);
+  if (sets.length === 0 || sets.flat().includes(server)) return "member";
+  return isFirst ? "spare" : "removed";
+}
+
+function memberGroups(world: World): readonly Group[] {
+  const { isFirst, sets } = newestMembers(world);
   return sets.map((servers, index) => ({
-    label: sets.length === 1 ? labels.members : index === 0 ? labels.oldMembers : labels.newMembers,
+    label: isFirst ? labels.members : index < sets.length - 1 ? labels.oldMembers : labels.newMembers,
     servers,
   }));
 }

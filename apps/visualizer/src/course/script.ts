@@ -1,4 +1,4 @@
-import { type Move, begin, failDisk, reply, roundTrip, send, update } from "./moves.ts";
+import { type Move, begin, deliverDelayed, failDisk, reply, roundTrip, send, slowRoundTrip, update } from "./moves.ts";
 
 /** The terms of the course. The diagram uses each one only from the step that introduces it. */
 export type Term =
@@ -23,6 +23,8 @@ export interface Step {
   readonly moves?: readonly Move[];
   /** Marks the servers that last answered each client, to show where they overlap. */
   readonly showsMajorities?: true;
+  /** Lets the learner pick one of the lists that a client has read. The response replaces the caption. */
+  readonly question?: { readonly client: string; readonly ifRight: string; readonly ifWrong: string };
   /** Shown in place of the network. */
   readonly card?: "machine" | "summary";
 }
@@ -164,8 +166,13 @@ const highest: Chapter = {
   steps: [
     { caption: "The milk survived. But A2 never saw ballot 200, so it accepted Ross's outdated list." },
     {
-      caption: "Ross retries with ballot 301 and gets two different lists. He cannot see which was chosen.",
+      caption: "Ross retries with ballot 301 and gets two different lists. Which one should he build on?",
       moves: roundTrip("Ross", "A1", "A2"),
+      question: {
+        client: "Ross",
+        ifRight: "Right. Ross cannot see which list was chosen, but he can compare their ballots.",
+        ifWrong: "No, that would erase the milk that Lee saved. Compare the ballots, and try again.",
+      },
     },
     {
       caption: "The central rule: take the value with the highest accepted ballot. Here, 200 beats 101.",
@@ -193,60 +200,100 @@ const machine: Chapter = {
       term: "state machine",
       card: "machine",
     },
-    { caption: "The disk of A0 fails again. This time, the list survives on the other two.", moves: [failDisk("A0")] },
     {
-      caption: "They are still a majority, so Ross adds rice: prepare, run the function, accept.",
-      moves: update("Ross", "A1", "A2"),
+      caption: "A0's disk fails again, but a majority remains. Ross adds rice: prepare, run the function, accept.",
+      moves: [failDisk("A0"), ...update("Ross", "A1", "A2")],
+    },
+  ],
+};
+
+// The next two chapters begin with the same schedule. Their engines differ only in the joint configuration.
+const addTea = update("Lee", "A0", "A1", "A2");
+const reachNewMajority = slowRoundTrip("Ross", "A2", "A3");
+const addMilk = update("Lee", "A0", "A1");
+
+const directSwitch: Chapter = {
+  id: "switch",
+  title: "A direct switch loses a write",
+  summary: "Majorities of the old and the new members need not overlap.",
+  servers: 4,
+  run: { preset: "list-switch", setup: addTea },
+  steps: [
+    { caption: "Start again with three healthy members. Ross wants to replace A0 with a new server, A3." },
+    {
+      caption: "He copies the list and switches directly. Only A2 and A3 hear him: a new majority.",
+      // Announces the members, copies the list, and completes the change.
+      moves: [...reachNewMajority, ...reachNewMajority, ...reachNewMajority],
+    },
+    {
+      caption: "Unaware, A0 and A1 accept Lee's milk: an old majority. The two majorities share no server.",
+      moves: addMilk,
+      showsMajorities: true,
+    },
+    {
+      caption: "Ross reads A2 and A3, adds jam, and overwrites all new members. The milk is lost.",
+      moves: [
+        ...roundTrip("Ross", "A2", "A3"),
+        deliverDelayed("Ross", "A1"),
+        reply("Ross"),
+        ...roundTrip("Ross", "A1", "A2", "A3"),
+      ],
     },
   ],
 };
 
 const join: Chapter = {
   id: "join",
-  title: "A new member joins",
-  summary: "A failed server is replaced while a client writes.",
+  title: "Both majorities keep the write",
+  summary: "The same change, with joint consensus.",
   servers: 4,
-  run: {
-    preset: "list-members",
-    // Rebuilds the previous chapter's list on the engine that can change its members. Ross's first prepare is refused.
-    setup: [
-      failDisk("A0"),
-      ...update("Lee", "A1", "A2"),
-      ...update("Lee", "A1", "A2"),
-      ...roundTrip("Ross", "A1", "A2"),
-      ...update("Ross", "A1", "A2"),
-      ...update("Ross", "A1", "A2"),
-    ],
-  },
+  run: { preset: "list-joint", setup: addTea },
   steps: [
-    { caption: "A3 will replace A0. Switching at once is unsafe: old and new majorities might not overlap." },
     {
-      caption: "So Ross starts joint consensus: each write needs a majority of both old and new members.",
+      caption: "Repeat that with joint consensus: Ross now needs majorities of both the old and the new members.",
       term: "joint consensus",
-      moves: roundTrip("Ross", "A1", "A2", "A3"),
+      moves: reachNewMajority,
     },
     {
-      caption: "Ross copies the list to the new members, so A3 now has it too.",
-      moves: roundTrip("Ross", "A1", "A2", "A3"),
+      caption: "A2 and A3 are not an old majority, so Ross waits. Lee adds milk as before.",
+      moves: addMilk,
     },
     {
-      caption: "Meanwhile, Lee tries to add oil with the old members. They refuse and report the change.",
-      moves: roundTrip("Lee", "A1", "A2"),
+      caption: "Ross's message finally reaches A1. Every old majority overlaps Lee's, so Ross finds the milk.",
+      moves: [deliverDelayed("Ross", "A1"), reply("Ross")],
+      showsMajorities: true,
     },
     {
-      caption: "Lee retries and gets both majorities. His write succeeds in the middle of the change.",
-      moves: update("Lee", "A1", "A2", "A3"),
+      caption: "Ross copies that list to a majority of the new members, so A3 has the milk too.",
+      moves: roundTrip("Ross", "A2", "A3"),
     },
     {
-      caption: "Ross completes the change. The new members decide alone, and can again survive a failure.",
-      moves: roundTrip("Ross", "A1", "A2", "A3"),
+      caption: "Lee adds oil. A1 and A2 refuse and report the change, so he asks both majorities.",
+      moves: [...roundTrip("Lee", "A1", "A2"), ...update("Lee", "A1", "A2", "A3")],
     },
     {
-      caption: "These three rules are CASPaxos, the form of Paxos that quorate runs for your state machine.",
+      caption: "Ross completes the change, and again reads A2 and A3 to add jam. Nothing is lost.",
+      moves: [
+        ...roundTrip("Ross", "A1", "A2", "A3"),
+        ...roundTrip("Ross", "A2", "A3"),
+        ...roundTrip("Ross", "A1", "A2", "A3"),
+      ],
+    },
+    {
+      caption: "This is what quorate runs: CASPaxos with joint consensus. It needed no leader and no log.",
       card: "summary",
     },
   ],
 };
 
 /** The first course. Each chapter solves the problem that the previous one leaves. */
-export const chapters: readonly Chapter[] = [oneDisk, copies, majorities, promises, highest, machine, join];
+export const chapters: readonly Chapter[] = [
+  oneDisk,
+  copies,
+  majorities,
+  promises,
+  highest,
+  machine,
+  directSwitch,
+  join,
+];

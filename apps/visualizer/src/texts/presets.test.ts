@@ -12,11 +12,13 @@ describe("example programs", () => {
     expect(compileScenario({ texts: { engine, machine }, generals, acceptors }).kind).toBe("stage");
   });
 
-  it.each(
-    presets.filter(({ id }) => !["no-comparison", "quorum-of-one", "ballot-reused", "flat-ballots"].includes(id)),
-  )("$id is not a broken variant of another engine", ({ engine, rightEngine }) => {
-    expect(engine).toBe(rightEngine);
-  });
+  const broken = ["no-comparison", "quorum-of-one", "ballot-reused", "flat-ballots", "list-switch"];
+  it.each(presets.filter(({ id }) => !broken.includes(id)))(
+    "$id is not a broken variant of another engine",
+    ({ engine, rightEngine }) => {
+      expect(engine).toBe(rightEngine);
+    },
+  );
 
   it("cannot be derived with replaceOnce if the search text occurs more than once", () => {
     expect(() => replaceOnce("a b a", "a", "c")).toThrow('the text has 2 places "a", not one');

@@ -37,6 +37,15 @@ const ordering = { ...launch, machine: orders };
 const membership = { engine: members, rightEngine: members, machine: operator, generals: 3, acceptors: 4 };
 const simple = { engine: plain, rightEngine: plain, generals: 2, acceptors: 3 };
 const shoppingOn = (text: string) => ({ ...simple, engine: text, rightEngine: text, machine: shopping });
+const replacing = {
+  ...shoppingOn(members),
+  machine: replaceOnce(
+    shopping,
+    "  const items",
+    '  if (name === "Ross") await change("list", ["A1", "A2", "A3"]);\n  const items',
+  ),
+  acceptors: 4,
+};
 
 /** Every preset; the first one is what the page opens with. */
 export const presets: readonly Preset[] = [
@@ -169,6 +178,19 @@ export const presets: readonly Preset[] = [
       '  return name === "Ross" ? await change("list", ["A1", "A2", "A3"]) : "done";',
     ),
     acceptors: 4,
+  },
+  {
+    ...replacing,
+    id: "list-switch",
+    title: "Broken: a direct switch of members",
+    words: "Ross replaces A0 with A3 without a majority of the old members, which can therefore still accept writes.",
+    engine: replaceOnce(members, "sets: [old, next]", "sets: [next]"),
+  },
+  {
+    ...replacing,
+    id: "list-joint",
+    title: "A list with joint consensus",
+    words: "Ross replaces A0 with A3 while Lee adds items, and then adds his own. The engine is correct.",
   },
 ];
 
