@@ -140,7 +140,7 @@ const digests = mutantsOf("R52", [
     "records/digest.ts",
     "at < keyLength; at++",
     "at < 0; at++",
-    digest("renames a register"),
+    digest("renames a record that has no previous version"),
   ],
   [
     "digest-omits-records",

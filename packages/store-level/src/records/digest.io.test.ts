@@ -12,6 +12,7 @@ import {
   storeErrorOf,
   withDatabase,
 } from "../level-store.test-support.ts";
+import { aboveAllKeys, belowAllKeys } from "../leveldb/database.ts";
 import { EarlierRelease } from "../leveldb/misplaced.test-support.ts";
 import { encodeTextKey, kinds } from "./record.ts";
 
@@ -38,6 +39,15 @@ async function changeTable(directory: string, name: string, distance: number, ma
   throw new Error(`no table contains ${name}`);
 }
 
+/** The compaction makes the next open compare the digest. */
+async function expectNoDamage(directory: string): Promise<void> {
+  await withDatabase(directory, async (database) => {
+    for (const key of [belowAllKeys, aboveAllKeys]) await database.del(key);
+    await compactAll(database);
+  });
+  await expect(runSession(directory)).resolves.toBeUndefined();
+}
+
 async function expectDamage(directory: string): Promise<void> {
   expect((await storeErrorOf(createTestStore(directory).open())).code).toBe("CORRUPT");
 }
@@ -47,6 +57,7 @@ describe("damage that a compaction has copied into a table with valid checksums"
   it.each([
     ["turns a register into a deletion", "balance", 0, 1],
     ["renames a register", "balance", -1, 2],
+    ["renames a record that has no previous version", "deposit", -1, 2],
     ["makes a register older than its previous version", "balance", 1, 4],
     ["turns a deletion into a register", "closed", 0, 1],
     ["renames a deletion", "closed", -1, 1],
@@ -56,7 +67,11 @@ describe("damage that a compaction has copied into a table with valid checksums"
     const directory = await scratchDirectory();
     const registers = ["balance", "closed"].map((key) => [key, registerAt(1, 10)] as const);
     await runSession(directory, batchOf(registers, 2));
-    const changes = [["balance", registerAt(2, 10)] as const, ["closed", undefined] as const];
+    const changes = [
+      ["balance", registerAt(2, 10)] as const,
+      ["closed", undefined] as const,
+      ["deposit", registerAt(2, 10)] as const,
+    ];
     await runSession(directory, { ...batchOf(changes, 1), meta: [["floor", Uint8Array.of(1)]] });
     await runSession(directory);
     await changeTable(directory, name, distance, mask);
@@ -122,28 +137,26 @@ describe("the digest", () => {
     }
     await store.close();
     await runSession(directory, batchOf([[requireDefined(keys[1]), undefined]], 0));
-    await runSession(directory);
-    await expect(runSession(directory)).resolves.toBeUndefined();
+    await expectNoDamage(directory);
   });
 
   it("starts over when the store is erased", async () => {
     const directory = await scratchDirectory();
     const store = createTestStore(directory);
     await store.open();
-    const write = () => store.write(batchOf([["key", registerAt(1, 10)]], 1));
-    await Promise.all([write(), store.erase(), write()]);
+    const write = (key: string) => store.write(batchOf([[key, registerAt(1, 10)]], 1));
+    await Promise.all([write("before"), store.erase(), write("after")]);
     await store.close();
-    await runSession(directory);
-    await expect(runSession(directory)).resolves.toBeUndefined();
+    await expectNoDamage(directory);
   });
 
   it("is computed again after an earlier release has written the store, and then detects a loss", async () => {
     const directory = await scratchDirectory();
     const earlier = await EarlierRelease.open(directory);
     await earlier.write("key", registerAt(1, 10));
-    await earlier.compact("");
+    await compactAll(earlier.level);
     await earlier.level.close();
-    for (let count = 0; count < 3; count++) await runSession(directory);
+    for (let count = 0; count < 2; count++) await expectNoDamage(directory);
     await withDatabase(directory, async (database) => {
       await database.del(encodeTextKey(kinds.register, "key"));
       await compactAll(database);
