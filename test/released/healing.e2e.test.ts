@@ -147,8 +147,9 @@ describe("a store in which release 0.6.0 has misplaced the newest value of a key
       const directory = await createDamagedNode(cluster);
       const file = join(cluster.directory, "rescued");
 
-      const { code, stderr } = await quorate(["rescue", directory, "--unsafe", "--out", file]);
+      const { code, stdout, stderr } = await quorate(["rescue", directory, "--unsafe", "--out", file, "-w", "json"]);
       expect(code).toBe(0);
+      expect(JSON.parse(stdout).directories).toMatchObject([{ healed: [{ key: register, wasStale: true }] }]);
       expect(stderr).toContain(`${directory}: ${warning}`);
       await cluster.start("b", ["--form", "--restore", file]);
       expect(await readValue(cluster)).toBe("new value");

@@ -65,7 +65,13 @@ export function rescueCommand(shell: Shell): Command {
       const { metadata, totals, fileBytes, survey } = rescued;
       if (totals.deployments !== undefined) codeFlag = " --allow-deploy";
       const directories = survey.members.map(({ member, store }) => {
-        return { member: member.node, directory: store.directory, writtenAt: store.writtenAt.toISOString() };
+        const { directory, writtenAt, healed = [] } = store;
+        return {
+          member: member.node,
+          directory,
+          writtenAt: writtenAt.toISOString(),
+          ...(healed.length > 0 && { healed }),
+        };
       });
       const leftOut = survey.strangers.map(({ directory }) => directory);
       writeBackupSummary(sink, writeOut, out, { metadata, totals, isEncrypted, fileBytes }, { directories, leftOut });
