@@ -206,11 +206,11 @@ class LevelStore implements AcceptorStore {
       // A write that runs out of space would leave LevelDB unusable.
       await opened.reserve.waitForSpace(spaceTimeoutMs);
       if (isCompactionDue) await this.#forceCompaction(opened);
-      const update = await opened.digest.plan(changes, (keys) =>
+      const sum = await opened.digest.sumAfter(changes, (keys) =>
         retryWhileOutOfDescriptors(() => opened.engine.database.get(keys)),
       );
-      await this.#writeWithRecovery(opened, [...changes, [digestKey, encodeDigest({ sequence, sum: update.sum })]]);
-      opened.digest.onWritten(update);
+      await this.#writeWithRecovery(opened, [...changes, [digestKey, encodeDigest({ sequence, sum })]]);
+      opened.digest.onWritten(changes, sum);
       opened.written = sequence;
       this.#compactor.onWritten(changes);
       // While space is low, only the reserve decides when LevelDB writes tables.

@@ -126,8 +126,8 @@ describe("the digest", () => {
     const directory = await scratchDirectory();
     const store = createTestStore(directory);
     await store.open();
-    // These keys exceed the memory for remembered hashes.
-    const keys = Array.from({ length: 3_000 }, (_, index) => `${index}`.padEnd(1_000));
+    // The hashes of the longer keys are not remembered.
+    const keys = Array.from({ length: 500 }, (_, index) => `${index}`.padEnd(index % 2 === 0 ? 10 : 3_000));
     for (let round = 1; round <= 3; round++) {
       await store.get(keys.slice(0, 100 * round));
       const registers = [...keys, ...keys.slice(0, 9)].map(

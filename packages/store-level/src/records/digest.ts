@@ -1,5 +1,6 @@
 import { finalizeHash } from "@quorate/primitives";
 import type { Change } from "../leveldb/database.ts";
+import { RecentHashes } from "./recent-hashes.ts";
 import { kinds } from "./record.ts";
 
 /**
@@ -30,25 +31,13 @@ export function addHash(sum: number, hash: number): number {
 
 const fnvPrime = 0x01000193;
 
-/** The size of each of the two generations of remembered hashes, and the overhead of an entry. */
-const generationBytes = 1024 ** 2;
-const entryBytes = 64;
-
-/** The digest after a batch, and the hashes of the records that the batch writes, by key in Latin-1. */
-export interface DigestUpdate {
-  readonly sum: number;
-  readonly hashes: ReadonlyMap<string, number>;
-}
-
 /**
  * Keeps the digest up to date. That requires the hash of each record that a batch replaces. An acceptor has read or
  * written most registers shortly before it changes them, so their hashes are remembered, and few need another read.
  */
 export class RunningDigest {
   #sum: number;
-  #recent = new Map<string, number>();
-  #older = new Map<string, number>();
-  #recentBytes = 0;
+  readonly #recent = new RecentHashes();
 
   constructor(sum: number) {
     this.#sum = sum;
@@ -59,41 +48,32 @@ export class RunningDigest {
    * digest, so that overwriting the record does not hide it.
    */
   onRead(keys: readonly Buffer[], records: readonly (Buffer | undefined)[]): void {
-    for (const [at, key] of keys.entries()) this.#remember(key.toString("latin1"), hashRecord(key, records[at]));
+    for (const [at, key] of keys.entries()) this.#recent.set(key, hashRecord(key, records[at]));
   }
 
-  /** Computes the effect of a batch. No other batch may be written until {@link onWritten} is called with the result. */
-  async plan(
+  /** Returns the digest after a batch. No other batch may be written until {@link onWritten} is called for this one. */
+  async sumAfter(
     changes: readonly Change[],
     get: (keys: readonly Buffer[]) => Promise<readonly (Buffer | undefined)[]>,
-  ): Promise<DigestUpdate> {
-    const hashes = new Map<string, number>();
+  ): Promise<number> {
+    // A batch may change a key more than once.
+    const seen = new Set<string>();
     const unknown: Buffer[] = [];
     let sum = this.#sum;
-    for (const [key, record] of changes) {
-      if (!isDigested(key)) continue;
-      const name = key.toString("latin1");
-      const previous = hashes.get(name) ?? this.#recent.get(name) ?? this.#older.get(name);
+    for (const [key, record] of changes.toReversed()) {
+      const { size } = seen;
+      if (!isDigested(key) || seen.add(key.toString("latin1")).size === size) continue;
+      const previous = this.#recent.get(key);
       if (previous === undefined) unknown.push(key);
-      const hash = hashRecord(key, record);
-      hashes.set(name, hash);
-      sum = addHash(sum, hash - (previous ?? 0));
+      sum = addHash(sum, hashRecord(key, record) - (previous ?? 0));
     }
     const records = unknown.length === 0 ? [] : await get(unknown);
     for (const [at, key] of unknown.entries()) sum = addHash(sum, -hashRecord(key, records[at]));
-    return { sum, hashes };
+    return sum;
   }
 
-  onWritten({ sum, hashes }: DigestUpdate): void {
+  onWritten(changes: readonly Change[], sum: number): void {
     this.#sum = sum;
-    for (const [name, hash] of hashes) this.#remember(name, hash);
-  }
-
-  #remember(name: string, hash: number): void {
-    const { size } = this.#recent;
-    if (this.#recent.set(name, hash).size === size) return;
-    this.#recentBytes += name.length + entryBytes;
-    if (this.#recentBytes < generationBytes) return;
-    [this.#older, this.#recent, this.#recentBytes] = [this.#recent, new Map(), 0];
+    for (const [key, record] of changes) if (isDigested(key)) this.#recent.set(key, hashRecord(key, record));
   }
 }
