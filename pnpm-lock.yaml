@@ -478,6 +478,19 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
 
+  examples/joint-consensus:
+    dependencies:
+      '@quorate/membership':
+        specifier: workspace:*
+        version: link:../../packages/membership
+      '@quorate/synod':
+        specifier: workspace:*
+        version: link:../../packages/synod
+    devDependencies:
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../../packages/primitives
+
   examples/shop:
     dependencies:
       '@quorate/client':

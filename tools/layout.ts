@@ -262,6 +262,12 @@ const applications: readonly Folder[] = [
     imports: ["@quorate/client", "@quorate/harness", "@quorate/machine", "zod", "node:*"],
   },
   {
+    path: "examples/joint-consensus",
+    name: "@quorate/joint-consensus",
+    imports: ["@quorate/membership", "@quorate/synod"],
+    inTests: ["@quorate/primitives"],
+  },
+  {
     path: "examples/shop",
     name: "@quorate/shop",
     imports: ["@quorate/client", "@quorate/machine", "zod", "node:*"],
