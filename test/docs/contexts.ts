@@ -57,10 +57,12 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     programs: ["grpcurl"],
     blocks: {
       "npm start": { notRun: "runs the demo and `npm test`, for minutes" },
+      "git+file": { notRun: "builds for minutes; test/consume runs the same command from the installation guide" },
       "--initial-cluster": {
         replace: [" &", " >n$n.json &"],
         after: "for n in 0 1 2; do await_output ready n$n.json %$((n + 1)); done",
       },
+      "quorate put greeting": { prints: /^OK \S+\ngreeting\nhello$/m },
       "--wait-to-join": { replace: [" &", " >n3.json &"], after: "await_output ready n3.json $!" },
       "Machine/Execute": { prints: /"output_?[jJ]son": "3"/ },
     },
@@ -82,7 +84,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   },
   "docs/guides/custom-register.md": {
     blocks: {
-      "node counter.mts": { prints: /a: 1\n.*c: 2\n.*a: 3\n.*c: 4\n/ },
+      "node counter.mts": { prints: /members: a b c\n.*a: 1\n.*c: 2\nmembers: a b c\n.*a: 3\n.*c: 4\n/ },
       "tls: {": {
         before: "quorate cert n1=10.0.0.1 n2=10.0.0.2",
         prelude: `
@@ -359,8 +361,8 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     programs: ["grpcurl"],
     blocks: {
       "member replace": { prints: /^n1,.*\nn4,.*\ngreeting\nhello$/m },
-      MemberRemove: { prints: /DONE"[^]*"name": "n5"[^]*DONE"/ },
-      "node resize.mts": { prints: /^n1 n6$/m },
+      MemberRemove: { prints: /DONE"[^]*"name": "n5"[^]*DONE"[^]*DONE"/ },
+      "node resize.mts": { prints: /^n1 n7$/m },
     },
   },
   "docs/operations/witness.md": {
