@@ -39,6 +39,9 @@ function packProgram(setupCode) {
   var packed = path.join(root, "packed");
   childProcess.execFileSync(node, [path.join(__dirname, "whole.ts"), packed, "--program"], { stdio: "inherit" });
   if (!launch.isSupported(process.versions.node)) fs.copyFileSync(node, path.join(packed, "program", "node"));
+  process.stderr.write(
+    "quorate: built; npm now copies the program into place, which prints nothing until it is done\n",
+  );
 }
 
 if (isAboutToBePacked()) {

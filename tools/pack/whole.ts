@@ -38,6 +38,7 @@ try {
   const program = await packProgram(packages);
   if (values.branch !== undefined) console.log(await commitProgram(program, values.branch));
   if (values.program === true) {
+    console.error("collecting the program's dependencies");
     rmSync(join(target, "program"), { recursive: true, force: true });
     await unpackProgram(program, join(target, "program"));
   }
