@@ -87,6 +87,7 @@ const rules: readonly Rule[] = [
   shard("docs", ["test/docs/**"]),
   shard("install-git", ["test/consume/git-url.*"]),
   shard("install-tarballs", ["test/consume/**"]),
+  shard("store-model", ["test/store/released.*"]),
   // Each search uses all cores.
   shard("seeds-replica", ["tools/simulate-seeds.*"], 1),
   shard("seeds-clients", ["test/simulation/**"], 1),
