@@ -76,6 +76,6 @@ export async function copyStore(from: string, to: string, changed: string): Prom
 }
 
 /** Compacts all tables of a raw database. */
-export async function compactAll(database: Level<Buffer, Buffer>): Promise<void> {
+export async function compactAll(database: Level<Buffer, Buffer> | ClassicLevel<Buffer, Buffer>): Promise<void> {
   await (database as ClassicLevel<Buffer, Buffer>).compactRange(Buffer.of(0), Buffer.of(0xff));
 }
