@@ -11,6 +11,7 @@ export function formatReport(report: ChaosReport): string {
     formatTable("done to the cluster", faults),
     formatTable("operations", operations),
     `${total} operations on ${keysChecked} keys and counters in ${Math.round(seconds)} s; every history was checked`,
+    `${report.compactions} compactions`,
     `${stalls.length} stalls of a second and more, the longest ${(longest / 1_000).toFixed(1)} s`,
     ...found,
     ...where,

@@ -7,11 +7,15 @@ import { injectNetworkFaults, isNetworkFault } from "./faults/network.ts";
 import { injectProcessFaults } from "./faults/processes.ts";
 import { FaultLog } from "./faults/fault-log.ts";
 import { Fleet } from "./fleet/fleet.ts";
+import type { Slot } from "./fleet/slot.ts";
+import { readStoredKeys } from "./fleet/stored-keys.ts";
 import { readFinalState } from "./load/final-reads.ts";
 import { Bank } from "./load/bank.ts";
 import type { Finding } from "./load/history.ts";
 import { Load, type Stall } from "./load/load.ts";
+import { OverwriteLoad } from "./load/overwrites.ts";
 import { ServiceLoad, reminderFile } from "./load/services.ts";
+import { SlowBackups } from "./load/slow-backups.ts";
 import { createSeededRandom } from "./random.ts";
 
 /** The options of a chaos run. */
@@ -37,6 +41,8 @@ export interface ChaosReport {
   /** The number of client operations by operation, outcome and reason. */
   readonly operations: ReadonlyMap<string, number>;
   readonly keysChecked: number;
+  /** The number of LevelDB compactions on all nodes. */
+  readonly compactions: number;
   readonly stalls: readonly Stall[];
   /** Descriptions of all violations; empty if the run passed. */
   readonly violations: readonly string[];
@@ -60,6 +66,8 @@ const BANK_WORKERS = 4;
 const RESTART_POLL_MS = 250;
 const CHECK_MS = 1_000;
 const OVERTIME_MS = 60_000;
+/** About 13 MB: more than a node caches, and more than fits in the buffers between a snapshot and a slow reader. */
+const overwriteSize = { keys: 4_000, valueBytesMax: 24_000, writers: 4, bytesPerSecond: 5e5 };
 
 /** Runs a cluster under load and faults. On failure, `saveEvidence` saves the evidence and returns its location. */
 export async function runChaos(
@@ -84,6 +92,8 @@ export async function runChaos(
         : administrator.members.map((name) => fleet.slot(name));
       return nodes.map(({ url }) => url);
     };
+    const overwrites = await OverwriteLoad.start({ ...overwriteSize, random: random.fork(), endpoints });
+    const backups = new SlowBackups({ random: random.fork(), endpoints }, overwrites.log);
     const load = new Load({ random: random.fork(), workers: WORKERS, endpoints });
     const bank = new Bank({ random: random.fork(), workers: BANK_WORKERS, endpoints });
     const services = witness || autopilot ? new ServiceLoad({ random: random.fork(), endpoints }) : undefined;
@@ -95,7 +105,7 @@ export async function runChaos(
       injectNetworkFaults({ ...faults, random: random.fork() }),
       administrator.run(),
     ];
-    const run = { fleet, load, bank, services, administrator, failures, tally };
+    const run = { fleet, load, bank, services, overwrites, backups, administrator, failures, tally };
     await monitorRun(options.durationMs, work, run);
     stop.abort();
     await recoverAndVerify(work, run);
@@ -103,10 +113,12 @@ export async function runChaos(
     const violations = [
       ...failures.describeViolations(fleet, load),
       ...bank.problems,
+      ...backups.problems,
       ...(services?.problems ?? []),
       ...tally.injectorBugs,
     ];
     const { findings } = failures;
+    const workloads = [load.keys, load.counters, bank, services, overwrites, backups];
     const evidence =
       violations.length === 0 ? undefined : await saveEvidence({ options, load, fleet, tally, findings, violations });
     return {
@@ -115,8 +127,9 @@ export async function runChaos(
       faults: tally.counts(),
       kills: tally.total("kills", "pauses"),
       changesCompleted: tally.total("changes completed"),
-      operations: new Map([load.keys, load.counters, bank, services].flatMap((part) => [...(part?.outcomes ?? [])])),
-      keysChecked: load.keys.size + load.counters.size,
+      operations: new Map(workloads.flatMap((part) => [...(part?.outcomes ?? [])])),
+      keysChecked: load.keys.size + load.counters.size + overwriteSize.keys,
+      compactions: fleet.compactions.size,
       stalls: load.stalls,
       violations,
       evidence,
@@ -149,6 +162,8 @@ interface Run {
   readonly fleet: Fleet;
   readonly load: Load;
   readonly bank: Bank;
+  readonly overwrites: OverwriteLoad;
+  readonly backups: SlowBackups;
   readonly failures: Failures;
   readonly tally: FaultLog;
 }
@@ -157,7 +172,7 @@ interface Run {
 async function monitorRun(
   durationMs: number,
   work: readonly Promise<unknown>[],
-  { fleet, load, bank, failures, tally }: Run,
+  { fleet, load, bank, backups, failures, tally }: Run,
 ): Promise<void> {
   const until = performance.now() + durationMs;
   let checkAt = performance.now() + CHECK_MS;
@@ -178,15 +193,13 @@ async function monitorRun(
       failures.findings.push(...load.checkRetiredKeys());
     }
     if (failures.hasAny || fleet.unexpectedExits.length > 0 || load.revisions.problems.length > 0) return;
-    if (bank.problems.length > 0) return;
+    if (bank.problems.length + backups.problems.length > 0) return;
   }
 }
 
 /** Stops the faults and the load, waits for the cluster to recover, and verifies the acknowledged writes. */
-async function recoverAndVerify(
-  work: readonly Promise<unknown>[],
-  { fleet, load, bank, services, administrator, failures, tally }: Run,
-): Promise<void> {
+async function recoverAndVerify(work: readonly Promise<unknown>[], run: Run): Promise<void> {
+  const { fleet, load, bank, services, overwrites, backups, failures, tally } = run;
   tally.record("the faults end");
   fleet.network.heal();
   for (const slot of fleet.slots) {
@@ -198,18 +211,40 @@ async function recoverAndVerify(
     try {
       await withTimeout("the last change", hangMs, Promise.all(work));
     } finally {
-      await withTimeout("the last operations", hangMs, Promise.all([load.stop(), bank.stop(), services?.stop()]));
+      const stopped = [load, bank, services, overwrites, backups].map(async (workload) => await workload?.stop());
+      await withTimeout("the last operations", hangMs, Promise.all(stopped));
     }
     if (fleet.unexpectedExits.length > 0) return;
-    const view = await administrator.waitUntilHealthy(hangMs);
-    tally.record(`all is well at epoch ${view.epoch}: ${view.members.map(({ name }) => name).join()}`);
-    const members = view.members.map(({ name }) => fleet.slot(name));
-    failures.others.push(...(await readFinalState(load, members)));
-    for (const { url } of members) await bank.audit(url);
-    await services?.audit();
+    const members = await waitForMembers(run);
+    await auditCluster(run, members);
+    // The caches can hide a wrong value on disk, and a majority can hide that of one store.
+    tally.record("every node is killed");
+    await fleet.whileAllStopped(() => checkStores(run, members));
+    await auditCluster(run, await waitForMembers(run));
+    failures.others.push(...(await overwrites.audit()));
   } catch (error) {
     failures.others.push(messageOf(error));
   } finally {
     clearInterval(keeping);
+  }
+}
+
+async function waitForMembers({ fleet, administrator, tally }: Run): Promise<readonly Slot[]> {
+  const view = await administrator.waitUntilHealthy(hangMs);
+  tally.record(`all is well at epoch ${view.epoch}: ${view.members.map(({ name }) => name).join()}`);
+  return view.members.map(({ name }) => fleet.slot(name));
+}
+
+async function auditCluster({ load, bank, services, failures }: Run, members: readonly Slot[]): Promise<void> {
+  failures.others.push(...(await readFinalState(load, members)));
+  for (const { url } of members) await bank.audit(url);
+  await services?.audit();
+}
+
+/** Checks that each stopped store returns the same value of a key in a get as in a listing. */
+async function checkStores({ load, overwrites, failures }: Run, members: readonly Slot[]): Promise<void> {
+  for (const { name, disk } of members) {
+    const { problems } = await readStoredKeys(disk.directory, [...overwrites.log.keys(), ...load.keys.keys()]);
+    failures.others.push(...problems.map((problem) => `on ${name}, ${problem}`));
   }
 }

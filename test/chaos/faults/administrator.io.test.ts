@@ -100,5 +100,14 @@ function createSlot(name: string, port: number): Slot {
     wipe: noop,
     close: () => undefined,
   };
-  return new Slot({ name, port, url: `http://127.0.0.1:${port}`, disk, flags: [], by: [], onEnd: () => undefined });
+  return new Slot({
+    name,
+    port,
+    url: `http://127.0.0.1:${port}`,
+    disk,
+    flags: [],
+    env: {},
+    by: [],
+    onEnd: () => undefined,
+  });
 }

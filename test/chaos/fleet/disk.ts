@@ -21,8 +21,8 @@ export interface Disk {
   close(): void;
 }
 
-/** Enough for the tables and logs of a node under the load of a run. */
-const SMALL_DISK_BYTES = 192 * 1024 * 1024;
+/** Enough for the tables and logs of a node under the load of a run, and for those that open backups keep. */
+const SMALL_DISK_BYTES = 256 * 1024 * 1024;
 /** The free space that remains after filling the disk. */
 const LEFT_BYTES = 16 * 1024;
 const BLOCK = Buffer.alloc(1024 * 1024, "full");

@@ -1,10 +1,11 @@
 import { getPriority, setPriority } from "node:os";
 import { join } from "node:path";
 import { machineFiles } from "@quorate/demo";
-import { createTempDirectory, type Exit, formatExit, readReadyLine } from "@quorate/harness";
+import { createMemoryProbe, createTempDirectory, type Exit, formatExit, readReadyLine } from "@quorate/harness";
 import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
 import type { Random } from "../random.ts";
+import { readCompactions } from "./compactions.ts";
 import { type Disk, createSizeLimitedDisk, mountSmallDisk } from "./disk.ts";
 import { Slot, type UnexpectedExit } from "./slot.ts";
 import { type View, fetchView } from "./view.ts";
@@ -21,6 +22,10 @@ export interface FleetOptions {
 const NODE_FLAGS = ["--request-timeout", "2s", "--reconfig-timeout", "4s", "--log-level", "info"];
 const LOGS_KEPT = 40;
 const PRECEDENCE = 10;
+/** Gives a node a write buffer of 4 MiB and a register cache of 6 MiB, so that it compacts often and reads its disk. */
+const memoryLimitMiB = 128;
+/** That limit is too low for a node with state machines, so its heap is sized separately. */
+const heapFlags = "--max-old-space-size=512 --max-semi-space-size=16";
 
 /** The node processes of a run, each behind a proxy. A node that is marked `enlisted` is restarted when it exits. */
 export class Fleet {
@@ -28,6 +33,8 @@ export class Fleet {
   readonly slots: Slot[] = [];
   /** Processes that exited unexpectedly. */
   readonly unexpectedExits: UnexpectedExit[] = [];
+  /** The compactions that exited processes have logged. */
+  readonly compactions: Set<string> = new Set();
   readonly #note: (what: string) => void;
   readonly #directory = createTempDirectory("chaos");
   readonly #priority = getPriority();
@@ -49,14 +56,18 @@ export class Fleet {
     const fleet = new Fleet(random, note);
     const { network, slots, unexpectedExits } = fleet;
     const flags = [...NODE_FLAGS, ...[...machineFiles, ...machines].flatMap((file) => ["--machines", file])];
-    const onEnd = (slot: Slot, exit: Exit): void => classifyExit(slot, exit, unexpectedExits, note);
+    const env = { NODE_OPTIONS: `${createMemoryProbe(memoryLimitMiB).env["NODE_OPTIONS"]} ${heapFlags}` };
+    const onEnd = (slot: Slot, exit: Exit): void => {
+      for (const line of readCompactions(slot.disk.directory)) fleet.compactions.add(line);
+      classifyExit(slot, exit, unexpectedExits, note);
+    };
     const by = raisePriority(fleet.#priority);
     for (let index = 0; index < count; index++) {
       const name = `n${index + 1}`;
       const port = await freePort();
       const disk = await createDisk(join(fleet.#directory.path, name), index % 2 === 1);
       const url = await network.openProxy(name, port);
-      slots.push(new Slot({ name, port, url, disk, flags, by, onEnd }));
+      slots.push(new Slot({ name, port, url, disk, flags, env, by, onEnd }));
     }
     return fleet;
   }
@@ -92,6 +103,17 @@ export class Fleet {
     await slot.disk.free();
     slot.diskIsFull = false;
     await slot.disk.wipe();
+  }
+
+  /** Kills every node, runs `task`, and lets {@link restartExitedNodes} start them again. */
+  async whileAllStopped(task: () => Promise<void>): Promise<void> {
+    for (const slot of this.slots) slot.held = true;
+    try {
+      await Promise.all(this.slots.map((slot) => slot.kill()));
+      await task();
+    } finally {
+      for (const slot of this.slots) slot.held = false;
+    }
   }
 
   /** Restarts enlisted nodes that have exited, once their restart time is due. */

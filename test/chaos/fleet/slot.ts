@@ -18,6 +18,7 @@ export interface SlotOptions {
   readonly url: string;
   readonly disk: Disk;
   readonly flags: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
   /** A wrapper command that execs the node; see `NodeOptions`. */
   readonly by: readonly string[];
   readonly onEnd: (slot: Slot, exit: Exit) => void;
@@ -87,7 +88,8 @@ export class Slot {
     if (this.condition !== "off") throw new Error(`${this.name} runs already`);
     const urls = ["--listen-url", this.directUrl, "--advertise-url", this.url];
     const flags = [...urls, ...this.#options.flags, ...bootstrapFlags];
-    const started = spawnNode({ name: this.name, directory: this.disk.directory, flags, by: this.#options.by });
+    const { by, env } = this.#options;
+    const started = spawnNode({ name: this.name, directory: this.disk.directory, flags, by, env });
     this.#process = started;
     this.#killed = false;
     this.#ready = false;
