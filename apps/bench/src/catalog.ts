@@ -12,6 +12,8 @@ import { idleSuite, messageSuites } from "./scenarios/messages.ts";
 import { regionsSuite } from "./scenarios/regions.ts";
 import { repairSuite } from "./scenarios/repair.ts";
 import { replicationSuite } from "./scenarios/replication.ts";
+import { startSuite } from "./scenarios/start.ts";
+import { storageSuites } from "./scenarios/storage.ts";
 import { watchSuite } from "./scenarios/watches.ts";
 import type { Suite } from "./suite.ts";
 import { applicationSuites, gatewaySuite } from "./workloads/applications.ts";
@@ -70,6 +72,8 @@ export function listSuites({
     faultsSuite,
     repairSuite,
     replicationSuite,
+    ...storageSuites,
+    startSuite(1_000_000, "0.6.0"),
     ...(isFull ? longSuites : []),
   ];
 }

@@ -14,6 +14,7 @@ import { contentionSuites } from "./scenarios/contention.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
 import { historySuite, retryingSuite } from "./scenarios/instances.ts";
 import { nearestRoundTripMs, regions, regionsSuite } from "./scenarios/regions.ts";
+import { startSuite } from "./scenarios/start.ts";
 import type { Cell, Deployment } from "./suite.ts";
 import { resolveSystem } from "./systems.ts";
 import { applicationSuites } from "./workloads/applications.ts";
@@ -57,6 +58,12 @@ it.for([
     expect(errors).toEqual({});
     expect(metrics[metric]).toBeGreaterThan(0);
   }
+});
+
+it("a node is started twice on a copy of a store", async () => {
+  const deployment = await startSuite(200, "current").deploy(contextFor("current"));
+  const { metrics } = await deployment.measure({ id: "storage/start", title: "" }, run);
+  for (const name of ["firstStartMs", "secondStartMs"]) expect(metrics[name], name).toBeGreaterThan(0);
 });
 
 it("every growth step runs with correct results", async () => {

@@ -3,6 +3,7 @@ import { limitMiB } from "../growth/sized-cluster.ts";
 import { growthSizes, growthSuite } from "../growth/suite.ts";
 import { messageSuites } from "../scenarios/messages.ts";
 import { nearestRoundTripMs, regions, regionsSuite } from "../scenarios/regions.ts";
+import { storageSuites } from "../scenarios/storage.ts";
 
 /** Identifies a measured value. */
 export interface Figure {
@@ -86,6 +87,9 @@ export const goals: readonly Goal[] = [
   { cell: "actors/workflow-latency", metric: "p50Ms", over: restate, max: 1 },
   { cell: "actors/workflows", over: restate, min: 3 },
   ...actorSuite.cells.map(({ id }) => ({ cell: id, over: { system: "0.4.0" }, min: 0.97 })),
+  ...storageSuites.flatMap(({ cells }) => cells).map(({ id }) => ({ cell: id, over: { system: "0.6.0" }, min: 0.9 })),
+  { cell: "storage/start", metric: "firstStartMs", over: { system: "0.6.0" } },
+  { cell: "storage/start", metric: "secondStartMs", over: { system: "0.6.0" }, max: 1.1 },
   { cell: "hot/1024/128B", min: 50_000 },
   { cell: "hot/1024/128B", metric: "failed", max: 0 },
   { cell: "shared/256", metric: "nodeMicros", over: { cell: "put/256/128B" }, max: 1.6 },

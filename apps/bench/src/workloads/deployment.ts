@@ -1,5 +1,6 @@
 import { extname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { createMemoryProbe } from "@quorate/harness";
 import { getOrInsert } from "@quorate/primitives";
 import { leaderFirst, pidsOf, type StoreCluster } from "../clusters/cluster.ts";
 import { DistantNetwork } from "../clusters/distant-network.ts";
@@ -20,6 +21,8 @@ export interface Environment extends Pick<QuorateOptions, "members" | "hasWitnes
   readonly roundTripMs?: number;
   /** Whether idempotency records expire after {@link RECORD_TTL_MS}. */
   readonly expiresRecords?: boolean;
+  /** The memory for which the nodes size their caches and buffers. Default: that of the machine. */
+  readonly memoryLimitMiB?: number;
 }
 
 const nodeRanges = { "all nodes": [0], "the first node": [0, 1], "the second node": [1, 2] };
@@ -67,11 +70,15 @@ export async function deployStore(
 }
 
 async function startCluster({ system, onClose }: DeployContext, environment: Environment): Promise<StoreCluster> {
-  const { roundTripMs = 0, expiresRecords = false, ...options } = environment;
+  const { roundTripMs = 0, expiresRecords = false, memoryLimitMiB, ...options } = environment;
   const proxies = roundTripMs > 0 ? new DistantNetwork(() => roundTripMs) : undefined;
   onClose(() => proxies?.[Symbol.dispose]());
   const hook = new URL(`./short-record-ttl${extname(import.meta.url)}`, import.meta.url);
-  const env = expiresRecords ? { NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${hook.href}` } : {};
+  const preloads = [
+    ...(expiresRecords ? [`--import=${hook.href}`] : []),
+    ...(memoryLimitMiB === undefined ? [] : [createMemoryProbe(memoryLimitMiB).env["NODE_OPTIONS"]]),
+  ];
+  const env = preloads.length > 0 ? { NODE_OPTIONS: [process.env["NODE_OPTIONS"], ...preloads].join(" ") } : {};
   const cluster = await startStore(system, { ...options, env, ...(proxies && { proxies }) });
   onClose(() => cluster.close());
   return cluster;
