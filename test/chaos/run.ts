@@ -67,7 +67,7 @@ const RESTART_POLL_MS = 250;
 const CHECK_MS = 1_000;
 const OVERTIME_MS = 60_000;
 /** About 13 MB: more than a node caches, and more than fits in the buffers between a snapshot and a slow reader. */
-const overwriteSize = { keys: 4_000, valueBytesMax: 24_000, writers: 4, bytesPerSecond: 5e5 };
+const overwriteSize = { keys: 1_500, valueBytesMax: 64_000, writers: 4, bytesPerSecond: 5e5 };
 
 /** Runs a cluster under load and faults. On failure, `saveEvidence` saves the evidence and returns its location. */
 export async function runChaos(
