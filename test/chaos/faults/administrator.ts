@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ChangeOptions, type Client, QuorateError } from "@quorate/client";
+import { type Client, QuorateError } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { withClient } from "../../cluster/support/cluster-fixture.ts";
 import type { Fleet } from "../fleet/fleet.ts";
@@ -75,9 +75,9 @@ export class Administrator {
       await sleepUnlessStopped(random.between(0, this.#options.pauseMaxMs ?? PAUSE_MAX_MS), stop);
       if (stop.aborted || (await this.waitForStableView(stop)) === undefined) continue;
       try {
-        await this.#stopNonMembers();
+        const view = await this.#stopNonMembers();
         const plan = this.#planWipedReplacement() ?? this.#randomPlan(random.fork());
-        await this.#executePlan(plan, random.fork());
+        await this.#executePlan(plan, view, random.fork());
       } catch (error) {
         tally.countFault("changes not begun");
         tally.recordFailure("no change", error);
@@ -153,9 +153,10 @@ export class Administrator {
 
   /**
    * Stops and wipes running nodes that are not members and cannot become members. A change of unknown outcome may still
-   * proceed while its epoch appears current, and its new set may include the joining nodes' stores.
+   * proceed while its epoch appears current, and its new set may include the joining nodes' stores. Resolves with
+   * the current view.
    */
-  async #stopNonMembers(): Promise<void> {
+  async #stopNonMembers(): Promise<View> {
     const { fleet, tally } = this.#options;
     const view = await this.waitForStableView(this.#options.stop, 0.5 * SETTLED_MS);
     if (view === undefined) throw new Error("the members do not agree");
@@ -169,6 +170,7 @@ export class Administrator {
       if (slot.enlisted || slot.condition !== "off") tally.record(`${slot.name} is no member and is dismissed`);
       await fleet.retireNode(slot);
     }
+    return view;
   }
 
   /** Plans the replacement of a wiped member. No other store may be lost until it completes. */
@@ -176,7 +178,7 @@ export class Administrator {
     const slot = this.#options.fleet.slots.find(({ lost }) => lost);
     if (slot === undefined) return undefined;
     const { name, url } = slot;
-    const request = (client: Client) => client.replaceMember(name, name, url, this.#optionsAtCurrentEpoch());
+    const request: ChangePlan["request"] = (client, options) => client.replaceMember(name, name, url, options);
     return { kind: "replace after wipe", newcomers: [], wiped: [], request };
   }
 
@@ -185,51 +187,58 @@ export class Administrator {
     const members = random.shuffled(this.#members.map((name) => fleet.slot(name)));
     const free = random.shuffled(fleet.slots.filter(({ name }) => !this.#members.includes(name)));
     const [member, fresh] = [random.pick(members), free[0]];
-    const options = this.#optionsAtCurrentEpoch();
     if (this.#options.witness === true && fresh !== undefined) {
       const witness = members.find(({ name }) => name === this.#witness);
-      return randomWitnessPlan({ members, witness, fresh }, random, options);
+      return randomWitnessPlan({ members, witness, fresh }, random);
     }
     const choice = random.nextFloat();
     if (fresh !== undefined && members.length < MEMBERS_MAX && choice < 0.25) {
-      const request = (client: Client) => client.addMember(fresh.name, fresh.url, options);
+      const request: ChangePlan["request"] = (client, options) => client.addMember(fresh.name, fresh.url, options);
       return { kind: "add", newcomers: [fresh], wiped: [], request };
     }
     if (members.length > MEMBERS_MIN && choice < 0.5) {
-      const request = (client: Client) => client.removeMember(member.name, options);
+      const request: ChangePlan["request"] = (client, options) => client.removeMember(member.name, options);
       return { kind: "remove", newcomers: [], wiped: [], request };
     }
     if (fresh !== undefined && choice < 0.7) {
-      const request = (client: Client) => client.replaceMember(member.name, fresh.name, fresh.url, options);
+      const request: ChangePlan["request"] = (client, options) =>
+        client.replaceMember(member.name, fresh.name, fresh.url, options);
       return { kind: "replace", newcomers: [fresh], wiped: [], request };
     }
     if (choice < 0.82) {
-      const request = (client: Client) => client.replaceMember(member.name, member.name, member.url, options);
+      const request: ChangePlan["request"] = (client, options) =>
+        client.replaceMember(member.name, member.name, member.url, options);
       return { kind: "replace after wipe", newcomers: [], wiped: [member], request };
     }
     const size = MEMBERS_MIN + random.below(MEMBERS_MAX - MEMBERS_MIN + 1);
     const target = random.shuffled(fleet.slots).slice(0, size);
     const newcomers = target.filter(({ name }) => !this.#members.includes(name));
-    const request = (client: Client) => client.reconfigure(this.#toMemberList(target), options);
+    const request: ChangePlan["request"] = (client, options) => client.reconfigure(this.#toMemberList(target), options);
     return { kind: "whole set", newcomers, wiped: [], request };
   }
 
-  /** Pins a change to the current epoch, so that a later epoch resolves any uncertainty about its outcome. */
-  #optionsAtCurrentEpoch(): ChangeOptions {
-    return { timeoutMs: CHANGE_MS, expectedEpoch: this.#epoch };
+  /**
+   * Returns the epoch to which a change is pinned, so that a later epoch resolves any uncertainty about its outcome.
+   * Backups advance the epoch while the joining nodes start, and the plan stays valid if the members are the same.
+   */
+  async #chooseEpoch(planned: View): Promise<number> {
+    const latest = await this.waitForStableView(this.#options.stop);
+    return latest !== undefined && storeIdsOf(latest) === storeIdsOf(planned) ? latest.epoch : planned.epoch;
   }
 
-  async #executePlan({ kind, newcomers, wiped, request }: ChangePlan, random: Random): Promise<void> {
+  async #executePlan({ kind, newcomers, wiped, request }: ChangePlan, planned: View, random: Random): Promise<void> {
     const { fleet, tally } = this.#options;
     const before = await this.waitForStableView(this.#options.stop);
     for (const slot of wiped) await this.#wipeMember(slot);
     await Promise.all(newcomers.filter(({ enlisted }) => !enlisted).map((slot) => fleet.startNode(slot)));
-    const requestEpoch = this.#epoch;
+    const requestEpoch = await this.#chooseEpoch(planned);
     const aborts = random.chance(0.15);
     tally.record(`change: ${kind} from ${this.#members.join()}${aborts ? ", to be aborted" : ""}`);
     const targets = fleet.slots.filter(({ name, lost }) => this.#members.includes(name) && !lost);
     const aborted = aborts ? this.#abortChange(random.between(0, 400), random.fork()) : undefined;
-    const end = await sendAndDescribe(random.shuffled(targets), request);
+    const end = await sendAndDescribe(random.shuffled(targets), (client) =>
+      request(client, { timeoutMs: CHANGE_MS, expectedEpoch: requestEpoch }),
+    );
     await aborted;
     tally.record(`change: ${end.summary}`);
     if (end.isUnknown) this.#markInDoubt(requestEpoch, newcomers);

@@ -8,7 +8,7 @@ export interface ChangePlan {
   readonly newcomers: readonly Slot[];
   /** Members whose store is wiped first. */
   readonly wiped: readonly Slot[];
-  readonly request: (client: Client) => Promise<unknown>;
+  readonly request: (client: Client, options: ChangeOptions) => Promise<unknown>;
 }
 
 /** The nodes that a change can use. */
@@ -21,16 +21,12 @@ export interface Candidates {
 }
 
 /** Picks a random change that keeps three members: two voters and a witness, or briefly three voters. */
-export function randomWitnessPlan(
-  { members, witness, fresh }: Candidates,
-  random: Random,
-  options: ChangeOptions,
-): ChangePlan {
+export function randomWitnessPlan({ members, witness, fresh }: Candidates, random: Random): ChangePlan {
   const planReplacement = (kind: string, old: Slot, role?: "voter" | "witness"): ChangePlan => ({
     kind,
     newcomers: [fresh],
     wiped: [],
-    request: (client) => client.replaceMember(old.name, fresh.name, fresh.url, { ...options, role }),
+    request: (client, options) => client.replaceMember(old.name, fresh.name, fresh.url, { ...options, role }),
   });
   const member = random.pick(members);
   if (witness === undefined) return planReplacement("convert to a witness", member, "witness");
@@ -38,6 +34,7 @@ export function randomWitnessPlan(
   if (choice < 0.2) return planReplacement("convert to three voters", witness, "voter");
   const role = member === witness ? "the witness" : "a voter";
   if (choice < 0.7) return planReplacement(`replace ${role}`, member);
-  const request = (client: Client) => client.replaceMember(member.name, member.name, member.url, options);
+  const request: ChangePlan["request"] = (client, options) =>
+    client.replaceMember(member.name, member.name, member.url, options);
   return { kind: `replace ${role} after wipe`, newcomers: [], wiped: [member], request };
 }
