@@ -50,7 +50,10 @@ import { createSnapshot } from "./snapshot.ts";
 export interface LevelStoreOptions {
   /** The data directory, which the store uses exclusively. It is created if it does not exist. */
   readonly directory: string;
-  /** The size of LevelDB's write buffer (memtable), in bytes. Up to two are in memory at once, and open snapshots keep up to two more. Default: 32 MiB. */
+  /**
+   * The size of LevelDB's write buffer (memtable), in bytes. Up to two are in memory at once, and open snapshots keep
+   * up to two more. Default: 32 MiB.
+   */
   readonly writeBufferBytesMax?: number;
   /**
    * Called once if the store detects a fatal error in the background, such as the deletion of its files. The next
@@ -321,8 +324,9 @@ class LevelStore implements AcceptorStore {
   }
 
   /**
-   * Reopens LevelDB, which rejects all writes after running out of space or descriptors once, using the ballast's space. Recovery
-   * rewrites and syncs the data in the logs, so nothing depends on a failed sync (R18). Reads wait meanwhile.
+   * Reopens LevelDB, which rejects all writes after running out of space or descriptors once, using the ballast's
+   * space. Recovery rewrites and syncs the data in the logs, so nothing depends on a failed sync (R18). Reads wait
+   * meanwhile.
    */
   async #reopenEngine(opened: OpenState, isRetry: boolean): Promise<void> {
     const { lock, reserve, engine, scrubber, written } = opened;
@@ -537,7 +541,10 @@ function createScrubber({ path }: DirectoryLock, reserve: DiskReserve): Scrubber
   return new Scrubber(path, () => reserve.spaceState === "ample");
 }
 
-/** Computes and stores the digest of a store that an earlier release has written. The open has moved all records to tables. */
+/**
+ * Computes and stores the digest of a store that an earlier release has written. The open has moved all records to
+ * tables.
+ */
 async function createDigest(engine: Engine, reserve: DiskReserve): Promise<number> {
   // Nothing is written meanwhile, so the compactions that can interrupt this come to an end.
   for (;;) {

@@ -85,7 +85,8 @@ async function openView(engine: Engine, hasSpace: boolean): Promise<PinnedView |
   const keepsMemtables = ![...snapshots].some((other) => other.keepsMemtables);
   if (!keepsMemtables && !hasSpace) return undefined;
   if (!keepsMemtables) {
-    // Each flush blocks a thread until LevelDB's current compaction ends, and those of two snapshots would block all four.
+    // Each flush blocks a thread until LevelDB's current compaction ends, and those of two snapshots would block all
+    // four.
     await Promise.all(snapshotFlushes.splice(0));
     await emptyMemtables(engine);
   }

@@ -67,7 +67,9 @@ export async function mergeTables(
   }
 }
 
-/** Returns the runs that a get searches, in that order: each table of level 0 from the newest, then each other level. */
+/**
+ * Returns the runs that a get searches, in that order: each table of level 0 from the newest, then each other level.
+ */
 function sortedRuns(tables: readonly Table[]): readonly (readonly [Table, ...Table[]])[] {
   const onLevel = (level: number): Table[] => tables.filter((table) => table.level === level);
   const recent = onLevel(0).toSorted((a, b) => b.number - a.number);

@@ -37,7 +37,8 @@ export async function checkDatabaseFiles(directory: string): Promise<DatabaseFil
   // Whatever wrote the first batch had opened the tables that exist now, or flushed them.
   const isLogDigested = batches[0] !== undefined && storesDigest(batches[0]);
   const source = { open: (table: Table) => openTableFile(directory, table), chunkBytes };
-  // Only a compaction loses or misplaces a version, and this release has audited the tables that it began the manifest with.
+  // Only a compaction loses or misplaces a version, and this release has audited the tables that it began the manifest
+  // with.
   const audit = await mergeTables(
     files.manifest.tables,
     source,

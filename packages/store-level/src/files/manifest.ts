@@ -42,8 +42,8 @@ const logNumberTag = 2;
 const comparator = "leveldb.BytewiseComparator";
 
 /**
- * Replays a manifest file. `names` are the entries of its directory. Throws {@link FileDamage}, or {@link ForeignDatabase}
- * for another key order.
+ * Replays a manifest file. `names` are the entries of its directory. Throws {@link FileDamage}, or {@link
+ * ForeignDatabase} for another key order.
  */
 export function readManifest({ name: file, records, end, isTorn }: LogFile, names: ReadonlySet<string>): Manifest {
   const draft: Draft = {

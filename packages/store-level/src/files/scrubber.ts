@@ -9,8 +9,8 @@ const pauseFactor = 10;
 const pauseMsMin = 60_000;
 
 /**
- * Repeatedly audits the tables of an open store (R52). LevelDB does not verify them: it may miss a key in a corrupt table,
- * and a compaction makes that loss permanent.
+ * Repeatedly audits the tables of an open store (R52). LevelDB does not verify them: it may miss a key in a corrupt
+ * table, and a compaction makes that loss permanent.
  */
 export class Scrubber {
   readonly #path: string;

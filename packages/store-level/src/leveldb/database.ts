@@ -17,7 +17,10 @@ export interface IteratorOptions extends KeyRange {
   readonly values?: boolean;
 }
 
-/** A view of the database as of its creation. It keeps its memtables in memory and its tables on disk until it is closed. */
+/**
+ * A view of the database as of its creation. It keeps its memtables in memory and its tables on disk until it is
+ * closed.
+ */
 export interface DatabaseIterator<Key> {
   /** Resolves with at most `count` further entries, and with none only at the end of the range. */
   nextv(count: number): Promise<readonly (readonly [key: Key, record: Buffer])[]>;
@@ -80,8 +83,8 @@ export class Database {
   }
 
   /**
-   * Creates the database only if `isNew`. LevelDB takes any error in looking for the file CURRENT to mean that there is no
-   * database, and creating one would delete all tables.
+   * Creates the database only if `isNew`. LevelDB takes any error in looking for the file CURRENT to mean that there is
+   * no database, and creating one would delete all tables.
    */
   static async open(
     path: string,

@@ -11,7 +11,9 @@ export function isDigested(key: Uint8Array): boolean {
   return key[0] === kinds.register || key[0] === kinds.meta;
 }
 
-/** Hashes a key and the record in a range of `bytes`. The record's last four bytes, its checksum, stand for all of it. */
+/**
+ * Hashes a key and the record in a range of `bytes`. The record's last four bytes, its checksum, stand for all of it.
+ */
 export function hashEntry(key: Uint8Array, keyLength: number, bytes: Uint8Array, start: number, end: number): number {
   let hash = end - start;
   for (let at = 0; at < keyLength; at++) hash = Math.imul(hash ^ (key[at] as number), fnvPrime);

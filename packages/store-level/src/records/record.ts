@@ -58,7 +58,9 @@ export interface FormatRecord {
 /** The LevelDB key of the format record. */
 export const formatKey: Buffer = Buffer.of(kinds.format);
 
-/** The digest of the store after a batch (R52). Each batch rewrites it, unless a release before 0.7.0 writes the batch. */
+/**
+ * The digest of the store after a batch (R52). Each batch rewrites it, unless a release before 0.7.0 writes the batch.
+ */
 export interface DigestRecord {
   readonly sequence: number;
   readonly sum: number;
