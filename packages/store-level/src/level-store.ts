@@ -52,7 +52,7 @@ export interface LevelStoreOptions {
   readonly directory: string;
   /**
    * The size of LevelDB's write buffer (memtable), in bytes. Up to two are in memory at once, and open snapshots keep
-   * up to two more. Default: 32 MiB.
+   * up to six more. Default: 32 MiB.
    */
   readonly writeBufferBytesMax?: number;
   /**

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { batchOf, createTestStore, registerAt, requireDefined, scratchDirectory } from "./level-store.test-support.ts";
 import { interceptNative } from "./leveldb/binding.test-support.ts";
 
-it("any number of snapshots keep the data of only one snapshot's memtables in memory", async () => {
+it("any number of snapshots keep the data of only three snapshots' memtables in memory", async () => {
   const directory = await scratchDirectory();
   const store = createTestStore(directory);
   await store.open();
@@ -26,7 +26,8 @@ it("any number of snapshots keep the data of only one snapshot's memtables in me
   await store.write(batchOf([["key", undefined]], 0));
   const pages = await Promise.all(snapshots.map((snapshot) => snapshot.list(undefined, 10, 1e6)));
   expect(pages.map((page) => page?.entries)).toEqual(snapshots.map((_, at) => [["key", registerAt(at + 1, 1_000)]]));
-  expect(kept.size).toBe(8);
+  // The first three need no flush, so they share a memtable.
+  expect(kept.size).toBe(6);
   expect([...kept].filter((log) => used.has(log))).toHaveLength(1);
 });
 
@@ -55,11 +56,11 @@ it("snapshots that are taken during one compaction block at most two threads", a
     await Promise.all([flush(), compaction.promise]);
     blocked--;
   });
-  const [, second, third] = [1, 2, 3].map(() => requireDefined(store.snapshot?.()).list(undefined, 1, 1));
-  await second;
-  // These calls take longer than the third snapshot needs to request a flush.
+  const [, , , fourth, fifth] = [1, 2, 3, 4, 5].map(() => requireDefined(store.snapshot?.()).list(undefined, 1, 1));
+  await fourth;
+  // These calls take longer than the fifth snapshot needs to request a flush.
   for (let count = 0; count < 20; count++) await stat(import.meta.filename);
   compaction.resolve();
-  await third;
+  await fifth;
   expect(blockedMax).toBe(2);
 });

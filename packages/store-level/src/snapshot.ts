@@ -27,6 +27,12 @@ export interface PinnedView {
 /** The number of pages that can be read at once. A backup prefetches four, and repeats a request that times out. */
 const iteratorCount = 8;
 
+/**
+ * The number of snapshots that may keep their memtable, and the previous one if it was being flushed. The flushes that
+ * avoid this hold up writes, on an overloaded host for seconds, so ordinary overlaps of backups must not need them.
+ */
+const memtableKeepersMax = 3;
+
 const flushPollMs = 2;
 
 /**
@@ -77,12 +83,12 @@ export function createSnapshot(host: SnapshotHost): StoreSnapshot {
 }
 
 /**
- * Only one snapshot at a time may keep memtables, which bounds the memory of all snapshots to two write buffers. Any
- * other is taken between two flushes, so its memtable stays empty. Without the disk space for that, it is lost at once.
+ * A snapshot beyond {@link memtableKeepersMax} is taken between two flushes, so that its memtable stays empty. Without the
+ * disk space for that, it is lost at once.
  */
 async function openView(engine: Engine, hasSpace: boolean): Promise<PinnedView | undefined> {
   const { database, snapshots, snapshotFlushes } = engine;
-  const keepsMemtables = ![...snapshots].some((other) => other.keepsMemtables);
+  const keepsMemtables = [...snapshots].filter((other) => other.keepsMemtables).length < memtableKeepersMax;
   if (!keepsMemtables && !hasSpace) return undefined;
   if (!keepsMemtables) {
     // Each flush blocks a thread until LevelDB's current compaction ends, and those of two snapshots would block all

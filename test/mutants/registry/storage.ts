@@ -12,7 +12,7 @@ function mutantsOf(rule: string, rows: readonly Row[]): readonly Mutant[] {
 
 const inFile = (file: string) => (test: string) => byTest(`${source}/${file}.io.test.ts`, test);
 const overlap = inFile("leveldb/database")("never writes while LevelDB lists a snapshot");
-const memory = inFile("snapshot-memory")("keep the data of only one snapshot");
+const memory = inFile("snapshot-memory")("keep the data of only three snapshots");
 const heal = inFile("files/heal");
 const digest = inFile("records/digest");
 const scrub = inFile("files/scrubber");
