@@ -179,7 +179,10 @@ export interface Plan {
   readonly changeMs: number;
   readonly aborts: number;
   readonly administrators: number;
-  /** How new members catch up: `identity` runs a round per key (the reference path), `copy` transfers pages of keys. */
+  /**
+   * How new members catch up: `copy` transfers pages of keys, as servers do. `identity`, in one seed of ten, runs a round
+   * per key (the reference path).
+   */
   readonly catchUp: "copy" | "identity";
 }
 
@@ -254,7 +257,7 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     changeMs: shape.pick([20, 80, 250]),
     aborts: shape.pick([0, 0, 0.2, 0.5]),
     administrators: shape.pick([1, 1, 1, 2]),
-    catchUp: stream.fork("catch-up").chance(0.5) ? "copy" : "identity",
+    catchUp: stream.fork("catch-up").chance(0.9) ? "copy" : "identity",
   };
 }
 
@@ -285,7 +288,7 @@ export function withWitness(plan: CompletePlan, stream: Stream): CompletePlan {
   };
 }
 
-/** Lower seeds keep their schedules, because mutants and regression tests name them. */
+/** Lower seeds keep their schedules, because regression tests name them. */
 const firstDistantSeed = 80_000_000;
 
 /**

@@ -107,12 +107,15 @@ describe("runSeed argument validation", () => {
 });
 
 describe("regressions found by simulation", () => {
-  it("completes a membership change with a page size of one key, where a page may hold only the configuration key", async () => {
-    const plan = planWith(planOfSeed(14), { ...calm, keys: 3, pageEntries: 1, changes: 1 });
-    const result = await runSeed(14, { plan });
-    expect(describeViolations([result])).toEqual([]);
-    expect(result.reconfigurations.completed).toBe(2);
-  });
+  it.each(["copy", "identity"])(
+    "completes a catch-up by %s whose pages may hold only the configuration key",
+    async (catchUp) => {
+      const plan = planWith(planOfSeed(14), { ...calm, keys: 3, pageEntries: 1, changes: 1, catchUp });
+      const result = await runSeed(14, { plan });
+      expect(describeViolations([result])).toEqual([]);
+      expect(result.reconfigurations.completed).toBe(2);
+    },
+  );
 
   it("collects deleted keys when a response takes over a quarter of the round timeout and an attempt outlasts the collection delay", async () => {
     const slow = { delayMs: 12, syncMs: 4, roundMs: 60, settleMs: 30 };

@@ -1,7 +1,7 @@
 import { type StoreId, isQuorum, quorumOf } from "@quorate/synod";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { ChangeEvent, ChangeResult, Effect, Page } from "../change.ts";
+import type { ChangeEvent, ChangeLimits, ChangeResult, Effect } from "../change.ts";
 import { type ChangeState, stepName } from "./change-state.ts";
 import { type Joint, type ConfigurationEntry, storesIn } from "../configuration.ts";
 import { type ChangeStep, beginChange, resumeChange, stepChange } from "./coordinator.ts";
@@ -54,11 +54,20 @@ const actions: fc.Arbitrary<readonly Action[]> = fc.array(
   { maxLength: 400, size: "max" },
 );
 
+/** The keys that a store reported for the range from `after`, exclusive, to `end`. Undefined bounds are open. */
+interface ReportedRange {
+  readonly store: StoreId;
+  readonly after: string | undefined;
+  readonly end: string | undefined;
+  readonly keys: readonly string[];
+}
+
 /**
  * Runs successive coordinators against a simulated cluster, and checks their effects against the events they received.
  */
 class CoordinatorChecker {
   readonly #world: FakeCluster;
+  readonly #limits: ChangeLimits;
   #state: ChangeState;
   #nowMs = 0;
   #effects: Effect[] = [];
@@ -68,21 +77,25 @@ class CoordinatorChecker {
   #emittedMs = new Map<string, number>();
   // The events that the current coordinator has received. A coordinator that takes over after a crash starts without
   // them (R9).
-  #pages: (readonly [store: StoreId, after: string | undefined, page: Page])[] = [];
+  #pages: ReportedRange[] = [];
+  /** The keys of each batch that was sent, by "STORE BATCH". */
+  #sent = new Map<string, readonly string[]>();
+  #filled: Pick<ReportedRange, "store" | "keys">[] = [];
   #copied = new Set<string>();
   #installed = new Set<StoreId>();
   #adopted = new Set<StoreId>();
   result: ChangeResult | undefined;
 
-  constructor(world: FakeCluster, target: string) {
+  constructor(world: FakeCluster, target: string, catchUp: ChangeLimits["catchUp"]) {
     this.#world = world;
+    this.#limits = { ...limits, catchUp };
     const self = "s1" as StoreId;
     const current = world.register;
     const step = beginChange({
       current,
       self,
       cluster,
-      limits,
+      limits: this.#limits,
       request: createChangeRequest(target),
       version: 1,
       ids: configurationIds("0"),
@@ -157,7 +170,15 @@ class CoordinatorChecker {
   #deliver(event: ChangeEvent): void {
     const index = this.#events.indexOf(event);
     this.#events.splice(index, 1);
-    if (event.kind === "paged") this.#pages.push([event.store, event.after, event.page]);
+    if (event.kind === "paged") {
+      const { keys, last } = event.page;
+      this.#pages.push({ ...event, keys, end: last ? undefined : keys.at(-1) });
+    }
+    if (event.kind === "scanned") this.#pages.push({ ...event, ...event.page });
+    if (event.kind === "filled") {
+      const sent = this.#sent.get(`${event.store} ${event.batch}`) ?? [];
+      this.#filled.push({ store: event.store, keys: sent.filter((key) => !event.refused.includes(key)) });
+    }
     if (event.kind === "copied") this.#copied.add(event.key);
     if (event.kind === "installed") this.#installed.add(event.store);
     if (event.kind === "adopted" && event.epoch === 9) this.#adopted.add(event.store);
@@ -169,6 +190,8 @@ class CoordinatorChecker {
     this.#effects = [];
     this.#events = [];
     this.#pages = [];
+    this.#sent.clear();
+    this.#filled = [];
     this.#copied.clear();
     this.#installed.clear();
     this.#adopted.clear();
@@ -179,7 +202,7 @@ class CoordinatorChecker {
       joint: { configuration: this.#joint, ballot: ballot(7, 2) },
       self: pickItem(stores, pick),
       ids: configurationIds(String(this.#coordinators)),
-      limits,
+      limits: this.#limits,
       now: this.#nowMs,
       abort: pick % 7 === 0,
     });
@@ -212,6 +235,7 @@ class CoordinatorChecker {
         expect(this.#nowMs - lastMs, `${identity} is repeated too early`).toBeGreaterThanOrEqual(limits.retryMs);
       this.#emittedMs.set(identity, this.#nowMs);
     }
+    if (effect.kind === "fill") this.#sent.set(`${effect.member.store} ${effect.batch}`, effect.copies.keys);
     if (effect.kind === "decide" && effect.to.id.startsWith("stable")) this.#checkCommit();
     if (effect.kind === "adopt" && effect.link.configuration.epoch === 9) this.#checkSuccessor(effect.link);
     if (effect.kind === "finish") {
@@ -225,24 +249,28 @@ class CoordinatorChecker {
 
   /**
    * Checks the catch-up independently: a majority of the old set listed each key's range, and each chosen key was
-   * copied.
+   * rewritten by a round or is on a majority of the new set.
    */
   #checkCommit(): void {
     const old = storesIn(this.#joint!.old);
     for (const key of universe) {
       const covering = this.#pages.filter(
-        ([store, after, page]) =>
+        ({ store, after, end }) =>
           old.includes(store) &&
           (after === undefined || toUtf8Hex(after) < toUtf8Hex(key)) &&
-          (page.last || toUtf8Hex(page.keys.at(-1)!) >= toUtf8Hex(key)),
+          (end === undefined || toUtf8Hex(end) >= toUtf8Hex(key)),
       );
       expect(
-        new Set(covering.map(([store]) => store)).size,
+        new Set(covering.map(({ store }) => store)).size,
         `old stores that listed the range of ${key} (R5)`,
       ).toBeGreaterThan(old.length / 2);
       const holders = old.filter((store) => this.#world.stores.get(store)!.keys.includes(key));
       const isChosen = holders.length > old.length / 2;
-      expect(!isChosen || this.#copied.has(key), `${key} is copied before the commit`).toBe(true);
+      // Only a scan reports ballots, which prove that a store has the value (R6).
+      const proofs = this.#limits.catchUp === "copy" ? [...this.#pages, ...this.#filled] : [];
+      const having = proofs.filter(({ keys }) => keys.includes(key)).map(({ store }) => store);
+      const isCopied = this.#copied.has(key) || isQuorum(quorumOf(this.#newStores()), [...new Set(having)]);
+      expect(!isChosen || isCopied, `${key} is copied before the commit`).toBe(true);
     }
   }
 
@@ -268,7 +296,13 @@ function toUtf8Hex(key: string): string {
 }
 
 const unknownStore = "s99" as StoreId;
+const emptyScan = { keys: [], ballots: [], values: [], end: undefined, total: 0 };
 const strayEvents: readonly ChangeEvent[] = [
+  { kind: "scanned", store: unknownStore, after: undefined, page: emptyScan },
+  { kind: "scanned", store: "s1" as StoreId, after: "zz", page: emptyScan },
+  { kind: "scanned", store: "s1" as StoreId, after: undefined, page: { ...emptyScan, keys: ["h"] } },
+  { kind: "filled", store: unknownStore, batch: 0, refused: [] },
+  { kind: "filled", store: "s4" as StoreId, batch: 1_000, refused: ["a"] },
   { kind: "reached", store: unknownStore },
   { kind: "installed", store: unknownStore },
   { kind: "adopted", store: unknownStore, epoch: 9 },
@@ -294,14 +328,18 @@ const strayEvents: readonly ChangeEvent[] = [
 ];
 
 describe(`coordinator under random reordering, loss, duplication and crashes (seed ${seed})`, () => {
-  it("never throws, commits only after a complete catch-up, and finishes once all stores respond", () => {
+  it.each([
+    ["copy", 900],
+    ["identity", 100],
+  ] as const)("never throws, commits only after a complete catch-up by %s, and then finishes", (catchUp, numRuns) => {
     const outcomes = new Map<string, number>();
     const property = fc.property(
       fc.constantFrom(...shapes),
       fc.array(fc.subarray(universe), { minLength: 4, maxLength: 4 }),
       fc.integer({ min: 1, max: 4 }),
+      fc.subarray(universe, { maxLength: 3 }),
       actions,
-      ([present, newcomers, target], keys, pageKeysMax, steps) => {
+      ([present, newcomers, target], keys, pageKeysMax, busyKeys, steps) => {
         const world = new FakeCluster(
           createStableEntry(present),
           newcomers === "" ? [] : members(newcomers),
@@ -309,7 +347,8 @@ describe(`coordinator under random reordering, loss, duplication and crashes (se
           pageKeysMax,
         );
         for (const [index, store] of [...world.stores.values()].entries()) store.keys = keys[index] ?? [];
-        const checker = new CoordinatorChecker(world, target);
+        world.busyKeys = busyKeys;
+        const checker = new CoordinatorChecker(world, target, catchUp);
         for (const step of steps) checker.performAction(step);
         checker.finish();
         expect(checker.result, "the change ends").toBeDefined();
@@ -318,7 +357,7 @@ describe(`coordinator under random reordering, loss, duplication and crashes (se
         outcomes.set(end, (outcomes.get(end) ?? 0) + 1);
       },
     );
-    fc.assert(property, { seed, numRuns: 1_000 });
+    fc.assert(property, { seed, numRuns });
     // Guards against a vacuous test: the runs must include both commits and aborts.
     expect([...outcomes.keys()].toSorted()).toEqual(expect.arrayContaining(["aborted", "done"]));
   });

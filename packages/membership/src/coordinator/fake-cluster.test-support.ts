@@ -1,5 +1,13 @@
 import { type Ballot, type ProposerId, type StoreId, isQuorum } from "@quorate/synod";
-import type { ChangeEvent, ChangeLimits, ChangeRequest, ConfigurationIds, Effect, ProbeResponse } from "../change.ts";
+import type {
+  ChangeEvent,
+  ChangeLimits,
+  ChangeRequest,
+  ConfigurationIds,
+  Effect,
+  EventOf,
+  ProbeResponse,
+} from "../change.ts";
 import {
   type ConfigurationId,
   type ConfigurationEntry,
@@ -95,6 +103,8 @@ export class FakeCluster {
   registerResponds = true;
   /** Whether the register's rounds reach a quorum. */
   registerHasQuorum = true;
+  /** The keys that clients are writing, whose copies the stores therefore reject (R7). */
+  busyKeys: readonly string[] = [];
 
   constructor(current: ConfigurationEntry, newcomers: readonly Member[], keys: readonly string[], pageKeysMax: number) {
     this.register = current;
@@ -147,6 +157,10 @@ export class FakeCluster {
         return this.#adopt(effect);
       case "list":
         return this.#list(effect);
+      case "scan":
+        return this.#scan(effect);
+      case "fill":
+        return this.#fill(effect);
       case "copy": {
         const { configuration } = this.register;
         if (configuration.epoch !== effect.epoch || !isQuorum(dataQuorum(configuration), this.#liveStores())) return [];
@@ -159,8 +173,6 @@ export class FakeCluster {
         store.noted = effect.level;
         return [{ kind: "noted", store: effect.member.store, level: effect.level }];
       }
-      case "scan":
-      case "fill":
       case "wake":
       case "progress":
       case "finish":
@@ -218,7 +230,21 @@ export class FakeCluster {
     return [{ kind: "adopted", store: id, epoch: store.epoch }];
   }
 
-  #list({ member: { store: id }, after, epoch }: Effect & { readonly kind: "list" }): readonly ChangeEvent[] {
+  #scan(effect: Effect & { readonly kind: "scan" }): readonly ChangeEvent[] {
+    return this.#list({ ...effect, kind: "list" }).map(({ store, after, page: { keys, last, total } }) => {
+      const values = effect.values ? keys.map(() => Uint8Array.of(1)) : undefined;
+      const page = { keys, ballots: keys.map(() => ballot(7, 1)), values, end: last ? undefined : keys.at(-1), total };
+      return { kind: "scanned", store, after, page };
+    });
+  }
+
+  #fill({ member: { store: id }, epoch, batch, copies }: Effect & { readonly kind: "fill" }): readonly ChangeEvent[] {
+    const store = this.stores.get(id);
+    if (store?.isUp !== true || store.epoch > epoch) return [];
+    return [{ kind: "filled", store: id, batch, refused: copies.keys.filter((key) => this.busyKeys.includes(key)) }];
+  }
+
+  #list({ member: { store: id }, after, epoch }: Effect & { readonly kind: "list" }): readonly EventOf<"paged">[] {
     const store = this.stores.get(id);
     if (store?.isUp !== true || store.epoch > epoch) return [];
     store.epoch = epoch;
