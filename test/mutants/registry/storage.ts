@@ -68,6 +68,14 @@ const snapshots = mutantsOf("R51", [
     memory,
   ],
   [
+    "snapshot-flushes-overlap",
+    "the flushes of several snapshots block all threads of the pool",
+    "snapshot.ts",
+    "await Promise.all(snapshotFlushes.splice(0));",
+    "",
+    inFile("snapshot-memory")("block at most two threads"),
+  ],
+  [
     "buried-version-unhealed",
     "a key whose newest version lies below an older one is not healed",
     "files/audit.ts",

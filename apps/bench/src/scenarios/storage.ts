@@ -55,7 +55,8 @@ function defineSuite(environment: Environment, workloads: readonly Workload[]): 
       repetitions: Math.min(repetitions, 4),
       jitWarmUpMs: 0,
       warmUpMs: 300,
-      measureMs: 1_500,
+      // A list takes half a second, so a shorter measurement would hold only two or three.
+      measureMs: 5_000,
     }),
     async deploy(context) {
       const store = await deployStore(context, environment);
