@@ -2,13 +2,14 @@ import { hash } from "node:crypto";
 import { messageOf } from "@quorate/primitives";
 import { UsageError, parseFlags, parseIntegerFlag, parseJobs } from "../../tools/arguments.ts";
 import { chooseSeed } from "../../tools/seed.ts";
+import { defaultSearchSeeds } from "./kill.ts";
 import type { Mutant } from "./mutant.ts";
 import { mutantNamed, mutants } from "./registry/index.ts";
 
 export const usage = `Usage: npm run mutants -- [options]
   --only NAME[,NAME...]  run only these mutants (default: all)
   --sample N             run a random sample of N mutants, selected by the SEED variable
-  --search N             if a pinned seed no longer kills its mutant, search N seeds for one that does
+  --search N             number of seeds that a mutant must survive (default: ${defaultSearchSeeds.simulator}, or ${defaultSearchSeeds["client-simulation"]} with clients)
   --jobs N               number of mutants to run at a time (default: 2)
   --help                 show this help
 Writes the results to reports/mutants.md.
@@ -17,7 +18,7 @@ Exit codes: 0 if every mutant is killed by its registered killer, 1 if not, 64 f
 interface Arguments {
   readonly chosen: readonly Mutant[];
   readonly seed: number;
-  readonly search: number;
+  readonly search: number | undefined;
   readonly jobs: number;
 }
 
@@ -26,7 +27,7 @@ export function readArguments(args: readonly string[], seedText: string | undefi
   const { only, sample, search, jobs } = parseFlags(args, {
     only: { type: "string", multiple: true },
     sample: { type: "string" },
-    search: { type: "string", default: "0" },
+    search: { type: "string" },
     jobs: { type: "string" },
   });
   try {
@@ -36,7 +37,8 @@ export function readArguments(args: readonly string[], seedText: string | undefi
     const rank = ({ name }: Mutant): string => hash("sha256", `${seed} ${name}`);
     const sampled = new Set(named.map(rank).toSorted().slice(0, size));
     const chosen = named.filter((mutant) => sampled.has(rank(mutant)));
-    return { chosen, seed, search: parseIntegerFlag("--search", search, 0), jobs: parseJobs(jobs) };
+    const searchSeeds = search === undefined ? undefined : parseIntegerFlag("--search", search, 1, 1_000_000);
+    return { chosen, seed, search: searchSeeds, jobs: parseJobs(jobs) };
   } catch (error) {
     throw new UsageError(messageOf(error));
   }

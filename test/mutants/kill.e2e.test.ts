@@ -1,7 +1,11 @@
-import { describe, expect, it } from "vitest";
-import { MutantRunner, searchSeed } from "./kill.ts";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { MutantRunner } from "./kill.ts";
 import { bySimulator } from "./mutant.ts";
 import { mutantNamed } from "./registry/index.ts";
+import { SeedCache } from "./seed-cache.ts";
 
 /** A sample of mutants that are detected quickly, covering each kind of check. `npm run mutants` runs all of them. */
 const quick = [
@@ -15,8 +19,12 @@ const quick = [
   "configuration-compared-by-epoch",
 ].map(mutantNamed);
 
+const folder = mkdtempSync(join(tmpdir(), "quorate-seeds-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const cache = new SeedCache(folder);
+
 describe("mutation testing", () => {
-  const runner = new MutantRunner(quick);
+  const runner = new MutantRunner(cache);
 
   it("throws if the test that should kill a mutant does not pass without it", async () => {
     const mutant = mutantNamed("birth-not-kept");
@@ -31,14 +39,28 @@ describe("mutation testing", () => {
   it.each(quick.map((mutant) => [mutant.name, mutant] as const))("kills the mutant %s", async (_, mutant) => {
     expect(await runner.kill(mutant)).toBeDefined();
   });
+});
 
-  it("reports a survivor if the pinned seed does not reach the bug", async () => {
-    const stale = { ...mutantNamed("scan-bound-ignored"), killer: bySimulator(1) };
-    expect(await new MutantRunner([stale]).kill(stale)).toBeUndefined();
+describe("the search for a seed", () => {
+  // Every run has a response, so every seed kills this mutant.
+  const obvious = mutantNamed("response-before-sync");
+  // The replica simulator does not load the code that this mutant rewrites.
+  const unreachable = { ...mutantNamed("etcd-lost-race-ignored"), killer: bySimulator() };
+  const runner = new MutantRunner(cache, 3);
+
+  it("tries the cached seed first", async () => {
+    cache.set(obvious.name, 3);
+    expect(await runner.kill(obvious)).toMatchObject({ found: { seed: 3, seedsNeeded: 3 } });
   });
 
-  it("searches for a killing seed from the first seed on", async () => {
-    const mutant = { ...mutantNamed("accept-below-the-promise"), killer: bySimulator(500) };
-    expect(await searchSeed(mutant, 10)).toMatchObject({ check: bySimulator(1) });
+  it.each(["", "damaged", "4000"])("starts at the first seed and caches it, if the entry is %j", async (entry) => {
+    writeFileSync(join(folder, obvious.name), entry);
+    expect(await runner.kill(obvious)).toMatchObject({ found: { seed: 1, seedsNeeded: 1 } });
+    expect(cache.get(obvious.name)).toBe(1);
+  });
+
+  it("reports a survivor if no seed reaches the bug, even if one is cached", async () => {
+    cache.set(unreachable.name, 2);
+    expect(await runner.kill(unreachable)).toBeUndefined();
   });
 });

@@ -1,53 +1,76 @@
 import { fileURLToPath } from "node:url";
-import { isDeepStrictEqual } from "node:util";
 import { type RunResult, run } from "../../tools/run.ts";
-import {
-  type Check,
-  type Finding,
-  processTimeoutMs as deadlineMs,
-  runChecks,
-  seedRange,
-} from "../simulation/checks.ts";
-import type { Mutant, TestKiller } from "./mutant.ts";
+import { type Check, type Finding, processTimeoutMs as deadlineMs, runChecks } from "../simulation/checks.ts";
+import { profiles, seedsOf } from "../simulation/seed-profiles.ts";
+import type { Mutant, SeedKiller, TestKiller } from "./mutant.ts";
 import { mutantVariable } from "./rewriting.ts";
+import type { SeedCache } from "./seed-cache.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const preload = new URL("preload.ts", import.meta.url).href;
 const vitest = `${root}node_modules/.bin/vitest`;
 
-/** Keeps each process of a search within its timeout. */
-const seedsPerProcess = 200;
+/** How many seeds a mutant must survive by default. A seed with clients takes several times as long. */
+export const defaultSearchSeeds = { simulator: 1_000, "client-simulation": 200 } as const;
 
-/** The client simulation selects special workloads, such as etcd gateways, by ranges of this many seeds. */
-const seedsPerWorkload = 1_000_000;
+/** How a mutant was detected. */
+export interface Kill {
+  /** The invariant or test that failed. */
+  readonly failure: string;
+  /** The seed that killed it, and how many seeds of its profile a search runs to get there. */
+  readonly found?: { readonly seed: number; readonly seedsNeeded: number };
+}
 
-/** Runs the killers of a set of mutants. A killer runs once on the unmodified source, however many mutants share it. */
+/** Runs the killers of mutants. A test or seed runs once on the unmodified source, however many mutants it kills. */
 export class MutantRunner {
-  readonly #checks: readonly Check[];
+  readonly #cache: SeedCache;
+  readonly #searchSeeds: number | undefined;
   readonly #testBaselines = new Map<string, Promise<RunResult>>();
-  #checkBaseline: Promise<Finding[]> | undefined;
+  readonly #checkBaselines = new Map<string, Promise<Finding[]>>();
 
-  constructor(mutants: readonly Mutant[]) {
-    this.#checks = mutants.map(({ killer }) => killer).filter((killer) => killer.by !== "scenario");
+  constructor(cache: SeedCache, searchSeeds?: number) {
+    this.#cache = cache;
+    this.#searchSeeds = searchSeeds;
   }
 
   /**
-   * Resolves with the invariant or test that detected the mutant, or with undefined if it survived. Rejects if the result
-   * proves nothing: the mutant fails to load, or its killer also fails on the unmodified source.
+   * Resolves with undefined if the mutant survived. Rejects if the result proves nothing: the mutant fails to load, or its
+   * killer also fails on the unmodified source.
    */
-  kill(mutant: Mutant): Promise<string | undefined> {
+  async kill(mutant: Mutant): Promise<Kill | undefined> {
     const { killer } = mutant;
-    return killer.by === "scenario" ? this.#killByTest(mutant, killer) : this.#killByCheck(mutant, killer);
+    if (killer.by === "scenario") return await this.#killByTest(mutant, killer);
+    if (killer.by === "seeds") return await this.#killBySeeds(mutant, killer);
+    const finding = await this.#findFirstViolation(mutant, [killer]);
+    return finding && { failure: finding.invariant };
   }
 
-  async #killByCheck(mutant: Mutant, killer: Check): Promise<string | undefined> {
-    this.#checkBaseline ??= runChecks(this.#checks);
-    requireNoViolation((await this.#checkBaseline).filter(({ check }) => isDeepStrictEqual(check, killer)));
-    const [finding] = await runChecks([killer], { env: environmentOf(mutant) });
-    return finding?.invariant;
+  async #killBySeeds(mutant: Mutant, { profile }: SeedKiller): Promise<Kill | undefined> {
+    const checks = seedsOf(profile, this.#searchSeeds ?? defaultSearchSeeds[profiles[profile].by]);
+    const cached = this.#cache.get(mutant.name);
+    const finding = await this.#findFirstViolation(mutant, [
+      ...checks.filter(({ seed }) => seed === cached),
+      ...checks,
+    ]);
+    if (finding === undefined || finding.check.by === "explorer") return undefined;
+    const { seed } = finding.check;
+    if (seed !== cached) this.#cache.set(mutant.name, seed);
+    const seedsNeeded = checks.findIndex((check) => check.seed === seed) + 1;
+    return { failure: finding.invariant, found: { seed, seedsNeeded } };
   }
 
-  async #killByTest(mutant: Mutant, { file, test }: TestKiller): Promise<string | undefined> {
+  async #findFirstViolation(mutant: Mutant, checks: readonly Check[]): Promise<Finding | undefined> {
+    const [finding] = await runChecks(checks, { env: environmentOf(mutant), findingsMax: 1 });
+    if (finding === undefined) return undefined;
+    const key = JSON.stringify(finding.check);
+    const pending = this.#checkBaselines.get(key) ?? runChecks([finding.check]);
+    this.#checkBaselines.set(key, pending);
+    const [baseline] = await pending;
+    if (baseline !== undefined) throw new Error(`the unmodified source fails too: ${JSON.stringify(baseline)}`);
+    return finding;
+  }
+
+  async #killByTest(mutant: Mutant, { file, test }: TestKiller): Promise<Kill | undefined> {
     const args = ["run", file, `--testNamePattern=${test}`, "--reporter=dot", "--bail=1"];
     const key = `${file} ${test}`;
     const pending = this.#testBaselines.get(key) ?? run(vitest, args, { deadlineMs });
@@ -58,27 +81,8 @@ export class MutantRunner {
     }
     await checkMutantLoads(mutant);
     const { code, output } = await run(vitest, args, { deadlineMs, env: environmentOf(mutant) });
-    return code !== 0 && /Tests\s+\d+ failed/.test(output) ? test : undefined;
+    return code !== 0 && /Tests\s+\d+ failed/.test(output) ? { failure: test } : undefined;
   }
-}
-
-/** Finds the lowest of `seeds` seeds that kills a mutant, in the same simulation and workload as its pinned seed. */
-export async function searchSeed(mutant: Mutant, seeds: number): Promise<Finding | undefined> {
-  const { killer } = mutant;
-  if (!("seed" in killer)) return undefined;
-  const first = killer.seed - (killer.seed % seedsPerWorkload) + 1;
-  for (let done = 0; done < seeds; done += seedsPerProcess) {
-    const checks = seedRange(killer.by, first + done, Math.min(seedsPerProcess, seeds - done));
-    const [finding] = await runChecks(checks, { env: environmentOf(mutant), findingsMax: 1 });
-    if (finding === undefined) continue;
-    requireNoViolation(await runChecks([finding.check]));
-    return finding;
-  }
-  return undefined;
-}
-
-function requireNoViolation([finding]: readonly Finding[]): void {
-  if (finding !== undefined) throw new Error(`the unmodified source fails too: ${JSON.stringify(finding)}`);
 }
 
 async function checkMutantLoads(mutant: Mutant): Promise<void> {
@@ -90,5 +94,5 @@ async function checkMutantLoads(mutant: Mutant): Promise<void> {
 
 /** Uses NODE_OPTIONS, because the child processes of a test must load the mutant too. */
 function environmentOf(mutant: Mutant): NodeJS.ProcessEnv {
-  return { ...process.env, NODE_OPTIONS: `--import=${preload}`, [mutantVariable]: mutant.name };
+  return { NODE_OPTIONS: `--import=${preload}`, [mutantVariable]: mutant.name };
 }

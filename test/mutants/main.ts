@@ -2,27 +2,32 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { cleanUpOnSignals } from "@quorate/harness";
 import { mapConcurrently, messageOf } from "@quorate/primitives";
 import { runCommand } from "../../tools/arguments.ts";
+import { profiles, quickSeeds } from "../simulation/seed-profiles.ts";
 import { readArguments, usage } from "./arguments.ts";
-import { MutantRunner, searchSeed } from "./kill.ts";
+import { MutantRunner } from "./kill.ts";
 import type { Killer, Mutant } from "./mutant.ts";
+import { SeedCache } from "./seed-cache.ts";
 
 const reports = new URL("../../reports/", import.meta.url);
 
-type Result = readonly [verdict: "killed" | "STALE" | "SURVIVED" | "BROKEN", detail: string];
+/** A `late` mutant is killed too, but only by a longer search than it should need. */
+type Result = readonly [verdict: "killed" | "late" | "SURVIVED" | "BROKEN", detail: string];
 
 function describeKiller(killer: Killer): string {
   if (killer.by === "scenario") return killer.file;
   if (killer.by === "explorer") return `${killer.states} states of ${killer.scope}`;
-  return `${killer.by} seed ${killer.seed}`;
+  return `seeds of ${killer.profile}`;
 }
 
-async function runMutant(runner: MutantRunner, mutant: Mutant, search: number): Promise<Result> {
+async function runMutant(runner: MutantRunner, mutant: Mutant): Promise<Result> {
+  const { killer } = mutant;
   try {
-    const failure = await runner.kill(mutant);
-    if (failure !== undefined) return ["killed", failure];
-    const found = await searchSeed(mutant, search);
-    if (found !== undefined) return ["STALE", `pin ${describeKiller(found.check)} instead: ${found.invariant}`];
-    return ["SURVIVED", "seed" in mutant.killer ? `look for another seed with --search ${search + 3_000}` : ""];
+    const kill = await runner.kill(mutant);
+    if (kill === undefined) return ["SURVIVED", killer.by === "seeds" ? "--search N tries more seeds" : ""];
+    if (kill.found === undefined || killer.by !== "seeds") return ["killed", kill.failure];
+    const { seed, seedsNeeded } = kill.found;
+    const isLate = seedsNeeded > Math.min(quickSeeds, profiles[killer.profile].inGate);
+    return [isLate ? "late" : "killed", `seed ${seed}, number ${seedsNeeded} of the profile: ${kill.failure}`];
   } catch (error) {
     return ["BROKEN", messageOf(error)];
   }
@@ -44,16 +49,20 @@ await runCommand("mutants", usage, async (args) => {
   const { chosen, seed, search, jobs } = readArguments(args, process.env["SEED"]);
   // A test must use the same seed with and without the mutant, even for SEED=random.
   process.env["SEED"] = String(seed);
-  const runner = new MutantRunner(chosen);
+  const runner = new MutantRunner(new SeedCache(), search);
   const results = new Map<Mutant, Result>();
   await mapConcurrently(chosen, jobs, async (mutant) => {
     const startedAtMs = performance.now();
-    const [verdict, detail] = await runMutant(runner, mutant, search);
+    const [verdict, detail] = await runMutant(runner, mutant);
     const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
     console.log(`${verdict.padEnd(8)} ${mutant.name} (${describeKiller(mutant.killer)}, ${seconds} s) ${detail}`);
     results.set(mutant, [verdict, detail]);
   });
-  const killed = [...results.values()].filter(([verdict]) => verdict === "killed").length;
+  const namesWith = (verdict: Result[0]): string[] =>
+    chosen.filter((mutant) => results.get(mutant)?.[0] === verdict).map(({ name }) => name);
+  const late = namesWith("late");
+  if (late.length > 0) console.log(`these need a scripted test or a narrower profile: ${late.join(", ")}`);
+  const killed = namesWith("killed").length + late.length;
   const summary = `${killed} of ${chosen.length} mutants killed (SEED=${seed})`;
   console.log(summary);
   writeReport(summary, results);

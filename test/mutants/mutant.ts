@@ -1,4 +1,6 @@
-import type { Check } from "../simulation/checks.ts";
+// Only types: a module that the registry loads would be cached before a mutant could rewrite it.
+import type { ExplorerCheck } from "../simulation/checks.ts";
+import type { ProfileName } from "../simulation/seed-profiles.ts";
 
 /** A text replacement in one source file. `from` must occur exactly once in the file. */
 export interface Rewrite {
@@ -9,7 +11,13 @@ export interface Rewrite {
 }
 
 /** The check that must detect a mutant. The gate runs every killer on the unmodified source. */
-export type Killer = Check | TestKiller;
+export type Killer = SeedKiller | ExplorerCheck | TestKiller;
+
+/** Any seed of a profile. `npm run mutants` searches for it. */
+export interface SeedKiller {
+  readonly by: "seeds";
+  readonly profile: ProfileName;
+}
 
 /** The tests of a file whose full names match the regular expression `test`. */
 export interface TestKiller {
@@ -44,19 +52,9 @@ export function applyMutant(mutant: Mutant, file: string, source: string): strin
     }, source);
 }
 
-/** Specifies that this seed of the replica simulator must kill the mutant. */
-export function bySimulator(seed: number): Killer {
-  return { by: "simulator", seed };
-}
-
-/** Specifies that this seed of the replica simulator must kill the mutant, if every transaction takes locks. */
-export function byLockSimulation(seed: number): Killer {
-  return { by: "lock-simulation", seed };
-}
-
-/** Specifies that this seed of the client simulation must kill the mutant. */
-export function byClientSimulation(seed: number): Killer {
-  return { by: "client-simulation", seed };
+/** Specifies that a simulation must kill the mutant, with one of the first seeds of a profile. */
+export function bySimulator(profile: ProfileName = "replicas"): Killer {
+  return { by: "seeds", profile };
 }
 
 /** Specifies that the model checker must kill the mutant within this many states of a scope. */

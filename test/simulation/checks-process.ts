@@ -1,28 +1,14 @@
+import { json } from "node:stream/consumers";
 import { type SeedResult, planOfSeed, planWith, runSeed } from "@quorate/simulator";
 import type { Check, Finding, SeedCheck } from "./checks.ts";
 
-// The process behind `runChecks`: `checks-process.ts CHECKS_AS_JSON FINDINGS_MAX` prints its findings as JSON.
+// The process behind `runChecks`: `checks-process.ts FINDINGS_MAX` reads checks and prints its findings, both as JSON.
 
 /** Far more steps than any scope needs. */
 const depthMax = 10_000;
 
-/** Spends a run on transactions at format level 4, where all of them take locks (M14). */
-const locksOnly = {
-  firstLevel: 4,
-  // `firstLevel` applies only to a plan with upgrades, so they are made negligible instead of disabled.
-  upgrades: Number.MIN_VALUE,
-  transfers: 100,
-  operations: 10,
-  witness: false,
-  witnessChanges: 0,
-  drills: 0,
-  isolation: false,
-  largeKeys: 0,
-};
-
-async function simulate({ by, seed }: SeedCheck): Promise<Pick<SeedResult, "violation">> {
-  if (by === "simulator") return runSeed(seed);
-  if (by === "lock-simulation") return runSeed(seed, { plan: planWith(planOfSeed(seed), locksOnly) });
+async function simulate({ by, seed, plan }: SeedCheck): Promise<Pick<SeedResult, "violation">> {
+  if (by === "simulator") return runSeed(seed, plan && { plan: planWith(planOfSeed(seed), plan) });
   // Loading the client and the services takes longer than most replica seeds.
   const clients = await import("./run.ts");
   return clients.runSeed(seed);
@@ -47,9 +33,9 @@ async function runCheck(check: Check): Promise<Finding | undefined> {
   return violation && { check, invariant: violation.invariant, detail: violation.detail };
 }
 
-const [checks = "", findingsMax] = process.argv.slice(2);
+const [findingsMax] = process.argv.slice(2);
 const findings: Finding[] = [];
-for (const check of JSON.parse(checks) as Check[]) {
+for (const check of (await json(process.stdin)) as Check[]) {
   const finding = await runCheck(check);
   if (finding !== undefined) findings.push(finding);
   if (findings.length >= Number(findingsMax)) break;

@@ -1,15 +1,24 @@
-import { execFile } from "node:child_process";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
+import { join } from "node:path";
+import { run } from "../../tools/run.ts";
+import { root } from "../../tools/workspace.ts";
 
-/** One seed. `lock-simulation` is the replica simulator with a plan in which every transaction takes locks. */
+/** One seed of the replica simulator, or of the simulation with clients. */
 export interface SeedCheck {
-  readonly by: "simulator" | "lock-simulation" | "client-simulation";
+  readonly by: "simulator" | "client-simulation";
   readonly seed: number;
+  /** Fields that replace those of the seed's plan. Only the replica simulator reads them. */
+  readonly plan?: Readonly<Record<string, unknown>>;
 }
 
-/** A deterministic run: one seed, or the first states of an explorer scope. */
-export type Check = SeedCheck | { readonly by: "explorer"; readonly scope: string; readonly states: number };
+/** The first states of an explorer scope. */
+export interface ExplorerCheck {
+  readonly by: "explorer";
+  readonly scope: string;
+  readonly states: number;
+}
+
+/** A deterministic run. */
+export type Check = SeedCheck | ExplorerCheck;
 
 /** A violation, and the check that found it. */
 export interface Finding {
@@ -18,7 +27,7 @@ export interface Finding {
   readonly detail: string;
 }
 
-const script = fileURLToPath(new URL("checks-process.ts", import.meta.url));
+const script = join(import.meta.dirname, "checks-process.ts");
 
 /** The young generation is enlarged, because simulations allocate many short-lived objects. */
 const nodeFlags = ["--conditions=@quorate/source", "--min-semi-space-size=32"];
@@ -26,18 +35,23 @@ const nodeFlags = ["--conditions=@quorate/source", "--min-semi-space-size=32"];
 /** Only detects a hang. */
 export const processTimeoutMs: number = 10 * 60_000;
 
-export function seedRange(by: SeedCheck["by"], from: number, count: number): SeedCheck[] {
-  return Array.from({ length: count }, (_, index) => ({ by, seed: from + index }));
-}
+/** Extends the timeout of a long search. */
+const timeoutMsPerCheck = 2_000;
 
-/** Runs each distinct check in one new process, where simulations are faster than under vitest's module loader. */
+/**
+ * Runs each distinct check, in order, in one new process, where simulations are faster than under vitest's module loader.
+ * Stops at `findingsMax` findings.
+ */
 export async function runChecks(
   checks: readonly Check[],
-  { env = process.env, findingsMax = Infinity }: { env?: NodeJS.ProcessEnv; findingsMax?: number } = {},
+  { env = {}, findingsMax = Infinity }: { env?: NodeJS.ProcessEnv; findingsMax?: number } = {},
 ): Promise<Finding[]> {
   const distinct = new Set(checks.map((check) => JSON.stringify(check)));
-  const args = [...nodeFlags, script, `[${[...distinct].join(",")}]`, String(findingsMax)];
-  const options = { env, timeout: processTimeoutMs, maxBuffer: Infinity };
-  const { stdout } = await promisify(execFile)(process.execPath, args, options);
+  const { code, stdout, output } = await run(process.execPath, [...nodeFlags, script, String(findingsMax)], {
+    input: `[${[...distinct].join(",")}]`,
+    env: { NODE_COMPILE_CACHE: join(root, "node_modules/.cache/compiled"), ...env },
+    deadlineMs: processTimeoutMs + distinct.size * timeoutMsPerCheck,
+  });
+  if (code !== 0) throw new Error(`the simulation exited with ${code}:\n${output}`);
   return JSON.parse(stdout.trim().split("\n").at(-1) ?? "") as Finding[];
 }

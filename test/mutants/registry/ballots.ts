@@ -1,4 +1,4 @@
-import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants of ballots, acceptors and quorums. */
 export const ballots: readonly Mutant[] = [
@@ -47,7 +47,7 @@ export const ballots: readonly Mutant[] = [
         to: "new Ballots(startHistory.process, 0, observe)",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "ballot-epoch-unchecked",
@@ -98,7 +98,7 @@ export const ballots: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "accept-below-the-promise",
@@ -111,7 +111,7 @@ export const ballots: readonly Mutant[] = [
         to: "compareBallots(ballot, register.accepted) > 0",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "accept-over-an-equal-ballot",
@@ -137,7 +137,7 @@ export const ballots: readonly Mutant[] = [
         to: "const nextPromised = next !== undefined && (repetition || compareBallots(next, promised) >= 0);",
       },
     ],
-    killer: bySimulator(8),
+    killer: bySimulator(),
   },
   {
     name: "accepted-taken-for-promised",
@@ -187,6 +187,6 @@ export const ballots: readonly Mutant[] = [
         to: "assert(needed <= size,",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
 ];

@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants that act on a value that may never be chosen. */
 export const chosenValues: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const chosenValues: readonly Mutant[] = [
         to: '{ output: { kind: "decided", commitRecord, proposer, clock } };',
       },
     ],
-    killer: bySimulator(28),
+    killer: bySimulator(),
   },
   {
     name: "commit-adopted-after-read",

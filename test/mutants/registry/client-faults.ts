@@ -1,4 +1,4 @@
-import { type Mutant, byClientSimulation } from "../mutant.ts";
+import { type Mutant, bySimulator } from "../mutant.ts";
 
 /** Defects with large data, distance or deployments that the general client simulation must find. */
 export const clientFaults: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const clientFaults: readonly Mutant[] = [
         to: "if (false)",
       },
     ],
-    killer: byClientSimulation(40),
+    killer: bySimulator("deployments"),
   },
   {
     name: "large-lease-never-ends",
@@ -26,7 +26,7 @@ export const clientFaults: readonly Mutant[] = [
         to: "(resolution.freesSpace === true ? 3 * recordBytes > bounds.payloadBytesMax : recordBytes > recordBytesMax)",
       },
     ],
-    killer: byClientSimulation(32),
+    killer: bySimulator("large-leases"),
   },
   {
     name: "large-transaction-followed-in-parts",
@@ -39,6 +39,6 @@ export const clientFaults: readonly Mutant[] = [
         to: "this.#isChaining = isChaining && this.#bytesOf(first) <= keysBytesMax;",
       },
     ],
-    killer: byClientSimulation(32),
+    killer: bySimulator("large-transactions"),
   },
 ];

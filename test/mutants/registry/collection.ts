@@ -1,4 +1,4 @@
-import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants of the garbage collection of deleted keys. */
 export const collection: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const collection: readonly Mutant[] = [
         to: "  return quorumOf(stores);",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "collection-past-a-promise",
@@ -26,7 +26,7 @@ export const collection: readonly Mutant[] = [
         to: "const settled = sameBallot(register.accepted, ballot);",
       },
     ],
-    killer: bySimulator(36),
+    killer: bySimulator(),
   },
   {
     name: "collection-of-any-tombstone",
@@ -75,7 +75,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor, removed: true",
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "floor-replaced",
@@ -88,7 +88,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor: ballot, removed: true",
       },
     ],
-    killer: bySimulator(15),
+    killer: bySimulator(),
   },
   {
     name: "floor-in-memory",
@@ -101,7 +101,7 @@ export const collection: readonly Mutant[] = [
         to: "[...this.#meta, ",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "promise-dropped-without-floor",
@@ -114,7 +114,7 @@ export const collection: readonly Mutant[] = [
         to: "return { register: undefined, floor, removed: true };",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "collection-while-joint",
@@ -132,7 +132,7 @@ export const collection: readonly Mutant[] = [
         to: '  if (adopted.kind === "joint" && key === "") {',
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "collection-with-a-promise",
@@ -145,7 +145,7 @@ export const collection: readonly Mutant[] = [
         to: "{ ballot, value, next: ballots.draw(quorumContext.context.epoch) }, acceptances",
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "created-without-memory",
@@ -202,7 +202,7 @@ export const collection: readonly Mutant[] = [
         to: 'import { digestOf } from "../encoding/digest.ts";\nimport { isTombstone } from "../encoding/envelope.ts";',
       },
     ],
-    killer: bySimulator(9),
+    killer: bySimulator(),
   },
   {
     name: "tombstone-not-written-again",
@@ -215,7 +215,7 @@ export const collection: readonly Mutant[] = [
         to: "    if (base.envelope?.payload === undefined && !round.changed &&",
       },
     ],
-    killer: bySimulator(9),
+    killer: bySimulator(),
   },
   {
     name: "collection-keeps-the-key",
@@ -238,6 +238,6 @@ export const collection: readonly Mutant[] = [
     rule: "R14",
     breaks: "all members collect the same key concurrently and preempt each other",
     rewrites: [{ file: "packages/replica/src/gc/tombstones.ts", from: " + rank * this.#turnMs;", to: ";" }],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
 ];

@@ -27,7 +27,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     rule: "R50",
     breaks: "a node handles a conditional accept as an ordinary one",
     rewrites: [{ file: `${replica}/frame-dispatch.ts`, from: ", body.conditions);", to: ");" }],
-    killer: bySimulator(84_000_001),
+    killer: bySimulator("conditional-accepts"),
   },
   {
     name: "local-store-accepts-first",
@@ -40,7 +40,7 @@ export const conditionalAccepts: readonly Mutant[] = [
         to: "    exchange.request(this.#waiting, context, body.accept, () => {});\n    if (this.#asked.length > 0)\n",
       },
     ],
-    killer: bySimulator(84_000_007),
+    killer: bySimulator("conditional-accepts"),
   },
   {
     name: "refusal-makes-accept-ordinary",
@@ -56,7 +56,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     rewrites: [
       { file: rule, from: "keys, ballot, roundTripMs)", to: 'keys, { ...ballot, proposer: "" }, roundTripMs)' },
     ],
-    killer: bySimulator(84_000_009),
+    killer: bySimulator("conditional-accepts"),
   },
   {
     name: "local-promise-is-recovered",
@@ -90,7 +90,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     rule: "R50",
     breaks: "two promises suffice in a joint configuration",
     rewrites: [{ file: condition, from: "groups.length === 1 && ", to: "" }],
-    killer: bySimulator(84_000_009),
+    killer: bySimulator("conditional-accepts"),
   },
   {
     name: "conditional-accept-beside-older-node",
@@ -145,7 +145,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     rule: "M16",
     breaks: "a conditional accept stands in for the commit that its receiver has missed",
     rewrites: [{ file: condition, from: " && record?.isCommitted !== false", to: "" }],
-    killer: bySimulator(84_000_079),
+    killer: bySimulator("conditional-accepts"),
   },
   {
     name: "deferred-promise-is-recovered",

@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants of configurations and their changes. */
 export const configurations: readonly Mutant[] = [
@@ -33,7 +33,7 @@ export const configurations: readonly Mutant[] = [
         to: "    if (ballot.epoch > epoch) {",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "reads-not-fenced",
@@ -46,7 +46,7 @@ export const configurations: readonly Mutant[] = [
         to: '    if ((body.kind === "read" || body.kind === "confirm") && header.epoch < (adoptedConfiguration(state)?.epoch ?? 0)) return undefined;\n    return this.#checkEpoch(state, header) ??',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "listing-not-fenced",
@@ -101,7 +101,7 @@ export const configurations: readonly Mutant[] = [
         to: 'if (task.kind !== "copy" || (task.waiting.length > 0 && task.copying.size > 0)) return stage;',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator("identity-catch-up"),
   },
   {
     name: "resume-without-catch-up",
@@ -114,7 +114,7 @@ export const configurations: readonly Mutant[] = [
         to: '  return { ...stage, task: abort === undefined ? { kind: "commit" } : { kind: "abort", reason: abort } };',
       },
     ],
-    killer: bySimulator(43),
+    killer: bySimulator(),
   },
   {
     name: "no-catch-up",
@@ -127,7 +127,7 @@ export const configurations: readonly Mutant[] = [
         to: '    return { ...beginCatchUp(stage), task: { kind: "commit" } };',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "unchosen-configuration-adopted",
@@ -160,7 +160,7 @@ export const configurations: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "configuration-compared-by-epoch",
@@ -190,7 +190,7 @@ export const configurations: readonly Mutant[] = [
         to: "  return dataQuorum(configuration);",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "joint-data-by-old-set",
@@ -203,7 +203,7 @@ export const configurations: readonly Mutant[] = [
         to: ": majorityOfVoters(votersIn(configuration.old));",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "joint-data-by-new-set",
@@ -216,7 +216,7 @@ export const configurations: readonly Mutant[] = [
         to: ": majorityOfVoters(votersIn(configuration.new));",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "commit-not-installed",
@@ -229,7 +229,7 @@ export const configurations: readonly Mutant[] = [
         to: '    step: "adopt",',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "leaving-members-notified-early",
@@ -321,7 +321,7 @@ export const configurations: readonly Mutant[] = [
         to: '      const kept = await store.list(undefined, 1e6, 1e9);\n      await store.erase();\n      await store.write({ registers: kept.entries.filter(([key]) => !key.startsWith("\\0")), meta: [], counter: 0, registersTotal: kept.entries.length });\n',
       },
     ],
-    killer: bySimulator(12),
+    killer: bySimulator(),
   },
   {
     name: "aborted-change-retires",

@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants of the catch-up that copies pages of keys to new members. */
 export const copies: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch <= epoch) return { ...installChosen(",
       },
     ],
-    killer: bySimulator(128),
+    killer: bySimulator(),
   },
   {
     name: "copy-lowers-the-promise",
@@ -26,7 +26,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch < epoch) return { register: { promised: ballot, accepted: ballot, value }, changed: true, filled: true };",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "refused-copy-counted",
@@ -55,7 +55,7 @@ export const copies: readonly Mutant[] = [
         to: "    else if (lacks.keys.length >= 0) holders.add(store);",
       },
     ],
-    killer: bySimulator(691),
+    killer: bySimulator(),
   },
   {
     name: "digests-ignored",
@@ -104,7 +104,7 @@ export const copies: readonly Mutant[] = [
         to: '    if (body.kind === "scan" && header.epoch > (adoptedConfiguration(state)?.epoch ?? 0)) return undefined;\n    return this.#checkEpoch(state, header) ??',
       },
     ],
-    killer: bySimulator(23),
+    killer: bySimulator(),
   },
   {
     name: "scan-of-one-store",
@@ -146,7 +146,7 @@ export const copies: readonly Mutant[] = [
         to: "    return task.rounds.size === 0 ?",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "batch-numbers-restart",
@@ -175,7 +175,7 @@ export const copies: readonly Mutant[] = [
         to: "  return configuration.new.length > 0;",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "rounds-in-any-epoch",
@@ -204,7 +204,7 @@ export const copies: readonly Mutant[] = [
         to: '        entry.kind !== "asked" ? entry.step(pending) : ((vote) => entry.body.kind === "fill" && typeof vote === "object" ? entry.respond(vote) : vote)(this.#step(pending, entry))',
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "copy-outside-of-a-change",

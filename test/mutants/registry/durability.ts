@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants of durability and identity. */
 export const durability: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const durability: readonly Mutant[] = [
         to: "      const committed = this.#commit(pending, batch.length);\n      respondToBatch(batch, votes.splice(0));\n      await committed;",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "promise-not-written",
@@ -26,7 +26,7 @@ export const durability: readonly Mutant[] = [
         to: "    const registers = [...this.#written].filter(([, register]) => register === undefined || register.value !== undefined);\n    return { registers, meta, ...level };",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "packed-register-comes-back",
@@ -39,7 +39,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(3),
+    killer: bySimulator(),
   },
   {
     name: "storage-error-survived",
@@ -65,7 +65,7 @@ export const durability: readonly Mutant[] = [
         to: "durable > startHistory.batchLimitOf(process) + 1e9",
       },
     ],
-    killer: bySimulator(10),
+    killer: bySimulator(),
   },
   {
     name: "lost-tail-written-over",

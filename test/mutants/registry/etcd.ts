@@ -1,4 +1,4 @@
-import { type Mutant, byClientSimulation, byTest } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const source = "apps/etcd/src";
 const logTests = `${source}/log/replicated-log.test.ts`;
@@ -20,14 +20,14 @@ export const etcd: readonly Mutant[] = [
         to: "if (slot.stage > stage) return slot;",
       },
     ],
-    killer: byClientSimulation(8_000_001),
+    killer: bySimulator("etcd"),
   },
   {
     name: "etcd-lost-race-ignored",
     rule: "E1",
     breaks: "a gateway applies its own entry although another won the position",
     rewrites: [{ file: `${source}/log/storage.ts`, from: "stored === slot ? entry", to: "true ? entry" }],
-    killer: byClientSimulation(8_000_001),
+    killer: bySimulator("etcd"),
   },
   {
     name: "etcd-delayed-batch-written-again",
@@ -61,7 +61,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E3",
     breaks: "the gateway that wrote last serves reads without finding the end of the log",
     rewrites: [{ file: `${source}/gateway/kv.ts`, from: "!request.serializable", to: "!replica.status.isWriter" }],
-    killer: byClientSimulation(8_000_001),
+    killer: bySimulator("etcd"),
   },
   {
     name: "etcd-watch-starts-stale",
@@ -70,7 +70,7 @@ export const etcd: readonly Mutant[] = [
     rewrites: [
       { file: `${source}/gateway/watch-stream.ts`, from: "request.cancelRequest ? undefined", to: "true ? undefined" },
     ],
-    killer: byClientSimulation(8_000_001),
+    killer: bySimulator("etcd"),
   },
   {
     name: "etcd-trim-ahead-of-checkpoint",
@@ -83,7 +83,7 @@ export const etcd: readonly Mutant[] = [
         to: "storage.trim(state.position,",
       },
     ],
-    killer: byClientSimulation(8_000_001),
+    killer: bySimulator("etcd"),
   },
   {
     name: "etcd-sweep-drops-needed-tombstone",
@@ -124,7 +124,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E3",
     breaks: "a read is answered once it has found the end of the log, before the large entries are applied",
     rewrites: [{ file: `${source}/log/reader.ts`, from: "await this.#applyThrough(end);", to: "" }],
-    killer: byClientSimulation(8_000_001),
+    killer: bySimulator("etcd"),
   },
   {
     name: "etcd-no-reload-after-sweep",
@@ -137,7 +137,7 @@ export const etcd: readonly Mutant[] = [
         to: "this.#state.position === 0",
       },
     ],
-    killer: byClientSimulation(8_000_001),
+    killer: bySimulator("etcd"),
   },
   {
     name: "etcd-expiry-ignores-renewal",
@@ -164,7 +164,7 @@ export const etcd: readonly Mutant[] = [
         to: "0",
       },
     ],
-    killer: byClientSimulation(8_000_001),
+    killer: bySimulator("etcd"),
   },
   {
     name: "etcd-restore-follows-original",
@@ -187,7 +187,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E8",
     breaks: "a command is applied without its permission",
     rewrites: [{ file: `${source}/store/execute.ts`, from: "if (state.auth.isEnabled)", to: "if (false)" }],
-    killer: byClientSimulation(8_000_001),
+    killer: bySimulator("etcd"),
   },
   {
     name: "etcd-nested-txn-not-authorized",
@@ -251,7 +251,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E10",
     breaks: "a rescued log is opened as it is",
     rewrites: [{ file: `${source}/gateway/recovery.ts`, from: "marker?.clusterId === clusterId", to: "true" }],
-    killer: byClientSimulation(13_000_001),
+    killer: bySimulator("etcd-rescue"),
   },
   {
     name: "etcd-rescue-keeps-stale-registers",
@@ -291,14 +291,14 @@ export const etcd: readonly Mutant[] = [
         to: "return { steps: later.filter(({ key }) => storedSegments.has(key)),",
       },
     ],
-    killer: byClientSimulation(13_000_005),
+    killer: bySimulator("etcd-rescue"),
   },
   {
     name: "etcd-rescue-keeps-orphaned-keys",
     rule: "E10",
     breaks: "a key whose lease was lost never expires",
     rewrites: [{ file: `${source}/store/repair-partial.ts`, from: "!state.leases.has(id)", to: "false" }],
-    killer: byClientSimulation(13_000_073),
+    killer: bySimulator("etcd-rescue"),
   },
   {
     name: "etcd-rescue-applies-lost-entry",

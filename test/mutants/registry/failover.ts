@@ -1,4 +1,4 @@
-import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 
 const configuration = "packages/membership/src/configuration.ts";
 const policy = "packages/membership/src/failover.ts";
@@ -48,7 +48,7 @@ export const failover: readonly Mutant[] = [
         to: '      members: configuration.kind === "stable" ? configuration.members : votersOf(configuration),',
       },
     ],
-    killer: bySimulator(9),
+    killer: bySimulator("witness"),
   },
   {
     name: "one-of-two-reads-locally",
@@ -66,7 +66,7 @@ export const failover: readonly Mutant[] = [
         to: 'import * as envelope from "./encoding/envelope.ts";\nimport { Bootstrap }',
       },
     ],
-    killer: bySimulator(79),
+    killer: bySimulator("witness"),
   },
   {
     name: "failover-not-chosen",
@@ -79,7 +79,7 @@ export const failover: readonly Mutant[] = [
         to: '{ kind: "chosen", link: { configuration: next, ballot: { ...current.ballot, epoch: configuration.epoch } } }',
       },
     ],
-    killer: bySimulator(9),
+    killer: bySimulator("witness"),
   },
   {
     name: "suspended-voter-takes-over",
@@ -108,7 +108,7 @@ export const failover: readonly Mutant[] = [
         to: 'if (parent.kind === "stable" && child.kind === "stable") return true;',
       },
     ],
-    killer: bySimulator(9),
+    killer: bySimulator("witness"),
   },
   {
     name: "failover-does-not-fence",
@@ -139,7 +139,7 @@ export const failover: readonly Mutant[] = [
         to: "since: keepsMembers && sameMembers(parent.members, child.members) ?",
       },
     ],
-    killer: bySimulator(9),
+    killer: bySimulator("witness"),
   },
   {
     name: "collects-while-suspended",
@@ -152,7 +152,7 @@ export const failover: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(9),
+    killer: bySimulator("witness"),
   },
   {
     name: "returning-voter-not-in-quorum",
@@ -182,7 +182,7 @@ export const failover: readonly Mutant[] = [
   if (!isQuorum(majorityOfVoters(`,
       },
     ],
-    killer: bySimulator(34),
+    killer: bySimulator("witness"),
   },
   {
     name: "failover-outlasts-drain",
@@ -198,7 +198,7 @@ export const failover: readonly Mutant[] = [
     rewrites: [
       { file: monitor, from: "failOver(configuration, self,", to: "failOver(configuration, action.peer.store," },
     ],
-    killer: bySimulator(9),
+    killer: bySimulator("witness"),
   },
   {
     name: "list-continues-on-suspended-voter",

@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants of forwarding and takeovers. */
 export const forwarding: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const forwarding: readonly Mutant[] = [
         to: "    if (doubt !== undefined && !doubt.wasForwarded) {\n",
       },
     ],
-    killer: bySimulator(12),
+    killer: bySimulator(),
   },
   {
     name: "takeover-leaves-no-trace",
@@ -79,7 +79,7 @@ export const forwarding: readonly Mutant[] = [
         to: "assert(each.number <= entry.number,",
       },
     ],
-    killer: bySimulator(37),
+    killer: bySimulator(),
   },
   {
     name: "batch-in-part",
@@ -124,7 +124,7 @@ export const forwarding: readonly Mutant[] = [
         to: "recordApplied(envelope, { origin: ballot.proposer, number: last.number, ballot })",
       },
     ],
-    killer: bySimulator(11),
+    killer: bySimulator(),
   },
   {
     name: "newer-before-forwarded",
@@ -153,7 +153,7 @@ export const forwarding: readonly Mutant[] = [
         to: '        this.#recordAttempt(forwarded, reply);\n        return forwarded.end({ kind: "chosen", results: resultsAt(forwarded, reply.ballot) ?? [] });\n',
       },
     ],
-    killer: bySimulator(26),
+    killer: bySimulator(),
   },
   {
     name: "forwarded-called-not-applied",
@@ -166,7 +166,7 @@ export const forwarding: readonly Mutant[] = [
         to: 'export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {\n  return doubt === undefined || doubt.attempts.length === 0 ?',
       },
     ],
-    killer: bySimulator(12),
+    killer: bySimulator(),
   },
   {
     name: "wrong-attempt-result-returned",

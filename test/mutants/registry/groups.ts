@@ -1,4 +1,4 @@
-import { type Mutant, byLockSimulation, bySimulator, byTest } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const folder = "packages/replica/src/transactions/";
 const tests = `${folder}group.test.ts`;
@@ -29,7 +29,7 @@ export const groups: readonly Mutant[] = [
     rewrites: [
       { file: "packages/replica/src/encoding/transaction-state.ts", from: "{ ...write, assigned }", to: "write" },
     ],
-    killer: byLockSimulation(22),
+    killer: bySimulator("locks"),
   },
   {
     name: "group-applies-withdrawn-member",
@@ -45,7 +45,7 @@ export const groups: readonly Mutant[] = [
     rule: "R16, R23",
     breaks: "a transaction times out as not applied after its group has sent the commit",
     rewrites: [{ file: `${folder}group.ts`, from: 'isWriting ? "committing" : "locking"', to: '"locking"' }],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "group-read-before-commit",
@@ -65,7 +65,7 @@ export const groups: readonly Mutant[] = [
     rule: "R23",
     breaks: "a group evaluates a transaction although one of its keys could not be locked",
     rewrites: [{ file: `${folder}group.ts`, from: "    this.#retainOnly(hasKeys);\n", to: "" }],
-    killer: byLockSimulation(5),
+    killer: bySimulator("locks"),
   },
   {
     name: "secondary-lock-proposed-first",

@@ -11,7 +11,7 @@ export const lateVotes: readonly Mutant[] = [
     rule: "R49",
     breaks: "a read returns a value that only the local store has accepted",
     rewrites: [{ file: lateVote, from: "!isQuorum(quorum, [...holders, self])", to: "false" }],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "late-vote-without-replies",

@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const folder = "packages/replica/src/watch";
 const file = `${folder}/range-learner.ts`;
@@ -13,7 +13,7 @@ export const learning: readonly Mutant[] = [
     rule: "R22",
     breaks: "watchers receive a value that one member accepted, even if it is not chosen",
     rewrites: [{ file: finder, from: " || !isQuorum(quorum, unresolved.stores)", to: "" }],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "watch-ignores-old-repair",

@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const file = "packages/replica/src/list/pass.ts";
 const snapshots = "packages/replica/src/list/snapshot-reads.ts";
@@ -13,7 +13,7 @@ export const listing: readonly Mutant[] = [
       { file, from: "highest.find(", to: "cursors.find(" },
       { file, from: " && isQuorum(context.quorum, holders)", to: "" },
     ],
-    killer: bySimulator(3),
+    killer: bySimulator(),
   },
   {
     name: "list-past-a-page",

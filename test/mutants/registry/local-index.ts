@@ -50,7 +50,7 @@ export const localIndex: readonly Mutant[] = [
         to: "index: [...draft.records].filter(([, value]) => value !== undefined)",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "countdown-ignores-renewal",

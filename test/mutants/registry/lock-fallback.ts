@@ -12,7 +12,7 @@ export const lockFallback: readonly Mutant[] = [
     rewrites: [
       { file: "packages/membership/src/level.ts", from: "transactionRecords: 5,", to: "transactionRecords: 4," },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "records-over-older-transport",

@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants of the conditions, beyond a majority, that a membership change waits for. */
 export const newcomers: readonly Mutant[] = [
@@ -26,7 +26,7 @@ export const newcomers: readonly Mutant[] = [
         to: "return allowDegraded || link.configuration.epoch > 0 ? [] : votersIn(joiningMembersOf(link.configuration));",
       },
     ],
-    killer: bySimulator(178),
+    killer: bySimulator(),
   },
   {
     name: "commit-on-old-news",

@@ -1,4 +1,4 @@
-import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants of operation outcomes and retries. */
 export const outcomes: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const outcomes: readonly Mutant[] = [
         to: 'export function outcomeOf({ doubt, rounds }: Operation): "not-applied" | "unknown" {\n  return doubt === undefined || rounds > 0 ?',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "conflict-proves-not-applied",
@@ -26,7 +26,7 @@ export const outcomes: readonly Mutant[] = [
         to: '    if (verdict.kind === "lost") for (const operation of round.operations) operation.doubt = undefined;\n    moveInDoubtToFront(queue);\n',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "retry-without-test",
@@ -39,7 +39,7 @@ export const outcomes: readonly Mutant[] = [
         to: '      if (presence.kind === "in" && doubt.attempts.length === 0) {',
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "unknown-presence-is-not-in",
@@ -97,7 +97,7 @@ export const outcomes: readonly Mutant[] = [
         to: "  queue.operations = [...queue.operations.filter(({ doubt }) => doubt === undefined), ...inDoubt];",
       },
     ],
-    killer: bySimulator(13),
+    killer: bySimulator(),
   },
   {
     name: "birth-not-kept",

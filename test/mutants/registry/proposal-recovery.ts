@@ -19,14 +19,14 @@ export const proposalRecovery: readonly Mutant[] = [
         to: "if (false) {",
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "proposal-ignores-record",
     rule: "M5",
     breaks: "a transaction builds on the value of an unfinished transaction",
     rewrites: [{ file: rounds, from: "if (records.length > 0)", to: "if (false)" }],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "one-mark-finishes",
@@ -59,7 +59,7 @@ export const proposalRecovery: readonly Mutant[] = [
     rule: "M6",
     breaks: "an unmarked transaction is rolled back although it is the highest on all its keys",
     rewrites: [{ file: recovery, from: "record?.id === id)) {", to: "record?.id === id && record.isCommitted)) {" }],
-    killer: bySimulator(25),
+    killer: bySimulator(),
   },
   {
     name: "recovery-never-rolls-back",

@@ -47,14 +47,14 @@ export const proposals: readonly Mutant[] = [
         to: "return { registers: steps.map(({ register }) => register), reply: conflict };",
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "proposal-without-record",
     rule: "M2",
     breaks: "a store accepts a proposal without storing its record",
     rewrites: [{ file: vote, from: "      pending.records.add(body);\n", to: "" }],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "records-not-loaded",
@@ -107,7 +107,7 @@ export const proposals: readonly Mutant[] = [
         to: 'if (verdict.kind !== "late") return "chosen";',
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "commit-ignores-promise",
@@ -116,7 +116,7 @@ export const proposals: readonly Mutant[] = [
     rewrites: [
       { file: acceptor, from: " && compareBallots(slot.register?.promised ?? zeroBallot, next) <= 0", to: "" },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "commit-mark-not-synced",
@@ -137,7 +137,7 @@ export const proposals: readonly Mutant[] = [
         to: '    void committing.then(({ kind }) => kind === "won" && this.#forget(id));\n    const verdict = { kind: "won" };\n',
       },
     ],
-    killer: bySimulator(5),
+    killer: bySimulator(),
   },
   {
     name: "failed-commit-keeps-promises",
@@ -170,7 +170,7 @@ export const proposals: readonly Mutant[] = [
         to: "    this.#forget(id);\n    this.#sendForgetNotice();\n    const committing = ",
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "forgotten-record-hidden",

@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const copiesFile = "packages/replica/src/acceptor/copies.ts";
 const acceptStatement = "const { register, reply } = accept(slot, { ballot, value, next: undefined });";
@@ -19,7 +19,7 @@ export const repair: readonly Mutant[] = [
     const register = after && { ...after, promised: compareBallots(promised, ballot) > 0 ? promised : ballot };`,
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "repair-past-the-floor",
@@ -32,7 +32,7 @@ export const repair: readonly Mutant[] = [
         to: acceptStatement.replace("(slot,", "({ ...slot, floor: zeroBallot },"),
       },
     ],
-    killer: bySimulator(5),
+    killer: bySimulator(),
   },
   {
     name: "repair-of-what-is-to-come",
@@ -81,7 +81,7 @@ export const repair: readonly Mutant[] = [
         to: "[...uncopied",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "repair-by-a-majority",
@@ -111,7 +111,7 @@ export const repair: readonly Mutant[] = [
         to: "const pass = this.#urgent;\n    if (pass === undefined) return rate.everyMs;",
       },
     ],
-    killer: bySimulator(18),
+    killer: bySimulator(),
   },
   {
     name: "digest-of-keys-alone",
@@ -124,7 +124,7 @@ export const repair: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "whole-by-itself",

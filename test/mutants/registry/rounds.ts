@@ -1,4 +1,4 @@
-import { type Mutant, byExplorer, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 
 /** Mutants of rounds and reads. */
 export const rounds: readonly Mutant[] = [
@@ -13,7 +13,7 @@ export const rounds: readonly Mutant[] = [
         to: "if (order > 0 && selected === noReport) selected = report;",
       },
     ],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "lowest-promise-wins",
@@ -26,7 +26,7 @@ export const rounds: readonly Mutant[] = [
         to: "if (order < 0 || selected === noReport) selected = report;",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "ballot-used-again",
@@ -39,7 +39,7 @@ export const rounds: readonly Mutant[] = [
         to: '    if (verdict.kind === "late") {\n      const configuration = quorumContext.context.configuration as ConfigurationId;\n      promises.put(key, { configuration, ballot: base.ballot, value: proposal.value }, true);\n      for (const operation of round.operations) operation.doubt = undefined;\n    }\n',
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "failed-round-remembered",
@@ -52,7 +52,7 @@ export const rounds: readonly Mutant[] = [
         to: "    const configuration = quorumContext.context.configuration as ConfigurationId;\n    promises.put(key, { configuration, ballot: proposal.next, value: proposal.value }, true);\n",
       },
     ],
-    killer: bySimulator(11),
+    killer: bySimulator(),
   },
   {
     name: "unsettled-key-recalled",
@@ -65,7 +65,7 @@ export const rounds: readonly Mutant[] = [
         to: "    return true;\n",
       },
     ],
-    killer: bySimulator(5),
+    killer: bySimulator(),
   },
   {
     name: "any-promise-settles-a-key",
@@ -115,7 +115,7 @@ export const rounds: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: bySimulator(7),
+    killer: bySimulator(),
   },
   {
     name: "promise-survives-its-configuration",
@@ -128,7 +128,7 @@ export const rounds: readonly Mutant[] = [
         to: "return promise;",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "stale-response-counted",
@@ -141,7 +141,7 @@ export const rounds: readonly Mutant[] = [
         to: "    const latest = [...this.#pending.keys()].findLast((each) => this.#pending.get(each)?.waiting.includes(frame.from.store));\n    if (latest === undefined) return;\n    attempt = latest;\n    const pending = this.#pending.get(attempt);\n    if (pending === undefined) return;\n    const { context, waiting } = pending;\n",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "no-op-acknowledged-without-quorum",
@@ -154,7 +154,7 @@ export const rounds: readonly Mutant[] = [
         to: "    if (!round.changed &&",
       },
     ],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
   {
     name: "promise-completes-later-operation",
@@ -196,7 +196,7 @@ export const rounds: readonly Mutant[] = [
         to: "  return (settled || isPresent) && value !== undefined ?",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "read-confirmed-by-others",
@@ -209,7 +209,7 @@ export const rounds: readonly Mutant[] = [
         to: '  if (body.kind === "confirm" && accepted.epoch === body.ballot.epoch) return',
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "read-of-the-majority",
@@ -222,7 +222,7 @@ export const rounds: readonly Mutant[] = [
         to: 'if (answers.some(({ reply }) => reply.kind === "observed" && isZeroBallot(reply.accepted))) return',
       },
     ],
-    killer: bySimulator(9),
+    killer: bySimulator(),
   },
   {
     name: "local-rejection-counts-as-round-trip",

@@ -17,7 +17,7 @@ export const tickets: readonly Mutant[] = [
         to: "return peers === undefined && quorumContext().members.every(",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "youngest-ticket-first",

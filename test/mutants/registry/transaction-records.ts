@@ -21,7 +21,7 @@ export const transactionRecords: readonly Mutant[] = [
         to: "...write.assigned }",
       },
     ],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "previous-value-not-cached",
@@ -54,7 +54,7 @@ export const transactionRecords: readonly Mutant[] = [
     rule: "M9",
     breaks: "a store supplies the value of an unfinished transaction to repair",
     rewrites: [{ file: requests, from: "if (hadRecord(chunk[index] as string)) {", to: "if (false) {" }],
-    killer: bySimulator(4),
+    killer: bySimulator(),
   },
   {
     name: "repair-skips-recorded-key",

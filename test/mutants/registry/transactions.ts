@@ -1,4 +1,4 @@
-import { type Mutant, byLockSimulation, byTest } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 import { groups } from "./groups.ts";
 
 const folder = "packages/replica/src/transactions/";
@@ -21,7 +21,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byLockSimulation(3),
+    killer: bySimulator("locks"),
   },
   {
     name: "locked-key-locked-again",
@@ -39,7 +39,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byLockSimulation(3),
+    killer: bySimulator("locks"),
   },
   {
     name: "commit-record-overwritten",
@@ -65,7 +65,7 @@ export const transactions: readonly Mutant[] = [
         to: "    void envelope;\n",
       },
     ],
-    killer: byLockSimulation(22),
+    killer: bySimulator("locks"),
   },
   {
     name: "commit-record-removed-early",
@@ -83,7 +83,7 @@ export const transactions: readonly Mutant[] = [
         to: "    await dropped;\n    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
       },
     ],
-    killer: byLockSimulation(5),
+    killer: bySimulator("locks"),
   },
   {
     name: "lock-released-without-update",
@@ -96,7 +96,7 @@ export const transactions: readonly Mutant[] = [
         to: 'status.kind === "decided" && status.commitRecord.secondaryUpdates.length === 0 ?',
       },
     ],
-    killer: byLockSimulation(1),
+    killer: bySimulator("locks"),
   },
   {
     name: "unknown-decision-repeated",
@@ -172,7 +172,7 @@ export const transactions: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byLockSimulation(7),
+    killer: bySimulator("locks"),
   },
   ...groups,
 ];

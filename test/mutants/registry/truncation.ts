@@ -1,4 +1,4 @@
-import { type Mutant, byTest, bySimulator } from "../mutant.ts";
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const chain = "packages/membership/src/history.ts";
 const configuration = "packages/membership/src/configuration.ts";
@@ -32,14 +32,14 @@ export const truncation: readonly Mutant[] = [
         to: "const keepsMembers = true;",
       },
     ],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "retirement-not-stored",
     rule: "T2",
     breaks: "retirement is derived from the retained configuration entries only",
     rewrites: [{ file: adoption, from: ", ...(retired && { retired }) }", to: " }" }],
-    killer: bySimulator(6),
+    killer: bySimulator(),
   },
   {
     name: "retirement-not-read",
@@ -91,7 +91,7 @@ export const truncation: readonly Mutant[] = [
     rule: "T4",
     breaks: "old configuration entries stay on disk, so that the history grows and skipping epochs leaves a gap",
     rewrites: [{ file: adoption, from: "entry.configuration.epoch < retainedFrom", to: "false" }],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "skipped-change-reported-as-lost",
@@ -114,7 +114,7 @@ export const truncation: readonly Mutant[] = [
     rule: "T5",
     breaks: "configuration entries are deleted while a member may run a release that cannot skip epochs",
     rewrites: [{ file: chain, from: "last !== undefined && allowsJump(last) ?", to: "last !== undefined ?" }],
-    killer: bySimulator(22),
+    killer: bySimulator(),
   },
   {
     name: "joined-at-the-upgrade",

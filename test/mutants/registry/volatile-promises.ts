@@ -51,7 +51,7 @@ export const volatilePromises: readonly Mutant[] = [
     rule: "M13, R18",
     breaks: "the ceiling is raised only in memory",
     rewrites: [{ file: "packages/replica/src/acceptor/pending-batch.ts", from: " ...raised,", to: "" }],
-    killer: bySimulator(1),
+    killer: bySimulator(),
   },
   {
     name: "floor-counter-ignored",
@@ -71,6 +71,6 @@ export const volatilePromises: readonly Mutant[] = [
     rule: "M13, R26",
     breaks: "a store keeps promises in memory at a format level whose releases ignore the ceiling",
     rewrites: [{ file: "packages/membership/src/level.ts", from: "volatilePromises: 5,", to: "volatilePromises: 4," }],
-    killer: bySimulator(2),
+    killer: bySimulator(),
   },
 ];

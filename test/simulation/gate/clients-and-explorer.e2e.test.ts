@@ -1,12 +1,14 @@
 import { expect, it } from "vitest";
-import { runChecks, seedRange } from "../checks.ts";
-import { pinnedChecks } from "./pinned.ts";
+import { mutants } from "../../mutants/registry/index.ts";
+import { runChecks } from "../checks.ts";
+import { gateSeedsOf } from "../seed-profiles.ts";
 
-it("the client simulation finds no violation in its first 30 seeds, or in a seed that kills a mutant", async () => {
-  expect(await runChecks([...seedRange("client-simulation", 1, 30), ...pinnedChecks("client-simulation")])).toEqual([]);
+it("the client simulation finds no violation in the first seeds of each profile", async () => {
+  expect(await runChecks(gateSeedsOf("client-simulation"))).toEqual([]);
 });
 
-// With the explorer, this file takes about as long as the other two, which share the second core.
+// With the explorer, this file takes about as long as the other one, which has the second core.
 it("the explorer finds no violation in the states that kill a mutant", async () => {
-  expect(await runChecks(pinnedChecks("explorer"))).toEqual([]);
+  const checks = mutants.map(({ killer }) => killer).filter((killer) => killer.by === "explorer");
+  expect(await runChecks(checks)).toEqual([]);
 });

@@ -1,0 +1,77 @@
+import { type Plan as ReplicaPlan, planOfSeed } from "@quorate/simulator";
+import type { SeedCheck } from "./checks.ts";
+import { generatePlan } from "./plan.ts";
+
+/**
+ * A series of seeds in which one kind of situation is likely. A profile describes plans instead of listing seeds, so it
+ * stays valid when a change to a simulation gives every seed another schedule.
+ */
+interface Profile extends Omit<SeedCheck, "seed"> {
+  /** Default: 1. Some ranges of seeds select a workload; see the README. */
+  readonly from?: number;
+  /** Default: every seed. */
+  readonly includes?: (seed: number) => boolean;
+  /** How many of its seeds the gate runs. */
+  readonly inGate: number;
+}
+
+/** The most seeds that a mutant should need. One that needs more should get a scripted test or a narrower profile. */
+export const quickSeeds = 30;
+
+function replicasWith(matches: (plan: Required<ReplicaPlan>) => boolean): Profile {
+  return { by: "simulator", includes: (seed) => matches(planOfSeed(seed)), inGate: quickSeeds };
+}
+
+/** Spends a run on transactions at format level 4, where all of them take locks (M14). */
+const locksOnly = {
+  firstLevel: 4,
+  // `firstLevel` applies only to a plan with upgrades, so they are made negligible instead of disabled.
+  upgrades: Number.MIN_VALUE,
+  transfers: 100,
+  operations: 10,
+  witness: false,
+  witnessChanges: 0,
+  drills: 0,
+  isolation: false,
+  largeKeys: 0,
+};
+
+const by = "client-simulation";
+
+export const profiles = {
+  replicas: { by: "simulator", inGate: 200 },
+  witness: replicasWith(({ witness }) => witness),
+  "identity-catch-up": replicasWith(({ catchUp, changes }) => catchUp === "identity" && changes > 0),
+  locks: { by: "simulator", plan: locksOnly, inGate: quickSeeds },
+  "conditional-accepts": { by: "simulator", from: 84_000_000, includes: (seed) => seed % 2 === 1, inGate: quickSeeds },
+  clients: { by, inGate: quickSeeds },
+  "large-leases": { by, includes: (seed) => (generatePlan(seed).sizes?.keysPerLease ?? 0) >= 400, inGate: 2 },
+  "large-transactions": { by, includes: (seed) => generatePlan(seed).sizes?.keysPerTransaction === 128, inGate: 2 },
+  deployments: { by, includes: (seed) => generatePlan(seed).deployment !== undefined, inGate: 3 },
+  etcd: { by, from: 8_000_001, inGate: 1 },
+  "etcd-rescue": { by, from: 13_000_001, inGate: 10 },
+} satisfies Record<string, Profile>;
+
+export type ProfileName = keyof typeof profiles;
+
+/** Ends the search for the seeds of a profile that matches almost no plan. */
+const skippedSeedsMax = 100_000;
+
+/** The first seeds of a profile: by default, those that the gate runs. */
+export function seedsOf(name: ProfileName, count: number = profiles[name].inGate): SeedCheck[] {
+  const { from = 1, includes = () => true, inGate: _, ...check }: Profile = profiles[name];
+  const checks: SeedCheck[] = [];
+  for (let seed = from; checks.length < count; seed++) {
+    if (includes(seed)) checks.push({ ...check, seed });
+    else if (seed - (checks.at(-1)?.seed ?? from) > skippedSeedsMax) {
+      throw new Error(`the profile ${name} matches none of ${skippedSeedsMax} consecutive seeds`);
+    }
+  }
+  return checks;
+}
+
+/** The seeds of one simulation that the gate runs. */
+export function gateSeedsOf(simulation: SeedCheck["by"]): SeedCheck[] {
+  const names = Object.keys(profiles) as ProfileName[];
+  return names.filter((name) => profiles[name].by === simulation).flatMap((name) => seedsOf(name));
+}
