@@ -14,6 +14,7 @@ import { repairSuite } from "./scenarios/repair.ts";
 import { replicationSuite } from "./scenarios/replication.ts";
 import { startSuite } from "./scenarios/start.ts";
 import { storageSuites } from "./scenarios/storage.ts";
+import { transferSuite } from "./scenarios/transfer.ts";
 import { watchSuite } from "./scenarios/watches.ts";
 import type { Suite } from "./suite.ts";
 import { applicationSuites, gatewaySuite } from "./workloads/applications.ts";
@@ -71,6 +72,7 @@ export function listSuites({
     failoverSuite,
     faultsSuite,
     repairSuite,
+    transferSuite,
     replicationSuite,
     ...storageSuites,
     startSuite(1_000_000, "0.6.0"),

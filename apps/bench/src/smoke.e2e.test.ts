@@ -15,6 +15,7 @@ import { failoverSuite } from "./scenarios/failover.ts";
 import { historySuite, retryingSuite } from "./scenarios/instances.ts";
 import { nearestRoundTripMs, regions, regionsSuite } from "./scenarios/regions.ts";
 import { startSuite } from "./scenarios/start.ts";
+import { transferSuite } from "./scenarios/transfer.ts";
 import type { Cell, Deployment } from "./suite.ts";
 import { resolveSystem } from "./systems.ts";
 import { applicationSuites } from "./workloads/applications.ts";
@@ -135,6 +136,14 @@ describe.for(["current", "etcd"])("on %s", (name) => {
     await expectFailures("missing");
     await store.cluster.close();
     await expectFailures("gRPC 14");
+  });
+
+  it.for(transferSuite.cells)("$id adds a voter, and the data crosses the links", async (cell) => {
+    const deployment = await transferSuite.deploy(contextFor(name));
+    const { metrics } = await deployment.measure({ ...cell, keys: 50 }, run);
+    expect(metrics["failedChanges"]).toBe(0);
+    for (const metric of cell.megabits === undefined ? ["changeMs"] : ["timeOverLink", "sentPerByte"])
+      expect(metrics[metric], metric).toBeGreaterThan(1);
   });
 
   it("failover reports the longest of three pauses, which in etcd includes an election", async () => {

@@ -48,26 +48,45 @@ interface EtcdOptions {
   readonly advertise?: (name: string, peerPort: number) => Promise<string> | undefined;
 }
 
+/** The addresses of a member of a real etcd cluster. */
+export interface EtcdPlan {
+  readonly name: string;
+  /** The client URL. */
+  readonly url: string;
+  readonly peerPort: number;
+  readonly peerUrl: string;
+}
+
+export type EtcdProcess = ManagedProcess & EtcdPlan;
+
 /** Starts the members e1, e2, … of a real etcd cluster, and does not wait for them. */
-export async function spawnEtcd(options: EtcdOptions): Promise<(ManagedProcess & { readonly url: string })[]> {
-  const { directory, program = "etcd", members = 1, flags = [], advertise } = options;
+export async function spawnEtcd(options: EtcdOptions): Promise<EtcdProcess[]> {
+  const { members: length = 1 } = options;
+  const plans = await Promise.all(Array.from({ length }, (_, index) => planEtcdMember(`e${index + 1}`, options)));
+  return plans.map((plan) => spawnEtcdMember(plan, plans, options));
+}
+
+/** Chooses free ports. */
+export async function planEtcdMember(name: string, { flags = [], advertise }: EtcdOptions): Promise<EtcdPlan> {
   const scheme = flags.some((flag) => flag.startsWith("--cert-file")) ? "https" : "http";
-  const plans = await Promise.all(
-    Array.from({ length: members }, async (_, index) => {
-      const [name, url, port] = [`e${index + 1}`, `${scheme}://127.0.0.1:${await freePort()}`, await freePort()];
-      return { name, url, port, peerUrl: (await advertise?.(name, port)) ?? `http://127.0.0.1:${port}` };
-    }),
-  );
-  return plans.map(({ name, url, port, peerUrl }) => {
-    const args = [
-      `--name=${name}`,
-      `--data-dir=${join(directory, name)}`,
-      `--listen-client-urls=${url}`,
-      `--advertise-client-urls=${url}`,
-      `--listen-peer-urls=http://127.0.0.1:${port}`,
-      `--initial-advertise-peer-urls=${peerUrl}`,
-      `--initial-cluster=${plans.map((plan) => `${plan.name}=${plan.peerUrl}`).join(",")}`,
-    ];
-    return { ...spawnProcess(program, [...args, ...flags], { name }), url };
-  });
+  const [url, peerPort] = [`${scheme}://127.0.0.1:${await freePort()}`, await freePort()];
+  return { name, url, peerPort, peerUrl: (await advertise?.(name, peerPort)) ?? `http://127.0.0.1:${peerPort}` };
+}
+
+/** Starts or restarts one member, and does not wait for it. `peers` includes the member itself. */
+export function spawnEtcdMember(
+  { name, url, peerPort, peerUrl }: EtcdPlan,
+  peers: readonly Pick<EtcdPlan, "name" | "peerUrl">[],
+  { directory, program = "etcd", flags = [] }: EtcdOptions,
+): EtcdProcess {
+  const args = [
+    `--name=${name}`,
+    `--data-dir=${join(directory, name)}`,
+    `--listen-client-urls=${url}`,
+    `--advertise-client-urls=${url}`,
+    `--listen-peer-urls=http://127.0.0.1:${peerPort}`,
+    `--initial-advertise-peer-urls=${peerUrl}`,
+    `--initial-cluster=${peers.map((peer) => `${peer.name}=${peer.peerUrl}`).join(",")}`,
+  ];
+  return { ...spawnProcess(program, [...args, ...flags], { name }), url, peerPort, peerUrl };
 }

@@ -7,7 +7,16 @@ export {
   type NodeSettings,
   startCluster,
 } from "./cluster.ts";
-export { type GatewayProcess, resolveGatewayScript, spawnEtcd, startGateway } from "./etcd.ts";
+export {
+  type EtcdPlan,
+  type EtcdProcess,
+  type GatewayProcess,
+  planEtcdMember,
+  resolveGatewayScript,
+  spawnEtcd,
+  spawnEtcdMember,
+  startGateway,
+} from "./etcd.ts";
 export { type MemberPlan, type MemberProcess, planMember, spawnMember, startMembers } from "./etcd-members.ts";
 export { httpRequest } from "./http.ts";
 export {

@@ -7,7 +7,7 @@ export const defaultMembers = 3;
 export interface ClusterOptions {
   readonly members?: number;
   /** Routes peer traffic through these proxies. By default the nodes connect directly. */
-  readonly proxies?: Network;
+  readonly proxies?: Network | undefined;
 }
 
 /** One node process of a cluster under test. */

@@ -24,7 +24,7 @@ export interface QuorateOptions extends ClusterOptions {
 export interface QuorateCluster extends StoreCluster {
   readonly adopt: Cluster["adopt"];
   /** Starts one more node that waits to be added. */
-  startStandby(name: string): Promise<StoreNode>;
+  startStandby(name: string): Promise<StoreNode & { readonly peerUrl: string }>;
   /** Restarts a killed member on its old port. Unless `isRepaired` is set, its catch-up is delayed by ten minutes. */
   restart(node: StoreNode, isRepaired: boolean): Promise<StoreNode>;
 }
@@ -38,20 +38,22 @@ export async function startQuorate({ script }: System, options: QuorateOptions =
   const flags = [...(machine === undefined ? [] : ["--machines", file]), "--log-level", "warn"];
   const cluster = await createCluster({ flags, env: options.env ?? {} });
   const nodes: StoreNode[] = [];
+  const peerUrls = new Map<string, string>();
   const start = async (
     name: string,
     bootstrapFlags: readonly string[],
     knownPort?: number,
     env: Readonly<Record<string, string>> = {},
-  ): Promise<StoreNode> => {
+  ): ReturnType<QuorateCluster["startStandby"]> => {
     const port = knownPort ?? (await freePort());
     const url = `http://127.0.0.1:${port}`;
-    const advertised = (await proxies?.openProxy(name, port)) ?? url;
-    const urlFlags = ["--listen-url", url, "--advertise-url", advertised];
+    const peerUrl = peerUrls.get(name) ?? (await proxies?.openProxy(name, port)) ?? url;
+    peerUrls.set(name, peerUrl);
+    const urlFlags = ["--listen-url", url, "--advertise-url", peerUrl];
     const node = cluster.spawn(name, [...bootstrapFlags, ...urlFlags], { env, script });
     if (node.pid !== undefined) proxies?.registerProcess(name, node.pid);
     // Benchmark clients connect to the listen address, bypassing the proxy at the advertised address.
-    return toStoreNode(node, url, (await waitUntilReady(node)).info.httpUrl);
+    return { ...toStoreNode(node, url, (await waitUntilReady(node)).info.httpUrl), peerUrl };
   };
   try {
     for (let index = 0; index < members; index++) {

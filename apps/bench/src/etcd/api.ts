@@ -17,6 +17,10 @@ export interface EtcdMethods {
   readonly Put: Method<Rpc.IPutRequest, object>;
   readonly Txn: Method<Rpc.ITxnRequest, Rpc.ITxnResponse>;
   readonly Watch: Method<Rpc.IWatchRequest, Rpc.IWatchResponse>;
+  readonly MemberAdd: Method<Rpc.IMemberAddRequest, Rpc.IMemberAddResponse>;
+  readonly MemberList: Method<object, Rpc.IMemberListResponse>;
+  readonly MemberPromote: Method<Rpc.IMemberPromoteRequest, object>;
+  readonly MemberRemove: Method<Rpc.IMemberRemoveRequest, object>;
   readonly MoveLeader: Method<Rpc.IMoveLeaderRequest, object>;
   readonly Status: Method<object, Rpc.IStatusResponse>;
 }
@@ -24,10 +28,11 @@ export interface EtcdMethods {
 const file = createRequire(import.meta.url).resolve("etcd3/proto/rpc.proto");
 const loaded = loadSync(file, { keepCase: true, longs: String, enums: String, defaults: true, oneofs: true });
 
-/** The methods of etcd's services KV, Watch and Maintenance. */
+/** The methods of etcd's services KV, Watch, Cluster and Maintenance. */
 export const etcd: EtcdMethods = {
   ...getServiceDefinition("etcdserverpb.KV"),
   ...getServiceDefinition("etcdserverpb.Watch"),
+  ...getServiceDefinition("etcdserverpb.Cluster"),
   ...getServiceDefinition("etcdserverpb.Maintenance"),
 } as unknown as EtcdMethods;
 

@@ -4,6 +4,7 @@ import { growthSizes, growthSuite } from "../growth/suite.ts";
 import { messageSuites } from "../scenarios/messages.ts";
 import { nearestRoundTripMs, regions, regionsSuite } from "../scenarios/regions.ts";
 import { storageSuites } from "../scenarios/storage.ts";
+import { transferSuite } from "../scenarios/transfer.ts";
 
 /** Identifies a measured value. */
 export interface Figure {
@@ -64,6 +65,19 @@ const growthGoals = growthSizes
     })),
   ]);
 
+const transferGoals = transferSuite.cells.flatMap(({ id: cell, megabits, replaces }): Goal[] => [
+  { cell, metric: "failedChanges", max: 0 },
+  ...(megabits === undefined
+    ? [{ cell, metric: "changeMs", over: { system: "0.6.0" }, max: 1 }]
+    : [
+        { cell, metric: "timeOverLink", max: replaces === true ? 3 : 1.3 },
+        { cell, metric: "sentPerByte", max: 3 },
+      ]),
+  { cell, metric: "changeMs", over: etcd },
+  { cell, metric: "failedPuts", max: 0 },
+  { cell, metric: "slowestPutMs", max: 1_000 },
+]);
+
 /** Bounds the mean latency in each region, relative to etcd's with its leader in the best one. */
 function regionGoals(maxOf: (cell: string, region: (typeof regions)[number]) => number): Goal[] {
   return regionsSuite.cells.flatMap(({ id: cell }) =>
@@ -116,6 +130,7 @@ export const goals: readonly Goal[] = [
   { cell: "repair", metric: "duringP99Ms", over: { metric: "withoutP99Ms" }, max: 1.5 },
   { cell: "change/1000000", metric: "copyPerSecond", min: 50_000 },
   { cell: "change/1000000", metric: "duringP99Ms", over: { metric: "beforeP99Ms" }, max: 2 },
+  ...transferGoals,
   { cell: "failover", metric: "longestPauseMs" },
   { cell: "core/transfers-3000", metric: "nodeMicros", over: { cell: "cost/gets-and-puts" } },
   { cell: "core/transfers-3000", metric: "nodeMicros", over: { cell: "cost/transfers-one-node" } },

@@ -1,3 +1,5 @@
+import type { Wire } from "./wire.ts";
+
 /** What happens to the bytes of one direction of a connection. */
 export type Impairment =
   | { readonly kind: "none" }
@@ -10,6 +12,8 @@ export type Impairment =
       readonly appliesTo?: (bytes: Buffer) => boolean;
     }
   | { readonly kind: "throttle"; readonly bytesPerSecond: number }
+  /** Unlike a throttle, a wire is shared with other connections. */
+  | { readonly kind: "wire"; readonly wire: Wire }
   /** Bytes are held until the fault ends, as in an outage shorter than the TCP timeout. */
   | { readonly kind: "hold" }
   /** Bytes are silently dropped. Connections that lost bytes are reset when the fault ends. */
@@ -58,6 +62,8 @@ function formatImpairment(impairment: Impairment, direction: string): string {
       return `${Math.round(impairment.delayMs)}+${Math.round(impairment.jitterMs ?? 0)} ms late ${direction}`;
     case "throttle":
       return `${Math.round(impairment.bytesPerSecond / 1_000)} kB/s ${direction}`;
+    case "wire":
+      return `${Math.round(impairment.wire.bandwidth.bytesPerSecond / 1_000)} kB/s shared ${direction}`;
     case "hold":
       return `held ${direction}`;
     case "drop":

@@ -269,6 +269,16 @@ describe("Network", () => {
     }
   });
 
+  it("shares the bandwidth between two nodes among their connections, and counts the bytes", async () => {
+    const connections = [await openConnection(), await openConnection()];
+    const wires = network.limit(["a", "b"], { bytesPerSecond: 1_000_000, delayMs: 20 });
+    const sentAt = performance.now();
+    for (const { near } of connections) near.socket.write(Buffer.alloc(200_000, "x"));
+    await Promise.all(connections.map(({ far }) => far.waitForText(`a${"x".repeat(200_000)}`)));
+    expect(performance.now() - sentAt).toBeGreaterThanOrEqual(420);
+    expect(wires.map(({ sentBytes }) => sentBytes)).toEqual([0, 400_000]);
+  });
+
   it("silently drops the traffic of an isolated node, and resets its connections when the partition heals", async () => {
     const { near, far } = await openConnection();
     network.isolate("b");

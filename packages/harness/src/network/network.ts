@@ -3,6 +3,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { bothWays, type Fault } from "./fault.ts";
 import { Link } from "./link.ts";
 import { OwnerResolver } from "./owner.ts";
+import { type Bandwidth, Wire } from "./wire.ts";
 
 interface NetworkOptions {
   /** Returns a number in [0, 1), for jitter. */
@@ -61,6 +62,19 @@ export class Network implements Disposable {
   /** Sets the one-way delay between two nodes, in both directions. */
   delay(one: string, other: string, delayMs: number): void {
     this.#setBetween(one, other, bothWays({ kind: "delay", delayMs }));
+  }
+
+  /** Gives each pair of these nodes a wire in each direction, and returns the wires. */
+  limit(nodes: readonly string[], bandwidth: Bandwidth): readonly Wire[] {
+    return nodes.flatMap((one, index) =>
+      nodes.slice(0, index).flatMap((other) => {
+        const there = { kind: "wire", wire: new Wire(bandwidth) } as const;
+        const back = { kind: "wire", wire: new Wire(bandwidth) } as const;
+        this.link(one, other).set({ kind: "impair", there, back });
+        this.link(other, one).set({ kind: "impair", there: back, back: there });
+        return [there.wire, back.wire];
+      }),
+    );
   }
 
   /** Silently drops all traffic between a node and its peers. Clients still reach it. */

@@ -95,6 +95,7 @@ export class Pipe {
   }
 
   #isFull(): boolean {
+    if (this.#impairment.kind === "wire") return this.#waitingBytes > this.#impairment.wire.windowBytes;
     return this.#waitingBytes > (this.#impairment.kind === "delay" ? DELAYED_BYTES_MAX : WAITING_BYTES_MAX);
   }
 
@@ -107,6 +108,8 @@ export class Pipe {
         return (
           Math.max(0, this.#lastDueAt - performance.now()) + (bytes.length / this.#impairment.bytesPerSecond) * 1_000
         );
+      case "wire":
+        return this.#impairment.wire.send(bytes.length);
       case "none":
       case "hold":
       case "drop":
@@ -131,6 +134,8 @@ export class Pipe {
       const earlyMs = this.#impairment.kind === "none" ? 0 : next.dueAt - performance.now();
       if (earlyMs > 0) {
         this.#timer = this.#forwardAfter(earlyMs);
+        // A wire would idle if its source resumed only once the queue is empty.
+        if (this.#impairment.kind === "wire") break;
         return;
       }
       this.#waiting.shift();
