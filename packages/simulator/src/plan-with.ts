@@ -1,5 +1,5 @@
 import { newestLevel } from "@quorate/membership";
-import type { Plan, CompletePlan } from "./plan.ts";
+import { type Plan, type CompletePlan, transferKinds } from "./plan.ts";
 
 interface Range {
   readonly includes: (value: number) => boolean;
@@ -36,6 +36,7 @@ const ranges: readonly (Range & { readonly fields: readonly string[] })[] = [
 const choices: Readonly<Record<string, readonly string[]>> = {
   birth: ["form", "form-with"] satisfies readonly Plan["birth"][],
   catchUp: ["copy", "identity"] satisfies readonly Plan["catchUp"][],
+  transfer: transferKinds,
 };
 
 /**
@@ -85,6 +86,8 @@ const fieldsAddedLater: ReadonlySet<string> = new Set([
   "powerCuts",
   "messageFaults",
   "contention",
+  "bytesPerMs",
+  "transfer",
 ] satisfies (keyof Plan)[]);
 
 /**
@@ -112,6 +115,8 @@ export function validatePlan(generated: CompletePlan, plan: Plan): CompletePlan 
     powerCuts: 0,
     messageFaults: false,
     contention: false,
+    bytesPerMs: 0,
+    transfer: "none",
   };
   return planWith(generated, { ...absent, ...parts });
 }

@@ -165,6 +165,13 @@ export interface Plan {
   readonly contention?: boolean;
   /** Whether the operator mistypes the initial member list, if there is one, and finally swaps addresses (R44). */
   readonly addressMistakes?: boolean;
+  /** The rate of each direction of each link. With 0, it is unlimited. */
+  readonly bytesPerMs?: number;
+  /**
+   * The transfer of megabytes with which the run ends (R54, R55). It needs `bytesPerMs`, and the timeouts of a server.
+   * All but `grow` need three voters, of which one has missed the data and another is down.
+   */
+  readonly transfer?: (typeof transferKinds)[number];
   readonly pageEntries: number;
   readonly cachedRegisters: number;
   readonly cachedPromises: number;
@@ -185,6 +192,8 @@ export interface Plan {
    */
   readonly catchUp: "copy" | "identity";
 }
+
+export const transferKinds = ["none", "grow", "replace", "replace-beside-full", "repair"] as const;
 
 /** A plan in which all optional fields are set. */
 export type CompletePlan = Required<Plan>;
@@ -246,6 +255,8 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     messageFaults: false,
     contention: false,
     addressMistakes: false,
+    bytesPerMs: 0,
+    transfer: "none",
     pageEntries: shape.pick([1, 2, 3, 100]),
     cachedRegisters: shape.pick([1, 2, 1000]),
     cachedPromises: shape.pick([0, 1, 1000]),
@@ -335,6 +346,36 @@ export function addContentionConditions(plan: CompletePlan, stream: Stream): Com
   // Most of the affected kinds of message belong to transactions.
   const messageFaults = stream.chance(plan.transfers > 0 ? 0.12 : 0.03);
   return { ...plan, messageFaults, contention: plan.earlier === 0 && stream.chance(0.2) };
+}
+
+/** Limits the bandwidth in a fraction of the plans that have no other special conditions, and ends them with a transfer. */
+export function addTransferConditions(plan: CompletePlan, stream: Stream): CompletePlan {
+  const isPlain = plan.witnessChanges === 0 && !plan.isolation && plan.timeScale === 1 && plan.largeKeys === 0;
+  return isPlain && stream.chance(0.15) ? withTransfer(plan, stream.pick(transferKinds.slice(1)), stream) : plan;
+}
+
+/** Changes a plan so that it ends with a transfer, on a cluster that has kept its members and its disks. */
+export function withTransfer(plan: CompletePlan, transfer: CompletePlan["transfer"], stream: Stream): CompletePlan {
+  return {
+    ...plan,
+    transfer,
+    // 8, 20 and 100 Mbit/s.
+    bytesPerMs: stream.pick([1_000, 2_500, 12_500]),
+    nodes: transfer === "grow" ? stream.pick([1, 2, 3]) : 3,
+    storm: { ...plan.storm, wipe: 0, olderDisk: 0, tornBatch: 0, corruption: 0, misdirection: 0 },
+    changes: 0,
+    earlier: 0,
+    upgrades: 0,
+    contention: false,
+    addressMistakes: false,
+    catchUp: "copy",
+    pageEntries: 100,
+    roundMs: 1_000,
+    timeScale: 6,
+    watchMs: 1_000,
+    repairMs: 500,
+    deadlineMs: 6 * plan.deadlineMs,
+  };
 }
 
 function withIsolation(plan: CompletePlan, stream: Stream): CompletePlan {

@@ -24,6 +24,7 @@ import {
   addEarlierReleases,
   addExtremeConditions,
   addTransactionConditions,
+  addTransferConditions,
   withWitness,
 } from "./plan.ts";
 import { streamOf } from "./random.ts";
@@ -31,6 +32,7 @@ import type { Situation } from "./watching/situations.ts";
 import { WatchChecker } from "./watch-checker.ts";
 import { FaultInjector } from "./fault-injector.ts";
 import type { TraceEvent } from "./trace.ts";
+import { TransferDrill } from "./transfer-drill.ts";
 import type { Settle } from "./world/virtual-time.ts";
 import type { Violation } from "./watching/invariant-monitor.ts";
 import { Workload } from "./workload.ts";
@@ -87,7 +89,8 @@ export function planOfSeed(seed: number): CompletePlan {
   const mixed = addTransactionConditions(extreme, stream.fork("transactions"));
   // An older release or format level disables conditional accepts, so only the even distant seeds may have one.
   const current = distant && seed % 2 === 1 ? { ...mixed, earlier: 0, upgrades: 0 } : mixed;
-  return addContentionConditions(current, stream.fork("contention"));
+  const contended = addContentionConditions(current, stream.fork("contention"));
+  return addTransferConditions(contended, stream.fork("transfer"));
 }
 
 /**
@@ -164,6 +167,7 @@ class SeedRun {
       (await runPhase(options, "safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
       (drills === 0 || (await runPhase(options, "drill", (drills + 2) * limitMs, () => this.#runDrills()))) &&
       (!contention || (await runPhase(options, "contention", 2 * limitMs, () => this.#runContention()))) &&
+      (!this.#hasTransfer || (await runPhase(options, "transfer", 2 * limitMs, () => this.#runTransfer()))) &&
       (!addressMistakes || (await runPhase(options, "addresses", 3 * limitMs, () => this.#runAddressSwaps())));
     if (isDone) this.#checkHistories();
     return this.#buildResult();
@@ -208,6 +212,17 @@ class SeedRun {
   async #runContention(): Promise<void> {
     const contention = new Contention({ ...actorOptionsFor(this.#options, "contention"), bank: this.#bank });
     if (await contention.run()) await this.#checkLiveness();
+  }
+
+  /** The limits of a transfer assume the timeouts of a server, and no member that is lost or runs an earlier release. */
+  get #hasTransfer(): boolean {
+    const { transfer, bytesPerMs, roundMs, changes, earlier, witness } = this.#options.plan;
+    return transfer !== "none" && bytesPerMs > 0 && roundMs >= 1_000 && changes === 0 && earlier === 0 && !witness;
+  }
+
+  async #runTransfer(): Promise<void> {
+    await new TransferDrill(actorOptionsFor(this.#options, "transfer")).run();
+    await this.#checkLiveness();
   }
 
   async #runAddressSwaps(): Promise<void> {

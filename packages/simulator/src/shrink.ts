@@ -87,6 +87,7 @@ const reductions: readonly Reduction[] = [
   (plan) => ({ ...plan, messageFaults: false }),
   (plan) => ({ ...plan, addressMistakes: false }),
   (plan) => ({ ...plan, contention: false }),
+  (plan) => ({ ...plan, transfer: "none" }),
   (plan) => ({ ...plan, witnessChanges: 0 }),
   (plan) => ({ ...plan, administrators: 1 }),
   (plan) => ({ ...plan, aborts: 0 }),

@@ -129,6 +129,8 @@ const situations = [
   "a prepare was refused for a ticket",
   "an accept was refused for a ticket",
   "the members changed under contention",
+  "a member caught up over a narrow link",
+  "a voter was replaced beside a full disk",
   "an accept was conditional",
   "a conditional accept needed a mark",
 ] as const;

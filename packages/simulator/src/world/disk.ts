@@ -1,5 +1,6 @@
 import {
   type AcceptorStore,
+  type FreeSpace,
   type Indexer,
   type Register,
   type StoreBatch,
@@ -50,6 +51,8 @@ export class Disk {
   readonly pending: (StoreBatch | "erase")[] = [];
   /** When the last pending write becomes durable. Writes complete in order. */
   busyUntilMs = 0;
+  /** The free space that the store reports. */
+  room: FreeSpace = "ample";
   /** While set, every sync takes this long. */
   slowSyncMs?: number;
   /** The indexer of the running process. */
@@ -180,26 +183,34 @@ export class DiskStore implements AcceptorStore {
     return keys.map((key) => disk.image.registers.get(key));
   }
 
-  async list(after: string | undefined, entriesMax: number): Promise<StorePage> {
-    return this.#listPage(this.#options.disk.image.registers, after, entriesMax);
+  async list(after: string | undefined, entriesMax: number, bytesMax: number): Promise<StorePage> {
+    return this.#listPage(this.#options.disk.image.registers, after, entriesMax, bytesMax);
+  }
+
+  room(): FreeSpace {
+    return this.#options.disk.room;
   }
 
   snapshot(): StoreSnapshot {
     const registers = new Map(this.#options.disk.image.registers);
     return {
-      list: async (after, entriesMax) => this.#listPage(registers, after, entriesMax),
+      list: async (after, entriesMax, bytesMax) => this.#listPage(registers, after, entriesMax, bytesMax),
       close: () => Promise.resolve(),
     };
   }
 
-  #listPage(registers: ReadonlyMap<string, Register>, after: string | undefined, entriesMax: number): StorePage {
+  #listPage(registers: ReadonlyMap<string, Register>, after: string | undefined, entriesMax: number, bytesMax: number): StorePage {
     const { disk } = this.#options;
     this.#beginRead();
     if (disk.badKeys.size > 0) throw this.#markFailed("a record of the listing is damaged");
     const keys = [...registers.keys()].toSorted(compareKeys);
     const above = after === undefined ? keys : keys.filter((key) => compareKeys(key, after) > 0);
-    const entries = above.slice(0, entriesMax).map((key) => [key, registers.get(key) as Register] as const);
-    return { entries, last: above.length <= entriesMax };
+    let bytes = 0;
+    const entries = above
+      .slice(0, entriesMax)
+      .map((key) => [key, registers.get(key) as Register] as const)
+      .filter(([key, { value }], index) => (bytes += key.length + (value?.length ?? 0)) <= bytesMax || index === 0);
+    return { entries, last: entries.length === above.length };
   }
 
   write(batch: StoreBatch): Promise<number> {

@@ -9,6 +9,7 @@ import {
 import { newestPeerProtocol } from "@quorate/replica/steps";
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
+import type { Bandwidth } from "./bandwidth.ts";
 import type { MessageFaults } from "./message-faults.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
 
@@ -92,6 +93,8 @@ export const heldDeliveryMsMax = 100;
 export class Network {
   /** While set, single messages of a frame are dropped, delayed or duplicated too. */
   messageFaults: MessageFaults | undefined;
+  /** While set, links have a limited rate. */
+  bandwidth: Bandwidth | undefined;
   /** While set, a connection reports the store that it reaches, which lets replicas route around a wrong address. */
   storeOf?: (node: string) => PeerConnection["store"];
   readonly #options: NetworkOptions;
@@ -203,10 +206,12 @@ export class Network {
             this.#deliver(part, from, address, receiver, delayMs),
           );
     if (rest === undefined) return;
-    this.#deliver(rest, from, address, receiver, this.#delayOf(direction));
+    const sendMs = this.bandwidth === undefined ? 0 : this.bandwidth.admit(direction, rest, time.nowMs);
+    if (sendMs === undefined) return onFault("full-queue");
+    this.#deliver(rest, from, address, receiver, this.#delayOf(direction, sendMs));
     if (!stream.chance(duplicate)) return;
     onFault("duplicate");
-    this.#deliver(rest, from, address, receiver, this.#delayOf(direction) + stream.below(50));
+    this.#deliver(rest, from, address, receiver, this.#delayOf(direction, sendMs) + stream.below(50));
   }
 
   /**
@@ -230,9 +235,9 @@ export class Network {
     return false;
   }
 
-  #delayOf(direction: string): number {
+  #delayOf(direction: string, sendMs: number): number {
     const { time, stream, delayMs, latencyMs = 0, faults, onFault } = this.#options;
-    let tookMs = 1 + latencyMs + stream.below(delayMs) + (this.#delayLink.get(direction) ?? 0);
+    let tookMs = 1 + sendMs + latencyMs + stream.below(delayMs) + (this.#delayLink.get(direction) ?? 0);
     if (stream.chance(faults().reorder)) {
       onFault("reorder");
       return tookMs + stream.below(4 * delayMs + 4);
