@@ -104,6 +104,11 @@ export interface ChangeLimits {
   readonly copyKeysPerSecond: number;
   /** The maximum number of bytes copied per second. */
   readonly copyBytesPerSecond: number;
+  /**
+   * The bytes of copies and rounds that may be in flight (R54). A host that measures its links replaces it in the state
+   * between two steps. Default: 4 MiB.
+   */
+  readonly copyWindowBytes?: number;
 }
 
 /** A node's description of itself, in reply to a probe (R10). */
@@ -159,6 +164,8 @@ export interface ScanPage {
   readonly ballots: readonly Ballot[];
   /** The accepted values. Undefined in a digest, where ballots suffice because a ballot identifies one value (R15). */
   readonly values: readonly Uint8Array[] | undefined;
+  /** In a digest, the size of each value in bytes. Without it, the rounds for these keys are limited only by count. */
+  readonly sizes?: readonly number[];
   /**
    * The inclusive upper bound of the scanned key range, which need not be a stored key. Undefined if the range is
    * unbounded.
@@ -265,6 +272,8 @@ export type Effect =
       readonly epoch: number;
       readonly keys: readonly string[];
       readonly holders: readonly Member[];
+      /** The approximate size of each key and its value, in bytes. Only a catch-up by copying knows them. */
+      readonly sizes?: readonly number[];
     }
   /** Report progress to the client that requested the change. */
   | { readonly kind: "progress"; readonly progress: Progress }

@@ -363,6 +363,8 @@ export function withTransfer(plan: CompletePlan, transfer: CompletePlan["transfe
     bytesPerMs: stream.pick([1_000, 2_500, 12_500]),
     nodes: transfer === "grow" ? stream.pick([1, 2, 3]) : 3,
     storm: { ...plan.storm, wipe: 0, olderDisk: 0, tornBatch: 0, corruption: 0, misdirection: 0 },
+    // A watcher of all keys would read the data over the same links, which then would not carry the foreground load.
+    watches: 0,
     changes: 0,
     earlier: 0,
     upgrades: 0,

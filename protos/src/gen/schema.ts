@@ -2045,7 +2045,8 @@ export const schema: Namespace = {
                   "options": { "proto3_optional": true }
                 },
                 "sum": { "type": "uint64", "id": 5 },
-                "passing": { "type": "bool", "id": 6 }
+                "passing": { "type": "bool", "id": 6 },
+                "bytesMax": { "type": "uint32", "id": 7 }
               }
             },
             "ScanPage": {
@@ -2086,7 +2087,13 @@ export const schema: Namespace = {
                   "options": { "packed": false }
                 },
                 "values": { "rule": "repeated", "type": "bytes", "id": 5 },
-                "recorded": { "rule": "repeated", "type": "string", "id": 6 }
+                "recorded": { "rule": "repeated", "type": "string", "id": 6 },
+                "sizes": {
+                  "rule": "repeated",
+                  "type": "uint32",
+                  "id": 7,
+                  "options": { "packed": false }
+                }
               }
             },
             "Filled": {
@@ -2136,7 +2143,8 @@ export const schema: Namespace = {
             },
             "Fetch": {
               "fields": {
-                "keys": { "rule": "repeated", "type": "string", "id": 1 }
+                "keys": { "rule": "repeated", "type": "string", "id": 1 },
+                "bytesMax": { "type": "uint32", "id": 2 }
               }
             },
             "Follow": {

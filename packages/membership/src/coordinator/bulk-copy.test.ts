@@ -273,8 +273,8 @@ describe("restarted bulk copy", () => {
 });
 
 describe("bulk copy scans", () => {
-  it("continue while earlier batches are in flight, up to four batches (R5)", () => {
-    beginCatchUp("1", "1 2", noRateLimit);
+  it("continue while earlier batches are in flight, until these fill the window (R5, R54)", () => {
+    beginCatchUp("1", "1 2", { ...noRateLimit, copyWindowBytes: 44 });
     for (const [index, key] of ["a", "b", "c", "d"].entries()) {
       const after = ["", "a", "b", "c"][index];
       expect(takeEffects("scan")).toEqual([`values ${after}@s1`]);

@@ -80,6 +80,8 @@ export interface CopyBatch {
   readonly copies: Copies;
   /** The size of the keys and values. */
   readonly bytes: number;
+  /** The size of the copies that at least one store is missing. Default: `bytes`. */
+  readonly sentBytes?: number;
   /** The copies that each store in the new set is missing. */
   readonly lacking: ReadonlyMap<StoreId, Copies>;
   /** The stores in the new set that have the entire batch on disk (R6). */
@@ -113,6 +115,8 @@ export interface BulkCopy {
   readonly batches: readonly CopyBatch[];
   /** The keys that could not be copied and still have to be rewritten by a Paxos round. */
   readonly rounds: ReadonlySet<string>;
+  /** The approximate size of each of those keys and its value. It may also have keys that are finished. */
+  readonly roundBytes?: ReadonlyMap<string, number>;
   /** The number of Paxos rounds for keys that could not be copied, both pending and finished. */
   readonly roundsTotal: number;
   /** When one of `rounds` last finished, or a range was last merged while there were none. */
@@ -174,6 +178,8 @@ export interface InJoint extends CatchUpCounters {
   readonly task: JointTask;
   /** The stores that have adopted the joint configuration. */
   readonly adopted: ReadonlySet<StoreId>;
+  /** The stores whose last heartbeat reported a full disk. */
+  readonly full?: ReadonlySet<StoreId>;
   /** When each store last answered. `sinceMs` applies to stores that have not answered yet (R10). */
   readonly heardMs: ReadonlyMap<StoreId, number>;
   /** When this stage began. */

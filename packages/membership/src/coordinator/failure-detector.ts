@@ -68,7 +68,7 @@ export function findAbortReason(state: ChangeState, stage: InJoint): string | un
 /** Returns the reason to abort if a new member responds but stores no copies, for example because its disk is full. */
 function detectStalledCopy(
   { nowMs, limits }: ChangeState,
-  { task }: InJoint,
+  { task, link, full }: InJoint,
   required: readonly Member[],
 ): string | undefined {
   if (task.kind !== "fill") return undefined;
@@ -78,9 +78,14 @@ function detectStalledCopy(
   }
   const overdueBatch = task.batches.find(({ sinceMs }) => nowMs - sinceMs >= waitMs);
   const stalled = required.filter(({ store }) => overdueBatch?.holders.has(store) === false);
-  return stalled.length === 0
+  if (stalled.length > 0)
+    return `because ${formatNodes(stalled)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
+  const lackingSpace = link.configuration.new.filter(
+    ({ store }) => full?.has(store) === true && overdueBatch?.holders.has(store) === false,
+  );
+  return lackingSpace.length === 0
     ? undefined
-    : `because ${formatNodes(stalled)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
+    : `because ${formatNodes(lackingSpace)} must store the writes that it missed, but its disk is full; free space there`;
 }
 
 /** Returns the reason to abort if an objection or unresponsive members have blocked the commit for `reachMs`. */

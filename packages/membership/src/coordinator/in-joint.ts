@@ -49,7 +49,7 @@ export function handleJointEvent(state: ChangeState, stage: InJoint, event: Chan
     case "adopted":
       return handleAdopted(recordResponse(state, stage, event.store), event.store, event.epoch);
     case "reached":
-      return handleHeartbeatResponse(recordResponse(state, stage, event.store), event);
+      return handleHeartbeatResponse(recordDiskState(recordResponse(state, stage, event.store), event), event);
     case "paged":
       return stepCatchUp(recordResponse(state, stage, event.store), event);
     case "copied":
@@ -147,6 +147,14 @@ function handleAdopted(stage: InJoint, store: StoreId, epoch: number): InJoint {
     return { ...stage, task: { kind: "consult", abort: abortReason(stage.task) } };
   }
   return { ...stage, adopted: new Set(stage.adopted).add(store) };
+}
+
+function recordDiskState(stage: InJoint, { store, isFull = false }: EventOf<"reached">): InJoint {
+  if ((stage.full?.has(store) ?? false) === isFull) return stage;
+  const full = new Set(stage.full);
+  if (isFull) full.add(store);
+  else full.delete(store);
+  return { ...stage, full };
 }
 
 /**

@@ -113,12 +113,34 @@ describe("scan page validation", () => {
   });
 });
 
-it("keeps the rest of a page without values for the next range, unless it would shorten that range", () => {
+it("keeps the rest of a page for the next range, unless it has no values and would shorten that range", () => {
   const pages = {
     s1: parsePage("a1 b2 c3", "c"),
     s2: parsePage("a1 b2 c3", "c", digest),
-    s3: parsePage("a1 b2", "b", digest),
+    s3: parsePage("a1", "b", digest),
   };
   const remainders = remaindersOf(new Map(Object.entries(pages) as [StoreId, ScanPage][]), "a");
-  expect([...remainders]).toEqual([["s2", parsePage("b2 c3", "c", digest)]]);
+  expect([...remainders]).toEqual([
+    ["s1", parsePage("b2 c3", "c")],
+    ["s2", parsePage("b2 c3", "c", digest)],
+  ]);
+});
+
+describe("the limit on the bytes of a merged range (R54)", () => {
+  const boundOf = (pages: Readonly<Record<string, ScanPage>>, configuration = joint) =>
+    mergeScanPages(new Map(Object.entries(pages) as [StoreId, ScanPage][]), configuration, 30).bound;
+  const all = parsePage("a1 b1 c1 d1");
+
+  it("ends it before the copy that would exceed it", () => {
+    expect(boundOf({ s1: all, s2: { ...all, values: undefined } })).toBe("b");
+  });
+
+  it("counts rounds by the sizes in a page without values, and admits one that exceeds it", () => {
+    expect(boundOf({ s1: parsePage(""), s2: { ...all, values: undefined, sizes: [99, 1, 1, 1] } })).toBe("a");
+  });
+
+  it("ignores the values that every recipient has", () => {
+    const shrinking = enterJoint(createStableConfig("s1 s2 s3"), parseMembers("s1 s2"), toConfigurationId("c8"));
+    expect(boundOf({ s1: all, s2: { ...all, values: undefined } }, shrinking)).toBeUndefined();
+  });
 });

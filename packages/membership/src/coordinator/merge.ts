@@ -1,7 +1,8 @@
-import { type Ballot, type StoreId, compareBallots, sameBallot, zeroBallot } from "@quorate/synod";
+import { type Ballot, type StoreId, compareBallots, isQuorum, sameBallot, zeroBallot } from "@quorate/synod";
 import type { Copies, ScanPage } from "../change.ts";
-import type { Joint } from "../configuration.ts";
+import { type Joint, storesIn } from "../configuration.ts";
 import { compareByCodePoint, isAboveBound, isAscending, isAtOrBelowBound } from "../keys.ts";
+import { majorityOfVoters, votersIn } from "../roles.ts";
 import { mayCopy } from "../trusted-ballots.ts";
 
 /** The merged pages of a majority of the old members, up to the lowest end of any page (R5). */
@@ -17,10 +18,14 @@ export interface MergedRange {
    * few stores (R43). They must be rewritten by a Paxos round.
    */
   readonly rounds: readonly string[];
+  /** The approximate size of each of those keys and its value. */
+  readonly roundBytes: readonly number[];
   /** Whether the pages of more stores could prove one of those values chosen (R43). */
   readonly lacksProof: boolean;
   /** The approximate size of the keys and values in `copies`. */
   readonly bytes: number;
+  /** The part of `bytes` that at least one store must receive. */
+  readonly sentBytes: number;
 }
 
 interface Columns {
@@ -40,10 +45,16 @@ interface Cursor {
 
 /**
  * Merges pages that start at the same key, taking the highest ballot for each key, including tombstones (R6). It stops
- * at the lowest end of any page, because the keys beyond it are not covered by a majority (R5).
+ * at the lowest end of any page, because the keys beyond it are not covered by a majority (R5), or before the values to
+ * send would exceed `bytesMax` (R54).
  */
-export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>, joint: Joint): MergedRange {
-  const bound = lowestPageEnd(pages);
+export function mergeScanPages(
+  pages: ReadonlyMap<StoreId, ScanPage>,
+  joint: Joint,
+  bytesMax: number = Number.POSITIVE_INFINITY,
+): MergedRange {
+  let bound = lowestPageEnd(pages);
+  const sendsAll = needsUnscannedStore(joint, [...pages.keys()]);
   const byStore = new Map(
     [...pages].map(([store, page]): [StoreId, Cursor] => [
       store,
@@ -52,58 +63,81 @@ export function mergeScanPages(pages: ReadonlyMap<StoreId, ScanPage>, joint: Joi
   );
   const cursors = [...byStore.values()];
   const copies = emptyColumns();
-  const rounds: string[] = [];
-  let bytes = 0;
+  const [rounds, roundBytes] = [[] as string[], [] as number[]];
+  let [bytes, sentBytes, loadBytes] = [0, 0, 0];
+  let previous: string | undefined;
   let lacksProof = false;
   for (let key = lowestKey(cursors); key !== undefined && isAtOrBelowBound(key, bound); key = lowestKey(cursors)) {
     const { ballot, value: found } = findHighestAccepted(cursors, key);
     const isProven = mayCopy(joint, ballot, holdersOf(cursors, key, ballot));
     const value = isProven ? found : undefined;
+    const size = key.length + (value?.length ?? largestSizeOf(cursors, key));
+    const isSent = value === undefined || sendsAll || !cursors.every((cursor) => holds(cursor, key, ballot));
+    if (isSent && loadBytes > 0 && loadBytes + size > bytesMax) {
+      bound = previous;
+      break;
+    }
+    previous = key;
+    if (isSent) loadBytes += size;
     lacksProof ||= !isProven && found !== undefined;
-    if (value === undefined) rounds.push(key);
-    else {
+    if (value === undefined) {
+      rounds.push(key);
+      roundBytes.push(size);
+    } else {
       append(copies, key, ballot, value);
-      bytes += key.length + value.length;
+      bytes += size;
+      if (isSent) sentBytes += size;
     }
     for (const cursor of cursors) {
-      const isHere = cursor.page.keys[cursor.at] === key;
-      // A store that still has a record needs the copy too, which makes it delete the record (M10).
-      const holds =
-        isHere && !cursor.recorded.has(key) && sameBallot(cursor.page.ballots[cursor.at] ?? zeroBallot, ballot);
-      if (value !== undefined && !holds) append(cursor.missing, key, ballot, value);
-      if (isHere) cursor.at++;
+      if (value !== undefined && !holds(cursor, key, ballot)) append(cursor.missing, key, ballot, value);
+      if (cursor.page.keys[cursor.at] === key) cursor.at++;
     }
   }
-  return {
-    bound,
-    copies,
-    lacking: new Map([...byStore].map(([store, { missing }]) => [store, missing])),
-    rounds,
-    lacksProof,
-    bytes,
-  };
+  const lacking = new Map([...byStore].map(([store, { missing }]) => [store, missing]));
+  return { bound, copies, lacking, rounds, roundBytes, lacksProof, bytes, sentBytes };
+}
+
+/** Whether every copy goes to a store that was not scanned: an added one, or one that the new majority needs. */
+function needsUnscannedStore(joint: Joint, scanned: readonly StoreId[]): boolean {
+  const [voters, old] = [votersIn(joint.new), storesIn(votersIn(joint.old))];
+  const isAdded = (store: StoreId) => !scanned.includes(store) && !old.includes(store);
+  return storesIn(voters).some(isAdded) || !isQuorum(majorityOfVoters(voters), scanned);
+}
+
+/** A store that still has a record needs the copy too, which makes it delete the record (M10). */
+function holds({ page, recorded, at }: Cursor, key: string, ballot: Ballot): boolean {
+  return page.keys[at] === key && !recorded.has(key) && sameBallot(page.ballots[at] ?? zeroBallot, ballot);
+}
+
+/** A round receives the value of every store, and sends one of them. */
+function largestSizeOf(cursors: readonly Cursor[], key: string): number {
+  const sizeIn = ({ page, at }: Cursor) =>
+    page.keys[at] === key ? (page.values?.[at]?.length ?? page.sizes?.[at] ?? 0) : 0;
+  return Math.max(...cursors.map(sizeIn));
 }
 
 /**
- * Returns what the pages without values show beyond a merged range, so that short ranges do not cost a round trip each.
- * A remainder that would make the next range shorter is dropped.
+ * Returns what the pages show beyond a merged range, so that short ranges do not cost a read or a round trip each. The
+ * remainder of a page without values is dropped if it would make the next range shorter.
  */
 export function remaindersOf(pages: ReadonlyMap<StoreId, ScanPage>, bound: string): ReadonlyMap<StoreId, ScanPage> {
   const remainders = new Map<StoreId, ScanPage>();
   for (const [store, page] of pages) {
-    if (page.values !== undefined) continue;
-    const keys = page.keys.filter((key) => isAboveBound(key, bound));
-    const merged = page.keys.length - keys.length;
-    if (page.end === undefined || keys.length > merged)
-      remainders.set(store, { ...page, keys, ballots: page.ballots.slice(merged) });
+    const { keys, ballots, values, sizes, end } = page;
+    const above = keys.findIndex((key) => isAboveBound(key, bound));
+    const merged = above < 0 ? keys.length : above;
+    const isShort = values === undefined && keys.length < 2 * merged;
+    if (end !== undefined && (isShort || !isAboveBound(end, bound))) continue;
+    const rest = { keys: keys.slice(merged), ballots: ballots.slice(merged), values: values?.slice(merged) };
+    remainders.set(store, { ...page, ...rest, ...(sizes && { sizes: sizes.slice(merged) }) });
   }
   return remainders;
 }
 
 /** Validates a page: its keys must be sorted and within its range, and no ballot may be from a later epoch. */
 export function isValidScanPage(page: ScanPage, after: string | undefined, epoch: number): boolean {
-  const { keys, ballots, values, end, total } = page;
-  const hasMatchingLengths = ballots.length === keys.length && (values === undefined || values.length === keys.length);
+  const { keys, ballots, values, sizes, end, total } = page;
+  const hasMatchingLengths = [ballots, values ?? keys, sizes ?? keys].every(({ length }) => length === keys.length);
   if (!hasMatchingLengths || !Number.isSafeInteger(total) || total < 0) return false;
   if (!isAscending(keys, after)) return false;
   // A page that makes no progress would be requested forever.

@@ -1,3 +1,4 @@
+import type { ScanPage } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { compareKeys, isAtOrBelow, reservedEnd } from "../encoding/keys.ts";
@@ -11,6 +12,7 @@ import type { RecordTable } from "./record-table.ts";
 /** The requests that are served by reading the store, once the writes of all earlier requests are durable. */
 export type StoreBody = Extract<FencedBody, { readonly kind: "list" | "scan" | "compare" | "fetch" }>;
 type CompareBody = Extract<StoreBody, { readonly kind: "compare" }>;
+type ScanBody = Extract<StoreBody, { readonly kind: "scan" }>;
 type FetchBody = Extract<StoreBody, { readonly kind: "fetch" }>;
 
 /** The store and the host state that store requests need. */
@@ -32,6 +34,9 @@ const pagesMax = 3;
 /** The number of keys in the first read of a fetch, which is used to estimate the size of the values. */
 const firstReadKeys = 8;
 
+/** The pages of values that one page without them may span. Each page that the requester waits for costs a round trip. */
+const spannedPagesMax = 16;
+
 /** Serves a request from the store. */
 export async function serveFromStore(body: StoreBody, context: StoreContext): Promise<ResponseBody> {
   switch (body.kind) {
@@ -45,7 +50,7 @@ export async function serveFromStore(body: StoreBody, context: StoreContext): Pr
         return { kind: "scanned", page: await scanRange({ ...body, after: skipReservedKeys(body.after) }, context) };
       }
       return context.records.during(async (hadRecord) => {
-        const page = toScanPage(await listPage(body.after, context, body.entriesMax), context.total(), body.values);
+        const page = await scanOnce(body, context);
         const recorded = page.keys.filter(hadRecord);
         return { kind: "scanned", page: recorded.length === 0 ? page : { ...page, recorded } };
       });
@@ -57,6 +62,36 @@ export async function serveFromStore(body: StoreBody, context: StoreContext): Pr
   }
 }
 
+async function scanOnce({ after, values, entriesMax, bytesMax }: ScanBody, context: StoreContext): Promise<ScanPage> {
+  if (!values && bytesMax !== undefined) return await scanSizes(after, entriesMax, bytesMax, context);
+  return toScanPage(await listPage(after, context, entriesMax, bytesMax), context.total(), values);
+}
+
+/** Returns the ballots and the sizes of the values after a key, until the keys fill `bytesMax`. */
+async function scanSizes(
+  after: string | undefined,
+  entriesMax: number = Number.POSITIVE_INFINITY,
+  bytesMax: number,
+  context: StoreContext,
+): Promise<ScanPage> {
+  const columns = { keys: [] as string[], ballots: [] as Ballot[], sizes: [] as number[], values: undefined };
+  let [end, entriesLeft, bytesLeft] = [after, Math.max(1, Math.min(entriesMax, context.pageEntriesMax)), bytesMax];
+  for (let pages = 0; pages < spannedPagesMax && entriesLeft > 0; pages++) {
+    const { entries, last } = await listPage(end, context, entriesLeft);
+    for (const [key, { accepted, value }] of entries) {
+      if (bytesLeft < 0) return { ...columns, end, total: context.total() };
+      [end, entriesLeft] = [key, entriesLeft - 1];
+      if (value === undefined) continue;
+      bytesLeft -= key.length;
+      columns.keys.push(key);
+      columns.ballots.push(accepted);
+      columns.sizes.push(value.length);
+    }
+    if (last) return { ...columns, end: undefined, total: context.total() };
+  }
+  return { ...columns, end, total: context.total() };
+}
+
 /**
  * Reads a page of the store. It reflects all earlier requests, and any later write belongs to the current epoch (R5).
  */
@@ -64,8 +99,10 @@ function listPage(
   after: string | undefined,
   { store, pageEntriesMax, pageBytesMax }: StoreContext,
   entriesMax: number = pageEntriesMax,
+  bytesMax: number = pageBytesMax,
 ): Promise<StorePage> {
-  return store.list(skipReservedKeys(after), Math.max(1, Math.min(entriesMax, pageEntriesMax)), pageBytesMax);
+  const entries = Math.max(1, Math.min(entriesMax, pageEntriesMax));
+  return store.list(skipReservedKeys(after), entries, Math.min(bytesMax, pageBytesMax));
 }
 
 /**
@@ -107,10 +144,11 @@ async function readRange(
  * could give one key of the transaction a quorum without the others (M9).
  */
 async function fetchValues(
-  { keys }: FetchBody,
-  { store, pageBytesMax: bytesMax }: StoreContext,
+  { keys, bytesMax: requestedBytes = Number.POSITIVE_INFINITY }: FetchBody,
+  { store, pageBytesMax }: StoreContext,
   hadRecord: (key: string) => boolean,
 ): Promise<ResponseBody> {
+  const bytesMax = Math.max(1, Math.min(requestedBytes, pageBytesMax));
   const recorded: string[] = [];
   const copies = { keys: [] as string[], ballots: [] as Ballot[], values: [] as Uint8Array[] };
   let bytes = 0;

@@ -57,7 +57,7 @@ describe("batches of registers copied to a new member over a slow link", () => {
 
   async function advanceWithHeartbeats(ms: number): Promise<void> {
     for (let passedMs = 0; passedMs < ms; passedMs += 500) {
-      for (const store of change.stores) change.run.enqueueEvent({ kind: "reached", store });
+      for (const { respond } of change.listened("announce")) respond({ kind: "announced" });
       await change.clock.advance(500);
     }
   }
@@ -65,9 +65,14 @@ describe("batches of registers copied to a new member over a slow link", () => {
   const pendingCopiesOf = (key: string) =>
     change.listened("fill").filter(({ body }) => body.kind === "fill" && body.copies.keys.includes(key));
 
+  it("are not sent again while the member has answered no later request, because they may still be queued (R54)", async () => {
+    await change.clock.advance(900);
+    expect(change.askedTotal("fill")).toBe(fills);
+  });
+
   it("accept a late acknowledgement of their first attempt after several retries", async () => {
     const firsts = change.listened("fill");
-    await advanceWithHeartbeats(3_000);
+    await advanceWithHeartbeats(5_000);
     expect(change.askedTotal("fill")).toBeGreaterThan(4 * fills);
     for (const first of firsts) first.respond({ kind: "filled", refused: [] });
     await change.clock.settle();

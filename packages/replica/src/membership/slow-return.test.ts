@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { defaultReplicaLimits } from "../default-limits.ts";
-import { createSlowLink } from "../test-support/slow-link.test-support.ts";
+import { Links } from "../test-support/links.test-support.ts";
 import { epochOf, describeRoles, startWitnessCluster } from "../test-support/witness.test-support.ts";
 
 const healthy = "a b w:witness";
@@ -8,8 +8,8 @@ const dataKibibytes = 8 * 1024;
 
 /** Restores a voter behind a slow link while a client writes. Returns the epochs used and the longest write latency. */
 async function restoreOverSlowLink(megabytesPerSecond: number, valueKibibytes: number) {
-  const link = createSlowLink("memory://b", megabytesPerSecond * 1_000_000);
-  const cluster = await startWitnessCluster(1, { limits: defaultReplicaLimits, transport: link.transport });
+  const links = new Links();
+  const cluster = await startWitnessCluster(1, { limits: defaultReplicaLimits, transport: links.transport });
   const { a, b } = cluster;
   b.crash();
   await cluster.untilLayout("a b:suspended w:witness", a);
@@ -17,6 +17,7 @@ async function restoreOverSlowLink(megabytesPerSecond: number, valueKibibytes: n
   const keys = Array.from({ length: dataKibibytes / valueKibibytes }, (_, index) => `k${index}`);
   await Promise.all(keys.map((key) => cluster.change(a, key, () => ({ kind: "write", payload, output: undefined }))));
   const epoch = epochOf(a);
+  links.bytesPerMs = megabytesPerSecond * 1_000;
   await b.restart();
   let latencyMs = 0;
   while (epochOf(a) < epoch + 2) {

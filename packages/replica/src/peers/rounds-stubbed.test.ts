@@ -27,7 +27,7 @@ function createRounds(request: Exchange["request"]) {
     clock,
     peers,
     ballots,
-    rounds: new Rounds({ self: store, peers, exchange: { request }, ballots, clock, roundMs }),
+    rounds: new Rounds({ self: store, peers, exchange: { request, lastAttempt: 0 }, ballots, clock, roundMs }),
   };
 }
 

@@ -73,8 +73,8 @@ export function compareRange(range: LocalRange, comparisons: ReadonlyMap<StoreId
   for (const [from, page] of pages) {
     const difference = diffRegisters(range.entries, page, end);
     ahead.set(from, difference.ahead);
-    for (const { key, ballot } of difference.lacking) {
-      if (isAbove(ballot, highest.get(key)?.ballot)) highest.set(key, { key, ballot, from });
+    for (const missing of difference.lacking) {
+      if (isAbove(missing.ballot, highest.get(missing.key)?.ballot)) highest.set(missing.key, { ...missing, from });
     }
   }
   const lacking = new Map<StoreId, MissingRegister[]>();

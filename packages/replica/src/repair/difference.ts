@@ -8,6 +8,8 @@ import { isLive } from "../encoding/digest.ts";
 export interface MissingRegister {
   readonly key: string;
   readonly ballot: Ballot;
+  /** Whether this store has no record of the key. */
+  readonly isAbsent: boolean;
 }
 
 /** How this store and another one differ in a range. */
@@ -36,7 +38,7 @@ export function diffRegisters(own: StorePage["entries"], page: ScanPage, end: st
     const register = order <= 0 ? mine?.[1] : undefined;
     const ballot = (order >= 0 ? page.ballots[pageIndex] : undefined) ?? zeroBallot;
     const ballotOrder = compareBallots(ballot, register?.accepted ?? zeroBallot);
-    if (ballotOrder > 0) lacking.push({ key, ballot });
+    if (ballotOrder > 0) lacking.push({ key, ballot, isAbsent: register === undefined });
     else if (ballotOrder < 0 && (isLive(register as Register) || !isZeroBallot(ballot))) ahead.push(key);
     if (order <= 0) ownIndex++;
     if (order >= 0) pageIndex++;

@@ -93,12 +93,20 @@ export class RepairRequests {
     return { finding: "silent", standing: undefined };
   }
 
-  /** Fetches a member's accepted values for these keys, in order. Resolves with undefined if it does not respond. */
-  async fetch(member: Member, context: Context, keys: readonly string[]): Promise<Fetched | undefined> {
+  /**
+   * Fetches a member's accepted values for these keys, in order, until they fill `bytesMax`. Resolves with undefined if
+   * it does not respond.
+   */
+  async fetch(
+    member: Member,
+    context: Context,
+    keys: readonly string[],
+    bytesMax: number,
+  ): Promise<Fetched | undefined> {
     const { supportsDigests, mayHaveRecords } = this.#options;
     if (!supportsDigests(member))
       return mayHaveRecords?.() === true ? undefined : this.#fetchByReads(member, context, keys);
-    const response = await this.#sendWithRetries(member, context, { kind: "fetch", keys });
+    const response = await this.#sendWithRetries(member, context, { kind: "fetch", keys, bytesMax });
     if (response?.kind !== "fetched") return undefined;
     const { copies, recorded = [] } = response;
     const last = Math.max(...[copies.keys, recorded].map((list) => keys.indexOf(list.at(-1) ?? "")));

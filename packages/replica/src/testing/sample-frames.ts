@@ -93,6 +93,7 @@ const requests: Samples<RequestBody> = {
   ],
   fetch: [
     { kind: "fetch", keys },
+    { kind: "fetch", keys, bytesMax: 32_768 },
     { kind: "fetch", keys: [] },
   ],
   follow: [
@@ -119,6 +120,7 @@ const requests: Samples<RequestBody> = {
     { kind: "scan", after: keys[1], values: true },
     { kind: "scan", after: undefined, values: false, entriesMax: 100 },
     { kind: "scan", after: keys[1], values: true, entriesMax: 128, isPassing: true },
+    { kind: "scan", after: keys[1], values: false, entriesMax: 128, bytesMax: 32_768, isPassing: true },
     { kind: "scan", after: keys[0], values: false, entriesMax: 1, end: keys[2], sum: 2 ** 52 - 1 },
   ],
   fill: [
@@ -311,6 +313,16 @@ const answers: Samples<ResponseBody> = {
     { kind: "scanned", page: { ...copies, end: undefined, total: 2, recorded: [keys[1]] } },
     { kind: "scanned", page: { ...copies, values: undefined, end: keys[3], total: 2, recorded: copies.keys } },
     { kind: "scanned", page: { ...copies, end: undefined, total: 2 } },
+    {
+      kind: "scanned",
+      page: {
+        ...copies,
+        values: undefined,
+        sizes: copies.values.map(({ length }) => length),
+        end: undefined,
+        total: 2,
+      },
+    },
     { kind: "scanned", page: { ...copies, values: undefined, end: keys[3], total: Number.MAX_SAFE_INTEGER } },
     { kind: "scanned", page: { keys: [], ballots: [], values: [], end: "", total: 0 } },
     { kind: "scanned", page: { keys: [], ballots: [], values: undefined, end: undefined, total: 0 } },

@@ -13,6 +13,8 @@ export interface Copies {
   readonly keys: readonly string[];
   readonly ballots: readonly Ballot[];
   readonly values?: readonly Uint8Array[] | undefined;
+  /** In a digest, the size of each value. */
+  readonly sizes?: readonly number[] | undefined;
   /** The keys that may have a transaction record (M9, M10). This is not one of the parallel arrays. */
   readonly recorded?: readonly string[] | undefined;
 }
@@ -20,6 +22,7 @@ export interface Copies {
 export interface CopiesReceived extends Copies {
   readonly values: readonly Uint8Array[];
   readonly recorded?: readonly string[];
+  readonly sizes?: readonly number[];
 }
 
 /** Estimates the encoded size of the copies, in bytes. */
@@ -29,7 +32,7 @@ export function estimateCopiesSize({ keys, values }: Copies): number {
 
 /** Writes the fields of `Copies`. */
 export function writeCopies(writer: WireWriter, copies: Copies, processes: ProcessTable): void {
-  const { keys, ballots, values, recorded } = copies;
+  const { keys, ballots, values, sizes, recorded } = copies;
   for (const [index, key] of keys.entries()) {
     const ballot = ballots[index];
     if (ballot === undefined)
@@ -42,6 +45,8 @@ export function writeCopies(writer: WireWriter, copies: Copies, processes: Proce
     writer.varint(4, processes.position(ballot.proposer));
     const value = values?.[index];
     if (value !== undefined) writer.bytes(5, value);
+    const size = sizes?.[index];
+    if (size !== undefined) writer.varint(7, size);
   }
   for (const key of recorded ?? []) writer.text(6, key);
 }
@@ -52,6 +57,7 @@ export function readCopies(reader: WireReader, processes: Processes): CopiesRece
   const ballots: Ballot[] = [];
   const values: Uint8Array[] = [];
   const recorded: string[] = [];
+  const sizes: number[] = [];
   const epochs: number[] = [];
   const counters: number[] = [];
   const outer = reader.enter();
@@ -67,11 +73,13 @@ export function readCopies(reader: WireReader, processes: Processes): CopiesRece
       // Copy, because a view would retain the whole frame for the lifetime of the value.
       values.push(copyShortLived(reader.bytes()));
     } else if (field === 6) recorded.push(reader.text());
+    else if (field === 7) sizes.push(reader.varint());
     else reader.skip();
   }
   reader.leave(outer);
   for (const column of [epochs, counters, ballots]) checkLength(column, keys);
-  return recorded.length === 0 ? { keys, ballots, values } : { keys, ballots, values, recorded };
+  if (sizes.length > 0) checkLength(sizes, keys);
+  return { keys, ballots, values, ...(sizes.length > 0 && { sizes }), ...(recorded.length > 0 && { recorded }) };
 }
 
 /** Returns the copies. Throws unless each key has a value. */

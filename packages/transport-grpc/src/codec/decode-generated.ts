@@ -116,7 +116,7 @@ function decodeResponse(message: wire.PeerMessageReceived, processes: Processes)
   }
 }
 
-function decodeScan({ after, values, entriesMax, end, sum, passing }: wire.ScanReceived): RequestBody {
+function decodeScan({ after, values, entriesMax, end, sum, passing, bytesMax }: wire.ScanReceived): RequestBody {
   return {
     kind: "scan",
     after,
@@ -124,6 +124,7 @@ function decodeScan({ after, values, entriesMax, end, sum, passing }: wire.ScanR
     ...(entriesMax === 0 ? {} : { entriesMax }),
     ...(end === undefined ? {} : { end }),
     ...(sum === "0" ? {} : { sum: checkUint(Number(sum), "sum") }),
+    ...(bytesMax === 0 ? {} : { bytesMax }),
     ...(passing ? { isPassing: true } : {}),
   };
 }

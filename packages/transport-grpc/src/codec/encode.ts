@@ -135,7 +135,7 @@ function encodeRequest(body: GeneratedRequest, processes: ProcessTable): wire.Pe
     case "reserve":
       return { reserve: { token: body.token, list: [...body.list], former: body.former } };
     case "scan": {
-      const { after, values, entriesMax = 0, end, sum = 0, isPassing = false } = body;
+      const { after, values, entriesMax = 0, end, sum = 0, isPassing = false, bytesMax = 0 } = body;
       return {
         scan: {
           ...rangeFields(after, end),
@@ -143,6 +143,7 @@ function encodeRequest(body: GeneratedRequest, processes: ProcessTable): wire.Pe
           entriesMax: checkUint(entriesMax),
           sum: checkUint(sum),
           passing: isPassing,
+          bytesMax: checkUint(bytesMax),
         },
       };
     }

@@ -51,7 +51,10 @@ export const replicationCodecs: BodyCodecs<CatchUpKind | RepairKind | "told"> = 
   fetch: {
     bytes: ({ keys }) => keys.length * (2 + (keys[0]?.length ?? 0)),
     write: wire.writeFetch,
-    read: (reader) => ({ kind: "fetch", ...wire.readFetch(reader) }),
+    read: (reader) => {
+      const { keys, bytesMax } = wire.readFetch(reader);
+      return bytesMax === 0 ? { kind: "fetch", keys } : { kind: "fetch", keys, bytesMax };
+    },
   },
   fetched: {
     bytes: ({ copies }) => estimateCopiesSize(copies),

@@ -148,22 +148,26 @@ export function readCompared(reader: WireReader, processes: Processes): Compared
 
 export interface Fetch {
   readonly keys?: readonly string[] | undefined;
+  readonly bytesMax?: number | undefined;
 }
 
 export function writeFetch(writer: WireWriter, m: Fetch): void {
   if (m.keys !== undefined) for (const item of m.keys) writer.text(1, item);
+  if (m.bytesMax !== undefined) writer.varint(2, m.bytesMax);
 }
 
 export interface FetchReceived {
   readonly keys: readonly string[];
+  readonly bytesMax: number;
 }
 
 export function readFetch(reader: WireReader): FetchReceived {
-  const m: any = { keys: [] };
+  const m: any = { keys: [], bytesMax: 0 };
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     switch (field) {
       case 1: m.keys.push(reader.text()); break;
+      case 2: m.bytesMax = reader.varint(); break;
       default: reader.skip();
     }
   }

@@ -9,6 +9,7 @@ export interface Copies {
   'proposers'?: (number)[];
   'values'?: (Buffer | Uint8Array | string)[];
   'recorded'?: (string)[];
+  'sizes'?: (number)[];
 }
 
 export interface Copies__Output {
@@ -18,4 +19,5 @@ export interface Copies__Output {
   'proposers': (number)[];
   'values': (Buffer)[];
   'recorded': (string)[];
+  'sizes': (number)[];
 }

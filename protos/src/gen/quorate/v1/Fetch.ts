@@ -3,8 +3,10 @@
 
 export interface Fetch {
   'keys'?: (string)[];
+  'bytesMax'?: (number);
 }
 
 export interface Fetch__Output {
   'keys': (string)[];
+  'bytesMax': (number);
 }

@@ -9,6 +9,7 @@ export interface Scan {
   'end'?: (string);
   'sum'?: (number | string | Long);
   'passing'?: (boolean);
+  'bytesMax'?: (number);
   '_after'?: "after";
   '_end'?: "end";
 }
@@ -20,6 +21,7 @@ export interface Scan__Output {
   'end'?: (string);
   'sum': (string);
   'passing': (boolean);
+  'bytesMax': (number);
   '_after'?: "after";
   '_end'?: "end";
 }

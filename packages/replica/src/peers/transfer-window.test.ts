@@ -1,0 +1,59 @@
+import { describe, expect, it } from "vitest";
+import { TransferWindow } from "./transfer-window.ts";
+
+const [kibibyte, mebibyte] = [1024, 1024 ** 2];
+
+function createWindow(waitingBytesMax?: number) {
+  let nowMs = 0;
+  const window = new TransferWindow({ now: () => nowMs }, { roundMs: 1_000, waitingBytesMax });
+  /** Sends a fraction of the window over a link with a round trip of 20 ms, and returns the window afterwards. */
+  const send = (tookMs: number, fraction = 1): number => {
+    const end = window.begin(fraction * window.bytes);
+    nowMs += tookMs;
+    end({ idleMs: 20 });
+    return window.bytes;
+  };
+  return { window, send };
+}
+
+describe("a transfer window (R54)", () => {
+  it("doubles in each round trip while nothing queues, and halves when much does", () => {
+    const { send } = createWindow();
+    expect([20, 20, 145, 900, 900, 900].map((ms) => send(ms) / kibibyte)).toEqual([256, 512, 512, 256, 128, 128]);
+  });
+
+  it.each([
+    [undefined, 8 * mebibyte],
+    [4 * mebibyte, 2 * mebibyte],
+  ])("with a receiver's queue of %s bytes, ends at %d", (waitingBytesMax, expected) => {
+    const { send } = createWindow(waitingBytesMax);
+    expect(Array.from({ length: 10 }, () => send(20)).at(-1)).toBe(expected);
+  });
+
+  it("does not grow while it is mostly unused", () => {
+    expect(createWindow().send(20, 0.25)).toBe(128 * kibibyte);
+  });
+
+  it("grows although every sync of the receiver is slow", () => {
+    const { send } = createWindow();
+    expect(send(320, 0.25)).toBe(128 * kibibyte);
+    expect(send(320)).toBeGreaterThan(200 * kibibyte);
+  });
+
+  it("does not grow if a single value fills a narrow link", () => {
+    const { send } = createWindow();
+    expect([send(860, 8), send(860, 8)]).toEqual([128 * kibibyte, 128 * kibibyte]);
+  });
+
+  it("admits transfers in order, and a lost one makes room too", async () => {
+    const { window } = createWindow();
+    const endFirst = await window.admit(mebibyte);
+    const admitted: number[] = [];
+    for (const bytes of [mebibyte, 1]) void window.admit(bytes).then(() => admitted.push(bytes));
+    await Promise.resolve();
+    expect(admitted).toEqual([]);
+    endFirst();
+    await Promise.resolve();
+    expect(admitted).toEqual([mebibyte]);
+  });
+});

@@ -1,0 +1,29 @@
+import type { Message } from "../api/frame.ts";
+import type { Clock, Transport } from "../api/ports.ts";
+import { wrapConnections } from "./latency.test-support.ts";
+
+/** Links that have the same rate and delay between all nodes, in each direction, and deliver frames in order. */
+export class Links {
+  bytesPerMs: number = Number.POSITIVE_INFINITY;
+  roundTripMs = 0;
+  /** The size of the values that were sent. The rest of a frame is negligible. */
+  sentBytes = 0;
+  readonly #freeAtMs = new Map<string, number>();
+
+  readonly transport = (transport: Transport, clock: Clock): Transport =>
+    wrapConnections(transport, (connection, peer) => (frame) => {
+      const link = `${frame.from.node} ${peer}`;
+      const bytes = frame.messages.flatMap(({ body }) => valuesOf(body)).reduce((sum, { length }) => sum + length, 0);
+      const sentAtMs = Math.max(clock.now(), this.#freeAtMs.get(link) ?? 0) + bytes / this.bytesPerMs;
+      this.#freeAtMs.set(link, sentAtMs);
+      this.sentBytes += bytes;
+      clock.after(Math.ceil(sentAtMs + this.roundTripMs / 2 - clock.now()), () => connection.send(frame));
+    });
+}
+
+function valuesOf(body: Message["body"]): readonly Uint8Array[] {
+  if ("copies" in body) return body.copies.values;
+  if (body.kind === "scanned") return body.page.values ?? [];
+  if (body.kind === "acceptIf") return valuesOf(body.accept);
+  return "value" in body && body.value !== undefined ? [body.value] : [];
+}

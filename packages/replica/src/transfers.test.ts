@@ -1,0 +1,173 @@
+import { mapConcurrently } from "@quorate/primitives";
+import { afterEach, describe, expect, it } from "vitest";
+import type { FreeSpace } from "./api/ports.ts";
+import { defaultReplicaLimits } from "./default-limits.ts";
+import { type TestNode, changeMembersTo, reconfigure, toTargets } from "./test-support/cluster.test-support.ts";
+import { Links } from "./test-support/links.test-support.ts";
+import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
+
+const seed = Number(process.env["SEED"]);
+
+let cluster: VirtualCluster;
+let links: Links;
+/** The free space of the third node. */
+let room: FreeSpace;
+afterEach(() => cluster.close());
+
+async function start(...names: string[]): Promise<readonly [TestNode, TestNode, TestNode]> {
+  [links, room] = [new Links(), "ample"];
+  let stores = 0;
+  cluster = await startVirtualCluster(names, seed, {
+    limits: defaultReplicaLimits,
+    transport: links.transport,
+    store: (store) => (++stores === 3 ? Object.assign(store, { room: () => room }) : store),
+  });
+  return [...cluster.nodes] as [TestNode, TestNode, TestNode];
+}
+
+function put(node: TestNode, key: string, bytes: number): Promise<unknown> {
+  return cluster.change(node, key, () => ({ kind: "write", payload: new Uint8Array(bytes), output: undefined }));
+}
+
+/** Writes the values at unlimited speed, and returns their total size. */
+async function load(node: TestNode, count: number, bytes: number): Promise<number> {
+  const keys = Array.from({ length: count }, (_, index) => `k${index}`);
+  await mapConcurrently(keys, 60, (key) => put(node, key, bytes));
+  return count * bytes;
+}
+
+/** Runs a transfer beside small puts through `node`, each of which must succeed. */
+async function measure(node: TestNode, megabits: number, roundTripMs: number, transfer: () => Promise<unknown>) {
+  Object.assign(links, { bytesPerMs: 125 * megabits, roundTripMs, sentBytes: 0 });
+  const startedAtMs = cluster.now();
+  let tookMs: number | undefined;
+  const ended = transfer().finally(() => (tookMs = cluster.now() - startedAtMs));
+  ended.catch(() => undefined);
+  let putMsMax = 0;
+  for (let count = 0; tookMs === undefined; count++) {
+    const putAtMs = cluster.now();
+    await put(node, `a${count}`, 1);
+    putMsMax = Math.max(putMsMax, cluster.now() - putAtMs);
+    await cluster.pause(100);
+  }
+  await ended;
+  return { tookMs, putMsMax, sentBytes: links.sentBytes };
+}
+
+describe("adding a voter (R54)", () => {
+  it.each([
+    [10, 400, 20_000],
+    [100, 400, 100_000],
+    [10, 32, 256_000],
+  ])("at %d Mbit/s sends %d values of %d bytes once, at nearly the link's rate", async (megabits, count, size) => {
+    const [a] = await start("a");
+    const [bytes, b] = [await load(a, count, size), await cluster.add("b")];
+    const { tookMs, putMsMax, sentBytes } = await measure(a, megabits, 20, () => reconfigure(a, [a, b]));
+    expect(b.replica.status().registers).toBeGreaterThan(count);
+    expect(sentBytes).toBeLessThan(1.05 * bytes);
+    expect(tookMs).toBeLessThan((1.3 * bytes) / links.bytesPerMs);
+    expect(putMsMax).toBeLessThan(1_000);
+  });
+
+  it("sends a value only once even if it takes longer than the retry interval", async () => {
+    const [a] = await start("a");
+    const [bytes, b] = [await load(a, 8, 1_000_000), await cluster.add("b")];
+    const { sentBytes } = await measure(a, 10, 20, () => reconfigure(a, [a, b]));
+    expect(sentBytes).toBeLessThan(1.05 * bytes);
+  });
+
+  it("copies 200 MB over 1 Gbit/s and 200 ms within 15 s", async () => {
+    const [a, b, c] = await start("a", "b", "c");
+    const [bytes, d] = [await load(a, 2_000, 100_000), await cluster.add("d")];
+    const { tookMs, sentBytes } = await measure(a, 1_000, 200, () => reconfigure(a, [a, b, c, d]));
+    expect(tookMs).toBeLessThan(15_000);
+    expect(sentBytes).toBeLessThan(1.05 * bytes);
+  });
+});
+
+describe("with one voter down and another far behind (R54)", () => {
+  async function fallBehind() {
+    const [a, b, c] = await start("a", "b", "c");
+    c.crash();
+    const bytes = await load(a, 400, 100_000);
+    await c.restart();
+    // A restarted voter does not vote until the others have confirmed that its disk is current (R19).
+    await cluster.pause(100);
+    b.crash();
+    return { a, c, bytes };
+  }
+
+  // The accepts for the failed voter count too, and so do the values that a coordinator must first read.
+  it.each([
+    ["that has the data", "a", 3],
+    ["that is behind", "c", 4],
+  ])("the voter %s replaces the failed one", async (_, coordinator, copies) => {
+    const { a, c, bytes } = await fallBehind();
+    const d = await cluster.add("d");
+    const change = () => reconfigure(cluster.node(coordinator), [a, c, d]);
+    const { tookMs, putMsMax, sentBytes } = await measure(a, 100, 20, change);
+    expect(sentBytes).toBeLessThan(1.05 * copies * bytes);
+    expect(tookMs).toBeLessThan((3 * bytes) / links.bytesPerMs);
+    expect(putMsMax).toBeLessThan(1_000);
+  });
+
+  it("repair leaves room for small writes", async () => {
+    const { a, c } = await fallBehind();
+    const repair = () =>
+      cluster.until(
+        "the repair",
+        () => c.replica.status().standings?.some(({ node, isBehind }) => node === "c" && !isBehind) === true,
+      );
+    const { putMsMax } = await measure(a, 20, 20, repair);
+    expect(c.replica.status().registers).toBeGreaterThan(400);
+    expect(putMsMax).toBeLessThan(1_000);
+  });
+});
+
+describe("with one voter down and another full (R55)", () => {
+  async function fillDisk() {
+    const [a, b, c] = await start("a", "b", "c");
+    room = "low";
+    await load(a, 100, 50_000);
+    b.crash();
+    return { a, b, c };
+  }
+  const storedBytesOf = ({ disk }: TestNode) =>
+    [...disk.registers.values()].reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+
+  it("the failed one is replaced, and the full one stores nothing", async () => {
+    const { a, c } = await fillDisk();
+    const d = await cluster.add("d");
+    await reconfigure(a, [a, c, d]);
+    expect(storedBytesOf(c)).toBeLessThan(10_000);
+    expect(storedBytesOf(d)).toBeGreaterThan(5_000_000);
+    await put(d, "later", 1);
+  });
+
+  it("a change whose new majority needs the full one is aborted with advice that works", async () => {
+    const { a, b, c } = await fillDisk();
+    const d = await cluster.add("d");
+    await cluster.pause(defaultReplicaLimits.change.graceMs);
+    const grow = () => changeMembersTo(a, toTargets([a, b, c, d]), { allowDegraded: true });
+    await expect(grow()).rejects.toThrow("c would have to store the writes that it missed, but its disk is full");
+    expect(storedBytesOf(c)).toBeLessThan(300_000);
+    await cluster.remove(a, "k0");
+    await reconfigure(a, [a, c, await cluster.add("e")]);
+  });
+
+  it("copies do not wait for a full voter that is behind", async () => {
+    const { a, b, c } = await fillDisk();
+    await b.restart();
+    const [d, startedAtMs] = [await cluster.add("d"), cluster.now()];
+    // The coordinator compares its keys with those of the first other voter that stays.
+    await changeMembersTo(a, toTargets([a, c, d]), { allowDegraded: true });
+    expect(cluster.now() - startedAtMs).toBeLessThan(defaultReplicaLimits.change.reachMs);
+  });
+});
+
+it("large puts that queue on a narrow link succeed, and are sent once (R54)", async () => {
+  const [a] = await start("a", "b", "c");
+  Object.assign(links, { bytesPerMs: 2_000, roundTripMs: 20, sentBytes: 0 });
+  const bytes = await load(a, 60, 100_000);
+  expect(links.sentBytes).toBeLessThan(2.05 * bytes);
+});
