@@ -42,6 +42,8 @@ export const profiles = {
   replicas: { by: "simulator", inGate: 200 },
   witness: replicasWith(({ witness }) => witness),
   "identity-catch-up": replicasWith(({ catchUp, changes }) => catchUp === "identity" && changes > 0),
+  transfers: { ...replicasWith(({ transfer }) => transfer !== "none"), inGate: 15 },
+  "repair-transfers": { ...replicasWith(({ transfer }) => transfer === "repair"), inGate: 5 },
   locks: { by: "simulator", plan: locksOnly, inGate: quickSeeds },
   "conditional-accepts": { by: "simulator", from: 84_000_000, includes: (seed) => seed % 2 === 1, inGate: quickSeeds },
   clients: { by, inGate: quickSeeds },

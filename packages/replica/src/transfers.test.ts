@@ -2,6 +2,7 @@ import { mapConcurrently } from "@quorate/primitives";
 import { afterEach, describe, expect, it } from "vitest";
 import type { FreeSpace } from "./api/ports.ts";
 import { defaultReplicaLimits } from "./default-limits.ts";
+import { createMemoryStore } from "./memory/index.ts";
 import { type TestNode, changeMembersTo, reconfigure, toTargets } from "./test-support/cluster.test-support.ts";
 import { Links } from "./test-support/links.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
@@ -114,9 +115,8 @@ describe("with one voter down and another far behind (R54)", () => {
   it("repair leaves room for small writes", async () => {
     const { a, c } = await fallBehind();
     const repair = () =>
-      cluster.until(
-        "the repair",
-        () => c.replica.status().standings?.some(({ node, isBehind }) => node === "c" && !isBehind) === true,
+      cluster.until("the repair", () =>
+        c.replica.status().standings.some(({ node, isBehind }) => node === "c" && !isBehind),
       );
     const { putMsMax } = await measure(a, 20, 20, repair);
     expect(c.replica.status().registers).toBeGreaterThan(400);
@@ -132,15 +132,20 @@ describe("with one voter down and another full (R55)", () => {
     b.crash();
     return { a, b, c };
   }
-  const storedBytesOf = ({ disk }: TestNode) =>
-    [...disk.registers.values()].reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+
+  async function storedBytesOf({ disk }: TestNode): Promise<number> {
+    const store = createMemoryStore(disk);
+    await store.open();
+    const { entries } = await store.list(undefined, 1_000, Number.MAX_SAFE_INTEGER);
+    return entries.reduce((sum, [, { value }]) => sum + (value?.length ?? 0), 0);
+  }
 
   it("the failed one is replaced, and the full one stores nothing", async () => {
     const { a, c } = await fillDisk();
     const d = await cluster.add("d");
     await reconfigure(a, [a, c, d]);
-    expect(storedBytesOf(c)).toBeLessThan(10_000);
-    expect(storedBytesOf(d)).toBeGreaterThan(5_000_000);
+    expect(await storedBytesOf(c)).toBeLessThan(10_000);
+    expect(await storedBytesOf(d)).toBeGreaterThan(5_000_000);
     await put(d, "later", 1);
   });
 
@@ -150,7 +155,7 @@ describe("with one voter down and another full (R55)", () => {
     await cluster.pause(defaultReplicaLimits.change.graceMs);
     const grow = () => changeMembersTo(a, toTargets([a, b, c, d]), { allowDegraded: true });
     await expect(grow()).rejects.toThrow("c would have to store the writes that it missed, but its disk is full");
-    expect(storedBytesOf(c)).toBeLessThan(300_000);
+    expect(await storedBytesOf(c)).toBeLessThan(300_000);
     await cluster.remove(a, "k0");
     await reconfigure(a, [a, c, await cluster.add("e")]);
   });
@@ -159,7 +164,6 @@ describe("with one voter down and another full (R55)", () => {
     const { a, b, c } = await fillDisk();
     await b.restart();
     const [d, startedAtMs] = [await cluster.add("d"), cluster.now()];
-    // The coordinator compares its keys with those of the first other voter that stays.
     await changeMembersTo(a, toTargets([a, c, d]), { allowDegraded: true });
     expect(cluster.now() - startedAtMs).toBeLessThan(defaultReplicaLimits.change.reachMs);
   });

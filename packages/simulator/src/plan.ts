@@ -355,7 +355,7 @@ export function addTransferConditions(plan: CompletePlan, stream: Stream): Compl
 }
 
 /** Changes a plan so that it ends with a transfer, on a cluster that has kept its members and its disks. */
-export function withTransfer(plan: CompletePlan, transfer: CompletePlan["transfer"], stream: Stream): CompletePlan {
+function withTransfer(plan: CompletePlan, transfer: CompletePlan["transfer"], stream: Stream): CompletePlan {
   return {
     ...plan,
     transfer,

@@ -35,8 +35,8 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/bulk-copy.ts",
-        from: "  return withRounds({ ...task, batches }, newKeys);",
-        to: "  return { ...task, batches };",
+        from: "sizes.has(key) && !task.rounds.has(key)",
+        to: "false",
       },
     ],
     killer: byTest(

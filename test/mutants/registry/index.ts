@@ -62,6 +62,7 @@ import { time } from "./time.ts";
 import { tls } from "./tls.ts";
 import { transactionRecords } from "./transaction-records.ts";
 import { transactions } from "./transactions.ts";
+import { transfers } from "./transfers.ts";
 import { trustedBallots } from "./trusted-ballots.ts";
 import { truncation } from "./truncation.ts";
 import { ttl } from "./ttl.ts";
@@ -85,6 +86,7 @@ export const mutants: readonly Mutant[] = [
   ...changeHealth,
   ...levels,
   ...trustedBallots,
+  ...transfers,
   ...truncation,
   ...failover,
   ...autopilot,

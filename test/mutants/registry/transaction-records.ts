@@ -110,7 +110,7 @@ export const transactionRecords: readonly Mutant[] = [
     name: "recorded-store-gets-no-copy",
     rule: "M10, M12",
     breaks: "a finished value is not copied to the stores that still have its record",
-    rewrites: [{ file: merge, from: " && !cursor.recorded.has(key)", to: "" }],
+    rewrites: [{ file: merge, from: "=== key && !recorded.has(key)", to: "=== key" }],
     killer: byTest(mergeTests, "also to the stores that still have one"),
   },
   {

@@ -183,7 +183,11 @@ export class DiskStore implements AcceptorStore {
     return keys.map((key) => disk.image.registers.get(key));
   }
 
-  async list(after: string | undefined, entriesMax: number, bytesMax: number): Promise<StorePage> {
+  async list(
+    after: string | undefined,
+    entriesMax: number,
+    bytesMax: number = Number.POSITIVE_INFINITY,
+  ): Promise<StorePage> {
     return this.#listPage(this.#options.disk.image.registers, after, entriesMax, bytesMax);
   }
 
@@ -199,7 +203,12 @@ export class DiskStore implements AcceptorStore {
     };
   }
 
-  #listPage(registers: ReadonlyMap<string, Register>, after: string | undefined, entriesMax: number, bytesMax: number): StorePage {
+  #listPage(
+    registers: ReadonlyMap<string, Register>,
+    after: string | undefined,
+    entriesMax: number,
+    bytesMax: number,
+  ): StorePage {
     const { disk } = this.#options;
     this.#beginRead();
     if (disk.badKeys.size > 0) throw this.#markFailed("a record of the listing is damaged");

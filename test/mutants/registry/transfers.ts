@@ -1,0 +1,103 @@
+import { type Mutant, bySimulator, byTest } from "../mutant.ts";
+
+const replica = "packages/replica/src";
+const bulkCopy = "packages/membership/src/coordinator/bulk-copy.ts";
+
+type Row = readonly [name: string, breaks: string, file: string, from: string, to: string, killer: Mutant["killer"]];
+
+function mutantsOf(rule: string, rows: readonly Row[]): readonly Mutant[] {
+  return rows.map(([name, breaks, file, from, to, killer]) => {
+    return { name, rule, breaks, rewrites: [{ file, from, to }], killer };
+  });
+}
+
+const inTransfers = (test: string) => byTest(`${replica}/transfers.test.ts`, test);
+
+const windows = mutantsOf("R54", [
+  [
+    "copies-limited-by-count",
+    "a catch-up sends whole pages, however narrow the link",
+    bulkCopy,
+    "limits.copyWindowBytes ?? defaultWindowBytes",
+    "Number.POSITIVE_INFINITY",
+    bySimulator("transfers"),
+  ],
+  [
+    "repair-limited-by-count",
+    "repair fetches whole pages, however narrow the link",
+    `${replica}/repair/requests.ts`,
+    '{ kind: "fetch", keys, bytesMax }',
+    '{ kind: "fetch", keys }',
+    bySimulator("transfers"),
+  ],
+  [
+    "finished-round-repeated",
+    "a catch-up never learns that a round has rewritten its key",
+    `${replica}/membership/copy-rounds.ts`,
+    'if (body.kind === "confirmed") return ballot.epoch === epoch;',
+    "",
+    bySimulator("transfers"),
+  ],
+  [
+    "refused-values-fetched",
+    "repair fetches each value that it must then read again in a round",
+    `${replica}/repair/jobs.ts`,
+    "mended.refused.length === 0 ?",
+    "true ?",
+    bySimulator("repair-transfers"),
+  ],
+  [
+    "queued-copy-resent",
+    "a copy is sent again while it is still on its way",
+    `${replica}/membership/pending-requests.ts`,
+    "return request !== undefined &&",
+    "return false &&",
+    inTransfers("sends a value only once"),
+  ],
+  [
+    "queued-phase-times-out",
+    "a phase times out while its request is in a queue that moves",
+    `${replica}/peers/peers.ts`,
+    ": peer.answeredAtMs;",
+    ": Number.NEGATIVE_INFINITY;",
+    inTransfers("large puts that queue"),
+  ],
+  [
+    "digest-spans-one-page",
+    "a catch-up waits a round trip for each page of values",
+    `${replica}/acceptor/store-requests.ts`,
+    "const spannedPagesMax = 16;",
+    "const spannedPagesMax = 1;",
+    inTransfers("copies 200 MB"),
+  ],
+]);
+
+const fullDisks = mutantsOf("R55", [
+  [
+    "round-fills-reserve",
+    "a catch-up sends its accepts to a full disk",
+    `${replica}/proposer/partial-round.ts`,
+    "{ ...quorumContext, ...recipients }",
+    "quorumContext",
+    bySimulator("transfers"),
+  ],
+  [
+    "reserve-unbounded",
+    "a change that needs a full disk writes to it without a limit",
+    `${replica}/membership/copy-rounds.ts`,
+    "(this.#reserveBytes += bytes) > reserveBytesMax",
+    "false",
+    inTransfers("needs the full one"),
+  ],
+  [
+    "copies-wait-for-full-disk",
+    "each batch of copies waits for a voter that cannot store it",
+    bulkCopy,
+    "stage.full?.has(store) !== true",
+    "true",
+    inTransfers("do not wait for a full voter"),
+  ],
+]);
+
+/** Mutants of transfers over narrow links and beside full disks. */
+export const transfers: readonly Mutant[] = [...windows, ...fullDisks];
