@@ -67,9 +67,7 @@ export interface Progress {
   readonly keysDone: number;
   /** The estimated total number of keys, based on the stores' own counts. */
   readonly keysTotal: number;
-  /**
-   * The bytes of keys and values copied so far, excluding keys that were rewritten by a Paxos round instead of copied.
-   */
+  /** The approximate bytes of keys and values copied so far. The catch-up `identity` counts none. */
   readonly bytesDone: number;
   /** The names of the requested members. */
   readonly target: readonly NodeId[];

@@ -1,8 +1,7 @@
 import { mapConcurrently } from "@quorate/primitives";
 import { afterEach, describe, expect, it } from "vitest";
-import type { FreeSpace } from "./api/ports.ts";
+import type { AcceptorStore, FreeSpace } from "./api/ports.ts";
 import { defaultReplicaLimits } from "./default-limits.ts";
-import { createMemoryStore } from "./memory/index.ts";
 import { type TestNode, changeMembersTo, reconfigure, toTargets } from "./test-support/cluster.test-support.ts";
 import { Links } from "./test-support/links.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
@@ -13,15 +12,16 @@ let cluster: VirtualCluster;
 let links: Links;
 /** The free space of the third node. */
 let room: FreeSpace;
+let stores: AcceptorStore[];
 afterEach(() => cluster.close());
 
 async function start(...names: string[]): Promise<readonly [TestNode, TestNode, TestNode]> {
   [links, room] = [new Links(), "ample"];
-  let stores = 0;
+  stores = [];
   cluster = await startVirtualCluster(names, seed, {
     limits: defaultReplicaLimits,
     transport: links.transport,
-    store: (store) => (++stores === 3 ? Object.assign(store, { room: () => room }) : store),
+    store: (store) => (stores.push(store) === 3 ? Object.assign(store, { room: () => room }) : store),
   });
   return [...cluster.nodes] as [TestNode, TestNode, TestNode];
 }
@@ -133,9 +133,8 @@ describe("with one voter down and another full (R55)", () => {
     return { a, b, c };
   }
 
-  async function storedBytesOf({ disk }: TestNode): Promise<number> {
-    const store = createMemoryStore(disk);
-    await store.open();
+  async function storedBytesOf(node: TestNode): Promise<number> {
+    const store = stores[cluster.nodes.indexOf(node)] as AcceptorStore;
     const { entries } = await store.list(undefined, 1_000, Number.MAX_SAFE_INTEGER);
     return entries.reduce((sum, [, { value }]) => sum + (value?.length ?? 0), 0);
   }
