@@ -46,7 +46,8 @@ export async function lockDirectory(directory: string, path: string): Promise<Di
     // Windows prevents the deletion of an open file.
     if (process.platform === "win32") return { path, release };
     descriptor = openSync(path, "r");
-    const lock = await lockDescriptor(descriptor);
+    // `spawn` throws for some failures, such as ENOTDIR if PATH ends with a file.
+    const lock = await lockDescriptor(descriptor).catch(() => "unavailable");
     if (lock === "taken") {
       throw new StoreError(directory, { code: "LOCKED", what: "Another process or thread has the store open" });
     }

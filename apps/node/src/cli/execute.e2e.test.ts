@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { eventually } from "@quorate/harness/wait";
 import { spawnProcess } from "@quorate/harness";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { runProcessGroup } from "./execute.ts";
+import { execute, runProcessGroup } from "./execute.ts";
 
 function setUp() {
   const directory = mkdtempSync(join(tmpdir(), "run-"));
@@ -69,6 +69,19 @@ it("the command runner returns 127 and reports an error if the program does not 
   const options = { end: end.signal, interrupt: interrupt.signal, isForeground: false };
   expect(await runProcessGroup(["/there/is/no/program"], {}, options)).toBe(127);
   expect(written).toHaveBeenCalledWith(expect.stringContaining("cannot run"));
+});
+
+it.each([
+  ["ENOTDIR", [join(process.execPath, "program")]],
+  ["E2BIG", ["true", "x".repeat(4 * 1024 * 1024)]],
+])("a program that fails to start with %s is reported like a missing one", async (code, command) => {
+  const { end, interrupt } = setUp();
+  end.abort();
+  const written = vi.spyOn(process.stderr, "write").mockReturnValueOnce(true);
+  const options = { end: end.signal, interrupt: interrupt.signal, isForeground: true };
+  expect(await runProcessGroup(command, {}, options)).toBe(127);
+  expect(written).toHaveBeenCalledWith(expect.stringContaining(code));
+  expect(await execute(command, {}, new Uint8Array())).toBe(`could not be started: spawn ${code}`);
 });
 
 it("the command runner kills the child's process group when the parent process is killed", async () => {

@@ -1,6 +1,6 @@
-import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { escapeLines } from "@quorate/primitives";
+import { spawnChild } from "../base/spawn.ts";
 import { ProcessGroup } from "./process-group.ts";
 import { handleSignals, killOnParentExit } from "./supervision.ts";
 
@@ -18,7 +18,7 @@ export function execute(
   input: Uint8Array,
 ): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const child = spawn(program, rest, {
+    const child = spawnChild(program, rest, {
       env: { ...process.env, ...variables },
       stdio: ["pipe", "inherit", "inherit"],
     });
@@ -38,8 +38,8 @@ export function execute(
       else resolve(code === null ? `was killed by ${signal}` : `exited with code ${code}`);
     });
     // The program may exit without reading its input.
-    child.stdin.on("error", () => undefined);
-    child.stdin.end(input);
+    child.stdin?.on("error", () => undefined);
+    child.stdin?.end(input);
   });
 }
 
@@ -66,7 +66,7 @@ export async function runProcessGroup(
   { end, interrupt, isForeground, graceMs = graceMsDefault }: RunOptions,
 ): Promise<number> {
   const detached = !isForeground && process.platform !== "win32";
-  const child = spawn(program, rest, { env: { ...process.env, ...variables }, stdio: "inherit", detached });
+  const child = spawnChild(program, rest, { env: { ...process.env, ...variables }, stdio: "inherit", detached });
   const exited = new Promise<number>((resolve) => {
     child.once("close", (code, by) => resolve(code ?? exitCodeOfSignal(by)));
     child.on("error", (error) => {

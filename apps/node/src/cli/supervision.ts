@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { spawnChild } from "../base/spawn.ts";
 
 /** Handles these signals in place of their default action, before any other listener, until the returned function is called. */
 export function handleSignals(handlers: Partial<Record<NodeJS.Signals, (name: NodeJS.Signals) => void>>): () => void {
@@ -13,8 +13,8 @@ export function handleSignals(handlers: Partial<Record<NodeJS.Signals, (name: No
 export function killOnParentExit(pid: number): () => void {
   // The pipe closes without a line only when this process dies.
   const script = `read -r line || kill -s KILL -- ${pid}`;
-  const watchdog = spawn("/bin/sh", ["-c", script], { detached: true, stdio: ["pipe", "ignore", "ignore"] });
+  const watchdog = spawnChild("/bin/sh", ["-c", script], { detached: true, stdio: ["pipe", "ignore", "ignore"] });
   // A system without a shell runs the command without the watchdog.
-  watchdog.on("error", () => undefined).stdin.on("error", () => undefined);
-  return () => void watchdog.stdin.end("\n");
+  watchdog.on("error", () => undefined).stdin?.on("error", () => undefined);
+  return () => void watchdog.stdin?.end("\n");
 }

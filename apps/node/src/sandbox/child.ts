@@ -8,6 +8,7 @@ import { type AnyMachine, type TransitionRun, checkTransition, versionOf } from 
 import { messageOf } from "@quorate/primitives";
 import { emptyImage, extendImage } from "./code-image.ts";
 import { fileStampOf } from "./file-stamp.ts";
+import { closeInheritedStoreFiles, leaveDeletedDirectory } from "./inherited-state.ts";
 import { loadMachines } from "./load.ts";
 import { ModuleRecord } from "./module-record.ts";
 import {
@@ -52,8 +53,15 @@ let startedJobs = 0;
 /** After an uncaught exception, Node.js itself sets a timer to resume. */
 let isAfterUncaughtError = false;
 
+// The monitor thread covers only the time in which it runs. The node may have died while the modules were loading.
+process.on("disconnect", killProcess);
+if (!process.connected) killProcess();
+closeInheritedStoreFiles();
+leaveDeletedDirectory();
 restrictProcess();
 const monitorStarted = startMonitorThread();
+// The load reports the error.
+monitorStarted.catch(() => undefined);
 process.on("message", (request: Request) => {
   if (request.kind === "load") return void handleLoadRequest(request);
   if (request.kind === "extend") return extendImage(modules.image, request.addition);
@@ -166,7 +174,12 @@ function sumInputLengths({ alarms, send: messages, effects }: TransitionRun & { 
 
 /** Sends a message to the node. `onFlushed` is called once it has been written. */
 function sendResponse(response: Response, onFlushed?: () => void): void {
-  send?.(response, undefined, undefined, onFlushed);
+  // Without a callback, a failure would be an uncaught exception, whose report would fail in turn, forever.
+  send?.(response, undefined, undefined, (error) => (error === null ? onFlushed?.() : killProcess()));
+}
+
+function killProcess(): void {
+  process.kill(process.pid, "SIGKILL");
 }
 
 /** Removes the ways in which machine code could accidentally exit this process or keep running after its transition. */
@@ -207,7 +220,7 @@ async function startMonitorThread(): Promise<void> {
       workerData: progress,
     });
     await once(worker, "message");
-    worker.on("exit", () => process.kill(process.pid, "SIGKILL")).unref();
+    worker.on("exit", killProcess).unref();
   } catch (error) {
     // The node kills a process that reports a failed load.
     throw new Error(`cannot start the thread that supervises machine code: ${String(error)}`, { cause: error });

@@ -1,4 +1,4 @@
-import { ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { extname } from "node:path";
@@ -11,6 +11,8 @@ import { formatDurationMs } from "@quorate/services/values";
 import type { CodeImage } from "./code-image.ts";
 import { createHangDetector } from "./hang-detector.ts";
 import { type LoadRequest, type Request, type Response, unpackResult } from "./messages.ts";
+import { inheritableFlags } from "./inheritable-flags.ts";
+import { spawnChild } from "../base/spawn.ts";
 import { tryReadFile } from "../base/try.ts";
 
 /** The memory limit of one process. */
@@ -18,10 +20,6 @@ export const memoryBytesMax: number = 256 * 1024 * 1024;
 // The heap limit is above the memory limit, so that the node kills the process before V8 aborts it with a long crash
 // report.
 const heapMebibytes = 384;
-
-/** Flags that a child must not inherit: heap sizes, profilers and the inspector port. */
-const uninheritedFlags =
-  /^--(max[-_](semi|old)[-_]space|inspect|no-allocation-site|heap-growing|retain-maps|cpu-prof|heap-prof)/;
 
 /**
  * The child's output goes to the node's stderr. The last descriptor is a pipe whose closing signals that the node has
@@ -115,9 +113,9 @@ export class MachineProcess {
 
   constructor(options: LoadOptions, additions: Partial<CodeImage>[] = []) {
     this.#additions = additions;
-    const flags = process.execArgv.filter((flag) => !uninheritedFlags.test(flag));
+    const flags = inheritableFlags(process.execArgv);
     const args = [...flags, `--max-old-space-size=${heapMebibytes}`, "--max-semi-space-size=8", program];
-    this.#process = spawnChild(args);
+    this.#process = startProcess(args);
     this.#log = options.log;
     this.loaded = this.#load(options);
     // Nothing awaits a spare process, so prevent an unhandled rejection if its load fails.
@@ -278,15 +276,9 @@ export class MachineProcess {
   }
 }
 
-/** `spawn` throws for some failures instead of emitting an error, and the node must survive all of them (R30). */
-function spawnChild(args: readonly string[]): ChildProcess {
-  try {
-    const child = spawn(process.execPath, args, { stdio: [...stdio], serialization: "json" });
-    if (child.pid !== undefined) runningProcesses.add(child);
-    return child.on("exit", () => runningProcesses.delete(child));
-  } catch (error) {
-    const failedChild = new ChildProcess();
-    process.nextTick(() => failedChild.emit("error", error));
-    return failedChild;
-  }
+/** The node survives every failure to start the process (R30). */
+function startProcess(args: readonly string[]): ChildProcess {
+  const child = spawnChild(process.execPath, args, { stdio: [...stdio], serialization: "json" });
+  if (child.pid !== undefined) runningProcesses.add(child);
+  return child.on("exit", () => runningProcesses.delete(child));
 }
