@@ -4,6 +4,7 @@ import { statusText } from "@quorate/protos/contract";
 import type { Services } from "@quorate/services/internal";
 import { isolateRequestEvents, isolateServerEvents } from "../net/isolate.ts";
 import { warnOfMissingField } from "./private-fields.ts";
+import { dropDistantTimeout } from "./timeout-header.ts";
 
 /**
  * Sanitizes the status text of every call. A text that cannot be encoded would throw inside grpc-js and abort the call
@@ -23,7 +24,7 @@ export const sanitizeStatus: ServerInterceptor = (_, call) => {
 /**
  * Makes an exception in grpc-js or in an interceptor abort only its call (R28). The events of an open peer stream are
  * exempt: they run the consensus code, whose state cannot be trusted after an exception (R18). Call it before the server
- * accepts connections.
+ * accepts connections. It also corrects the timeouts that grpc-js would misread.
  */
 export function isolateCalls(node: Services, server: Server, peerPaths: readonly string[]): void {
   // grpc-js does not expose its HTTP/2 servers.
@@ -35,6 +36,7 @@ export function isolateCalls(node: Services, server: Server, peerPaths: readonly
     const http2Server = create(...args);
     isolateServerEvents(node.log, http2Server);
     return http2Server.prependListener("stream", (stream, headers) => {
+      dropDistantTimeout(headers);
       if (!peerPaths.includes(headers[":path"] ?? "")) isolateRequestEvents(node.log, stream);
     });
   };

@@ -11,6 +11,7 @@ import { hostAndPortOf } from "../input/url.ts";
 import { flowControlWindowBytes, keepaliveMs, keepaliveTimeoutMs } from "../limits.ts";
 import type { Encryption } from "../tls/renewal.ts";
 import { noTls, secure } from "../tls/secure.ts";
+import { timeoutHeader } from "./timeout-header.ts";
 import type { TraceHeaders } from "./tracing.ts";
 import type { ConnectAttempt, Connection } from "./transport.ts";
 
@@ -130,8 +131,7 @@ export class Http2Connection implements Connection {
       "content-type": "application/grpc",
       te: "trailers",
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
-      // The gRPC protocol allows at most eight digits.
-      ...(timeoutMs === undefined ? {} : { "grpc-timeout": `${Math.min(timeoutMs, 99_999_999)}m` }),
+      ...timeoutHeader(timeoutMs),
       ...trace,
     };
     return new Http2Call(this.session, headers, { ...events, responded: onHeaders, ended: onEnded });
