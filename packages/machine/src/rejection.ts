@@ -1,5 +1,5 @@
 import { formatStack } from "@quorate/primitives";
-import { encodeJsonOrThrow, type Json } from "./json.ts";
+import { encodeJson, encodeJsonOrThrow, type Json } from "./json.ts";
 import { describeThrown } from "./text.ts";
 
 /** The result of a transition that was rejected and changed nothing. */
@@ -25,13 +25,22 @@ const detailsLengthMax = 1024;
 /**
  * Rejects the current transition by throwing. The state does not change, and the caller receives `code`, the JSON
  * `details` and `message`. Throws a TypeError instead if `code` is not 1 to 64 printable ASCII characters without
- * spaces, or if `details` exceeds 1 KiB.
+ * spaces, or if `details` is not JSON or exceeds 1 KiB.
+ *
+ * In an effect handler, it fails the effect without retries, and these limits do not apply: `details` is converted as by
+ * `JSON.stringify`, and is omitted if that fails or the error's data would exceed 16 KiB.
  */
 export function reject(code: string, details?: unknown, message: string = code): never {
-  if (typeof code !== "string" || !/^[\x21-\x7e]+$/.test(code) || code.length > codeLengthMax) {
-    throw new TypeError(`a rejection code must be 1 to ${codeLengthMax} printable ASCII characters without spaces`);
+  let checked: Json | undefined;
+  try {
+    checkCode(code);
+    checked = details === undefined ? undefined : checkDetails(details);
+  } catch (error) {
+    // A worker reports this property in place of the TypeError, which it would retry.
+    const value = new Refusal(typeof code === "number" ? String(code) : code, convertDetails(details), message);
+    throw Object.defineProperty(error, "intendedRejection", { value });
   }
-  throw new Refusal(code, details === undefined ? undefined : checkDetails(details), message);
+  throw new Refusal(code, checked, message);
 }
 
 class Refusal extends Error {
@@ -45,6 +54,21 @@ class Refusal extends Error {
     this.name = "Refusal";
     this.code = code;
     this.details = details;
+  }
+}
+
+function checkCode(code: unknown): void {
+  if (typeof code !== "string" || !/^[\x21-\x7e]+$/.test(code) || code.length > codeLengthMax) {
+    throw new TypeError(`a rejection code must be 1 to ${codeLengthMax} printable ASCII characters without spaces`);
+  }
+}
+
+function convertDetails(details: unknown): Json | undefined {
+  try {
+    const converted = JSON.parse(JSON.stringify(details)) as Json;
+    return encodeJson(converted, "details").kind === "ok" ? converted : undefined;
+  } catch {
+    return undefined;
   }
 }
 

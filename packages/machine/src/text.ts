@@ -1,3 +1,5 @@
+import { messageOf } from "@quorate/primitives";
+
 // Every JavaScript host has these classes, but this package compiles without the types of any host.
 declare class TextEncoder {
   encode(text: string): Uint8Array;
@@ -32,7 +34,7 @@ export function truncateMessage(message: string): string {
 /** Returns the message of any thrown value. Never throws. */
 export function describeThrown(thrown: unknown): string {
   try {
-    const message: unknown = thrown instanceof Error ? thrown.message : thrown;
+    const message: unknown = messageOf(thrown);
     const text = String(message);
     return truncateMessage(text === "" ? "an error without a message" : text);
   } catch {

@@ -1,6 +1,21 @@
-/** Returns the message of anything that was thrown. */
+const causesMax = 8;
+const causeDepthMax = 3;
+
+/**
+ * Returns the message of anything that was thrown. An error without one is described by its causes, as is the
+ * `AggregateError` of a connection to a name with several addresses.
+ */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return describe(error, 0);
+}
+
+function describe(error: unknown, depth: number): string {
+  // Under Jest, the errors of Node.js belong to another realm.
+  if (!(error instanceof Error) && Object.prototype.toString.call(error) !== "[object Error]") return String(error);
+  const { message, errors, cause } = error as Error & { readonly errors?: unknown };
+  if (message !== "" || depth === causeDepthMax) return message;
+  const causes: readonly unknown[] = Array.isArray(errors) ? errors.slice(0, causesMax) : [cause ?? ""];
+  return causes.map((each) => describe(each, depth + 1)).join("; ");
 }
 
 /** Wraps anything that was thrown in an `Error`, unless it is one. */

@@ -53,7 +53,9 @@ export function buildHandlers(root: Chart, policy: Policy, onEmit: EmitHandler<n
       try {
         output = await handler(input, effect);
       } catch (thrown) {
-        throw wrapFailure(thrown, code, retryErrors);
+        // `reject` throws a TypeError with this property if its arguments exceed the limits for a transition.
+        const { intendedRejection = thrown } = Object(thrown) as { readonly intendedRejection?: unknown };
+        throw wrapFailure(intendedRejection, code, retryErrors);
       }
       return toStorableOutput(output);
     });

@@ -156,6 +156,8 @@ describe("the effect of a promise actor", () => {
     expect(await handlerError(machineFailingWith(new Error("down")), true)).not.toHaveProperty("kind");
     const declining = machineInvoking(fromPromise(async () => reject("DECLINED", undefined, "down")));
     expect(await handlerError(declining, true)).toMatchObject({ ...final, code: "DECLINED" });
+    const withDate = machineInvoking(fromPromise(async () => reject("DECLINED", { at: new Date(0) }, "down")));
+    expect(await handlerError(withDate, true)).toMatchObject({ ...final, code: "DECLINED" });
   });
 
   it("gives onError an Error if no attempt finished", () => {

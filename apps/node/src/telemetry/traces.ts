@@ -22,7 +22,7 @@ import {
   TracerProvider,
 } from "@opentelemetry/sdk-trace";
 import type { Delays, SlowOperation } from "@quorate/replica";
-import { withTimeout } from "@quorate/primitives";
+import { messageOf, withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
 import { type EndedStep, RecentSteps, isStepOfOperation } from "./steps.ts";
@@ -56,7 +56,7 @@ class Exporter extends OTLPTraceExporter {
   override export(...[spans, done]: Parameters<OTLPTraceExporter["export"]>): void {
     super.export(spans, (result) => {
       const { error } = result;
-      if (error !== undefined && !this.#isFailing) this.#log.warn(`cannot export traces: ${error.message}`);
+      if (error !== undefined && !this.#isFailing) this.#log.warn(`cannot export traces: ${messageOf(error)}`);
       if (error === undefined && this.#isFailing) this.#log.info("exporting traces again");
       this.#isFailing = error !== undefined;
       done(result);

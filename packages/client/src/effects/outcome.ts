@@ -1,4 +1,4 @@
-import { formatStack } from "@quorate/primitives";
+import { formatStack, messageOf } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/calls";
 import { invalidArgument } from "../input/validate.ts";
 import { stringifyExactly } from "./exact-json.ts";
@@ -71,14 +71,21 @@ export const claimLost: Failed = {
 /** The outcome of a handler that threw. It never throws, whatever the value is. */
 export function errorOutcome(thrown: unknown): Failed {
   try {
-    const { message, code, kind, retryAfterMs } = Object(thrown) as Readonly<Record<string, unknown>>;
+    const { message, code, kind, retryAfterMs, intendedRejection } = Object(thrown) as Readonly<
+      Record<string, unknown>
+    >;
+    // `reject` throws a TypeError with this property if its arguments exceed the limits for a transition.
+    if (isErrorObject(intendedRejection)) return errorOutcome(intendedRejection);
     const isError = isErrorObject(thrown);
     const permanent = isError && kind === "quorate-refusal";
     const dataJson = isError ? serializeErrorFields(thrown, permanent) : toJsonOrEmpty(thrown);
     const fallback = typeof thrown === "object" && dataJson !== "" ? dataJson : String(thrown);
     return {
       ...failed,
-      message: cutText(typeof message === "string" ? message : fallback, messageLengthMax).toWellFormed(),
+      message: cutText(
+        typeof message === "string" ? describeError(thrown, message) : fallback,
+        messageLengthMax,
+      ).toWellFormed(),
       code: typeof code === "string" && Buffer.byteLength(code) <= codeBytesMax ? code.toWellFormed() : "",
       dataJson,
       // A rejection is deliberate and needs no trace, unless it wraps another error, as those of @quorate/xstate do.
@@ -89,6 +96,10 @@ export function errorOutcome(thrown: unknown): Failed {
   } catch {
     return { ...failed, message: "the handler threw a value that cannot be described" };
   }
+}
+
+function describeError(thrown: unknown, message: string): string {
+  return message === "" && isErrorObject(thrown) ? messageOf(thrown) : message;
 }
 
 function isErrorObject(value: unknown): value is Error {
@@ -106,7 +117,7 @@ function toWireDelay(ms: unknown): number {
  */
 function serializeErrorFields(error: Error, isRejection: boolean, wrappers: readonly Error[] = []): string {
   const own = Object.entries(error).filter(([name]) => name !== "cause" && !(isRejection && name === "kind"));
-  const message = wrappers.length > 0 ? cutText(error.message, messageLengthMax) : undefined;
+  const message = wrappers.length > 0 ? cutText(describeError(error, error.message), messageLengthMax) : undefined;
   const values: [string, unknown][] = [["name", error.name], ["message", message], ...own];
   const encoded = values.map(([name, value]) => [name, toJsonOrEmpty(value)] as const);
   const fields = new Map<string, string>();

@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { type LookupFunction, isIP } from "node:net";
 import { type TLSSocket, checkServerIdentity, connect } from "node:tls";
+import { messageOf } from "@quorate/primitives";
 import { named, refusal, untimely } from "./certificate.ts";
 import type { Credentials } from "./credentials.ts";
 import { TlsError } from "./pem.ts";
@@ -85,11 +86,12 @@ const alerts: readonly (readonly [code: RegExp, why: string])[] = [
 
 /** Explains why a connection closed before the server sent any data. */
 function explainEarlyClose(error: unknown, isVerified: boolean, { own }: Credentials): string {
-  const { code = "", message = "" } = (error ?? {}) as { readonly code?: string; readonly message?: string };
+  const { code = "" } = (error ?? {}) as { readonly code?: string };
   const known = alerts.find(([pattern]) => pattern.test(code));
   if (known !== undefined) return known[1];
   const isAboutCertificate = isVerified || /CERTIFICATE|HANDSHAKE_FAILURE|UNKNOWN_CA/.test(code);
-  if (!isAboutCertificate && code !== "ECONNRESET") return message || "the connection was closed";
+  if (!isAboutCertificate && code !== "ECONNRESET")
+    return (error instanceof Error && messageOf(error)) || "the connection was closed";
   const ended = "closed the connection during the TLS handshake";
   if (own === undefined) return `${ended}: it requires a client certificate`;
   const it = named(own.certificate, own.origin);
