@@ -5,8 +5,9 @@ import { hangMs } from "@quorate/harness/wait";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Example, importedPackages, readExamples, runExample } from "../../tools/checks/examples.ts";
+import { declaredStability } from "../../tools/reference/entry-points.ts";
 import { run } from "../../tools/run.ts";
-import { catalogVersion, publishedPackages, readManifest } from "../../tools/workspace.ts";
+import { catalogVersion, publishedPackages, readManifest, root } from "../../tools/workspace.ts";
 import { installPackages, removeInstallations } from "../support/installations.ts";
 
 // Tests the published packages as a user gets them: packed, and installed by npm into an empty project, where the
@@ -28,7 +29,9 @@ function thirdPartyPackages(all: readonly Example[]): readonly string[] {
     .map((name) => `${name}@${catalogVersion(name) ?? "latest"}`);
 }
 
-beforeAll(() => installPackages(project, thirdPartyPackages(examples)));
+const tracingSdk = `@opentelemetry/sdk-trace@${catalogVersion("@opentelemetry/sdk-trace")}`;
+
+beforeAll(() => installPackages(project, [...thirdPartyPackages(examples), tracingSdk]));
 
 afterAll(() => removeInstallations(folder));
 
@@ -52,6 +55,28 @@ describe("the packages installed from their tarballs", () => {
       deadlineMs: hangMs,
     });
     expect(result.stdout).toContain(join(project, "node_modules/@quorate/client/dist/"));
+  });
+
+  it("compile for ES2022 with strict checks of their declarations", async () => {
+    const specifiers = [...declaredStability()].filter(([, stability]) => stability !== "internal");
+    const imports = specifiers.map(([specifier], index) => `export * as entry${index} from "${specifier}";`);
+    writeFileSync(join(project, "strict.ts"), imports.join("\n"));
+    const compilerOptions = {
+      noEmit: true,
+      strict: true,
+      skipLibCheck: false,
+      target: "es2022",
+      lib: ["es2022"],
+      module: "nodenext",
+      types: ["node"],
+      typeRoots: [join(root, "node_modules/@types")],
+    };
+    writeFileSync(join(project, "strict.json"), JSON.stringify({ compilerOptions, files: ["strict.ts"] }));
+    const result = await run(join(root, "node_modules/.bin/tsc"), ["-p", "strict.json"], {
+      cwd: project,
+      deadlineMs: hangMs,
+    });
+    expect(result.code, result.output).toBe(0);
   });
 
   it("print the version through the quorate binary", async () => {
@@ -79,6 +104,8 @@ describe("the examples of the READMEs, run outside of the workspace", () => {
 describe("a program with the client, bundled into one file", () => {
   const program = `
     import assert from "node:assert/strict";
+    import { trace } from "@opentelemetry/api";
+    import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
     import { connect, QuorateError } from "@quorate/client";
     import { defineMachine } from "@quorate/machine";
 
@@ -105,12 +132,18 @@ describe("a program with the client, bundled into one file", () => {
       const onProgress = ({ phase }: { phase: string }): unknown => phases.push(phase);
       await assert.rejects(client.addMember("n2", "http://127.0.0.1:1", { dryRun: true, onProgress }), { reason: "MEMBER_UNREACHABLE" });
       assert.deepEqual(phases, ["PROBING"]);
+      const exporter = new InMemorySpanExporter();
+      const provider = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] });
+      trace.setGlobalTracerProvider(provider);
+      await client.put("traced", "value");
+      await provider.forceFlush();
+      assert.ok(exporter.getFinishedSpans().some(({ name }) => name === "quorate put"));
       client.close();
       console.log("all is well");
     }
     void main(process.argv[2]!);`;
 
-  it.each(["esm", "cjs"] as const)("runs as %s without any installed package", async (format) => {
+  it.each(["esm", "cjs"] as const)("runs as %s without any installed package, also with tracing", async (format) => {
     const alone = mkdtempSync(join(folder, "alone-"));
     const entry = join(project, `program-${format}.ts`);
     writeFileSync(entry, program);

@@ -1,8 +1,21 @@
-import { createRequire } from "node:module";
 import type * as Api from "@opentelemetry/api";
+import { messageOf } from "@quorate/primitives";
 
-/** The global key under which every copy of the OpenTelemetry API stores the registered provider. */
+// Uses the program's tracer provider without loading the OpenTelemetry API. An import would slow the start of every
+// program, and a bundler cannot follow a lazy `require`. An error in the provider never fails or repeats a call.
+
+/** The global keys that all copies of the OpenTelemetry API share: of the providers, and of a context's span. */
 const registry = Symbol.for("opentelemetry.js.api.1");
+const spanKey = Symbol.for("OpenTelemetry Context Key SPAN");
+
+/* oxlint-disable typescript/no-unsafe-enum-assignment -- the enums are imported only as types, which check the values */
+const clientKind: Api.SpanKind.CLIENT = 2;
+const consumerKind: Api.SpanKind.CONSUMER = 4;
+const errorStatus: Api.SpanStatusCode.ERROR = 2;
+const sampled: Api.TraceFlags.SAMPLED = 1;
+/* oxlint-enable typescript/no-unsafe-enum-assignment */
+
+const traceparentPattern = /^00-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-[\da-f]{2}$/i;
 
 /** The W3C Trace Context headers of a span. */
 export interface TraceHeaders {
@@ -12,26 +25,20 @@ export interface TraceHeaders {
 
 /** The trace headers of each session operation or request object. */
 let parents: WeakMap<object, TraceHeaders> | undefined;
-let api: typeof Api | undefined;
+let hasWarned = false;
 
-/** Whether the program has registered a tracer provider. The OpenTelemetry API is loaded only if it has. */
+/** Whether the program has registered a tracer provider. */
 export function isTracingEnabled(): boolean {
-  const { [registry]: registered } = globalThis as { [registry]?: { readonly trace?: unknown } };
-  return registered?.trace !== undefined;
+  return findProvider() !== undefined;
 }
 
 /** Runs an operation in a client span. Every request for the operation carries that span's trace context. */
 export async function runInSpan<Result>(name: string, sent: object, run: () => Promise<Result>): Promise<Result> {
-  const { SpanKind, trace } = loadApi();
   const attributes = { "db.system.name": "quorate", "db.operation.name": name };
-  const span = trace.getTracer("@quorate/client").startSpan(`quorate ${name}`, { kind: SpanKind.CLIENT, attributes });
-  const { traceId, spanId, traceFlags, traceState } = span.spanContext();
-  parents ??= new WeakMap();
-  // Format the header here instead of using the program's global propagator, which may be unset or use a format that
-  // nodes do not read.
-  const traceparent = `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`;
-  const tracestate = traceState?.serialize();
-  parents.set(sent, tracestate ? { traceparent, tracestate } : { traceparent });
+  const span = guard(() => findTracer()?.startSpan(`quorate ${name}`, { kind: clientKind, attributes }));
+  if (span === undefined) return await run();
+  const headers = guard(() => formatHeaders(span.spanContext()));
+  if (headers !== undefined) (parents ??= new WeakMap()).set(sent, headers);
   return await endAfter(span, run);
 }
 
@@ -39,32 +46,71 @@ export async function runInSpan<Result>(name: string, sent: object, run: () => P
 export function runInConsumerSpan<Result>(
   name: string,
   traceparent: string,
-  attributes: Api.Attributes,
+  attributes: Readonly<Record<string, string | number>>,
   run: () => Promise<Result>,
 ): Promise<Result> {
-  const { ROOT_CONTEXT, SpanKind, TraceFlags, trace } = loadApi();
-  const [, traceId = "", spanId = ""] = traceparent.split("-");
+  const [, traceId, spanId] = traceparentPattern.exec(traceparent) ?? [];
   // Nodes store only sampled contexts. The active context is not used, because it is that of the worker's poll loop.
-  const remote = { traceId, spanId, traceFlags: TraceFlags.SAMPLED, isRemote: true };
-  const parent = trace.isSpanContextValid(remote) ? trace.setSpanContext(ROOT_CONTEXT, remote) : ROOT_CONTEXT;
-  const options = { kind: SpanKind.CONSUMER, attributes };
-  return trace.getTracer("@quorate/client").startActiveSpan(name, options, parent, (span) => endAfter(span, run));
+  const remote = {
+    spanContext: () => ({ traceId, spanId, traceFlags: sampled, isRemote: true }),
+    isRecording: () => false,
+  };
+  const parent = createContext(new Map(traceId === undefined ? [] : [[spanKey, remote]]));
+  let running: Promise<Result> | undefined;
+  const start = (span: Api.Span): void => {
+    running = endAfter(span, run);
+  };
+  guard(() => findTracer()?.startActiveSpan(name, { kind: consumerKind, attributes }, parent, start));
+  return running ?? run();
 }
 
-function loadApi(): typeof Api {
-  return (api ??= createRequire(import.meta.url)("@opentelemetry/api") as typeof Api);
+function findProvider(): Api.TracerProvider | undefined {
+  return (globalThis as { [registry]?: { readonly trace?: Api.TracerProvider } })[registry]?.trace;
+}
+
+function findTracer(): Api.Tracer | undefined {
+  return findProvider()?.getTracer("@quorate/client");
+}
+
+function createContext(values: ReadonlyMap<symbol, unknown>): Api.Context {
+  return {
+    getValue: (key) => values.get(key),
+    setValue: (key, value) => createContext(new Map(values).set(key, value)),
+    deleteValue: (key) => createContext(new Map([...values].filter(([other]) => other !== key))),
+  };
+}
+
+/** The program's global propagator is not used: it may be unset, or use a format that nodes do not read. */
+function formatHeaders({ traceId, spanId, traceFlags, traceState }: Api.SpanContext): TraceHeaders | undefined {
+  const traceparent = `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`;
+  if (!traceparentPattern.test(traceparent)) return undefined;
+  const tracestate = traceState?.serialize() ?? "";
+  // An invalid header would fail the request.
+  return /^[\x20-\x7e]+$/.test(tracestate) ? { traceparent, tracestate } : { traceparent };
 }
 
 async function endAfter<Result>(span: Api.Span, run: () => Promise<Result>): Promise<Result> {
   try {
     return await run();
   } catch (error) {
-    const { reason, message } = Object(error) as { readonly reason?: string; readonly message?: string };
-    span.setAttribute("error.type", reason ?? "Error");
-    span.setStatus({ code: loadApi().SpanStatusCode.ERROR, message: message ?? "" });
+    guard(() => {
+      span.setAttribute("error.type", (Object(error) as { readonly reason?: string }).reason ?? "Error");
+      span.setStatus({ code: errorStatus, message: messageOf(error) });
+    });
     throw error;
   } finally {
-    span.end();
+    guard(() => span.end());
+  }
+}
+
+/** Calls the provider, whose samplers and span processors are the program's code. Warns of the first error. */
+function guard<Result>(call: () => Result): Result | undefined {
+  try {
+    return call();
+  } catch (error) {
+    if (!hasWarned) process.emitWarning(`the tracer provider failed: ${messageOf(error)}`, "QuorateWarning");
+    hasWarned = true;
+    return undefined;
   }
 }
 
