@@ -1,5 +1,6 @@
 import { access, constants, mkdir, readFile, readdir, realpath, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { isHousekeepingEntry } from "@quorate/primitives";
 import { StoreError } from "./error.ts";
 import type { DatabaseFiles } from "./files/check.ts";
 import { FileDamage, ForeignDatabase } from "./files/damage.ts";
@@ -115,7 +116,7 @@ async function makeDirectory(directory: string): Promise<string | undefined> {
 }
 
 /** Matches the other entries allowed in a store's directory, such as damaged stores and the node's own files. */
-const allowedEntryPattern = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a-z]+\.json)(\.new)?|lost\+found)$/;
+const allowedEntryPattern = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a-z]+\.json)(\.new)?)$/;
 
 /**
  * Checks that a directory without a LevelDB CURRENT file is safe to format. `names` are its entries. Throws a {@link
@@ -123,7 +124,9 @@ const allowedEntryPattern = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a
  */
 export function refuseLeftovers(path: string, names: readonly string[]): void {
   const unfinished = /^(LOCK|LOG|LOG\.old|MANIFEST-000001|\d{6,}\.dbtmp)$/;
-  const leftovers = names.filter((name) => !unfinished.test(name) && !allowedEntryPattern.test(name)).toSorted();
+  const leftovers = names
+    .filter((name) => !unfinished.test(name) && !allowedEntryPattern.test(name) && !isHousekeepingEntry(name))
+    .toSorted();
   const data = leftovers.find((name) => dataFilePattern.test(name));
   if (data !== undefined) {
     const what = `The file CURRENT is missing, but the data file ${data} exists`;

@@ -65,6 +65,20 @@ describe("opening a directory", () => {
     expect((await storeErrorOf(createTestStore(member).open())).code).toBe("CORRUPT");
   });
 
+  it("opens a directory that contains only what file systems and file managers create, and keeps that", async () => {
+    const directory = await scratchDirectory();
+    const [folders, files] = [
+      [".snapshot", "lost+found", "System Volume Information"],
+      [".gitkeep", ".DS_Store"],
+    ];
+    for (const name of folders) await mkdir(join(directory, name), { recursive: true });
+    for (const name of files) await writeFile(join(directory, name), "");
+    const store = createTestStore(directory);
+    await store.open();
+    await store.close();
+    expect(await readdir(directory)).toEqual(expect.arrayContaining(["CURRENT", ...folders, ...files]));
+  });
+
   it("rejects a directory that contains other files, and leaves them untouched", async () => {
     const directory = await scratchDirectory();
     await mkdir(directory);

@@ -1,6 +1,7 @@
 import { createReadStream, existsSync, readFileSync } from "node:fs";
 import { mkdir, open, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { isHousekeepingEntry } from "@quorate/primitives";
 import { type SnapshotFile, readBlocks } from "./file.ts";
 
 /** The flags of `snapshot restore` that describe the new cluster. As in etcd, they override those of the first start. */
@@ -18,7 +19,7 @@ const [snapshotName, settingsName] = ["snapshot", "settings.json"];
 /** Copies a snapshot into an empty data directory, for the member's first start. */
 export async function stageSnapshot(file: SnapshotFile, dataDir: string, settings: StagedSettings): Promise<void> {
   await mkdir(dataDir, { recursive: true, mode: 0o700 });
-  if ((await readdir(dataDir)).some((name) => name !== partial && name !== "lost+found"))
+  if ((await readdir(dataDir)).some((name) => name !== partial && !isHousekeepingEntry(name)))
     throw new Error(`the data directory ${dataDir} is not empty; move it away, or choose another --data-dir`);
   const folder = join(dataDir, partial);
   const path = join(folder, snapshotName);

@@ -19,7 +19,7 @@ import type { Host } from "./host.ts";
 import { findExposingFlag } from "./settings/exposure.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { openStore } from "./open-store.ts";
-import { describeOtherDirectories } from "./other-directories.ts";
+import { describeOtherDirectories, describeUnexpandedHome } from "./other-directories.ts";
 import { loadMemberToken } from "./security/member-token.ts";
 import { shouldReturnAsStandby } from "./standby/return-as-standby.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
@@ -58,8 +58,9 @@ export async function assembleNode(
 ): Promise<NodeComponents> {
   const { machineFiles: files, requestTimeoutMs: operationMs } = options;
   const { log } = others;
-  const warning = describeOtherDirectories(options);
-  if (warning !== undefined) log.warn(warning);
+  for (const warning of [describeOtherDirectories(options), describeUnexpandedHome(options.dataDirectory)]) {
+    if (warning !== undefined) log.warn(warning);
+  }
   const failureLog = dev?.failureLog ?? new FailureLog(others.clock, log);
   const own =
     dev === undefined && files.length > 0 ? new MachineFiles({ files, operationMs, log, failureLog }) : undefined;

@@ -31,12 +31,13 @@ describe("bootstrap flags", () => {
     },
   );
 
-  it("are required if the data directory is empty or contains only lost+found", () => {
+  it("are required if the data directory is empty or contains only lost+found and hidden entries", () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-word-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const options = parseOptions({ "data-dir": directory });
     expect(() => requireBootstrapModeIfEmpty(options)).toThrow(UsageError);
     mkdirSync(join(directory, "lost+found"));
+    writeFileSync(join(directory, ".gitkeep"), "");
     expect(() => requireBootstrapModeIfEmpty(options)).toThrow(UsageError);
     writeFileSync(join(directory, "CURRENT"), "");
     requireBootstrapModeIfEmpty(options);

@@ -1,5 +1,6 @@
 import { readdirSync } from "node:fs";
 import type { NodeId, Target } from "@quorate/membership";
+import { isHousekeepingEntry } from "@quorate/primitives";
 import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/values";
 import type { Membership } from "../metadata-files.ts";
 import { UsageError } from "./sources.ts";
@@ -148,10 +149,10 @@ function findAddressProblem(
   return `--listen-url ${formatUrl(listen)} is a wildcard address that peers cannot connect to; add --advertise-url`;
 }
 
-/** Whether a directory is missing, or empty except for `lost+found`. */
+/** Whether a directory is missing, or empty except for `lost+found` and the like. */
 export function isEmptyDirectory(directory: string): boolean {
   try {
-    return readdirSync(directory).every((name) => name === "lost+found");
+    return readdirSync(directory).every(isHousekeepingEntry);
   } catch (error) {
     // Opening the store reports any other error.
     return (error as NodeJS.ErrnoException).code === "ENOENT";
