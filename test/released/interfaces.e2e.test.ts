@@ -1,11 +1,11 @@
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { join } from "node:path";
-import { resolveCliScript, resolveGatewayScript } from "@quorate/harness";
+import { resolveCliScript, resolveGatewayScript, runCommand } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Example, parseExamples, runExample } from "../../tools/checks/examples.ts";
-import { compile, compileAgainstCurrent, type ExtendedTypes } from "./support/interfaces.ts";
+import { compile, compileAgainstCurrent, type ExtendedTypes, listRemovedMembers } from "./support/interfaces.ts";
 import { createProject, releases } from "./support/release.ts";
 
 /**
@@ -121,6 +121,17 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
 /** Release 0.4.0 added required members to interfaces of these releases, and its callers rely on them. Do not add to this list. */
 const releasesWithGrownInterfaces = ["0.1.0", "0.2.0", "0.3.0"];
 
+/**
+ * Members that releases 0.4.0 to 0.6.0 removed: the bookkeeping of schedulers, which only the services themselves can call
+ * correctly, and fields of the model checker's states. Do not add to this list; keep a deprecated member instead.
+ */
+const removedInternals = [
+  /^@quorate\/services: createServices\(\)\.alarms\.stored$/,
+  /^@quorate\/services: createServices\(\)\.effects\.ready\.(add|remove|isWanted|queuesFor\(\)\..*|take\(\)\..*)$/,
+  /^@quorate\/services: createServices\(\)\.router\.(users|busyNodes|latency|meetsLocks)$/,
+  /^@quorate\/simulator\/explorer: shippedCore\..*\.(unready|marks|chain)$/,
+];
+
 /** The examples that have passed. Most are the same in several releases, and all run with the current packages. */
 const passedExamples = new Set<string>();
 
@@ -187,6 +198,12 @@ describe.each(releases)("code written for release %s", (release) => {
     }
   });
 
+  // This precedes the next test, which rewrites the old declarations.
+  it("finds every member of the objects that the release returned", () => {
+    const removed = listRemovedMembers(old);
+    expect(removed.filter((path) => !removedInternals.some((pattern) => pattern.test(path)))).toEqual([]);
+  });
+
   it("can import every name that the release exported, with a compatible signature and no new required member", async () => {
     const { code, output } = await compileAgainstCurrent(
       old,
@@ -196,6 +213,30 @@ describe.each(releases)("code written for release %s", (release) => {
     expect(code, output).toBe(0);
   });
 });
+
+// Plain JavaScript can also use the members that the declarations omit.
+it.for(releases.filter((release) => release >= "0.3.0"))(
+  "createServices returns every property that it had in release %s",
+  async (release, { onTestFinished }) => {
+    const program = `
+      import { createServices } from "@quorate/services";
+      import { systemClock as clock, systemRandom as random } from "@quorate/transport-grpc";
+      process.stdout.write(Object.keys(createServices({ name: "n1", clock, random, log: console })).join());`;
+    const listProperties = async (cwd: string): Promise<string[]> => {
+      onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+      const { code, stdout, stderr } = await runCommand(process.execPath, ["--input-type=module", "--eval", program], {
+        cwd,
+      });
+      expect(code, stderr).toBe(0);
+      return stdout.split(",");
+    };
+    const [old, current] = [
+      await listProperties(await createProject(release)),
+      await listProperties(await createProject()),
+    ];
+    expect(old.filter((name) => !current.includes(name))).toEqual([]);
+  },
+);
 
 it("a program can pass an embedded node or a test client where the result of connect is expected", async ({
   onTestFinished,

@@ -1,5 +1,7 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { declaredStability } from "../../../tools/reference/entry-points.ts";
+import { findRemovedMembers } from "../../../tools/reference/members.ts";
 import { type RunResult, run } from "../../../tools/run.ts";
 import { publishedPackages, root } from "../../../tools/workspace.ts";
 import { readPackage } from "./archive.ts";
@@ -89,6 +91,29 @@ export async function compileAgainstCurrent(
   }
   writeFileSync(join(project, "interfaces.ts"), lines.join("\n"));
   return await compile(project, ["interfaces.ts"], paths);
+}
+
+/**
+ * Lists the members of an old release's values and results that the current packages lack, in every entry point that is
+ * not internal. Unlike {@link compileAgainstCurrent}, it also covers extended types. `project` must be unmodified.
+ */
+export function listRemovedMembers(project: string): string[] {
+  const stability = declaredStability();
+  const entryPoints = publishedPackages().flatMap(({ path, manifest }) => {
+    const folder = join(project, "node_modules", manifest.name);
+    if (!existsSync(folder)) return [];
+    // The compiler treats two packages with the same name and version as identical.
+    writeFileSync(join(folder, "package.json"), JSON.stringify({ ...readPackage(folder), version: "0.0.0" }));
+    return Object.entries(readPackage(folder).exports ?? {}).flatMap(([entry, target]) => {
+      const specifier = join(manifest.name, entry);
+      const [old, now] = [target, manifest.exports?.[entry]].map(
+        (each) => (each as { types?: string } | undefined)?.types,
+      );
+      if (old === undefined || stability.get(specifier) === "internal") return [];
+      return [{ specifier, released: join(folder, old), current: join(root, path, now ?? "gone") }];
+    });
+  });
+  return findRemovedMembers(entryPoints, join(root, "node_modules/@types"));
 }
 
 /** Maps the name of each interface in a package to a reference to it, with `any` for its type parameters. */
