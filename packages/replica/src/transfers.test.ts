@@ -77,6 +77,17 @@ describe("adding a voter (R54)", () => {
     expect(sentBytes).toBeLessThan(1.05 * bytes);
   });
 
+  it("keeps enough in flight for a disk whose syncs take 200 ms", async () => {
+    const [a] = await start("a");
+    const [bytes, b] = [await load(a, 200, 200_000), await cluster.add("b")];
+    const store = stores[1] as AcceptorStore;
+    const write = store.write.bind(store);
+    store.write = (batch) => cluster.pause(200).then(() => write(batch));
+    const { tookMs } = await measure(a, 1_000, 2, () => reconfigure(a, [a, b]));
+    // One value per sync would reach 1 MB/s.
+    expect(bytes / tookMs).toBeGreaterThan(4_000);
+  });
+
   it("copies 200 MB over 1 Gbit/s and 200 ms within 15 s", async () => {
     const [a, b, c] = await start("a", "b", "c");
     const [bytes, d] = [await load(a, 2_000, 100_000), await cluster.add("d")];
@@ -125,6 +136,8 @@ describe("with one voter down and another far behind (R54)", () => {
 });
 
 describe("with one voter down and another full (R55)", () => {
+  const reserveBytes = 256 * 1024;
+
   async function fillDisk() {
     const [a, b, c] = await start("a", "b", "c");
     room = "low";
@@ -151,12 +164,28 @@ describe("with one voter down and another full (R55)", () => {
   it("a change whose new majority needs the full one is aborted with advice that works", async () => {
     const { a, b, c } = await fillDisk();
     const d = await cluster.add("d");
-    await cluster.pause(defaultReplicaLimits.change.graceMs);
+    await cluster.pause(defaultReplicaLimits.change.reachMs);
     const grow = () => changeMembersTo(a, toTargets([a, b, c, d]), { allowDegraded: true });
     await expect(grow()).rejects.toThrow("c would have to store the writes that it missed, but its disk is full");
-    expect(await storedBytesOf(c)).toBeLessThan(300_000);
+    expect(await storedBytesOf(c)).toBeLessThan(reserveBytes + 2 * 50_000);
     await cluster.remove(a, "k0");
     await reconfigure(a, [a, c, await cluster.add("e")]);
+  });
+
+  it("a key that another voter keeps writing does not hold up the change", async () => {
+    const { a, b, c } = await fillDisk();
+    await b.restart();
+    const d = await cluster.add("d");
+    links.roundTripMs = 20;
+    let isOver = false;
+    const writing = (async () => {
+      while (!isOver) await put(b, "busy", 10).catch(() => cluster.pause(10));
+    })();
+    const startedAtMs = cluster.now();
+    await reconfigure(a, [a, b, d]).finally(() => (isOver = true));
+    await writing;
+    expect(cluster.now() - startedAtMs).toBeLessThan(defaultReplicaLimits.change.reachMs);
+    expect(await storedBytesOf(c)).toBeLessThan(reserveBytes);
   });
 
   it("copies do not wait for a full voter that is behind", async () => {

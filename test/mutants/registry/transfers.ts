@@ -63,6 +63,14 @@ const windows = mutantsOf("R54", [
     inTransfers("large puts that queue"),
   ],
   [
+    "slow-sync-shrinks-window",
+    "a slow disk is taken for a narrow link",
+    `${replica}/membership/running-reconfiguration.ts`,
+    "this.#traffic.recordSync(member.store, clock.now() - sentAtMs);",
+    "",
+    inTransfers("syncs take 200 ms"),
+  ],
+  [
     "digest-spans-one-page",
     "a catch-up waits a round trip for each page of values",
     `${replica}/acceptor/store-requests.ts`,
@@ -85,8 +93,8 @@ const fullDisks = mutantsOf("R55", [
     "reserve-unbounded",
     "a change that needs a full disk writes to it without a limit",
     `${replica}/membership/copy-rounds.ts`,
-    "(this.#reserveBytes += bytes) > reserveBytesMax",
-    "false",
+    "reserve.usedBytes += key.length + rewritten.bytes;",
+    "",
     inTransfers("needs the full one"),
   ],
   [

@@ -3,7 +3,7 @@ import type { Ballot } from "@quorate/synod";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { compareKeys, isAtOrBelow, reservedEnd } from "../encoding/keys.ts";
 import { toScanPage } from "../encoding/pages.ts";
-import type { AcceptorStore, StorePage } from "../api/ports.ts";
+import type { AcceptorStore, Clock, StorePage } from "../api/ports.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
 import { digestOf } from "../encoding/digest.ts";
 import { type StoreRanges, scanRange } from "../cache/ranges/range-scan.ts";
@@ -18,6 +18,7 @@ type FetchBody = Extract<StoreBody, { readonly kind: "fetch" }>;
 /** The store and the host state that store requests need. */
 export interface StoreContext extends StoreRanges {
   readonly store: AcceptorStore;
+  readonly clock: Pick<Clock, "now">;
   readonly records: Pick<RecordTable, "during">;
   /** Returns the number of registers, excluding the configuration register. */
   readonly total: () => number;
@@ -36,6 +37,8 @@ const firstReadKeys = 8;
 
 /** The pages of values that one page without them may span. Each page that the requester waits for costs a round trip. */
 const spannedPagesMax = 16;
+/** On a slow disk it ends sooner, because the requester would take it for lost. */
+const spanMsMax = 100;
 
 /** Serves a request from the store. */
 export async function serveFromStore(body: StoreBody, context: StoreContext): Promise<ResponseBody> {
@@ -76,6 +79,7 @@ async function scanSizes(
 ): Promise<ScanPage> {
   const columns = { keys: [] as string[], ballots: [] as Ballot[], sizes: [] as number[], values: undefined };
   let [end, entriesLeft, bytesLeft] = [after, Math.max(1, Math.min(entriesMax, context.pageEntriesMax)), bytesMax];
+  const untilMs = context.clock.now() + spanMsMax;
   for (let pages = 0; pages < spannedPagesMax && entriesLeft > 0; pages++) {
     const { entries, last } = await listPage(end, context, entriesLeft);
     for (const [key, { accepted, value }] of entries) {
@@ -88,6 +92,7 @@ async function scanSizes(
       columns.sizes.push(value.length);
     }
     if (last) return { ...columns, end: undefined, total: context.total() };
+    if (context.clock.now() >= untilMs) break;
   }
   return { ...columns, end, total: context.total() };
 }

@@ -1,20 +1,28 @@
 import type { Copies, Effect, Member, ScanPage } from "@quorate/membership";
+import type { Quorum, StoreId } from "@quorate/synod";
 import { CopyThrottle } from "../peers/copy-throttle.ts";
 import type { FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Peers } from "../peers/peers.ts";
-import { TransferWindow, type WindowLimits } from "../peers/transfer-window.ts";
+import { type EndTransfer, TransferWindow, type WindowLimits } from "../peers/transfer-window.ts";
 import type { Dependencies } from "./dependencies.ts";
 
 export interface CopyTrafficOptions extends Pick<Dependencies, "self" | "pageBytesMax">, WindowLimits {
   readonly clock: Pick<Clock, "now">;
-  readonly peers: Pick<Peers, "roundTripMsOf">;
+  readonly peers: Pick<Peers, "roundTripMsOf" | "quorumRoundTripMs">;
 }
 
 /** A request for a page, and the function that measures its response. */
 export interface PageRequest {
   readonly body: FencedBody;
   readonly onPage: (page: ScanPage) => ScanPage;
+}
+
+interface SentBatch {
+  readonly sentAtMs: number;
+  readonly end: EndTransfer;
+  /** The longest time that it has spent on the way to one recipient, beyond a round trip and syncs. */
+  queuedMs: number;
 }
 
 /** Measures the pages, copies and rounds of a membership change, and sizes them to their links and stores (R54). */
@@ -24,7 +32,9 @@ export class CopyTraffic {
   readonly #window: TransferWindow;
   /** Pages come from other stores, and in the other direction, than copies go. */
   readonly #pageWindow: TransferWindow;
-  readonly #batches = new Map<number, () => void>();
+  readonly #batches = new Map<number, SentBatch>();
+  /** The time that each store needs for a sync. Without it, a slow disk would look like a narrow link. */
+  readonly #syncMs = new Map<StoreId, number>();
 
   constructor(options: CopyTrafficOptions, pauseMaxMs: number) {
     this.#options = options;
@@ -43,25 +53,44 @@ export class CopyTraffic {
     return this.#throttle.pauseMs;
   }
 
+  /** Records the response to a request that the store had to sync. The first is small: the joint configuration. */
+  recordSync(store: StoreId, tookMs: number): void {
+    const extraMs = Math.max(0, tookMs - this.#roundTripMsOf(store));
+    this.#syncMs.set(store, Math.min(extraMs, this.#syncMs.get(store) ?? extraMs));
+  }
+
+  recordAcknowledgement(batch: number, store: StoreId): void {
+    const sent = this.#batches.get(batch);
+    if (sent === undefined) return;
+    const tookMs = this.#options.clock.now() - sent.sentAtMs;
+    if (this.#syncMs.has(store)) this.recordSync(store, tookMs);
+    sent.queuedMs = Math.max(sent.queuedMs, tookMs - this.#idleMsOf(store));
+  }
+
   /** Ends the measurements of the batches that are no longer in flight, and begins those of the new ones. */
   recordBatches(inFlight: readonly number[], effects: readonly Effect[]): void {
-    for (const [batch, end] of this.#batches) {
+    const nowMs = this.#options.clock.now();
+    for (const [batch, { sentAtMs, queuedMs, end }] of this.#batches) {
       if (inFlight.includes(batch)) continue;
       this.#batches.delete(batch);
-      end();
+      end({ idleMs: nowMs - sentAtMs - queuedMs });
     }
     const fills = effects.filter((effect) => effect.kind === "fill").filter(({ batch }) => !this.#batches.has(batch));
     for (const batch of new Set(fills.map((fill) => fill.batch))) {
-      const parts = fills.filter((fill) => fill.batch === batch);
-      const end = this.#window.begin(Math.max(...parts.map(({ copies }) => sizeOf(copies))));
-      this.#batches.set(batch, () => end({ idleMs: this.#roundTripMsOf(parts.map(({ member }) => member)) }));
+      const bytes = Math.max(...fills.filter((fill) => fill.batch === batch).map(({ copies }) => sizeOf(copies)));
+      this.#batches.set(batch, { sentAtMs: nowMs, end: this.#window.begin(bytes), queuedMs: 0 });
     }
   }
 
-  /** Begins the measurement of a round. It takes a round trip to prepare, one to accept and one to confirm. */
-  beginRound(bytes: number, members: readonly Member[]): (isCopied: boolean) => void {
+  /** Begins the measurement of a round. It prepares and accepts with a quorum, and is then confirmed by `holders`. */
+  beginRound(bytes: number, quorum: Quorum, holders: readonly Member[]): (isCopied: boolean) => void {
     const end = this.#window.begin(bytes);
-    return (isCopied) => end(isCopied ? { idleMs: 3 * this.#roundTripMsOf(members) } : undefined);
+    return (isCopied) => {
+      const syncMs = Math.min(...this.#syncMs.values());
+      const phaseMs = this.#options.peers.quorumRoundTripMs(quorum) + (Number.isFinite(syncMs) ? syncMs : 0);
+      const confirmMs = holders.map(({ store }) => this.#idleMsOf(store));
+      end(isCopied ? { idleMs: 2 * phaseMs + Math.max(0, ...confirmMs) } : undefined);
+    };
   }
 
   requestPage({ member, after, values }: Extract<Effect, { readonly kind: "scan" }>): PageRequest {
@@ -71,7 +100,7 @@ export class CopyTraffic {
     const bytesMax = isLocal ? pageBytesMax : this.#pageWindow.bytes;
     const onPage = (page: ScanPage): ScanPage => {
       this.#throttle.recordPage(member.store, clock.now() - sentAtMs);
-      if (!isLocal) end({ idleMs: this.#roundTripMsOf([member]), bytes: sizeOf(page) });
+      if (!isLocal) end({ idleMs: this.#roundTripMsOf(member.store), bytes: sizeOf(page) });
       if (page.values !== undefined || page.sizes !== undefined) return page;
       // Releases up to 0.6.0 report no sizes, but end a page when its values exceed the limit.
       return { ...page, sizes: page.keys.map(() => Math.ceil(pageBytesMax / page.keys.length)) };
@@ -80,8 +109,13 @@ export class CopyTraffic {
     return { body: { kind: "scan", after, values, entriesMax, bytesMax, isPassing: true }, onPage };
   }
 
-  #roundTripMsOf(members: readonly Member[]): number {
-    return Math.max(0, ...members.map(({ store }) => this.#options.peers.roundTripMsOf(store) ?? 0));
+  /** A request may have to wait for the running sync before its own. */
+  #idleMsOf(store: StoreId): number {
+    return this.#roundTripMsOf(store) + 2 * (this.#syncMs.get(store) ?? 0);
+  }
+
+  #roundTripMsOf(store: StoreId): number {
+    return this.#options.peers.roundTripMsOf(store) ?? 0;
   }
 }
 
