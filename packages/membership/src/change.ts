@@ -31,7 +31,8 @@ export interface ChangeRequest {
   readonly expectedEpoch: number | undefined;
   /**
    * Commit even if a new member lacks data that a majority of the new members has, or if the cluster would then lose
-   * its quorum on one more failure (R31). By default, such a change is rejected or aborted.
+   * its quorum on one more failure (R31). It also admits a node without TLS to a cluster with TLS. By default, such a
+   * change is rejected or aborted.
    */
   readonly allowDegraded?: boolean | undefined;
   /**
@@ -69,6 +70,10 @@ export interface Progress {
   readonly keysTotal: number;
   /** The approximate bytes of keys and values copied so far. The catch-up `identity` counts none. */
   readonly bytesDone: number;
+  /** In the phase CATCH_UP, the recent growth of `bytesDone`, once the host has measured it. */
+  readonly bytesPerSecond?: number;
+  /** In the phase CATCH_UP, the time that the remaining keys take at the recent rate. Absent while none are copied. */
+  readonly remainingMs?: number;
   /** The names of the requested members. */
   readonly target: readonly NodeId[];
   /** In the phase DONE, the new members that have not adopted the configuration yet, if any. */
@@ -129,6 +134,8 @@ export interface ProbeResponse {
   readonly isFull?: true;
   /** The id of the process that answered, if the host knows it. */
   readonly process?: string;
+  /** The peer protocol versions that the transports at both ends of the probe declare, if the host knows them. */
+  readonly protocols?: { readonly local: number; readonly remote: number };
 }
 
 /** One page of a store's keys. */

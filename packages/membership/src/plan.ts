@@ -2,6 +2,7 @@ import type { ChangeRequest, ProbeResponse, ChangeRejection, Target } from "./ch
 import { type Configuration, type Member, type NodeId, type Stable, levelOf, findMember } from "./configuration.ts";
 import { featureLevels, supports } from "./level.ts";
 import { validateRoleLayout, roleFields, roleOf } from "./roles.ts";
+import { breaksEncryption, checkJoiningTransport } from "./transport-checks.ts";
 
 /** The plan for one requested member. */
 export type PlanEntry =
@@ -46,7 +47,23 @@ export function planChange(current: Configuration, request: ChangeRequest): Plan
   const rejection = checkRoles(current, targets, request.replace);
   if (rejection !== undefined) return rejection;
   const entries = targets.map((target) => planMember(current.members, target, request.replace));
-  return { kind: keepsAllMembers(current.members, entries) ? "unchanged" : "change", entries };
+  const unencrypted = request.allowDegraded === true ? undefined : checkEncryption(current.members, entries);
+  return unencrypted ?? { kind: keepsAllMembers(current.members, entries) ? "unchanged" : "change", entries };
+}
+
+/**
+ * Rejects a new node without TLS in a cluster with TLS (R31). It precedes the probe, whose connection presents this
+ * node's credentials. A member may move to any address, because that is how a cluster turns TLS off.
+ */
+function checkEncryption(members: readonly Member[], entries: readonly PlanEntry[]): Rejected | undefined {
+  for (const entry of entries) {
+    if (entry.kind === "keep" || (entry.present !== undefined && !entry.replaced)) continue;
+    const { node, address } = entry.target;
+    if (!breaksEncryption(members, address)) continue;
+    const detail = `${node} at ${address} would receive the cluster's data unencrypted, but every member uses TLS; start it with a certificate and an https:// URL`;
+    return rejectWith("UNSAFE_RECONFIG", detail);
+  }
+  return undefined;
 }
 
 /** Returns whether a plan leaves all members as they are. It never does while a voter is suspended (R12). */
@@ -127,6 +144,8 @@ export function validateProbeResponse(
       `${label} must have a blank (empty) store to join, but the stage of its store ${response.store} is "${response.stage}"`,
     );
   }
+  const outdatedTransport = checkJoiningTransport(current, response);
+  if (outdatedTransport !== undefined) return rejectWith("MEMBER_OUTDATED", `${label} ${outdatedTransport}`);
   if (response.role === "witness" && target.role !== "witness") {
     const detail = `${label} was started as a witness and cannot join as a voter; request the role witness, or restart it as a voter`;
     return rejectWith("INVALID_ARGUMENT", detail);

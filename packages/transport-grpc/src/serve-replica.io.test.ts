@@ -1,7 +1,7 @@
 import { hangMs } from "@quorate/harness/wait";
 import { addMember, defaultReplicaLimits, removeMember, type AcceptorStore, type Change } from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
-import { afterEach, expect, it } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { type ServeReplicaOptions, type ServedReplica, serveReplica } from "./serve-replica.ts";
 import { deadlineIn } from "./system.ts";
 
@@ -59,6 +59,46 @@ it("concurrent member additions keep every member whose addition succeeded", asy
   const added = ["b", "c"].filter((_, index) => results[index]?.status === "fulfilled");
   expect(added).not.toEqual([]);
   expect(memberNamesOf(a)).toEqual(["a", ...added]);
+});
+
+it("serveReplica rejects the store of another member, and leaves it usable", async () => {
+  const disk = createMemoryDisk();
+  const b = await start("b", { store: createMemoryStore(disk) });
+  await b.replica.form();
+  await b.close();
+  await expect(start("z", { store: createMemoryStore(disk) })).rejects.toMatchObject({
+    reason: "STORE_MISMATCH",
+    message: expect.stringContaining("belongs to member b, not z"),
+  });
+  expect(memberNamesOf(await start("b", { store: createMemoryStore(disk), address: b.address }))).toEqual(["b"]);
+});
+
+it("serveReplica rejects a copy of the store of a running member", async () => {
+  const disk = createMemoryDisk();
+  const a = await start("a", { store: createMemoryStore(disk) });
+  await a.replica.form();
+  const copy = createMemoryStore(disk.clone());
+  await expect(start("a", { store: copy })).rejects.toThrow(`already running at ${a.address}`);
+  await a.replica.change("key", write(new Uint8Array(1)), deadline());
+});
+
+it("members that restart at new addresses are warned, and recover as the warning says", async () => {
+  using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const disks = { a: createMemoryDisk(), b: createMemoryDisk() };
+  const restart = (name: "a" | "b") => start(name, { store: createMemoryStore(disks[name]) });
+  const before = [await restart("a"), await restart("b")] as const;
+  await before[0].replica.form();
+  await addMember(before[0].replica, before[1], deadline());
+  await Promise.all(before.map((served) => served.close()));
+  expect(warn).not.toHaveBeenCalled();
+  const [a, b] = [await restart("a"), await restart("b")];
+  expect(warn.mock.calls.map(([message]) => message)).toEqual([
+    expect.stringContaining(`a listens on ${a.address}, but its cluster has recorded ${before[0].address}`),
+    expect.stringContaining(`b listens on ${b.address}`),
+  ]);
+  const target = [a, b].map(({ node, address }) => ({ node, address }));
+  await a.replica.reconfigure({ target, replace: [], expectedEpoch: undefined, dryRun: false }, () => {}, deadline());
+  await b.replica.change("key", write(new Uint8Array(1)), deadline());
 });
 
 it("serveReplica calls onFatal when the store fails", async () => {

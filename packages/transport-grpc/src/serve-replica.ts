@@ -4,6 +4,7 @@ import { connect, createSecureContext } from "node:tls";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import {
   type AcceptorStore,
+  type Member,
   type NodeId,
   type Observer,
   type ProposerId,
@@ -14,7 +15,8 @@ import {
   openReplica,
 } from "@quorate/replica";
 import { defaultTransportLimits } from "./default-limits.ts";
-import { type TransportEvent, peerServerOptions } from "./options.ts";
+import { describeOutdatedAddress, rejectForeignStore } from "./identity-checks.ts";
+import { type GrpcTransportOptions, type TransportEvent, peerServerOptions } from "./options.ts";
 import type { Encrypt } from "./peer-credentials.ts";
 import { systemClock, systemRandom } from "./system.ts";
 import { placeOf } from "./target.ts";
@@ -36,7 +38,7 @@ export interface ServeReplicaOptions {
   readonly node: string;
   /**
    * The URL to listen on, at which peers reach this replica: `http://HOST:PORT`, or `https://HOST:PORT` with `tls`. Port 0
-   * picks a free port. A member must keep its address across restarts.
+   * picks a free port. A member should keep its address across restarts; otherwise the process emits a warning.
    */
   readonly address: string;
   /** A store that has not been opened yet. The replica opens and closes it. */
@@ -75,26 +77,21 @@ const drainMs = 5_000;
 /**
  * Opens a replica on `store` and serves its peers over gRPC, with the system clock and the default limits. A replica on
  * a blank store serves requests once it forms a cluster or is added to one; a member resumes by itself. For anything that
- * the options do not cover, call `createGrpcTransport` and `openReplica` directly.
+ * the options do not cover, call `createGrpcTransport` and `openReplica` directly. Rejects with STORE_MISMATCH if the store
+ * belongs to a member with another name, or to one that is running elsewhere.
  */
 export async function serveReplica(options: ServeReplicaOptions): Promise<ServedReplica> {
   checkOptions(options);
   const { store, tls, observe, onFatal = throwUncaught } = options;
   const node = options.node as NodeId;
   const limits = { ...defaultReplicaLimits, ...options.limits };
-  const { frameBytesMax } = limits;
-  if (limits.payloadBytesMax > frameBytesMax / 2) {
-    // The transport drops a message that does not fit in a frame, so every write of such a payload would time out.
-    const got = `got ${limits.payloadBytesMax} and ${frameBytesMax}`;
-    throw new RangeError(`limits.payloadBytesMax must be at most half of limits.frameBytesMax, ${got}`);
-  }
-  const queueBytesMax = Math.max(defaultTransportLimits.queueBytesMax, 2 * frameBytesMax);
-  const transportLimits = { ...defaultTransportLimits, frameBytesMax, queueBytesMax };
+  const transportLimits = transportLimitsFor(limits);
   const ports = { clock: systemClock, random: systemRandom };
   const encrypt = tls && encryptWith(tls);
   const process = crypto.randomUUID() as string as ProposerId;
   let opened: Replica | undefined;
-  const transport = createGrpcTransport({
+  let recorded: Member | undefined;
+  const transportOptions: GrpcTransportOptions = {
     ...ports,
     identity: () => {
       const status = opened?.status();
@@ -103,7 +100,8 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
     limits: transportLimits,
     encrypt,
     onEvent: options.onTransportEvent ?? (() => {}),
-  });
+  };
+  const transport = createGrpcTransport(transportOptions);
   const server = new Server(peerServerOptions(transportLimits));
   const stopServing = async (): Promise<void> => {
     await transport.close();
@@ -121,12 +119,18 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
       transport,
       limits,
       failpoint: async () => {},
+      async beforeVoting(member) {
+        recorded = member;
+        if (member !== undefined) await rejectForeignStore(member, address, transportOptions);
+      },
       observe: (event) => {
         observe?.(event);
         if (event.kind === "fatal") onFatal(event.error);
       },
     });
     opened = replica;
+    const warning = recorded && (await describeOutdatedAddress(recorded, address, transportOptions));
+    if (warning !== undefined) globalThis.process.emitWarning(warning, { code: "QUORATE_ADDRESS_CHANGED" });
     const close = async (): Promise<void> => {
       try {
         await replica.drain(systemClock.now() + drainMs);
@@ -141,6 +145,16 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
     await stopServing();
     throw error;
   }
+}
+
+function transportLimitsFor({ payloadBytesMax, frameBytesMax }: ReplicaLimits): GrpcTransportOptions["limits"] {
+  if (payloadBytesMax > frameBytesMax / 2) {
+    // The transport drops a message that does not fit in a frame, so every write of such a payload would time out.
+    const got = `got ${payloadBytesMax} and ${frameBytesMax}`;
+    throw new RangeError(`limits.payloadBytesMax must be at most half of limits.frameBytesMax, ${got}`);
+  }
+  const queueBytesMax = Math.max(defaultTransportLimits.queueBytesMax, 2 * frameBytesMax);
+  return { ...defaultTransportLimits, frameBytesMax, queueBytesMax };
 }
 
 function checkOptions({ node, address, tls, insecure }: ServeReplicaOptions): void {

@@ -1,5 +1,6 @@
 import { type Member, membersOf } from "../configuration.ts";
 import { compareByCodePoint } from "../keys.ts";
+import { breaksEncryption } from "../transport-checks.ts";
 import { candidateBackoffMs } from "./attempts.ts";
 import { hasReached, nodeHealthOf } from "./observations.ts";
 import type { AutopilotView, Candidate } from "./types.ts";
@@ -13,6 +14,8 @@ export type Obstacle =
       readonly kind: "unreachable" | "unobserved" | "never-promote" | "disk-full";
       /** Set if the standby counts as unreachable because it cannot complete a write in time. */
       readonly isDiskSlow?: true;
+      /** Set if the standby must not be promoted because it lacks the TLS that all members use. */
+      readonly isUnencrypted?: true;
     }
   | { readonly kind: "backoff"; readonly waitMs: number };
 
@@ -23,6 +26,8 @@ export function findPromotionObstacle(
   remaining: readonly Member[],
 ): Obstacle | undefined {
   if (candidate.neverPromote === true) return { kind: "never-promote" };
+  if (breaksEncryption(membersOf(view.configuration), candidate.address))
+    return { kind: "never-promote", isUnencrypted: true };
   const machines = view.machines.filter((name) => !candidate.machines.includes(name));
   if (machines.length > 0) return { kind: "missing-machines", machines };
   const member =

@@ -8,6 +8,7 @@ import type {
   Effect,
   Page,
   Phase,
+  ProbeResponse,
   Progress,
   ScanPage,
 } from "../change.ts";
@@ -55,6 +56,8 @@ export interface Probing {
   readonly full?: ReadonlySet<StoreId>;
   /** The host's latest assessment of the new members. */
   readonly assessment?: ChangeAssessment;
+  /** Whether that assessment is the first and arrived late, so that an objection must be confirmed by another. */
+  readonly isProvisional?: boolean;
   /** The last error for each address that has not answered. */
   readonly silences: ReadonlyMap<string, string>;
 }
@@ -232,6 +235,8 @@ export type UpgradeTask =
   | {
       readonly kind: "ask";
       readonly known: ReadonlyMap<StoreId, number>;
+      /** The peer protocol versions of the connection to each member that has answered. */
+      readonly protocols?: ReadonlyMap<StoreId, NonNullable<ProbeResponse["protocols"]>>;
       /** The last error for each address that has not answered. */
       readonly silences: ReadonlyMap<string, string>;
     }

@@ -22,8 +22,11 @@ export function recordResponse({ nowMs }: ChangeState, stage: InJoint, store: St
 export function discountCoordinatorPause(
   stage: ChangeStage,
   pausedMs: number,
-  { reachMs }: ChangeState["limits"],
+  { reachMs, probeMs, retryMs }: ChangeState["limits"],
 ): ChangeStage {
+  const isProbing = stage.kind === "probing" || (stage.kind === "upgrading" && stage.task.kind === "ask");
+  if (isProbing && pausedMs > Math.max(2 * retryMs, probeMs / 4))
+    return { ...stage, sinceMs: stage.sinceMs + pausedMs };
   if (stage.kind !== "joint" || pausedMs < reachMs / 2) return stage;
   const heardMs = new Map([...stage.heardMs].map(([store, atMs]) => [store, atMs + pausedMs]));
   return { ...stage, sinceMs: stage.sinceMs + pausedMs, heardMs };

@@ -56,7 +56,7 @@ export function advanceProbing(state: ChangeState, probing: Probing): ChangeStag
   const objection = stage.assessment?.objection;
   // The objection names the link or the disk because of which a member does not answer.
   if (objection !== undefined && (missing === undefined || missing.reason === "UNSAFE_RECONFIG"))
-    return state.nowMs - stage.sinceMs >= objectionFraction * state.limits.probeMs
+    return stage.isProvisional !== true && state.nowMs - stage.sinceMs >= objectionFraction * state.limits.probeMs
       ? rejectChange(state, { reason: "UNSAFE_RECONFIG", detail: objection })
       : stage;
   if (missing !== undefined) return hasTimedOut ? rejectChange(state, missing) : stage;

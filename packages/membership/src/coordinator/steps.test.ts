@@ -248,3 +248,9 @@ describe("membership change coordinator", () => {
     );
   });
 });
+
+it("a pause of the coordinator does not count towards the timeout of its probes", () => {
+  const step = stepChange(beginChangeTo("1 2").state, { kind: "tick" }, 2 * limits.probeMs);
+  expect(progressOf(step.state).phase).toBe("PROBING");
+  expect(step.effects.map(({ kind }) => kind)).toEqual(["announce", "announce", "announce"]);
+});

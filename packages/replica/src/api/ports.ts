@@ -151,6 +151,8 @@ export interface PeerConnection {
   readonly localProtocol?: number | undefined;
   /** The peer's store id. Null while disconnected, and undefined if the transport does not report it. */
   readonly store?: StoreId | null | undefined;
+  /** Why the last attempt to connect failed, for error messages. Undefined while connected, or if it is unknown. */
+  readonly failure?: string | undefined;
 }
 
 /** Handles a received frame. `from` is the connection on which to respond. */

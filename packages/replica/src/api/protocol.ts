@@ -35,6 +35,11 @@ export function commonProtocolOf({
   return Math.min(protocol, localProtocol);
 }
 
+/** The protocol versions that the two ends of a connection declare. */
+export function declaredProtocolsOf(connection: PeerConnection): { readonly local: number; readonly remote: number } {
+  return { local: connection.localProtocol ?? peerProtocol, remote: connection.protocol ?? leastPeerProtocol };
+}
+
 /** Returns whether a message body is a request rather than a reply. */
 export function isRequestBody(body: Body): body is RequestBody {
   return isRequestKind(body.kind);

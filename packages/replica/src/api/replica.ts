@@ -135,9 +135,9 @@ export interface ReplicaOptions {
   readonly neverJoins?: boolean | undefined;
   /**
    * Awaited after the store is opened and locked, and before any peer is contacted. If it rejects, so does {@link
-   * openReplica}.
+   * openReplica}. `member` is the store's entry in its last configuration, if it has one.
    */
-  readonly beforeVoting?: () => Promise<void>;
+  readonly beforeVoting?: (member?: Member) => Promise<void>;
 }
 
 /** A subscription to the local store's writes of selected keys, such as those of leases and alarms (R24). */

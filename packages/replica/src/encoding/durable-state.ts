@@ -2,6 +2,7 @@ import {
   type ConfigurationHistory,
   type Configuration,
   type ConfigurationEntry,
+  type Member,
   findMember,
   newestLevel,
 } from "@quorate/membership";
@@ -162,6 +163,13 @@ export function createBlankState(store: StoreId): DurableState {
 /** Returns the configuration that this store has adopted. */
 export function adoptedConfiguration({ history }: DurableState): Configuration | undefined {
   return history.at(-1)?.configuration;
+}
+
+/** Returns the entry of a store in its last configuration. Undefined if it is blank or was removed. */
+export function recordedMemberOf(head: StoreHead): Member | undefined {
+  const state = readDurableState(head);
+  const configuration = state && adoptedConfiguration(state);
+  return state && configuration && findMember(configuration, state.identity.store);
 }
 
 /**

@@ -3,6 +3,7 @@ import type { ProposerId, StoreId } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
 import type { Delays } from "../api/delays.ts";
+import type { PeerConnection } from "../api/ports.ts";
 import type { ReplicaLimits, ReplicaOptions } from "../api/replica.ts";
 import type { ConditionalAccepts } from "../peers/conditional-accepts.ts";
 import type { Exchange } from "../peers/exchange.ts";
@@ -23,6 +24,8 @@ export interface Dependencies
   readonly host: AcceptorHost;
   readonly ballots: Ballots;
   readonly exchange: Exchange;
+  /** Returns the transport's connection to an address. */
+  readonly connectionAt?: (address: string) => PeerConnection;
   readonly peers: Peers;
   readonly rounds: Rounds;
   readonly conditionalAccepts: ConditionalAccepts;

@@ -6,6 +6,7 @@ import {
   beginChange,
   resumeChange,
 } from "@quorate/membership";
+import { ProgressMeter } from "./progress-meter.ts";
 import { describeChangeResult } from "./reconfiguration-failures.ts";
 import { formatVersion } from "../acceptor/fence.ts";
 import type { ReconfigureRequest } from "../api/replica.ts";
@@ -26,6 +27,7 @@ interface Options extends ReconfigurationsOptions, Pick<Dependencies, "host"> {
  */
 export class Reconfigurations {
   readonly #options: Options;
+  readonly #meter = new ProgressMeter();
   #running: RunningReconfiguration | undefined;
   #lastResult: string | undefined;
 
@@ -35,7 +37,7 @@ export class Reconfigurations {
 
   /** The progress of the change that this node coordinates. */
   get progress(): Progress | undefined {
-    return this.#running?.progress;
+    return this.#running && this.#measure(this.#running.progress);
   }
 
   /** A description of the result of the last change that this node coordinated. */
@@ -107,6 +109,10 @@ export class Reconfigurations {
     this.#running?.stop();
   }
 
+  #measure(progress: Progress): Progress {
+    return this.#meter.measure(progress, this.#options.clock.now());
+  }
+
   #createChangeOptions(): Pick<Parameters<typeof beginChange>[0], "self" | "limits" | "ids" | "now" | "isAssessed"> {
     const { self, limits, clock, newId, changeAssessor, host } = this.#options;
     // A cluster that is being formed serves nothing yet, so no change can make it worse.
@@ -115,7 +121,9 @@ export class Reconfigurations {
   }
 
   async #runChange(step: ChangeStep, onProgress: (progress: Progress) => void): Promise<ChangeResult> {
-    const running = new RunningReconfiguration(this.#options, step.state, onProgress);
+    const running = new RunningReconfiguration(this.#options, step.state, (progress) =>
+      onProgress(this.#measure(progress)),
+    );
     this.#running = running;
     running.start(step);
     try {

@@ -1,0 +1,35 @@
+import type { Progress } from "@quorate/membership";
+
+/** The rate is the average over about this long, which spans many pages even on a slow link. */
+const windowMs = 10_000;
+/** The least time between two samples, and the least over which a rate is reported. */
+const sampleMs = 500;
+
+interface Sample extends Pick<Progress, "epoch" | "keysDone" | "bytesDone"> {
+  readonly atMs: number;
+}
+
+/** Adds the rate and the remaining time to the progress of a catch-up. Each node measures them on its own clock. */
+export class ProgressMeter {
+  #samples: Sample[] = [];
+
+  /** Records the progress at this time, and returns it with the estimates that are possible so far. */
+  measure(progress: Progress, nowMs: number): Progress {
+    const { phase, epoch, keysDone, keysTotal, bytesDone } = progress;
+    if (phase !== "CATCH_UP") return progress;
+    const last = this.#samples.at(-1);
+    // A member that takes over a change counts from zero again.
+    const isContinued = last?.epoch === epoch && last.keysDone <= keysDone && last.bytesDone <= bytesDone;
+    if (!isContinued) this.#samples = [];
+    if (!isContinued || nowMs - last.atMs >= sampleMs) this.#samples.push({ epoch, keysDone, bytesDone, atMs: nowMs });
+    while (nowMs - (this.#samples[1]?.atMs ?? nowMs) >= windowMs) this.#samples.shift();
+    const [first] = this.#samples;
+    if (first === undefined || nowMs - first.atMs < sampleMs) return progress;
+    const [elapsedMs, keys] = [nowMs - first.atMs, keysDone - first.keysDone];
+    return {
+      ...progress,
+      bytesPerSecond: Math.round((1_000 * (bytesDone - first.bytesDone)) / elapsedMs),
+      ...(keys > 0 && { remainingMs: Math.round((Math.max(0, keysTotal - keysDone) * elapsedMs) / keys) }),
+    };
+  }
+}
