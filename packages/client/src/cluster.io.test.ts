@@ -10,11 +10,12 @@ beforeEach(useEventLoopClock);
 describe("a membership change", () => {
   it("reports every phase to onProgress and resolves with the last", async () => {
     const [node] = await startFakeNodes(1);
+    const estimates = { bytesPerSecond: 720, remainingMs: 2_000 };
     let received: object | undefined;
     node.onStream["MemberAdd"] = (request: never, send) => {
       received = request;
       send({ phase: "PROBING", epoch: 1 });
-      send({ phase: "CATCH_UP", epoch: 2, keysDone: 10, keysTotal: 20, bytesDone: 1_440 });
+      send({ phase: "CATCH_UP", epoch: 2, keysDone: 10, keysTotal: 20, bytesDone: 1_440, ...estimates });
       send({ phase: "DONE", epoch: 3, keysDone: 20, keysTotal: 20, bytesDone: 2_880 });
     };
     const seen: Progress[] = [];
@@ -22,7 +23,14 @@ describe("a membership change", () => {
     const done = { phase: "DONE", epoch: 3, keysDone: 20, keysTotal: 20, bytesDone: 2_880 };
     expect(await connectTo([node]).addMember("n2", "127.0.0.1:5", options)).toEqual(done);
     expect(seen.map(({ phase }) => phase)).toEqual(["PROBING", "CATCH_UP", "DONE"]);
-    expect(seen[1]).toEqual({ phase: "CATCH_UP", epoch: 2, keysDone: 10, keysTotal: 20, bytesDone: 1_440 });
+    expect(seen[1]).toEqual({
+      phase: "CATCH_UP",
+      epoch: 2,
+      keysDone: 10,
+      keysTotal: 20,
+      bytesDone: 1_440,
+      ...estimates,
+    });
     expect(received).toMatchObject({
       name: "n2",
       peerUrl: "http://127.0.0.1:5",

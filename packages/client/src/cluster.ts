@@ -84,6 +84,10 @@ export interface Progress {
   readonly keysTotal: number;
   /** The bytes of keys and values copied in bulk. Keys that needed their own consensus round are not counted. */
   readonly bytesDone: number;
+  /** In phase `CATCH_UP`: the recent growth of `bytesDone`. Absent at first. Releases up to 0.6.0 do not report it. */
+  readonly bytesPerSecond?: number;
+  /** In phase `CATCH_UP`: how long the remaining keys take at the recent rate. Absent while none are being copied. */
+  readonly remainingMs?: number;
   readonly epoch: number;
   /** In phase `DONE`: the members of the new set that have not yet confirmed the new configuration, if any. */
   readonly silent?: readonly string[];
@@ -347,12 +351,15 @@ function previewOf(received: NonNullable<ChangeProgressReceived["preview"]>): Ch
 }
 
 function progressOf(received: ChangeProgressReceived): Progress {
-  const { phase, keysDone, keysTotal, bytesDone, epoch, silent, level, preview } = received;
+  const { phase, keysDone, keysTotal, bytesDone, bytesPerSecond, remainingMs, epoch, silent, level, preview } =
+    received;
   return {
     phase,
     keysDone: parseUint64(keysDone),
     keysTotal: parseUint64(keysTotal),
     bytesDone: parseUint64(bytesDone),
+    ...(bytesPerSecond !== undefined && { bytesPerSecond: parseUint64(bytesPerSecond) }),
+    ...(remainingMs !== undefined && { remainingMs: parseUint64(remainingMs) }),
     epoch: parseUint64(epoch),
     ...(silent.length === 0 ? {} : { silent }),
     ...(preview && { preview: previewOf(preview) }),

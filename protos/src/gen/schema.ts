@@ -255,7 +255,8 @@ export const schema: Namespace = {
                 },
                 "unreachable": { "rule": "repeated", "type": "string", "id": 7 },
                 "diskFull": { "rule": "repeated", "type": "string", "id": 8 },
-                "usesRoles": { "type": "bool", "id": 9 }
+                "usesRoles": { "type": "bool", "id": 9 },
+                "advertisedUrl": { "type": "string", "id": 10 }
               }
             },
             "ChangeOptions": {
@@ -328,7 +329,9 @@ export const schema: Namespace = {
             },
             "ChangeProgress": {
               "oneofs": {
-                "_preview": { "oneof": [ "preview" ] }
+                "_preview": { "oneof": [ "preview" ] },
+                "_bytesPerSecond": { "oneof": [ "bytesPerSecond" ] },
+                "_remainingMs": { "oneof": [ "remainingMs" ] }
               },
               "fields": {
                 "phase": { "type": "Phase", "id": 1 },
@@ -341,6 +344,16 @@ export const schema: Namespace = {
                 "preview": {
                   "type": "ChangePreview",
                   "id": 8,
+                  "options": { "proto3_optional": true }
+                },
+                "bytesPerSecond": {
+                  "type": "uint64",
+                  "id": 9,
+                  "options": { "proto3_optional": true }
+                },
+                "remainingMs": {
+                  "type": "uint64",
+                  "id": 10,
                   "options": { "proto3_optional": true }
                 }
               },
@@ -1498,7 +1511,8 @@ export const schema: Namespace = {
                 "certificates": { "rule": "repeated", "type": "CertificateFacts", "id": 13 },
                 "security": { "rule": "repeated", "type": "SecurityFinding", "id": 14 },
                 "peerChain": { "type": "string", "id": 15 },
-                "peerAuthorities": { "type": "string", "id": 16 }
+                "peerAuthorities": { "type": "string", "id": 16 },
+                "storedMachines": { "rule": "repeated", "type": "string", "id": 17 }
               }
             },
             "SecurityFinding": {

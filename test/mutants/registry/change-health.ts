@@ -42,6 +42,42 @@ export const changeHealth: readonly Mutant[] = [
     killer: byTest(tests, "is aborted if a link fails before the commit"),
   },
   {
+    name: "first-objection-final",
+    rule: "R31",
+    breaks: "a distant node is rejected because the first probes spend their time on connecting",
+    rewrites: [
+      { file: "packages/membership/src/coordinator/probing.ts", from: "stage.isProvisional !== true &&", to: "" },
+    ],
+    killer: byTest(tests, "adds a node at a round trip"),
+  },
+  {
+    name: "unencrypted-node-added",
+    rule: "R31",
+    breaks: "a cluster with TLS sends its data to a node without it",
+    rewrites: [{ file: "packages/membership/src/plan.ts", from: "return unencrypted ??", to: "return" }],
+    killer: byTest("packages/membership/src/transport-checks.test.ts", "rejects a new node without TLS"),
+  },
+  {
+    name: "machine-lost-in-change",
+    rule: "R31",
+    breaks: "the last voter with the code of a state machine is replaced by one without it",
+    rewrites: [{ file: `${health}/change-assessor.ts`, from: " ?? lostMachines", to: "" }],
+    killer: byTest(`${health}/machine-coverage.test.ts`, "the last voter with a machine"),
+  },
+  {
+    name: "outdated-transport-ignored",
+    rule: "R26, R31",
+    breaks: "a member receives a configuration of which its codec drops a field, and never serves again",
+    rewrites: [
+      {
+        file: "packages/membership/src/transport-checks.ts",
+        from: "trustedSinceProtocol = 8",
+        to: "trustedSinceProtocol = 7",
+      },
+    ],
+    killer: byTest("packages/replica/src/membership/outdated-transport.test.ts", "cannot carry"),
+  },
+  {
     name: "slow-standby-selected",
     rule: "R38",
     breaks: "autopilot selects a standby with a slow disk although a healthy one exists",

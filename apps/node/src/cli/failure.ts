@@ -226,6 +226,8 @@ function suggestNextStep(
   if (context.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {
     return backupAdvice;
   }
+  if (reason === "UNSAFE_RECONFIG" && /data unencrypted|no voter would run/.test(message))
+    return "restart the new node with those flags, or pass --allow-degraded if this is intended";
   if (reason === "UNSAFE_RECONFIG" && / is full;/.test(message))
     return "free up disk space on the named node, then retry";
   if (reason === "INVALID_ARGUMENT" && message.includes("--never-promote")) {

@@ -1,4 +1,6 @@
 import type { Progress } from "@quorate/client";
+import { formatDurationMs } from "@quorate/services/values";
+import { formatSize } from "../base/text.ts";
 import { type Sink, replaceLine } from "./shell.ts";
 
 /** Shows the progress of one membership change or format level upgrade. */
@@ -19,7 +21,7 @@ export type PhaseDescriptions = Readonly<Record<string, string>>;
 const DESCRIPTIONS: PhaseDescriptions = {
   PROBING: "checking that every member of the resulting cluster is reachable",
   JOINT: "writes need a majority of both the old and the new members",
-  CATCH_UP: "bringing the members of the resulting cluster up to date",
+  CATCH_UP: "copying the data",
   COMMITTING: "committing the new membership",
   ADOPTING: "notifying all members",
   DONE: "done",
@@ -48,11 +50,16 @@ export function createProgressLine(sink: Sink, now: () => number, descriptions: 
 
 /** Formats progress as one line, without a newline. */
 export function describeProgress(
-  { phase, keysDone, keysTotal, bytesDone, epoch }: Progress,
+  { phase, keysDone, keysTotal, bytesDone, bytesPerSecond, remainingMs, epoch }: Progress,
   descriptions: PhaseDescriptions = {},
 ): string {
   const keys =
     phase === "CATCH_UP" || keysTotal > 0 ? `, ${keysDone} of about ${Math.max(keysTotal, keysDone)} keys` : "";
   const bytes = bytesDone > 0 ? `, ${(bytesDone / MEBIBYTE).toFixed(1)} MiB` : "";
-  return `[epoch ${epoch}] ${phase}: ${descriptions[phase] ?? DESCRIPTIONS[phase] ?? phase.toLowerCase()}${keys}${bytes}`;
+  const rate = bytesPerSecond === undefined ? "" : `, ${formatSize(bytesPerSecond)}/s`;
+  const left =
+    remainingMs === undefined
+      ? ""
+      : `, about ${formatDurationMs(Math.max(1, Math.round(remainingMs / 1_000)) * 1_000)} left`;
+  return `[epoch ${epoch}] ${phase}: ${descriptions[phase] ?? DESCRIPTIONS[phase] ?? phase.toLowerCase()}${keys}${bytes}${rate}${left}`;
 }

@@ -280,3 +280,14 @@ it("diagnoseCluster reports blocked garbage collection only while the member tha
   expect(reportsTombstones(createSurvey([blocked, createNodeReport("n2")], { n3: "UNREACHABLE" }))).toBe(true);
   expect(reportsTombstones(createSurvey([blocked, createNodeReport("n2"), createNodeReport("n3")]))).toBe(false);
 });
+
+it("names a state machine that has instances, but whose code only a standby has", () => {
+  const stored = { storedMachines: ["icbm", "job"] };
+  const voters = ["n1", "n2", "n3"].map((name) => createNodeReport(name, stored));
+  const standby = createNodeReport("n4", {}, { role: "standby", machines: ["icbm", "job"] });
+  expect(findProblems(createSurvey([...voters, standby])).filter((text) => text.includes("has instances"))).toEqual([
+    expect.stringContaining(
+      "must cluster machines: state machine job has instances, but no running voter has its code",
+    ),
+  ]);
+});

@@ -70,6 +70,7 @@ export function diagnoseCluster(survey: ClusterReport, localNodeName?: string): 
       otherClocks,
     ),
     ...checkMatchingSoftware(reports),
+    ...checkStoredMachines(reports),
     ...allReports.flatMap((report) => checkNode(report, newest, reports)),
   ];
   const order = ["must", "note", "ok"];
@@ -220,6 +221,22 @@ function checkMatchingSoftware(reports: readonly NodeReport[]): readonly Finding
     const todo = "start every node with the same --machines, or with --allow-deploy if the code was deployed";
     if (without.every(isStandby)) findings.note("machines", `${found}, which autopilot therefore cannot promote`, todo);
     else findings.fail("machines", found, todo);
+  }
+  return findings.all;
+}
+
+/** Finds the state machines that have instances, but that no responding voter has loaded. */
+function checkStoredMachines(reports: readonly NodeReport[]): readonly Finding[] {
+  const findings = new Findings("cluster");
+  const voters = reports.filter(({ status }) => isVoter(status));
+  const loaded = new Set(voters.flatMap(({ status }) => status.machines));
+  for (const machine of new Set(voters.flatMap(({ storedMachines = [] }) => storedMachines))) {
+    if (loaded.has(machine)) continue;
+    findings.fail(
+      "machines",
+      `state machine ${machine} has instances, but no running voter has its code, so its calls fail and its work waits`,
+      "start the voters with its --machines file, or deploy it; to retire the machine, then delete its instances",
+    );
   }
   return findings.all;
 }

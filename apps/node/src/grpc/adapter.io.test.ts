@@ -312,6 +312,17 @@ describe("a streamed membership change", () => {
     ]);
   });
 
+  it("reports the rate and the remaining time of the copy", async () => {
+    const replica = new MemoryReplica();
+    const reconfigure = stubReconfigure(replica);
+    replica.reconfigure = (request, onProgress, deadline) =>
+      reconfigure(request, (progress) => onProgress({ ...progress, bytesPerSecond: 0, remainingMs: 90 }), deadline);
+    const { cluster } = await startServer(memoryNode(replica));
+    expect(await collectProgress(cluster.memberAdd({ name: "n2", peerUrl: "http://n2:1" }))).toContainEqual(
+      expect.objectContaining({ phase: "CATCH_UP", bytesPerSecond: "0", remainingMs: "90" }),
+    );
+  });
+
   it("ends with the reason code if the change is rejected", async () => {
     const { cluster } = await startServer(memoryNode(new MemoryReplica()));
     const error = await expectGrpcError(collectProgress(cluster.memberRemove({ name: "n1" })));

@@ -18,7 +18,7 @@ import {
   currentHealth,
   monitorHealth,
 } from "@quorate/services/internal";
-import { parseListenUrl } from "@quorate/services/values";
+import { formatUrl, isWildcard, parseListenUrl } from "@quorate/services/values";
 import { measureStore } from "../base/store-size.ts";
 import { createHostExaminer } from "../diagnostics/host.ts";
 import { describeTrust } from "../diagnostics/security.ts";
@@ -191,7 +191,7 @@ function createNodeMetrics(node: Services, options: StartOptions, sources: Diagn
 }
 
 function createHostDiagnostics(
-  { dataDirectory: directory, valueBytesMax, ...code }: StartOptions,
+  { dataDirectory: directory, valueBytesMax, ...options }: StartOptions,
   { peers, status, certificates }: DiagnosticSources,
 ): HostDiagnostics {
   const ownAddress = (): string | undefined => {
@@ -200,9 +200,13 @@ function createHostDiagnostics(
   };
   return {
     nodeVersion: process.versions.node,
-    host: createHostExaminer({ directory, valueBytesMax, hasMachines: needsSandbox(code) }),
+    host: createHostExaminer({ directory, valueBytesMax, hasMachines: needsSandbox(options) }),
     certificates: () => describeCertificates(certificates, ownAddress()),
     trust: () => describeTrust(certificates, Date.now()),
+    advertisedUrl() {
+      const { advertiseUrl, listen } = options;
+      return advertiseUrl ?? (isWildcard(listen) || listen.port === 0 ? undefined : formatUrl(listen));
+    },
     storeBytes: () => measureStore(directory),
     unreached: () => peers.peerStates(status()).flatMap(([address, up]) => (up ? [] : [address])),
   };

@@ -84,6 +84,8 @@ export interface Examined {
   readonly peerChain?: string;
   /** The PEM CA certificates that the node trusts for peers. Empty if no peer CA is configured. */
   readonly peerAuthorities?: string;
+  /** The state machines that have instances in the node's store. Releases up to 0.6.0 report none. */
+  readonly storedMachines?: readonly string[];
 }
 
 /** Requests diagnostics from one node. */

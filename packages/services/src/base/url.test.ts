@@ -38,7 +38,16 @@ describe("parsePeerUrl", () => {
     expect(parsePeerUrl("HTTP://N1.example:4270/")).toBe("http://n1.example:4270");
   });
 
-  it.each(["http://n1:0", "http://0.0.0.0:4270", "http://[::]:4270"])(
+  it.each([
+    ["http://[0:0:0:0:0:0:0:1]:80", "http://[::1]:80"],
+    ["https://[2001:0DB8::0001]:443", "https://[2001:db8::1]:443"],
+    ["http://127.1:04270", "http://127.0.0.1:4270"],
+    ["http://my_host.1:4270", "http://my_host.1:4270"],
+  ])("spells %s as %s", (text, canonical) => {
+    expect(parsePeerUrl(text)).toBe(canonical);
+  });
+
+  it.each(["http://n1:0", "http://0.0.0.0:4270", "http://[::]:4270", "http://[0::0]:4270"])(
     "rejects %s because other nodes cannot connect to it",
     (text) => {
       expect(() => parsePeerUrl(text)).toThrow(UrlError);
@@ -52,6 +61,9 @@ describe("isLoopback", () => {
     ["http://127.9.9.9:1", true],
     ["http://localhost:1", true],
     ["http://[::1]:1", true],
+    ["http://[0:0:0:0:0:0:0:1]:1", true],
+    ["http://[::ffff:127.0.0.1]:1", true],
+    ["http://[::ffff:10.0.0.1]:1", false],
     ["http://0.0.0.0:1", false],
     ["http://10.0.0.1:1", false],
     ["http://127.example.com:1", false],

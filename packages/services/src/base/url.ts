@@ -29,7 +29,17 @@ export function parseListenUrl(text: string): NodeUrl {
   if (host === undefined || port > 65_535) {
     throw new UrlError(`URL must have only a scheme, host and port, such as http://127.0.0.1:4270, got "${text}"`);
   }
-  return { host: host.toLowerCase(), port, ...(secure === "" ? {} : { secure: true }) };
+  return { host: canonicalHostOf(host), port, ...(secure === "" ? {} : { secure: true }) };
+}
+
+/** An IP address has many spellings, such as `[0:0:0:0:0:0:0:1]` and `127.1`. This is the one that peers connect to. */
+function canonicalHostOf(host: string): string {
+  return URL.parse(`http://${host}`)?.hostname ?? host.toLowerCase();
+}
+
+/** Whether two URLs differ only in their spelling. Releases up to 0.6.0 recorded IP addresses as they were typed. */
+export function isSameUrl(one: string, other: string): boolean {
+  return (URL.parse(one)?.href ?? one) === (URL.parse(other)?.href ?? other);
 }
 
 /** Parses an advertised URL and returns its canonical form. Throws {@link UrlError}. */
@@ -48,7 +58,7 @@ export function formatUrl({ host, port, secure }: NodeUrl): string {
 
 /** Whether the host is a loopback address, to which only this machine can connect. */
 export function isLoopback({ host }: NodeUrl): boolean {
-  return host === "localhost" || host === "[::1]" || /^127\.\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(host);
+  return /^(localhost|127\.\d{1,3}\.\d{1,3}\.\d{1,3}|\[::1\]|\[::ffff:7f[0-9a-f]{2}:[0-9a-f]{1,4}\])$/.test(host);
 }
 
 /** Whether the host is a wildcard address, which can be bound but not connected to. */

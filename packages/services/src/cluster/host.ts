@@ -17,6 +17,8 @@ export interface HostDiagnostics {
   readonly host: () => Promise<HostReport>;
   /** The addresses of the members that this node cannot reach. */
   readonly unreached: () => readonly string[];
+  /** The URL that the node's settings give it. Undefined if they give none, as with a wildcard listener. */
+  readonly advertisedUrl?: () => string | undefined;
   /** Measures the size of the store on disk. */
   readonly storeBytes?: () => Promise<number>;
   readonly certificates: () => Readonly<Reported<"certificates">>;

@@ -27,6 +27,14 @@ describe("building a reconfiguration request", () => {
     expect(request).toMatchObject({ replace: [], expectedEpoch: 5, dryRun: false });
   });
 
+  it("recognizes an address that an earlier release recorded in another spelling", () => {
+    const [address, peerUrl] = ["http://[0:0:0:0:0:0:0:1]:1", "http://[::1]:1"];
+    const current = { ...three, members: [{ ...memberNamed("n1"), address }] };
+    const { target } = buildReconfigureRequest({ kind: "set", members: [{ name: "n1", peerUrl }] }, plain, current);
+    expect(target).toEqual([{ node: "n1", address }]);
+    expect(() => buildReconfigureRequest({ kind: "add", name: "n2", peerUrl }, plain, current)).toThrow("member n1");
+  });
+
   it("removes the named member from the current set", () => {
     expect(targetNames(buildReconfigureRequest({ kind: "remove", name: "n2" }, plain, three))).toEqual(["n1", "n3"]);
   });

@@ -1,6 +1,6 @@
 import type { ConfigurationEntry, Member, NodeId, Progress, Target } from "@quorate/membership";
 import { OperationError, type ReconfigureRequest, type Replica } from "@quorate/replica";
-import { UrlError, parsePeerUrl } from "../base/url.ts";
+import { UrlError, isSameUrl, parsePeerUrl } from "../base/url.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
 import { type Membership, requireMembership, membershipOf } from "./header.ts";
@@ -111,12 +111,18 @@ function computeTargetMembers(change: MembershipChange, members: readonly Member
       return members.map((member) => (member === leaving ? successor : member));
     }
     case "set":
-      return parseMemberList(change.members);
+      return parseMemberList(change.members).map((target) => withRecordedSpelling(target, members));
     case "missing":
       throw invalidArgument("change", "one of `add`, `replace` and `set` is required");
     case "upgrade":
       return members;
   }
+}
+
+/** Another spelling would count as a move, which a member that is down cannot confirm. */
+function withRecordedSpelling(target: Target, members: readonly Member[]): Target {
+  const recorded = members.find(({ address }) => isSameUrl(address, target.address));
+  return { ...target, address: recorded?.address ?? target.address };
 }
 
 function validateNewMember(requested: RequestedMember, others: readonly Member[]): Target {
@@ -125,7 +131,7 @@ function validateNewMember(requested: RequestedMember, others: readonly Member[]
     new ServiceError("MEMBER_EXISTS", message, { member: node, peerUrl: address });
   const sameName = others.find(({ node }) => node === target.node);
   if (sameName !== undefined) throw existsError(sameName, `${target.node} is already a member, at ${sameName.address}`);
-  const sameUrl = others.find(({ address }) => address === target.address);
+  const sameUrl = others.find(({ address }) => isSameUrl(address, target.address));
   if (sameUrl !== undefined)
     throw existsError(sameUrl, `${target.address} is already the address of member ${sameUrl.node}`);
   return target;

@@ -4,6 +4,7 @@ import type { NodeRole } from "./directory/local-role.ts";
 import { currentMembership } from "./header.ts";
 import { runningChange } from "./membership.ts";
 import { type HealthContext, currentHealth } from "./health/checks.ts";
+import type { HealthProblem } from "./health/model.ts";
 import type { AlarmScheduler } from "../actors/alarms/alarm-scheduler.ts";
 
 /** The dependencies of the node's status. */
@@ -51,6 +52,8 @@ export interface NodeStatus {
   readonly failuresTolerated: number | null;
   /** Whether a voter is suspended, so that there is one current copy of the data. */
   readonly degraded: boolean;
+  /** The health problems as of the latest survey of the members. */
+  readonly problems: readonly HealthProblem[];
 }
 
 /**
@@ -82,6 +85,7 @@ export function buildNodeStatus(node: StatusContext): NodeStatus {
   const { configuration } = status;
   const view = node.role?.view;
   const { epoch, joint, members, joining } = currentMembership(node);
+  const { failuresTolerated = null, problems } = currentHealth(node);
   return {
     name: node.name,
     version: node.version,
@@ -106,7 +110,8 @@ export function buildNodeStatus(node: StatusContext): NodeStatus {
     machines: [...node.code.reported.keys()],
     role: node.role?.current === "standby" ? "standby" : (status.role ?? null),
     zone: node.role?.zone ?? null,
-    failuresTolerated: currentHealth(node).failuresTolerated ?? null,
+    failuresTolerated,
     degraded: members.some(({ role }) => role === "suspended"),
+    problems,
   };
 }

@@ -4,6 +4,7 @@ import {
   type NodeId,
   type ReconfigureRequest,
   type FreeSpace,
+  type Transport,
   defaultReplicaLimits,
   restoreCluster,
 } from "@quorate/replica";
@@ -40,6 +41,8 @@ export interface VirtualClusterOptions {
   readonly host?: Partial<Host>;
   /** The size of the windows over the index of pending work. */
   readonly windowEntriesMax?: number;
+  /** Wraps the transport of each node. */
+  readonly transport?: (transport: Transport, clock: Clock) => Transport;
   /** Further options of a node's services. */
   readonly optionsOf?: (name: string) => Partial<ServicesOptions>;
 }
@@ -61,7 +64,8 @@ export class VirtualCluster {
 
   /** Starts the members with these names. The address of a node is its name, by default. */
   static async of(names: readonly [string, ...string[]], options: VirtualClusterOptions = {}): Promise<VirtualCluster> {
-    const cluster = new VirtualCluster(await startVirtualCluster([], 1), options);
+    const { transport } = options;
+    const cluster = new VirtualCluster(await startVirtualCluster([], 1, transport && { transport }), options);
     onTestFinished(() => cluster.close());
     const [first] = names;
     Object.assign(cluster.host(first), options.host);

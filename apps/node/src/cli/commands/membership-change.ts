@@ -23,7 +23,7 @@ export function addChangeFlags(command: Command): Command {
   return addCommonChangeFlags(
     command.option(
       "--allow-degraded",
-      "proceed even if a new member fails before it has all data, or if failed members, links or disks make the change unsafe",
+      "proceed even if a new member fails before it has all data, or if failed members, links or disks, or missing TLS or state machines make the change unsafe",
     ),
   );
 }

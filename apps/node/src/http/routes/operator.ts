@@ -44,6 +44,8 @@ const progress = v.object({
   keysDone: integer(),
   keysTotal: integer("An estimate."),
   bytesDone: integer(),
+  bytesPerSecond: v.exactOptional(integer("The recent growth of `bytesDone`, during the catch-up.")),
+  remainingMs: v.exactOptional(integer("How long the remaining keys take at the recent rate.")),
   target: names,
   silent: v.exactOptional(arrayOf(string(), "New members that have not adopted the configuration yet.")),
 });
@@ -82,6 +84,16 @@ const nodeStatus = v.object({
   zone: v.nullable(zone),
   failuresTolerated,
   degraded: boolean("Whether a voter is suspended, so that there is one current copy of the data."),
+  problems: arrayOf(
+    v.object({
+      kind: string(),
+      member: string("The node that has the problem. Empty if it belongs to no single node."),
+      message: string(),
+      advice: string(),
+      unhealthy: boolean("Whether this node is unhealthy because of it. Otherwise it is a warning."),
+    }),
+    "The health problems as of the latest survey of the members.",
+  ),
 });
 
 const register = v.object({

@@ -28,7 +28,8 @@ type OnProgress = (progress: ChangeProgressReceived) => void;
 
 /** Returns a listener that logs the progress of a membership change with this message. */
 export function createProgressLogger(log: Logger, message: string): OnProgress {
-  return ({ phase, keysDone, keysTotal }) => log.info({ phase, keysDone, keysTotal }, message);
+  return ({ phase, keysDone, keysTotal, bytesDone, bytesPerSecond, remainingMs }) =>
+    log.info({ phase, keysDone, keysTotal, bytesDone, bytesPerSecond, remainingMs }, message);
 }
 
 /** What the requests of a starting node share. */

@@ -5,7 +5,7 @@ import { type Occupants, locateMembers, planAddressUpdate } from "@quorate/repli
 import { formatUrl } from "@quorate/services/values";
 import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf } from "./identity.ts";
-import { followMovedMembers } from "./moved-members.ts";
+import { type ListedUrl, type Locator, followMovedMembers } from "./moved-members.ts";
 import { PeerRequestError, PeerClient, fetchMembers } from "./peer-client.ts";
 import { replicaLimits } from "../settings/limits.ts";
 import { type BootstrapMode, initialClusterUrlOf } from "../settings/bootstrap-mode.ts";
@@ -122,7 +122,7 @@ async function tryUpdateViaAnyPeer(bootstrap: Bootstrap): Promise<string | undef
   for (const url of new Set([
     ...others.map((member) => member.address),
     known,
-    ...bootstrapUrlsOf(options.bootstrapMode),
+    ...bootstrapUrlsOf(options.bootstrapMode).map((listed) => listed.address),
   ])) {
     if (url === address) continue;
     const peer = new PeerClient(url, bootstrap, await readMemberToken(options.dataDirectory));
@@ -163,16 +163,20 @@ async function tryUpdateViaPeer(
 
 /** The only voter of a cluster makes the change itself. */
 async function updateAsSoleVoter(
-  { replica, options, address }: Bootstrap,
+  bootstrap: Bootstrap,
   { members, epoch }: Stable,
   occupants: Occupants,
 ): Promise<string | undefined> {
+  const { replica, options, address } = bootstrap;
   const { store } = replica.status();
   const planned = planAddressUpdate(members, store, address, occupants);
-  const storeAt = async (url: string) =>
-    (await replica.probe?.(url, performance.now() + 2 * replicaLimits(options).roundMs))?.store;
   // A change needs every member. One that cannot reach them would wait, and meanwhile reject their own updates.
-  const target = await followMovedMembers(planned, store, bootstrapUrlsOf(options.bootstrapMode), storeAt);
+  const target = await followMovedMembers(
+    planned,
+    store,
+    bootstrapUrlsOf(options.bootstrapMode),
+    createLocator(bootstrap),
+  );
   const request = { target, replace: [], expectedEpoch: epoch, dryRun: false };
   const deadline = performance.now() + Math.max(soleVoterTimeoutMs, options.requestTimeoutMs);
   try {
@@ -184,7 +188,19 @@ async function updateAsSoleVoter(
   }
 }
 
-function bootstrapUrlsOf(bootstrapMode: BootstrapMode): readonly string[] {
-  if (bootstrapMode.kind === "join") return bootstrapMode.urls;
-  return bootstrapMode.kind === "initial-cluster" ? bootstrapMode.members.map((member) => member.address) : [];
+function createLocator(bootstrap: Bootstrap): Locator {
+  const { replica, options } = bootstrap;
+  return {
+    storeAt: async (url) => (await replica.probe?.(url, performance.now() + 2 * replicaLimits(options).roundMs))?.store,
+    async advertisementAt(url) {
+      const list = await fetchMembers(url, bootstrap, await readMemberToken(options.dataDirectory));
+      const responder = list?.members.find(({ name }) => name === list.header?.member);
+      return responder && { store: responder.storeId, url: list?.advertisedUrl || undefined };
+    },
+  };
+}
+
+function bootstrapUrlsOf(bootstrapMode: BootstrapMode): readonly ListedUrl[] {
+  if (bootstrapMode.kind === "join") return bootstrapMode.urls.map((address) => ({ address }));
+  return bootstrapMode.kind === "initial-cluster" ? bootstrapMode.members : [];
 }

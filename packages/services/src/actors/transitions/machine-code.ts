@@ -95,6 +95,11 @@ export class MachineCode {
     return this.isBrieflyWithheld ? this.#active : this.machines;
   }
 
+  /** The versions of the loaded machines, even if they are withheld. */
+  get loaded(): readonly MachineVersion[] {
+    return versionsOf(this.#active);
+  }
+
   /** Whether the node has a source of new code. */
   get isReloadable(): boolean {
     return this.#source !== undefined || this.isDeployed;

@@ -54,7 +54,13 @@ export const listMembers: Operation<unknown, MemberList> = {
 };
 
 export const Cluster: Service<"Cluster"> = {
-  MemberList: listMembers,
+  MemberList: {
+    ...listMembers,
+    run: async (context, request, call) => ({
+      ...(await listMembers.run(context, request, call)),
+      advertisedUrl: context.host.advertisedUrl?.(),
+    }),
+  },
   MemberAdd: membershipOperation(({ name, peerUrl }) => ({ kind: "add", name, peerUrl })),
   MemberRemove: membershipOperation(({ name }) => ({ kind: "remove", name })),
   MemberReplace: membershipOperation(({ oldName, newName, peerUrl }) => ({
@@ -180,6 +186,11 @@ function auditSubjectOf(change: MembershipChange): string | undefined {
   return "name" in change ? change.name : undefined;
 }
 
-function toWireProgress({ phase, keysDone, keysTotal, bytesDone, epoch }: Progress): ChangeProgress {
-  return { phase, keysDone, keysTotal, bytesDone, epoch };
+function toWireProgress(progress: Progress): ChangeProgress {
+  const { phase, keysDone, keysTotal, bytesDone, bytesPerSecond, remainingMs, epoch } = progress;
+  const estimates = {
+    ...(bytesPerSecond !== undefined && { bytesPerSecond }),
+    ...(remainingMs !== undefined && { remainingMs }),
+  };
+  return { phase, keysDone, keysTotal, bytesDone, epoch, ...estimates };
 }

@@ -1,3 +1,4 @@
+import { withTimeout } from "@quorate/primitives";
 import { OperationError } from "@quorate/replica";
 import { administrator, anyUser, keyPermission, machinePermission } from "../../auth/required-permissions.ts";
 import { ServiceError } from "../../base/error.ts";
@@ -7,6 +8,7 @@ import { inspectLocalRegister } from "../../cluster/inspect.ts";
 import { requireMembership, describeMembers } from "../../cluster/header.ts";
 import { type RegistersRequest, type RegistersPage, listRegisters } from "../../cluster/registers.ts";
 import { type NodeStatus, buildNodeStatus } from "../../cluster/status.ts";
+import { listStoredMachines } from "../../cluster/stored-machines.ts";
 import { putState } from "../../actors/instances/put-state.ts";
 import type { Operation, Service } from "../operation.ts";
 import { backup } from "./backup.ts";
@@ -51,7 +53,9 @@ export const Maintenance: Service<"Maintenance"> = {
       const beganAt = clock.now();
       // Throws NOT_READY before the disk is tested if the node belongs to no cluster.
       requireMembership(context);
-      const facts = await host.host();
+      // A disk that hangs must not keep the other findings from the caller.
+      const listing = withTimeout(clock, readyMsMax, listStoredMachines(context.replica()));
+      const [facts, storedMachines] = await Promise.all([host.host(), listing]);
       const { store, stage, room = "ample" } = context.replica().status();
       const { security = [], peerChain, peerAuthorities } = host.trust?.() ?? {};
       const warning = access.peerWarning();
@@ -72,6 +76,7 @@ export const Maintenance: Service<"Maintenance"> = {
         ],
         peerChain,
         peerAuthorities,
+        storedMachines,
       };
     },
   },

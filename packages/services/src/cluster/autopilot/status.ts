@@ -168,7 +168,8 @@ function explainDecision(view: AutopilotView, decision: Exclude<AutopilotDecisio
 
 function describeObstacle(obstacle: Obstacle | undefined): string | undefined {
   if (obstacle?.kind === "missing-machines") return `lacks the state machines ${obstacle.machines.join(", ")}`;
-  if (obstacle?.kind === "never-promote") return "started with --never-promote";
+  if (obstacle?.kind === "never-promote")
+    return obstacle.isUnencrypted ? "has an http:// URL, but every member uses TLS" : "started with --never-promote";
   if (obstacle?.kind === "disk-full") return diskFull;
   if (obstacle?.kind === "unreachable" && obstacle.isDiskSlow) return "its disk is slow or hung";
   if (obstacle?.kind === "conflict") return `can only replace ${obstacle.member.node}, which has its name or URL`;

@@ -1,5 +1,6 @@
 import type { NodeId, Progress } from "@quorate/membership";
 import type { ReconfigureRequest } from "@quorate/replica";
+import { wrapConnections } from "@quorate/replica/test-support/latency.test-support";
 import { describe, expect, it, vi } from "vitest";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
 import { previewChange } from "../change-preview.ts";
@@ -103,6 +104,28 @@ describe("a membership change", () => {
     await change(cluster, "abcd");
     expect(membersAt(cluster, "a")).toBe("abcd");
   });
+
+  it.each([600, 900])(
+    "adds a node at a round trip of %i ms, and then changes the other members",
+    async (roundTripMs) => {
+      const connectedAtMs = new Map<string, number>();
+      const cluster = await VirtualCluster.of(["a", "b", "c"], {
+        transport: (transport, clock) =>
+          wrapConnections(transport, (connection, peer) => (frame) => {
+            const pair = frame.from.node < peer ? frame.from.node + peer : peer + frame.from.node;
+            if (!pair.includes("d") || pair === "dd") return connection.send(frame);
+            // TCP, TLS and the handshake precede the first frame.
+            if (!connectedAtMs.has(pair)) connectedAtMs.set(pair, clock.now() + 3 * roundTripMs);
+            const waitMs = Math.max(0, (connectedAtMs.get(pair) ?? 0) - clock.now());
+            clock.after(waitMs + roundTripMs / 2, () => connection.send(frame));
+          }),
+      });
+      for (const name of "de") await cluster.start(name);
+      await change(cluster, "abcd");
+      await change(cluster, "abde");
+      expect(membersAt(cluster, "a")).toBe("abde");
+    },
+  );
 
   it("can be forced", async () => {
     const cluster = await setUp("abc", "d");

@@ -7,7 +7,7 @@ import {
 } from "@quorate/membership";
 import { defaultReplicaLimits } from "@quorate/replica";
 import { type StoreId, majority } from "@quorate/synod";
-import { type MemberState, type MembersHealth, assessMembers } from "./model.ts";
+import { type HealthProblem, type MemberState, type MembersHealth, assessMembers } from "./model.ts";
 import type { MemberReport } from "./survey.ts";
 
 // Decides from the health model whether a membership change would make the cluster worse (R31).
@@ -125,7 +125,13 @@ function describeFaults({ members, networkProblems }: MembersHealth): readonly s
     if (diskProblem?.kind === "disk-full") return [`the disk of ${node} at ${address} is full; ${diskProblem.advice}`];
     return diskProblem === undefined ? [] : [diskProblem.message];
   });
-  return [...local, ...networkProblems.filter(({ kind }) => kind === "partitioned").map(({ message }) => message)];
+  const links = networkProblems.filter(({ kind }) => kind === "partitioned");
+  // Each direction of a link has a handshake of its own, so a certificate can fail in only one.
+  const hint = ({ member }: HealthProblem): string =>
+    members.some(({ node, address }) => node === member && address.startsWith("https:"))
+      ? ` (if ${member} rejects a certificate, its log says why)`
+      : "";
+  return [...local, ...links.map((problem) => problem.message + hint(problem))];
 }
 
 function canWrite({ isRunning, diskProblem }: MemberState): boolean {

@@ -1,5 +1,6 @@
 import { BoundedMap } from "@quorate/primitives";
 import type { Replica } from "@quorate/replica";
+import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "../../base/context.ts";
 
 /** The outcome of a probe. After a stall of this process, a timeout says nothing about the target. */
@@ -8,6 +9,8 @@ export type ProbeResult = Awaited<ReturnType<NonNullable<Replica["probe"]>>> | "
 interface Target {
   /** The latest response, unless a probe has failed since. */
   reached?: { readonly sentAtMs: number; readonly result: ProbeResult } | undefined;
+  /** The fastest response of the store that responded last. Slower ones also waited for a connection or a disk. */
+  fastest?: { readonly store: StoreId; readonly ms: number };
   /** The latest probe in flight, by its timeout. */
   readonly pending: Map<number, { readonly deadline: number; readonly result: Promise<ProbeResult> }>;
 }
@@ -44,11 +47,28 @@ export class SharedProbes {
     }
   }
 
+  /** The round-trip time to a store, if it has responded to a probe at this address. */
+  roundTripMsOf({ store, address }: { readonly store: StoreId; readonly address: string }): number | undefined {
+    const fastest = this.#targets.get(address)?.fastest;
+    return fastest?.store === store ? fastest.ms : undefined;
+  }
+
+  /** Whether the latest probe of an address has failed. */
+  isSilent(address: string): boolean {
+    const target = this.#targets.get(address);
+    return target !== undefined && "reached" in target && target.reached === undefined;
+  }
+
   async #send(address: string, target: Target, timeoutMs: number): Promise<ProbeResult> {
     const { clock, replica } = this.#node;
     const sentAtMs = clock.now();
     const result = await replica().probe?.(address, sentAtMs + timeoutMs);
     target.reached = result && { sentAtMs, result };
+    if (result !== undefined) {
+      const { store } = result;
+      const knownMs = this.roundTripMsOf({ store, address }) ?? Number.POSITIVE_INFINITY;
+      target.fastest = { store, ms: Math.min(knownMs, clock.now() - sentAtMs) };
+    }
     return timeoutMs > 0 && clock.now() > sentAtMs + 1.5 * timeoutMs ? "stalled" : result;
   }
 }

@@ -5,6 +5,7 @@ import type { StoreId } from "@quorate/synod";
 import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
 import { type ConditionContext, type NodeCondition, conditionOf } from "./condition.ts";
+import { type RequiredMachine, canRun } from "./required-machines.ts";
 
 // A survey is one round of health probes: it asks every member to probe the members and some standbys. The probing
 // members (observers) store nothing, so a witness can be one. A probe passes through the acceptor's queue, so a node
@@ -13,6 +14,8 @@ import { type ConditionContext, type NodeCondition, conditionOf } from "./condit
 /** A member's report. Releases up to 0.4.0 send no condition. */
 export interface MemberReport extends SurveyReport {
   readonly condition?: NodeCondition | undefined;
+  /** Whether a node with a blank store can run each of the request's machines. Releases up to 0.6.0 do not say. */
+  readonly canRun?: readonly boolean[] | undefined;
 }
 
 export interface SurveyOptions {
@@ -36,6 +39,7 @@ export interface SurveyRequest extends Omit<SurveyOptions, "standbys"> {
     /** Wait for the target even without a connection to it, because the observer may never have needed one. */
     readonly isAwaited?: boolean;
   }[];
+  readonly machines?: readonly RequiredMachine[];
 }
 
 /** Null if the observer stalled, because its probes may then have timed out through no fault of the targets. */
@@ -57,7 +61,10 @@ export const probeMsMax: number = 3 * defaultReplicaLimits.roundMs;
 /** The largest member list that a request may name. */
 const candidateTargetsMax = 64;
 
-/** Serves a survey on a node with a blank store. The sender may be anyone, so it learns only of the links and the disk. */
+/**
+ * Serves a survey on a node with a blank store. The sender may be anyone, so it learns only of the links, the disk, and
+ * the machines that it names.
+ */
 export async function serveCandidateSurvey(node: ConditionContext, encoded: Uint8Array): Promise<Uint8Array> {
   if (!isSurvey(encoded)) throw new Error("a node that is not a member serves only surveys");
   const request = decodeJson<SurveyRequest>(encoded.subarray(1));
@@ -66,7 +73,9 @@ export async function serveCandidateSurvey(node: ConditionContext, encoded: Uint
   if (request.condition !== "fresh") void node.diskCheck.update(node.replica());
   const response = await probeAll(node, { ...request, targets, timeoutMs });
   const condition: NodeCondition = { disk: node.diskCheck.fault, machines: [], fingerprintMethod: "" };
-  return encodeJson(response && { ...response, condition });
+  const code = { machines: node.code.loaded, deployment: node.deployment?.condition() };
+  const results = request.machines?.map((machine) => canRun(code, machine));
+  return encodeJson(response && { ...response, condition, canRun: results });
 }
 
 /** Runs this node's part of a survey. Resolves with undefined if the process stalled meanwhile. */

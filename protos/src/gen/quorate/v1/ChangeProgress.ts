@@ -45,7 +45,11 @@ export interface ChangeProgress {
   'silent'?: (string)[];
   'level'?: (number | string | Long);
   'preview'?: (_quorate_v1_ChangePreview | null);
+  'bytesPerSecond'?: (number | string | Long);
+  'remainingMs'?: (number | string | Long);
   '_preview'?: "preview";
+  '_bytesPerSecond'?: "bytesPerSecond";
+  '_remainingMs'?: "remainingMs";
 }
 
 export interface ChangeProgress__Output {
@@ -57,5 +61,9 @@ export interface ChangeProgress__Output {
   'silent': (string)[];
   'level': (string);
   'preview'?: (_quorate_v1_ChangePreview__Output | null);
+  'bytesPerSecond'?: (string);
+  'remainingMs'?: (string);
   '_preview'?: "preview";
+  '_bytesPerSecond'?: "bytesPerSecond";
+  '_remainingMs'?: "remainingMs";
 }

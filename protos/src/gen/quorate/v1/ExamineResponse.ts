@@ -24,6 +24,7 @@ export interface ExamineResponse {
   'security'?: (_quorate_v1_SecurityFinding)[];
   'peerChain'?: (string);
   'peerAuthorities'?: (string);
+  'storedMachines'?: (string)[];
 }
 
 export interface ExamineResponse__Output {
@@ -43,4 +44,5 @@ export interface ExamineResponse__Output {
   'security': (_quorate_v1_SecurityFinding__Output)[];
   'peerChain': (string);
   'peerAuthorities': (string);
+  'storedMachines': (string)[];
 }

@@ -13,6 +13,7 @@ export interface MemberListResponse {
   'unreachable'?: (string)[];
   'diskFull'?: (string)[];
   'usesRoles'?: (boolean);
+  'advertisedUrl'?: (string);
   '_failuresTolerated'?: "failuresTolerated";
 }
 
@@ -26,5 +27,6 @@ export interface MemberListResponse__Output {
   'unreachable': (string)[];
   'diskFull': (string)[];
   'usesRoles': (boolean);
+  'advertisedUrl': (string);
   '_failuresTolerated'?: "failuresTolerated";
 }
