@@ -3,7 +3,7 @@ import { Panel } from "../ui/controls.tsx";
 import { formatTimeOfDay } from "./format.ts";
 import type { ChangeProgress } from "./node-api.ts";
 import type { LiveState } from "./state.ts";
-import { describeKeysCopied, buildPhaseRows, describeObservedConfiguration } from "./views.ts";
+import { describeKeysCopied, buildPhaseRows, describeObservedConfiguration, describeTransfer } from "./views.ts";
 import { labels } from "./labels.ts";
 
 const text = labels.change;
@@ -35,6 +35,7 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
 
 function Progress({ change }: { readonly change: ChangeProgress }): JSX.Element {
   const keys = describeKeysCopied(change);
+  const transfer = describeTransfer(change);
   return (
     <>
       <p>{text.target(change.target.join(", "))}</p>
@@ -52,6 +53,7 @@ function Progress({ change }: { readonly change: ChangeProgress }): JSX.Element 
           {text.keys(keys.done, keys.all)}
         </p>
       )}
+      {transfer !== undefined && <p>{transfer}</p>}
     </>
   );
 }

@@ -11,7 +11,7 @@ import { pollNode } from "./node-api.ts";
 import { fetchBacklog } from "./overview-api.ts";
 import { browserHost } from "./polling.ts";
 import { type LiveState, reduceLiveState, initialState } from "./state.ts";
-import { laggingMembersWarning, lostMajorityWarnings, suspendedVoterWarning } from "./views.ts";
+import { laggingMembersWarning, lostMajorityWarnings, summarizeHealth, suspendedVoterWarning } from "./views.ts";
 import { labels } from "./labels.ts";
 import "./live.css";
 import { usePolledRequest, usePolling } from "./use-polled.ts";
@@ -42,7 +42,7 @@ export function Console({ base, route }: { readonly base: string; readonly route
   return (
     <main class="live" aria-busy={!isKnown && failure === undefined}>
       <Heading route={route} node={status?.name} />
-      <Notices state={state} />
+      <Notices state={state} showsGoodHealth={page === "cluster"} />
       {failure === undefined && machines.length > 0 && page !== "instance" && (
         <AttentionBanner base={base} backlog={backlog.value} />
       )}
@@ -95,14 +95,33 @@ function Heading({ route, node }: { readonly route: ConsoleRoute; readonly node:
   );
 }
 
-/** Warnings that affect how far the data below can be trusted. */
-function Notices({ state }: { readonly state: LiveState }): JSX.Element {
+interface NoticesProps {
+  readonly state: LiveState;
+  readonly showsGoodHealth: boolean;
+}
+
+/** The health verdict, and warnings that affect how far the data below can be trusted. */
+function Notices({ state, showsGoodHealth }: NoticesProps): JSX.Element {
   const { status, failure, refusal, answeredAtMs } = state;
   const isSilent = failure?.kind === "silent";
   const behind = laggingMembersWarning(state);
   const suspended = suspendedVoterWarning(state);
+  const health = failure === undefined ? summarizeHealth(state) : undefined;
   return (
     <div class="live-notices" role="status">
+      {health !== undefined && (showsGoodHealth || health.level !== "good") && (
+        <div class={`live-health live-${health.level}`}>
+          <b>{health.verdict}</b>
+          {/* The messages contain durations, which a screen reader would announce at every poll. */}
+          {health.problems.length > 0 && (
+            <ul aria-live="off">
+              {health.problems.map((problem) => (
+                <li key={problem}>{problem}</li>
+              ))}
+            </ul>
+          )}
+        </div>
+      )}
       {answeredAtMs === undefined && failure === undefined && <p>{labels.waiting}</p>}
       {isSilent && (
         <p class="live-bad">

@@ -24,7 +24,7 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
           <p>{describeConfiguration(membership)}</p>
           <RingsDrawing membership={membership} rows={rows} />
           <Table label={text.title} columns={columns}>
-            {all.map(({ reach, data, ...member }) => (
+            {all.map(({ reach, data, isFaulty, ...member }) => (
               <tr role="row" key={member.storeId}>
                 <th scope="row" role="rowheader">
                   {member.name}
@@ -40,7 +40,7 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
                 <td role="cell" data-name={text.reach} class={`live-reach-${reach}`}>
                   {text.reaches[reach]}
                 </td>
-                <td role="cell" data-name={text.data}>
+                <td role="cell" data-name={text.data} class={isFaulty ? "live-faulty" : undefined}>
                   {data}
                 </td>
                 <td role="cell" data-name={text.url} class="live-long">

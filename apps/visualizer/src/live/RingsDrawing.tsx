@@ -38,10 +38,14 @@ export function RingsDrawing({ membership, rows }: RingsDrawingProps): JSX.Eleme
             )}
           />
         ))}
-        {rows.map(({ storeId, name, reach }, index) => {
+        {rows.map(({ storeId, name, reach, isFaulty }, index) => {
           const { x, y } = places[index] ?? centre;
           return (
-            <g key={storeId} class={`live-dot live-reach-${reach}`} transform={`translate(${x} ${y})`}>
+            <g
+              key={storeId}
+              class={`live-dot ${isFaulty ? "live-faulty" : `live-reach-${reach}`}`}
+              transform={`translate(${x} ${y})`}
+            >
               <circle r={dotRadius} />
               <text>{name.length > 5 ? `${name.slice(0, 4)}…` : name}</text>
             </g>

@@ -15,6 +15,11 @@ export const labels = {
   strangerHelp: "Start a node and open the page that it serves: http://127.0.0.1:4280/ui/",
   refused: (detail: string): string => `The node returned an error: ${detail}.`,
   noResponse: "The node did not respond.",
+  verdicts: {
+    good: (node: string): string => `${node} is healthy.`,
+    warn: (node: string): string => `${node} is healthy, but the cluster needs attention.`,
+    bad: (node: string): string => `${node} is not healthy.`,
+  },
   noMajority: (reached: number, count: number, needed: number, set: string): string =>
     `No majority${set === "" ? "" : ` of the ${set} set`}: ${reached} of ${count} reachable, ${needed} needed. Reads and writes are unavailable.`,
   behind: (names: string): string =>
@@ -72,6 +77,9 @@ export const labels = {
       Record<string, string>
     >,
     dataOfRoles: { suspended: "stale", witness: "none", standby: "none" } as Readonly<Record<string, string>>,
+    faults: { "disk-stalled": "disk hung", "disk-slow": "disk slow", "disk-full": "disk full" } as Readonly<
+      Record<string, string>
+    >,
     missing: (count: number): string => `${count} ${count === 1 ? "register" : "registers"} missing`,
     url: "Peer URL",
     store: "Store",
@@ -121,6 +129,9 @@ export const labels = {
     unheard: "A change is in progress. This node has not received a progress report.",
     target: (names: string): string => `Target members: ${names}`,
     keys: (done: number, all: number): string => `${done} of about ${all} keys copied`,
+    bytes: (size: string): string => `${size} copied`,
+    rate: (size: string): string => `${size}/s`,
+    remaining: (time: string): string => `about ${time} left`,
     keysLabel: "Keys copied",
     done: "done",
     now: "now",

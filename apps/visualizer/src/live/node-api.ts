@@ -30,6 +30,18 @@ export interface NodeStatus {
   /** The replication lag of each member; empty in a joint configuration. */
   readonly standings: readonly ReplicationStatus[];
   readonly change: ChangeProgress | null;
+  readonly problems: readonly HealthProblem[];
+}
+
+/** A finding of the node's health model. */
+export interface HealthProblem {
+  readonly kind: string;
+  /** The name of the node that has the problem. Empty if it belongs to no single node. */
+  readonly member: string;
+  readonly message: string;
+  readonly advice: string;
+  /** Whether the reporting node is unhealthy because of it. Otherwise it is a warning. */
+  readonly unhealthy: boolean;
 }
 
 /** Whether a member is up to date, as far as this node knows. */
@@ -47,6 +59,9 @@ export interface ChangeProgress {
   readonly epoch: number;
   readonly keysDone: number;
   readonly keysTotal: number;
+  readonly bytesDone?: number | undefined;
+  readonly bytesPerSecond?: number | undefined;
+  readonly remainingMs?: number | undefined;
   readonly target: readonly string[];
 }
 
@@ -207,7 +222,7 @@ export function decodeStatus(fields: Fields): NodeStatus {
     stage: fields.text("stage"),
     role: readOptionalText(fields, "role"),
     zone: readOptionalText(fields, "zone"),
-    failuresTolerated: fields.has("failuresTolerated") ? fields.number("failuresTolerated") : undefined,
+    failuresTolerated: readOptionalNumber(fields, "failuresTolerated"),
     epoch: fields.number("epoch"),
     joint: fields.flag("joint"),
     registers: fields.number("registers"),
@@ -232,9 +247,27 @@ export function decodeStatus(fields: Fields): NodeStatus {
       epoch: change.number("epoch"),
       keysDone: change.number("keysDone"),
       keysTotal: change.number("keysTotal"),
+      bytesDone: readOptionalNumber(change, "bytesDone"),
+      bytesPerSecond: readOptionalNumber(change, "bytesPerSecond"),
+      remainingMs: readOptionalNumber(change, "remainingMs"),
       target: change.texts("target"),
     },
+    problems: fields.list("problems").map(decodeProblem),
   };
+}
+
+function decodeProblem(fields: Fields): HealthProblem {
+  return {
+    kind: fields.text("kind"),
+    member: fields.text("member"),
+    message: fields.text("message"),
+    advice: fields.text("advice"),
+    unhealthy: fields.flag("unhealthy"),
+  };
+}
+
+function readOptionalNumber(fields: Fields, name: string): number | undefined {
+  return fields.has(name) ? fields.number(name) : undefined;
 }
 
 function decodeMembership(fields: Fields): Membership {

@@ -6,6 +6,8 @@ import {
   laggingMembersWarning,
   describeConfiguration,
   describeKeysCopied,
+  describeTransfer,
+  summarizeHealth,
   lostMajorityWarnings,
   buildMemberRows,
   buildPhaseRows,
@@ -61,6 +63,7 @@ const statusText = {
     { name: "n3", storeId: "store-n3", state: "unheard", missing: 0, comparedMs: null },
   ],
   change: null,
+  problems: [],
 };
 const status: NodeStatus = decodeStatus(fieldsOf(statusText));
 const metrics = 'quorate_network_peer_up{peer="http://n2:1"} 1\nquorate_network_peer_up{peer="http://n3:1"} 0';
@@ -292,4 +295,39 @@ describe("status response decoding", () => {
     );
     expect(decodeStatus(fieldsOf({ ...statusText, more: "of a later version" }))).toEqual(status);
   });
+});
+
+describe("the health summary", () => {
+  const hung = { kind: "disk-stalled", member: "n1", message: "hung", advice: "check it", unhealthy: true };
+  const down = { kind: "unreachable", member: "n3", message: "down", advice: "restart it", unhealthy: false };
+  const stateWith = (problems: readonly object[], parts: Partial<PollResult> = {}) =>
+    applyPoll(initialState, 0, { status: okResponse(decodeStatus(fieldsOf({ ...statusText, problems }))), ...parts });
+
+  it("gives the verdict, and the most severe problem first", () => {
+    expect(summarizeHealth(stateWith([]))).toEqual({ level: "good", verdict: "n1 is healthy.", problems: [] });
+    expect(summarizeHealth(stateWith([down]))?.level).toBe("warn");
+    expect(summarizeHealth(stateWith([down, hung]))).toEqual({
+      level: "bad",
+      verdict: "n1 is not healthy.",
+      problems: ["hung; check it", "down; restart it"],
+    });
+  });
+
+  it("is bad without a majority", () => {
+    expect(summarizeHealth(stateWith([down], { membership: okResponse(stableMembership(1, "n1", "n3")) }))?.level).toBe(
+      "bad",
+    );
+  });
+
+  it("keeps a member with a hung disk from showing as up to date", () => {
+    expect(buildMemberRows(stateWith([hung]))[0]).toMatchObject({ name: "n1", data: "disk hung", isFaulty: true });
+  });
+});
+
+it("a running change shows the bytes copied, the rate and the time left", () => {
+  const counts = { phase: "CATCH_UP", epoch: 2, keysDone: 1, keysTotal: 2, target: [], bytesDone: 3 * 2 ** 20 };
+  const describeWith = (estimates: object) =>
+    describeTransfer(decodeStatus(fieldsOf({ ...statusText, change: { ...counts, ...estimates } })).change!);
+  expect(describeWith({})).toBe("3 MiB copied");
+  expect(describeWith({ bytesPerSecond: 2_048, remainingMs: 42_000 })).toBe("3 MiB copied, 2 KiB/s, about 42 s left");
 });

@@ -1,4 +1,4 @@
-import { shortenBallot, formatBytes } from "./format.ts";
+import { shortenBallot, formatBytes, formatElapsed } from "./format.ts";
 import type { ChangeProgress, Member, Membership, NodeStatus, Register, ReplicationStatus } from "./node-api.ts";
 import { type LiveState, type MemberInSets, type SeenConfiguration, allMembersOf } from "./state.ts";
 import { labels } from "./labels.ts";
@@ -9,6 +9,8 @@ export interface MemberRow extends MemberInSets {
   readonly reach: "self" | "up" | "down" | "unknown";
   /** A description of whether the member's data is up to date. */
   readonly data: string;
+  /** Whether the member runs, but cannot do its work. */
+  readonly isFaulty?: boolean;
 }
 
 /** Returns the rows of the members table, in the same order as in the drawing. */
@@ -19,10 +21,14 @@ export function buildMemberRows({ membership, status, peers }: LiveState): reado
     const isSelf = member.storeId === status?.storeId;
     const reach = isSelf ? "self" : up === undefined ? "unknown" : up ? "up" : "down";
     const replication = status?.standings.find(({ storeId }) => storeId === member.storeId);
+    const own = status?.problems.filter((problem) => problem.member === member.name) ?? [];
+    const faults = own.flatMap(({ kind }) => labels.members.faults[kind] ?? []);
+    const data = labels.members.dataOfRoles[member.role ?? ""] ?? describeReplication(replication);
     return {
       ...member,
       reach,
-      data: labels.members.dataOfRoles[member.role ?? ""] ?? describeReplication(replication),
+      // The last comparison of the data says little about a member that has since stopped writing.
+      ...(faults.length === 0 ? { data } : { data: faults.join(", "), isFaulty: true }),
     };
   });
 }
@@ -108,6 +114,29 @@ export function lostMajorityWarnings(state: LiveState): readonly string[] {
   });
 }
 
+/** The node's health in one sentence, and its problems, the most severe first. */
+export interface HealthSummary {
+  readonly level: "good" | "warn" | "bad";
+  readonly verdict: string;
+  readonly problems: readonly string[];
+}
+
+/** Summarizes the health of the node that serves the page; undefined until it has reported its status. */
+export function summarizeHealth(state: LiveState): HealthSummary | undefined {
+  if (state.status === undefined) return undefined;
+  const { name, stage, role, problems } = state.status;
+  const isServing = role === "standby" || (stage === "member" && lostMajorityWarnings(state).length === 0);
+  const isUnhealthy = !isServing || problems.some(({ unhealthy }) => unhealthy);
+  const level = isUnhealthy ? "bad" : problems.length > 0 ? "warn" : "good";
+  return {
+    level,
+    verdict: labels.verdicts[level](name),
+    problems: problems
+      .toSorted((one, other) => Number(other.unhealthy) - Number(one.unhealthy))
+      .map(({ message, advice }) => `${message}; ${advice}`),
+  };
+}
+
 /** A warning that names the lagging members; undefined if all are up to date. */
 export function laggingMembersWarning(state: LiveState): string | undefined {
   const names = buildMemberRows(state)
@@ -156,6 +185,16 @@ export function buildPhaseRows({ phase }: ChangeProgress): readonly PhaseRow[] {
 export function describeKeysCopied({ keysDone, keysTotal }: ChangeProgress): { done: number; all: number } | undefined {
   const all = Math.max(keysDone, keysTotal);
   return all === 0 ? undefined : { done: keysDone, all };
+}
+
+/** The bytes copied, the rate and the time left, as far as they are known; undefined if none is. */
+export function describeTransfer({ bytesDone = 0, bytesPerSecond, remainingMs }: ChangeProgress): string | undefined {
+  const parts = [
+    bytesDone > 0 && labels.change.bytes(formatBytes(bytesDone)),
+    bytesPerSecond !== undefined && labels.change.rate(formatBytes(bytesPerSecond)),
+    remainingMs !== undefined && labels.change.remaining(formatElapsed(Math.max(1_000, remainingMs))),
+  ];
+  return parts.filter(Boolean).join(", ") || undefined;
 }
 
 /** A row of the table of registers. */
