@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { findPassedRun } from "./history.ts";
 
-const passed = { name: "etcd", source: "abc", seed: 1, passed: 3, failed: 0, skipped: 0, seconds: 9 };
+const passed = { name: "etcd", inputs: "abc", seed: 1, passed: 3, failed: 0, skipped: 0, seconds: 9 };
 
 it("a resumed run skips a shard that passed", () => {
   expect(findPassedRun([passed, { ...passed, name: "docs", failed: 1 }], passed)).toBe(passed);
@@ -9,7 +9,8 @@ it("a resumed run skips a shard that passed", () => {
 
 it.each([
   ["has not run", []],
-  ["passed on another source", [{ ...passed, source: "abc+1" }]],
+  ["passed with other inputs", [{ ...passed, inputs: "abd" }]],
+  ["passed while its inputs changed", [{ ...passed, wasDisturbed: true }]],
   ["passed with another seed", [{ ...passed, seed: 2 }]],
   ["skipped a test", [{ ...passed, skipped: 1 }]],
   ["failed after it had passed", [passed, { ...passed, failed: 1 }]],

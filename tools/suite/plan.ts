@@ -8,6 +8,8 @@ export interface Group {
   /** How many files run at once. */
   readonly workers: number | "100%";
   readonly files: readonly string[];
+  /** Whether any file can affect the result, beyond those that `inputs.ts` finds. */
+  readonly readsEverything?: boolean | undefined;
 }
 
 interface Rule extends Omit<Group, "files"> {
@@ -84,14 +86,15 @@ const rules: readonly Rule[] = [
   shard("etcd", ["{apps,test}/etcd/**"]),
   shard("released", ["test/released/**"]),
   shard("browser", ["test/browser/**", "apps/visualizer/**"]),
-  shard("docs", ["test/docs/**"]),
-  shard("install-git", ["test/consume/git-url.*"]),
+  // The commands in a page can use any file.
+  { ...shard("docs", ["test/docs/**"]), readsEverything: true },
+  { ...shard("install-git", ["test/consume/git-url.*"]), readsEverything: true },
   shard("install-tarballs", ["test/consume/**"]),
   shard("store-model", ["test/store/released.*"]),
   // Each search uses all cores.
   shard("seeds-replica", ["tools/simulate-seeds.*"], 1),
   shard("seeds-clients", ["test/simulation/**"], 1),
-  shard("tools", ["tools/**", "test/mutants/**", "apps/{bench,demo}/**"]),
+  { ...shard("tools", ["tools/**", "test/mutants/**", "apps/{bench,demo}/**"]), readsEverything: true },
   shard("packages", ["**"]),
 ];
 
@@ -100,7 +103,13 @@ export function planSuite(suite: Group["suite"], files: readonly string[] = find
   const byRule = Map.groupBy(files, (file) => rules.find(({ matches }) => matches(file)));
   return rules
     .filter((rule) => rule.suite === suite)
-    .map((rule) => ({ name: rule.name, suite, workers: rule.workers, files: byRule.get(rule) ?? [] }));
+    .map((rule) => ({
+      name: rule.name,
+      suite,
+      workers: rule.workers,
+      readsEverything: rule.readsEverything,
+      files: byRule.get(rule) ?? [],
+    }));
 }
 
 /** The test files that `.ci/run` runs. */
