@@ -36,6 +36,14 @@ const locksOnly = {
   largeKeys: 0,
 };
 
+/** Whether the keys of a lease fill at least half of the value that lists them. */
+function hasLargeLease(seed: number): boolean {
+  const { sizes } = generatePlan(seed);
+  return (
+    sizes !== undefined && sizes.keysPerLease >= 400 && 2 * sizes.keysPerLease * sizes.keyBytes > sizes.valueBytesMax
+  );
+}
+
 const by = "client-simulation";
 
 export const profiles = {
@@ -47,7 +55,7 @@ export const profiles = {
   locks: { by: "simulator", plan: locksOnly, inGate: quickSeeds },
   "conditional-accepts": { by: "simulator", from: 84_000_000, includes: (seed) => seed % 2 === 1, inGate: quickSeeds },
   clients: { by, inGate: quickSeeds },
-  "large-leases": { by, includes: (seed) => (generatePlan(seed).sizes?.keysPerLease ?? 0) >= 400, inGate: 2 },
+  "large-leases": { by, includes: hasLargeLease, inGate: 2 },
   "large-transactions": { by, includes: (seed) => generatePlan(seed).sizes?.keysPerTransaction === 128, inGate: 2 },
   deployments: { by, includes: (seed) => generatePlan(seed).deployment !== undefined, inGate: 3 },
   etcd: { by, from: 8_000_001, inGate: 1 },

@@ -8,6 +8,7 @@ import {
   ballotBefore,
   compareBallots,
   drawBallot,
+  fill,
   formatBallot,
   installChosen,
   isAbsent,
@@ -270,6 +271,23 @@ describe("R3: storing a value that is known to be chosen (installChosen)", () =>
     const before = register("1.9", accepted);
     const after = installChosen({ register: before, floor: zeroBallot }, { ballot: parseBallot("1.7"), value });
     expect(after).toEqual({ register: before, changed: false });
+  });
+});
+
+describe("R7: storing a copy of another store's value (fill)", () => {
+  const copyAt = (ballot: string, held: Register) =>
+    fill({ register: held, floor: zeroBallot }, { ballot: parseBallot(ballot), value: bytes("copy") }, 2);
+
+  it("bypasses a promise if the value is from an earlier epoch, and keeps that promise", () => {
+    expect(copyAt("1.5", register("2.9"))).toMatchObject({
+      filled: true,
+      register: { promised: parseBallot("2.9"), accepted: parseBallot("1.5"), value: bytes("copy") },
+    });
+  });
+
+  it("respects a promise if the value is from the current epoch", () => {
+    expect(copyAt("2.5", register("2.9"))).toMatchObject({ filled: false, changed: false });
+    expect(copyAt("2.5", register("2.4"))).toMatchObject({ filled: true, register: { value: bytes("copy") } });
   });
 });
 

@@ -26,7 +26,7 @@ export const collection: readonly Mutant[] = [
         to: "const settled = sameBallot(register.accepted, ballot);",
       },
     ],
-    killer: bySimulator(),
+    killer: byTest("packages/synod/src/collection-rules.test.ts", "keeps the register if a later ballot is promised"),
   },
   {
     name: "collection-of-any-tombstone",

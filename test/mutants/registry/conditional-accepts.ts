@@ -145,7 +145,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     rule: "M16",
     breaks: "a conditional accept stands in for the commit that its receiver has missed",
     rewrites: [{ file: condition, from: " && record?.isCommitted !== false", to: "" }],
-    killer: bySimulator("conditional-accepts"),
+    killer: byTest("packages/synod/src/condition-rules.test.ts", "record as the second mark"),
   },
   {
     name: "deferred-promise-is-recovered",

@@ -114,7 +114,7 @@ export const configurations: readonly Mutant[] = [
         to: '  return { ...stage, task: abort === undefined ? { kind: "commit" } : { kind: "abort", reason: abort } };',
       },
     ],
-    killer: bySimulator(),
+    killer: byTest("packages/membership/src/coordinator/coordinator.test.ts", "another member finishes the change"),
   },
   {
     name: "no-catch-up",

@@ -13,7 +13,7 @@ export const copies: readonly Mutant[] = [
         to: "  if (ballot.epoch <= epoch) return { ...installChosen(",
       },
     ],
-    killer: bySimulator(),
+    killer: byTest("packages/synod/src/acceptor-rules.test.ts", "R7: storing a copy"),
   },
   {
     name: "copy-lowers-the-promise",
@@ -55,7 +55,10 @@ export const copies: readonly Mutant[] = [
         to: "    else if (lacks.keys.length >= 0) holders.add(store);",
       },
     ],
-    killer: bySimulator(),
+    killer: byTest(
+      "packages/membership/src/coordinator/bulk-copy.test.ts",
+      "does not count an existing member that lacks keys",
+    ),
   },
   {
     name: "digests-ignored",

@@ -298,7 +298,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E10",
     breaks: "a key whose lease was lost never expires",
     rewrites: [{ file: `${source}/store/repair-partial.ts`, from: "!state.leases.has(id)", to: "false" }],
-    killer: bySimulator("etcd-rescue"),
+    killer: byTest("apps/etcd/src/store/restore.test.ts", "whose lease is missing from a partial state"),
   },
   {
     name: "etcd-rescue-applies-lost-entry",

@@ -79,7 +79,7 @@ export const forwarding: readonly Mutant[] = [
         to: "assert(each.number <= entry.number,",
       },
     ],
-    killer: bySimulator(),
+    killer: byTest("packages/replica/src/operations/received-batch.test.ts", "a duplicate of a forwarded batch"),
   },
   {
     name: "batch-in-part",

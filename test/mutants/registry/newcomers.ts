@@ -1,4 +1,4 @@
-import { type Mutant, bySimulator, byTest } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 /** Mutants of the conditions, beyond a majority, that a membership change waits for. */
 export const newcomers: readonly Mutant[] = [
@@ -26,7 +26,10 @@ export const newcomers: readonly Mutant[] = [
         to: "return allowDegraded || link.configuration.epoch > 0 ? [] : votersIn(joiningMembersOf(link.configuration));",
       },
     ],
-    killer: bySimulator(),
+    killer: byTest(
+      "packages/membership/src/coordinator/bulk-copy.test.ts",
+      "waits for a joining member even if a majority has the batch",
+    ),
   },
   {
     name: "commit-on-old-news",

@@ -130,7 +130,7 @@ export const relay: readonly Mutant[] = [
   {
     name: "one-key-transaction-never-relayed",
     rule: "R23",
-    breaks: "transactions on one key bypass the coordinator's reservations, and starve a slow transaction function",
+    breaks: "contended transactions on one key run where they arrive, and conflict instead of committing in groups",
     rewrites: [
       {
         file: `${services}/txn/txn.ts`,
@@ -138,10 +138,7 @@ export const relay: readonly Mutant[] = [
         to: "if (registers.length === 1) return await runHere();\n  return await node.router.route(",
       },
     ],
-    killer: byTest(
-      "test/simulation/contention.test.ts",
-      "a slow transaction commits while single-key transactions keep writing its keys",
-    ),
+    killer: byTest("packages/services/src/txn/router.test.ts", "sends contended transactions on a single key"),
   },
   {
     name: "removed-voter-forwards",

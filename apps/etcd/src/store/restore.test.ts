@@ -118,6 +118,17 @@ it("keeps a tombstone that was compacted after the sweep had kept its value", ()
   expect(store.records.map(store.startSweep())).toEqual([false, false, true, true]);
 });
 
+it("gives a key whose lease is missing from a partial state a lease with the shortest TTL", () => {
+  const store = new TestStore();
+  store.run({ leaseGrant: { id: 7n, ttl: 60 } });
+  const lost = store.records.length;
+  store.run({ put: { key: fromKey("a"), lease: 7n } });
+  const partial = restore(store.records.slice(lost));
+  expect(partial.leases.size).toBe(0);
+  partial.repairPartial(3, () => {});
+  expect(partial.leases.get(7n)).toMatchObject({ ttl: 2 });
+});
+
 it("applies damaged commands without throwing", () => {
   const property = fc.property(choices, (stream) => {
     const below = (bound: number): number => stream.next().value % bound;

@@ -95,6 +95,16 @@ describe("transaction routing", () => {
     expect((await runLoad(cluster, [nodes[1]], 300, sendAndPause)).relayed).toBe(0);
   });
 
+  it("sends contended transactions on a single key to one node too, where they do not conflict", async () => {
+    const cluster = await startRoutedCluster();
+    const callers = [...cluster.nodes, ...cluster.nodes];
+    const writeOneKey = (node: RequestContext) => send(node, txnOf(putBoth.slice(0, 1)));
+    await runLoad(cluster, callers, 300, writeOneKey);
+    const counts = await runLoad(cluster, callers, 100, writeOneKey);
+    expect(counts.relayed).toBeGreaterThan(0);
+    expect(counts).toMatchObject({ prepares: 0, conflicts: 0 });
+  });
+
   it("keeps transactions on different keys local", async () => {
     const cluster = await startRoutedCluster();
     const writeOwnKeys = (node: RequestContext) =>
