@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { UsageError } from "../../tools/arguments.ts";
+import { readArguments } from "./arguments.ts";
 import { MutantRunner } from "./kill.ts";
 import { bySimulator } from "./mutant.ts";
 import { mutantNamed } from "./registry/index.ts";
@@ -39,6 +41,12 @@ describe("mutation testing", () => {
   it.each(quick.map((mutant) => [mutant.name, mutant] as const))("kills the mutant %s", async (_, mutant) => {
     expect(await runner.kill(mutant)).toBeDefined();
   });
+});
+
+it("--changed rejects a revision that Git does not know", () => {
+  const read = () => readArguments(["--changed", "no-such-branch"], undefined);
+  expect(read).toThrow(UsageError);
+  expect(read).toThrow("no-such-branch");
 });
 
 describe("the search for a seed", () => {
