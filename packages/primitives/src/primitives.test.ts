@@ -38,6 +38,16 @@ describe("BoundedMap", () => {
     const map = new BoundedMap<string, number>(2).set("a", 1).set("b", 2).set("a", 3).set("c", 4);
     expect(Object.fromEntries(map)).toEqual({ a: 3, c: 4 });
   });
+
+  it("counts an entry with a long key as several, and keeps the newest in any case", () => {
+    const map = new BoundedMap<string, number>(16);
+    for (let index = 0; index < 16; index++) map.set(`${index}`.padEnd(1_000), index);
+    expect([...map.values()]).toEqual([14, 15]);
+    expect([...map.set("k".repeat(10_000), 16).values()]).toEqual([16]);
+    map.clear();
+    for (let index = 0; index < 16; index++) map.set(`${index}`, index);
+    expect(map.size).toBe(16);
+  });
 });
 
 describe("MultiMap", () => {

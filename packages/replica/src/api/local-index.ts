@@ -120,7 +120,8 @@ export interface IndexWindowOptions extends IndexRange {
 
 /**
  * The first `entriesMax` entries of a range, kept in memory and refilled when half of them are gone. With postponed
- * entries and their retries, it holds at most three times that number.
+ * entries and their retries, it holds at most three times that number. An entry counts once more for every 128
+ * characters of its position.
  */
 export interface IndexWindow {
   /** Whether every entry of the range is in the window. */
@@ -131,6 +132,11 @@ export interface IndexWindow {
    * later pass over such entries. Passes are separated by the shortest `delayMs` of their entries, which may be infinite.
    */
   postpone(entry: Pick<IndexEntry, "position">, delayMs: number): void;
+  /**
+   * Gives the place of an entry to those behind it, like {@link postpone} without a delay, but only the first time. A
+   * caller that is slow to finish some entries can thereby look past them.
+   */
+  skip?(entry: Pick<IndexEntry, "position">): void;
   /** Starts the next pass over the postponed entries that have left the window without its delay. */
   retryNow(): void;
   /** Stops all callbacks. */
@@ -167,8 +173,11 @@ export interface LocalIndex {
   load(keys: readonly string[]): Promise<readonly (Current | undefined)[]>;
   /** Returns a register's countdown. Undefined if it has none, or while the index is being built. */
   dueOf(key: string): Promise<StoredCountdown | undefined>;
-  /** Moves a placeholder to the end of its countdown in the next batch, unless it is gone or the disk has no space. */
-  requeue(entry: IndexEntry): Promise<void>;
+  /**
+   * Moves a placeholder to the end of its countdown in the next batch, unless it is gone or the disk has no space.
+   * Rejects with NOT_READY if that batch is not durable by the deadline, although it may become so later.
+   */
+  requeue(entry: IndexEntry, deadline?: number): Promise<void>;
   /**
    * Reports the changes of the queues with this prefix, including the entries that a build adds. Returns a function
    * that ends the subscription.

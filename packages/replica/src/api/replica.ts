@@ -55,7 +55,10 @@ export interface ReplicaLimits {
   readonly volatilePromisesBytesMax?: number;
   /** The memory limit for requests that wait for the disk, in bytes. Further requests are dropped. Default: 64 MiB. */
   readonly waitingBytesMax?: number;
-  /** The number of entries that a window over the index of pending work keeps in memory (R46). Default: 4,096. */
+  /**
+   * The number of entries that a window over the index of pending work keeps in memory (R46). An entry with a long key
+   * counts as several. Default: 4,096.
+   */
   readonly windowEntriesMax?: number;
   /** The maximum number of pending operations. Further operations are rejected with OVERLOADED. */
   readonly pendingOperationsMax: number;

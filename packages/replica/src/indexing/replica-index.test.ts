@@ -20,6 +20,8 @@ class Stores {
   listMs = 0;
   listed = 0;
   indexReads = 0;
+  /** Writes wait for this. */
+  hang: Promise<void> | undefined;
   onWritten: (batch: StoreBatch) => void = () => {};
 
   readonly wrap = (store: AcceptorStore): AcceptorStore => ({
@@ -31,7 +33,8 @@ class Stores {
       if (this.listMs > 0) await cluster.pause(this.listMs);
       return page;
     },
-    write: (batch) => store.write(batch).finally(() => this.onWritten(batch)),
+    write: (batch) =>
+      (this.hang?.then(() => store.write(batch)) ?? store.write(batch)).finally(() => this.onWritten(batch)),
     room: () => this.room,
     erase: () => store.erase(),
     close: () => store.close(),
@@ -209,6 +212,18 @@ describe("the stored index", () => {
     }
     expect(orders).toEqual([100, 103]);
     await verify();
+  });
+
+  it("gives up moving a placeholder at the deadline if the disk hangs", async () => {
+    const { stores, index, put, page } = await start();
+    for (const ttlMs of [100, 101]) await put("a", { queue, countdown: { ttlMs, renewal: `${ttlMs}` }, data: "x" });
+    const placeholder = (await page()).at(0)!;
+    const beganAt = cluster.now();
+    stores.hang = cluster.pause(10_000);
+    await expect(index().requeue(placeholder, beganAt + 500)).rejects.toMatchObject({ reason: "NOT_READY" });
+    expect(cluster.now() - beganAt).toBeLessThan(1_000);
+    await index().requeue(placeholder);
+    expect((await page()).map(({ order }) => order)).toEqual([101]);
   });
 
   it("reads a countdown from the store only if the register was not written recently", async () => {

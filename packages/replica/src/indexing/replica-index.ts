@@ -1,7 +1,7 @@
-import { MultiMap, waitForCallback } from "@quorate/primitives";
+import { MultiMap, getOrInsert, waitForCallback, withDeadline } from "@quorate/primitives";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Current } from "../api/change.ts";
-import { type OperationError, notAppliedError } from "../api/error.ts";
+import { OperationError, notAppliedError } from "../api/error.ts";
 import type {
   IndexChange,
   IndexEntry,
@@ -47,6 +47,8 @@ export class ReplicaIndex implements LocalIndex {
   readonly #windows = new MultiMap<string, QueueWindow>();
   readonly #listeners = new Set<(change: IndexChange) => void>();
   readonly #waiters = new Set<() => void>();
+  /** The placeholders that wait for a batch, by position. Retries would otherwise accumulate behind a hung disk. */
+  readonly #requeues = new Map<string, Promise<void>>();
   #source: Attached | undefined;
 
   constructor(options: ReplicaIndexOptions) {
@@ -62,6 +64,7 @@ export class ReplicaIndex implements LocalIndex {
     const isComplete = parts.stored.build.phase === "complete";
     const source = { ...parts, reader: new RangeReader(parts.stored), isComplete, isReady: false };
     this.#source = source;
+    this.#requeues.clear();
     for (const window of this.#allWindows()) window.clear();
     this.#prepare(source).catch(source.onFatal);
   }
@@ -138,12 +141,16 @@ export class ReplicaIndex implements LocalIndex {
     });
   }
 
-  async requeue(entry: IndexEntry): Promise<void> {
+  async requeue(entry: IndexEntry, deadline: number = Number.POSITIVE_INFINITY): Promise<void> {
     const source = this.#source;
     if (source?.isComplete !== true) throw this.#notReadyError();
-    await source.host.runInBatch((pending) => {
-      if (this.#options.store.room?.() !== "none") source.stored.requeue(pending, entry);
-    });
+    const write = (): Promise<void> =>
+      source.host.runInBatch((pending) => {
+        this.#requeues.delete(entry.position);
+        if (this.#options.store.room?.() !== "none") source.stored.requeue(pending, entry);
+      });
+    const toError = () => new OperationError("NOT_READY", "unknown", "this node timed out writing to its store");
+    await withDeadline(this.#options.clock, deadline, getOrInsert(this.#requeues, entry.position, write), toError);
   }
 
   subscribe(prefix: string, listener: (change: IndexChange) => void): () => void {

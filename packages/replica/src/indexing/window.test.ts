@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import type { IndexEntry } from "../api/local-index.ts";
 import { MemoryIndexRecords } from "../memory/index-records.ts";
 import { seededRandom } from "../test-support/cluster.test-support.ts";
@@ -8,7 +8,13 @@ import { RangeReader } from "./range-reader.ts";
 import { QueueWindow } from "./window.ts";
 
 const queue = "q";
-const entryAt = (order: number, data = "") => createEntry({ queue, group: "", order, key: "k", id: "", data });
+let keyAt = (_order: number): string => "k";
+const entryAt = (order: number, data = "") => createEntry({ queue, group: "", order, key: keyAt(order), id: "", data });
+
+function useKeys(keyOf: typeof keyAt): void {
+  keyAt = keyOf;
+  onTestFinished(() => void (keyAt = () => "k"));
+}
 
 /** Opens a window on the orders below `count`. A read returns, after 2 ms, what the queue held when it began. */
 function openWindow(entriesMax: number, count: number, onEnter: (entry: IndexEntry) => void = () => {}) {
@@ -74,7 +80,8 @@ describe.each([1, 2, 5])("a window of %i entries", (entriesMax) => {
     }
   });
 
-  it("loses no entry that is postponed", async () => {
+  it.each(["short", "mixed"])("loses no entry that is postponed, with %s keys", async (keys) => {
+    if (keys === "mixed") useKeys((order) => "k".repeat(order % 3 === 1 ? 1_000 : 1));
     const { clock, window, held, write, stored } = openWindow(entriesMax, 40);
     for (let step = 0; step < 5_000 && (step < 600 || stored().length > 0); step++) {
       if (step < 600) write(below(40), [undefined, "a", "b"][below(3)]);
@@ -111,6 +118,35 @@ describe.each([1, 2, 5])("a window of %i entries", (entriesMax) => {
     await clock.advance(60_000);
     expect(entered.slice(20)).toEqual(entered.slice(entriesMax, 20));
   });
+});
+
+it("a window holds fewer entries with long keys, and stops reading when it is full", async () => {
+  useKeys(() => "k".repeat(1_000));
+  const { clock, held, write, readsFrom } = openWindow(80, 100);
+  await clock.advance(100);
+  expect([held.size, readsFrom.length]).toEqual([10, 1]);
+  for (let order = 0; order < 100; order++) {
+    expect(held.has(order)).toBe(true);
+    write(order, undefined);
+    await clock.advance(5);
+    expect(held.size).toBeLessThanOrEqual(10);
+  }
+});
+
+it("skipping entries reveals the last one, and the skipped ones then enter in order", async () => {
+  const entered = new Set<number>();
+  const { clock, window, held, write } = openWindow(4, 100, (entry) => {
+    entered.add(entry.order);
+    if (entry.order < 99) window.skip(entry);
+  });
+  await clock.advance(1_000);
+  expect(held.has(99)).toBe(true);
+  for (let order = 0; order < 100; order++) {
+    expect(held.has(order)).toBe(true);
+    write(order, undefined);
+    await clock.advance(10);
+  }
+  expect([entered.size, held.size, window.holdsAll]).toEqual([100, 0, true]);
 });
 
 it("a read starts behind the deleted entries of a queue, but before one that was added meanwhile", async () => {

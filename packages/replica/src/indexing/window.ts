@@ -1,4 +1,4 @@
-import { Timer, timerMsMax } from "@quorate/primitives";
+import { Timer, WeightedMap, keyWeight, timerMsMax } from "@quorate/primitives";
 import type { IndexChange, IndexEntry, IndexWindow, IndexWindowOptions } from "../api/local-index.ts";
 import type { Clock } from "../api/ports.ts";
 import { compareKeys } from "../encoding/keys.ts";
@@ -16,7 +16,7 @@ export interface WindowOptions extends IndexWindowOptions {
 /** A pass over a span of positions, and the entries that it holds. */
 class Pass {
   /** They are sorted only when the pass overflows, because keeping them in order would slow down every write. */
-  readonly entries = new Map<string, IndexEntry>();
+  readonly entries = new WeightedMap<string, IndexEntry>();
   /** The positions that the pass has yet to read. */
   unread: Span = { from: "", end: "" };
   /** During a read, the changes that it may miss. */
@@ -35,15 +35,18 @@ const retainedShare = 3 / 4;
 /**
  * Implements {@link IndexWindow} with two passes, so that neither kind of entry starves the other. The main pass reads
  * the range once and follows its changes. The retry pass repeatedly reads the span of the entries that were dropped.
+ * All sizes are weights, in which an entry with a long position counts as several.
  */
 export class QueueWindow implements IndexWindow {
   readonly #options: WindowOptions;
-  readonly #postponed = new Map<string, IndexEntry>();
+  readonly #postponed = new WeightedMap<string, IndexEntry>();
   readonly #timer: Timer;
   #main = new Pass();
   #retry = new Pass();
   /** Covers the postponed entries that have left the window since the last retry pass began. */
   #dropped: (Span & { readonly delayMs: number }) | undefined;
+  /** The average weight of the last page's entries, from which the length of the next page follows. */
+  #entryWeight = 1;
   #isStarted = false;
   #isClosed = false;
 
@@ -114,9 +117,13 @@ export class QueueWindow implements IndexWindow {
     const entry = holder?.get(position);
     if (holder === undefined || entry === undefined || holder === this.#postponed) return;
     holder.delete(position);
-    if (this.#postponed.size < this.#options.entriesMax) this.#postponed.set(position, entry);
+    if (this.#postponed.weight < this.#options.entriesMax) this.#postponed.set(position, entry);
     else this.#drop(entry, delayMs);
     this.#refill();
+  }
+
+  skip(entry: Pick<IndexEntry, "position">): void {
+    if (this.#main.entries.has(entry.position)) this.postpone(entry, 0);
   }
 
   retryNow(): void {
@@ -153,13 +160,14 @@ export class QueueWindow implements IndexWindow {
   #admit(pass: Pass, entry: IndexEntry, isOwn: boolean | undefined): void {
     const { entries, unread } = pass;
     if (!isBelow(entry.position, unread.from)) return;
-    entries.set(entry.position, entry);
     const { entriesMax, onEnter, onLeave } = this.#options;
-    if (entries.size > entriesMax) {
+    const wasFull = entries.weight >= entriesMax;
+    entries.set(entry.position, entry);
+    if (wasFull) {
       // The retry pass may still hold entries of its previous span, so it gives up the new one.
-      const last = pass === this.#main ? sortEntries(entries).slice(Math.ceil(entriesMax * retainedShare)) : [entry];
+      const last = pass === this.#main ? entriesBeyond(sortEntries(entries), entriesMax * retainedShare) : [entry];
       for (const { position } of last) entries.delete(position);
-      pass.unread = { from: (last[0] as IndexEntry).position, end: unread.end };
+      if (last[0] !== undefined) pass.unread = { from: last[0].position, end: unread.end };
       for (const each of last) if (each !== entry && !this.#isClosed) onLeave(each, false);
       if (last.includes(entry)) return;
     }
@@ -170,7 +178,7 @@ export class QueueWindow implements IndexWindow {
     if (!this.#isStarted) return;
     const { entriesMax, clock, onError } = this.#options;
     for (const pass of [this.#main, this.#retry]) {
-      if (pass.missed === undefined && pass.entries.size <= entriesMax / 2 && !pass.isDone)
+      if (pass.missed === undefined && pass.entries.weight <= entriesMax / 2 && !pass.isDone)
         this.#fill(pass).catch(onError);
     }
     const delayMs = this.#dropped?.delayMs ?? Infinity;
@@ -180,8 +188,8 @@ export class QueueWindow implements IndexWindow {
 
   async #fill(pass: Pass): Promise<void> {
     const { entriesMax, read } = this.#options;
-    for (let room = entriesMax - pass.entries.size; room > 0 && !pass.isDone; room -= pageEntriesMax) {
-      const [{ unread }, wanted] = [pass, Math.min(room, pageEntriesMax)];
+    for (let room = entriesMax - pass.entries.weight; room > 0 && !pass.isDone; ) {
+      const [{ unread }, wanted] = [pass, Math.min(Math.ceil(room / this.#entryWeight), pageEntriesMax)];
       const missed = new Map<string, IndexChange>();
       pass.missed = missed;
       // The extra entry shows where the next page begins, and whether there is one.
@@ -189,7 +197,11 @@ export class QueueWindow implements IndexWindow {
       if (!this.#isStarted || (pass !== this.#main && pass !== this.#retry)) return;
       // The pass has overflowed meanwhile, so the page no longer follows its entries.
       if (pass.unread !== unread) break;
-      const covered = { from: unread.from, end: page[wanted]?.position ?? unread.end };
+      const count = Math.min(wanted, page.length - entriesBeyond(page, room).length);
+      const weight = page.slice(0, count).reduce((sum, { position }) => sum + keyWeight(position), 0);
+      if (count > 0) this.#entryWeight = weight / count;
+      room -= weight;
+      const covered = { from: unread.from, end: page[count]?.position ?? unread.end };
       pass.unread = { from: covered.end, end: unread.end };
       for (const { entry, isOwn } of applyChanges(page, missed, covered)) {
         if (this.#isStarted && this.#holderOf(entry.position) === undefined) this.#admit(pass, entry, isOwn);
@@ -202,6 +214,13 @@ export class QueueWindow implements IndexWindow {
 
 function sortEntries(entries: ReadonlyMap<string, IndexEntry>): readonly IndexEntry[] {
   return [...entries.values()].toSorted((a, b) => compareKeys(a.position, b.position));
+}
+
+/** Returns the entries that remain once the first ones have reached this weight. */
+function entriesBeyond(sorted: readonly IndexEntry[], weightMax: number): readonly IndexEntry[] {
+  let [count, weight] = [0, 0];
+  while (count < sorted.length && weight < weightMax) weight += keyWeight(sorted[count++]?.position);
+  return sorted.slice(count);
 }
 
 /** Returns the current entries of a span in order, given a page and the changes since it was requested. */

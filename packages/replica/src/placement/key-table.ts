@@ -1,3 +1,4 @@
+import { keyWeight } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import type { KeySharing } from "../api/placement.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
@@ -134,7 +135,7 @@ export class KeyTable {
       lastUseAtMs: never,
       otherUseAtMs: never,
     };
-    this.#states.set(key, state, 1);
+    this.#states.set(key, state, keyWeight(key));
     return state;
   }
 }

@@ -1,4 +1,4 @@
-import { waitForCallback } from "@quorate/primitives";
+import { WeightedMap, waitForCallback } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { Current } from "../api/change.ts";
 import type { Clock } from "../api/ports.ts";
@@ -60,7 +60,7 @@ const revisionsMax = 4_096;
 export class LockFreeReader {
   readonly #options: LockFreeReaderOptions;
   /** Revisions that are known to have been committed. They may be outdated. */
-  readonly #revisions = new Map<string, string>();
+  readonly #revisions = new WeightedMap<string, string>();
 
   constructor(options: LockFreeReaderOptions) {
     this.#options = options;
@@ -156,7 +156,7 @@ export class LockFreeReader {
   }
 
   #cacheRevision(key: string, current: Current | undefined): void {
-    if (this.#revisions.size >= revisionsMax) this.#revisions.clear();
+    if (this.#revisions.weight >= revisionsMax) this.#revisions.clear();
     if (current !== undefined) this.#revisions.set(key, current.revision);
   }
 }

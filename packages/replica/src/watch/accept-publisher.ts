@@ -1,3 +1,4 @@
+import { WeightedMap } from "@quorate/primitives";
 import { type Ballot, type Register, sameBallot } from "@quorate/synod";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
@@ -40,7 +41,7 @@ export class AcceptPublisher {
   readonly #durable: () => number;
   readonly #subscribers = new Map<string, Subscriber>();
   /** The last published ballot of recently written keys. */
-  readonly #published = new Map<string, Ballot>();
+  readonly #published = new WeightedMap<string, Ballot>();
   #isScheduled = false;
 
   constructor(options: { readonly clock: Clock; readonly durable: () => number }) {
@@ -79,7 +80,7 @@ export class AcceptPublisher {
     // Skip writes that changed only the promise.
     const last = this.#published.get(key);
     if (last !== undefined && sameBallot(last, register.accepted)) return;
-    if (this.#published.size >= publishedMax) this.#published.clear();
+    if (this.#published.weight >= publishedMax) this.#published.clear();
     this.#published.set(key, register.accepted);
     for (const subscriber of this.#subscribers.values()) {
       if (!isInRange(key, subscriber.range)) continue;

@@ -34,7 +34,7 @@ export function nodeMemoryBudget(options: CodeOptions): MemoryBudget {
 /** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */
 export function replicaLimits(options: StartOptions): ReplicaLimits {
   const { requestTimeoutMs, reconfigTimeoutMs, valueBytesMax } = options;
-  const { cachedRegisters, packedRegisters, cachedPromises, waiting } = nodeMemoryBudget(options);
+  const { cachedRegisters, packedRegisters, cachedPromises, operations, waiting } = nodeMemoryBudget(options);
   return {
     ...defaultReplicaLimits,
     change: { ...change, probeMs: Math.min(change.probeMs, reconfigTimeoutMs), reachMs: reconfigTimeoutMs },
@@ -44,11 +44,20 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
     cachedPromisesBytesMax: cachedPromises,
     packedRegistersBytesMax: packedRegisters,
     waitingBytesMax: waiting,
+    windowEntriesMax: windowEntriesMax(operations),
     // A round that times out on a dead peer must leave time for a retry, although a busy node waits up to twice as
     // long.
     roundMs: Math.min(roundMs, Math.ceil(requestTimeoutMs / 4)),
     ...(options.failoverTimeoutMs !== undefined && { failover: failoverLimits(options.failoverTimeoutMs) }),
   };
+}
+
+/**
+ * The size of the windows over the index of pending work: 4,096 entries from about 1 GiB of memory on. All windows
+ * together hold about 20 times this number. A small heap gets less than its share, because the program fills most of it.
+ */
+function windowEntriesMax(operationsBytes: number): number {
+  return Math.max(128, Math.min(4_096, Math.floor((operationsBytes - 4 * mebibyte) / (14 * 1024))));
 }
 
 /** The memory budgets for large values in requests and responses. */

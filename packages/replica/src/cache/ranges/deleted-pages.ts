@@ -1,3 +1,4 @@
+import { keyWeight } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import { BTreeEx } from "sorted-btree/extended/index.js";
 import { isTombstone } from "../../encoding/envelope.ts";
@@ -55,7 +56,7 @@ export class DeletedPages {
       const upTo = page.upTo ?? endsAt ?? page.entries.at(-1)?.[0];
       if (upTo === undefined || (next !== undefined && compareKeys(next.after, upTo) < 0)) return page;
       if ((page.entries.length < deletedKeysMin && upTo !== next?.after) || !isAllDeleted(page)) return page;
-      if (this.#pages.size >= pagesMax) this.#pages.clear();
+      if (this.#pages.size * keyWeight(upTo) >= pagesMax) this.#pages.clear();
       this.#pages.set(upTo, { after, upTo, sum: page.sum });
       for (const key of written) this.#invalidate(key);
       return page;

@@ -29,6 +29,18 @@ describe("the log of recently deleted keys", () => {
     expect(countsAsDeletion(tombstone(14, 14, 14))).toBe(true);
   });
 
+  it.each([
+    [10, 4_096],
+    [1_000, 512],
+  ])("remembers, of keys with %i characters, the last %i", (length, remembered) => {
+    const deletions = new Deletions();
+    for (let index = 0; index < 5_000; index++) deletions.onWritten(`a${index}`.padEnd(length), tombstone(5, 5, 5));
+    const mayHaveDeleted = (from: string, since: number) => deletions.mayHaveDeletedIn({ from, end: undefined }, since);
+    const oldest = 5_000 - remembered;
+    expect([mayHaveDeleted("b", oldest - 1), mayHaveDeleted("b", oldest)]).toEqual([true, false]);
+    expect(mayHaveDeleted("a", 4_999)).toBe(true);
+  });
+
   it("lets a long snapshot finish while a tombstone cannot be collected because a member is down", async () => {
     const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1);
     onTestFinished(() => cluster.close());
