@@ -4,7 +4,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { request } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { type Client, type ConnectOptions, connect } from "@quorate/client";
+import { type Client, type ConnectOptions, type QuorateError, connect } from "@quorate/client";
 import { type Cluster, createCluster, quorate, spawnProcess } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { eventually, hangMs } from "@quorate/harness/wait";
@@ -84,6 +84,24 @@ function defineCommonTests(start: (context: TestContext) => Promise<Proxy>): voi
     await Promise.all(sizes.map((size, index) => client.put(keyOf(index), new Uint8Array(size))));
     const entries = await Promise.all(sizes.map((_, index) => client.get(keyOf(index))));
     expect(entries.map((entry) => entry?.value.length)).toEqual(sizes);
+  });
+
+  it("a client with more waiting lock calls than the proxy allows streams keeps its lock, and all are served", async (context) => {
+    const client = clientOf(await start(context), { discovery: false });
+    const [held, gate] = [await client.lock("held"), await client.lock("gate", { ttlMs: hangMs })];
+    const waiters: Promise<void>[] = [];
+    const enqueue = async (): Promise<void> => (await client.lock("gate", { ttlMs: hangMs })).release();
+    const countAhead = (): Promise<unknown> =>
+      client.lock("gate", { ttlMs: hangMs, timeoutMs: 0 }).catch(({ metadata }: QuorateError) => metadata["ahead"]);
+    // Each call costs nginx a connection to a node, and hundreds of TLS handshakes at once would overload a small host.
+    while (waiters.length < 200) {
+      waiters.push(...Array.from({ length: 10 }, enqueue));
+      await eventually(async () => expect(await countAhead()).toBe(String(waiters.length + 1)));
+    }
+    await gate.release();
+    await Promise.all(waiters);
+    expect(held.signal.aborted).toBe(false);
+    await held.release();
   });
 
   it("a lease is renewed through the proxy by a POST without a body", async (context) => {

@@ -96,6 +96,15 @@ export const requestBytesMax = 4_259_840;
  */
 export const proxiedStreamBytesMax = 1_048_576;
 
+/**
+ * A session stream through a proxy takes no further operation after this long. Traefik ends a request whose body is
+ * incomplete after 60 s.
+ */
+export const proxiedStreamMsMax = 30_000;
+
+/** The idle timeout of a further connection that blocking calls have opened to a proxy. */
+export const spareConnectionIdleMs = 2_000;
+
 /** A streaming call accepts no more messages while this many bytes are waiting to be sent. */
 export const unsentBytesMax = 4_194_304;
 

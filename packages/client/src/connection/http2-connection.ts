@@ -24,9 +24,13 @@ export interface ConnectFailure {
 
 /** A connection attempt that can report why it failed. */
 export interface Http2Attempt extends ConnectAttempt {
+  readonly ready: Promise<Http2Connection | undefined>;
   /** Undefined if the attempt has not failed, or the server just closed the connection. */
   readonly failure: () => ConnectFailure | undefined;
 }
+
+/** The highest stream id of HTTP/2. */
+const unlimitedStreams = 2 ** 31 - 1;
 
 /** An HTTP/2 connection to a node. It keeps the process alive only while it has active calls. */
 export class Http2Connection implements Connection {
@@ -106,6 +110,12 @@ export class Http2Connection implements Connection {
       session.once("close", () => resolve(undefined));
     });
     return { ready, cancel: () => session.destroy(), failure: () => failure };
+  }
+
+  /** The server's limit on concurrent calls. Undefined if it has none, like every node. */
+  get streamsMax(): number | undefined {
+    const { maxConcurrentStreams = unlimitedStreams } = this.session.remoteSettings;
+    return maxConcurrentStreams < unlimitedStreams ? maxConcurrentStreams : undefined;
   }
 
   get isOpen(): boolean {

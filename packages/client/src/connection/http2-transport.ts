@@ -2,8 +2,9 @@ import type { LookupFunction } from "node:net";
 import { diagnoseUrls } from "../input/endpoint-diagnostics.ts";
 import { type Encryption, ReloadingCredentials } from "../tls/renewal.ts";
 import { parallelDialIntervalMs, parallelDialTimeoutMs, dialTimeoutMs } from "../limits.ts";
-import { Http2Connection } from "./http2-connection.ts";
-import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
+import { type Http2Attempt, Http2Connection } from "./http2-connection.ts";
+import { ProxiedConnection } from "./proxied-connection.ts";
+import type { ConnectAttempt, Transport } from "./transport.ts";
 
 /**
  * Creates the default transport: gRPC over HTTP/2, with the TLS credentials and the token of `encryption`. `lookupFor`
@@ -14,23 +15,37 @@ export function http2Transport(
   lookupFor?: (url: string) => LookupFunction,
 ): Transport {
   return {
-    connect: (url) => dial(url, encryption, lookupFor?.(url)),
+    connect: (url) => connect(() => dial(url, encryption, lookupFor?.(url))),
     diagnose: (urls) => diagnoseUrls(urls, encryption),
   };
+}
+
+type Dial = Omit<Http2Attempt, "failure">;
+
+/** A limit on streams reveals a proxy, also one that adds no header to responses, such as HAProxy or Traefik. */
+function connect(startDial: () => Dial): ConnectAttempt {
+  const { ready, cancel } = startDial();
+  const adapt = (connection: Http2Connection | undefined) => {
+    const streamsMax = connection?.streamsMax;
+    return connection && streamsMax !== undefined
+      ? new ProxiedConnection(connection, streamsMax, startDial)
+      : connection;
+  };
+  return { ready: ready.then(adapt), cancel };
 }
 
 /**
  * Connects as soon as the node is reachable. TCP retransmits a SYN with exponential backoff, so an attempt started
  * during a partition stays idle after the partition heals. New attempts are therefore started in parallel.
  */
-function dial(url: string, encryption: Encryption, lookup: LookupFunction | undefined): ConnectAttempt {
+function dial(url: string, encryption: Encryption, lookup: LookupFunction | undefined): Dial {
   const attempts = new Set<ConnectAttempt>();
   const timers = new Set<NodeJS.Timeout>();
-  let settle: (connection: Connection | undefined) => void = () => undefined;
-  const ready = new Promise<Connection | undefined>((resolve) => {
+  let settle: (connection: Http2Connection | undefined) => void = () => undefined;
+  const ready = new Promise<Http2Connection | undefined>((resolve) => {
     settle = resolve;
   });
-  const finishDial = (connection: Connection | undefined): void => {
+  const finishDial = (connection: Http2Connection | undefined): void => {
     for (const timer of timers) clearTimeout(timer);
     const others = [...attempts];
     attempts.clear();

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { nodePlatform } from "../platform.ts";
 import type { Connection } from "./transport.ts";
-import { sessionIdleMs } from "../limits.ts";
+import { proxiedStreamMsMax, sessionIdleMs } from "../limits.ts";
 import { SessionCall, type CallFailure } from "./session-call.ts";
 import { Session } from "./session.ts";
 
@@ -56,4 +56,27 @@ it("a session drops expired calls while its stream is blocked by backpressure, s
   vi.advanceTimersByTime(2 * sessionIdleMs);
   expect(closed).toHaveBeenCalledTimes(1);
   expect(stream.end).toHaveBeenCalledTimes(1);
+});
+
+it("a busy session through a proxy moves to a new stream before the proxy limits its duration", () => {
+  const streams: FullCall[] = [];
+  const connection = {
+    isProxied: true,
+    call: () => streams[streams.push(new FullCall()) - 1],
+  } as unknown as Connection;
+  const ignore = (): void => {};
+  const events = { heard: ignore, silent: ignore, doubted: ignore, draining: ignore, closed: ignore, ended: ignore };
+  const open = (): Session =>
+    new Session(nodePlatform, connection, {
+      ...events,
+      hinted: ignore,
+      outdated: ignore,
+      successor: () => (session = open()),
+    });
+  let session = open();
+  for (let ms = 0; ms < 2.5 * proxiedStreamMsMax; ms += 500) {
+    session.send(new Read(), 100);
+    vi.advanceTimersByTime(500);
+  }
+  expect(streams).toHaveLength(3);
 });

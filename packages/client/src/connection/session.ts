@@ -7,6 +7,7 @@ import { isUnknownOperation } from "../classify-failure.ts";
 import {
   pingAfterMs,
   proxiedStreamBytesMax,
+  proxiedStreamMsMax,
   requestBytesMax,
   sessionIdleMs,
   sessionMessageBytesMax,
@@ -67,6 +68,7 @@ export class Session {
   private scheduled = false;
   private blocked = false;
   private state: "open" | "closed" | "ended" = "open";
+  private readonly openedAt: number;
   private usedAt: number;
   private lastMessageAt: number = Number.NEGATIVE_INFINITY;
   private timer: Timer | undefined;
@@ -75,7 +77,8 @@ export class Session {
 
   constructor(platform: Platform, connection: Connection, events: SessionEvents) {
     this.platform = platform;
-    this.usedAt = platform.now();
+    this.openedAt = platform.now();
+    this.usedAt = this.openedAt;
     this.connection = connection;
     this.events = events;
     this.stream = connection.call(operatePath, undefined, {
@@ -148,12 +151,13 @@ export class Session {
   }
 
   /**
-   * Whether the call fits into the stream. A proxy resets a stream that exceeds its body size limit, which leaves the
-   * outcome of every pending write unknown. An operation above the limit gets a stream of its own.
+   * Whether the call fits into the stream. A proxy resets a stream that exceeds its limit on the size or duration of a
+   * request, which leaves the outcome of every pending write unknown. A larger operation gets a stream of its own.
    */
   private reserveCapacity({ operation }: SessionCall): boolean {
     // Calls that were accepted before the proxy was detected have an unknown size.
     if (!this.isOpen || (this.streamBytes === 0 && this.nextId > 1)) return false;
+    if (this.platform.now() - this.openedAt >= proxiedStreamMsMax) return false;
     const trace = traceHeadersOf(operation);
     writeRequest(scratch, this.nextId, timeoutMsMax, operation, trace?.traceparent, trace?.tracestate);
     const bytes = scratch.finish().length + frameHeaderBytes;

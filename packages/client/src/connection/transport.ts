@@ -28,8 +28,8 @@ export interface Connection {
   /** Whether the connection accepts new calls. */
   readonly isOpen: boolean;
   /**
-   * Whether any response on this connection came through an HTTP proxy. This is known before the first write, because a
-   * write is sent only after the node has responded.
+   * Whether the server's settings or any response have revealed an HTTP proxy. This is known before the first write,
+   * because a write is sent only after the node has responded.
    */
   readonly isProxied: boolean;
   /** Starts a call of the gRPC method at `path`. The node is given `timeoutMs` to respond; undefined means no deadline. */

@@ -63,3 +63,9 @@ it("a long poll through a proxy lasts one second, because pings do not reach the
   wait();
   expect(state.waits).toEqual([1_000]);
 });
+
+it("many long polls through a proxy last longer, so that repeating them does not overload it", () => {
+  const { state, wait } = createSilentNode(true);
+  for (let index = 0; index < 300; index++) wait();
+  expect([20, 100, 299].map((index) => state.waits[index])).toEqual([1_000, 5_000, 10_000]);
+});

@@ -18,6 +18,13 @@ const waitMsMax = 30_000;
  */
 const proxiedWaitMs = 1_000;
 
+/**
+ * Many long polls through a proxy last longer, so that a client repeats about 20 per second. Each may cost the proxy a
+ * new TLS connection to a node. The limit is below Envoy's default timeout of 15 s.
+ */
+const proxiedWaitMsPerPoll = 50;
+const proxiedWaitMsMax = 10_000;
+
 /** A long poll: a read to which the node responds when a lock changes. */
 export interface LongPoll<Request, Response> {
   readonly name: string;
@@ -60,10 +67,7 @@ async function pollOnce<Request, Response>(
 ): Promise<CallResult<Response>> {
   const { current: connection, platform } = endpoint;
   if (connection === undefined || stop.aborted) return { kind: "unsent" };
-  const waitMs = Math.max(
-    0,
-    Math.floor(Math.min(connection.isProxied ? proxiedWaitMs : waitMsMax, endsAt - platform.now())),
-  );
+  const waitMs = Math.max(0, Math.floor(Math.min(longestWaitMs(connection), endsAt - platform.now())));
   const call = new AbortController();
   const cancel = (): void => call.abort();
   let isLate = false;
@@ -76,6 +80,12 @@ async function pollOnce<Request, Response>(
   for (const signal of [stop, until]) offAbort(signal, cancel);
   stopMonitoring();
   return isLate && result.kind === "stopped" ? { kind: "late" } : result;
+}
+
+function longestWaitMs(connection: Connection): number {
+  if (!connection.isProxied) return waitMsMax;
+  const polls = heartbeats.get(connection)?.listeners.size ?? 0;
+  return Math.min(proxiedWaitMsMax, Math.max(proxiedWaitMs, polls * proxiedWaitMsPerPoll));
 }
 
 /** Called after each heartbeat interval with whether the node has missed the ping deadline. */
