@@ -202,6 +202,14 @@ groups:
         annotations:
           summary: "{{ $value }} failures of kind {{ $labels.kind }} have been neither retried nor discarded."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateunresolvedfailures
+      - alert: QuorateAlarmsLate
+        expr: max without (instance, pod) (quorate_machine_alarm_lateness_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: An alarm of {{ $labels.machine }} has been due for {{ $value | humanizeDuration }}.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratealarmslate
       - alert: QuorateEffectsNotStarting
         expr: max without (instance, pod) (quorate_machine_effect_wait_seconds{waits_for="worker"}) > 300
         for: 5m

@@ -239,6 +239,11 @@ const cases: readonly Case[] = [
     ["QuorateUnresolvedFailures"],
   ],
   [
+    "a backlog of alarms",
+    clusterSeries({ 'quorate_machine_alarm_lateness_seconds{machine="order"}': "0+60x30" }),
+    ["QuorateAlarmsLate"],
+  ],
+  [
     "an effect without a worker",
     clusterSeries({ 'quorate_machine_effect_wait_seconds{waits_for="worker"}': "0+60x30" }),
     ["QuorateEffectsNotStarting"],

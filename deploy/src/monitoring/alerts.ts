@@ -223,6 +223,13 @@ export const alerts: readonly Alert[] = [
     summary: "{{ $value }} failures of kind {{ $labels.kind }} have been neither retried nor discarded.",
   },
   {
+    name: "QuorateAlarmsLate",
+    severity: "warning",
+    expr: `${perCluster} (quorate_machine_alarm_lateness_seconds) > 60`,
+    for: "5m",
+    summary: "An alarm of {{ $labels.machine }} has been due for {{ $value | humanizeDuration }}.",
+  },
+  {
     name: "QuorateEffectsNotStarting",
     severity: "warning",
     expr: `${perCluster} (quorate_machine_effect_wait_seconds{waits_for="worker"}) > 300`,

@@ -97,6 +97,7 @@ const dedicatedRows: readonly Row[] = [
     "Messages, effects and failures",
     [
       ratePanel("quorate_machine_messages_delivered_total", "Messages delivered"),
+      gaugePanel("quorate_machine_alarm_lateness_seconds", "Lateness of alarms", "{{machine}}"),
       gaugePanel("quorate_machine_messages_pending", "Undelivered messages"),
       ratePanel("quorate_machine_effect_attempts_total", "Effect attempts", "{{outcome}}"),
       gaugePanel("quorate_machine_effects_pending", "Pending effects"),

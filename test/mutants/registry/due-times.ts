@@ -21,6 +21,29 @@ export const dueTimes: readonly Mutant[] = [
     killer: byTest(`${services}/base/due-queue.test.ts`, "do not starve"),
   },
   {
+    name: "backlog-hides-other-machines",
+    rule: "R47",
+    breaks: "the overdue alarms of one machine keep those of others out of the window",
+    rewrites: [{ file: `${services}/base/due-queue.ts`, from: "this.#skipBacklogs();", to: "" }],
+    killer: byTest(`${services}/actors/alarms/fairness.test.ts`, "exceeds the window"),
+  },
+  {
+    name: "machines-share-one-turn",
+    rule: "R47",
+    breaks: "an alarm waits for all earlier ones of other machines",
+    rewrites: [{ file: `${services}/base/due-queue.ts`, from: "groupOf: options.groupOf,", to: "" }],
+    killer: byTest(`${services}/actors/alarms/fairness.test.ts`, "fits into the window"),
+  },
+  {
+    name: "large-registers-admitted-by-count",
+    rule: "R47",
+    breaks: "work on large registers starts without memory for them",
+    rewrites: [
+      { file: `${services}/base/register-budget.ts`, from: "bytesMax / 2, waitingMax }", to: "Infinity, waitingMax }" },
+    ],
+    killer: byTest(`${services}/base/register-budget.test.ts`, "alarms are due together"),
+  },
+  {
     name: "alarm-fires-by-older-entry",
     rule: "R47",
     breaks: "an alarm fires at the due time of the one that it replaced",

@@ -1,15 +1,16 @@
 import { type Services, replacementCounts, waitingAges } from "@quorate/services/internal";
 import type { MetricRegistry, Sample } from "./registry.ts";
 
-/** The sources of the metrics about messages, effects and failures. */
-export type WorkSources = Pick<Services, "workCounters" | "failureIndex" | "effects">;
+/** The sources of the metrics about alarms, messages, effects and failures. */
+export type WorkSources = Pick<Services, "workCounters" | "failureIndex" | "effects" | "alarms">;
 
-/** Adds the metrics about messages, effects and failures. Without sources, they have no samples. */
+/** Adds the metrics about alarms, messages, effects and failures. Without sources, they have no samples. */
 export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | undefined): void {
   const createCollector =
     <Reading>(read: (given: WorkSources) => Reading) =>
     () =>
       sources === undefined ? [] : read(sources);
+  addAlarmMetrics(registry, sources);
   registry.addScrapedCounter(
     "quorate_machine_messages_delivered_total",
     "Messages between state machine instances that this node delivered",
@@ -67,6 +68,15 @@ export function addWorkMetrics(registry: MetricRegistry, sources: WorkSources | 
     "quorate_machine_failures_expiring",
     "Failures in this node's store of alarms whose transition called reject; they expire after 24 hours",
     createCollector(({ failureIndex }) => failureIndex.expiring),
+  );
+}
+
+function addAlarmMetrics(registry: MetricRegistry, sources: WorkSources | undefined): void {
+  registry.addGauge(
+    "quorate_machine_alarm_lateness_seconds",
+    "How long the earliest alarm of a machine in this node's store has been due without firing",
+    () => Array.from(sources?.alarms.latenessMs() ?? [], ([machine, ms]): Sample => [{ machine }, ms / 1_000]),
+    ["machine"],
   );
 }
 

@@ -33,13 +33,18 @@ export class ByteBudget {
     return { bytes: this.#bytes, bytesMax: this.#bytesMax };
   }
 
+  get hasWaiters(): boolean {
+    return this.#waiting.size > 0;
+  }
+
   /**
    * Reserves bytes, which must be returned with {@link give}. Returns undefined if they are available now. Otherwise
    * waits, and rejects with OVERLOADED at the deadline. A request larger than the whole budget runs alone. A priority
-   * request waits only if the reserve is exhausted too.
+   * request waits only if the reserve is exhausted too. One with an infinite deadline is never rejected.
    */
   take(bytes: number, deadline: number, hasPriority = false): Promise<void> | undefined {
     if (this.tryTake(bytes, hasPriority)) return undefined;
+    if (deadline === Number.POSITIVE_INFINITY) return new Promise((admit) => void this.#waiting.add({ bytes, admit }));
     if (this.#waiting.size >= this.#waitingMax) return Promise.reject(this.#overloadedError());
     return new Promise((resolve, reject) => {
       const waiter = {

@@ -4,7 +4,7 @@ import { hasTimeJumped } from "./cluster-time.ts";
 import { Scheduler, type SchedulerOptions, failureRetryMs } from "./scheduler.ts";
 
 /** The work of a {@link DueQueue}. */
-export interface DueQueueOptions extends Pick<SchedulerOptions, "phaseMs"> {
+export interface DueQueueOptions extends Pick<SchedulerOptions, "phaseMs" | "groupOf"> {
   readonly index: Pick<LocalIndex, "openWindow">;
   /** A queue of the index with at most one entry per register, whose order is its due time. */
   readonly queue: string;
@@ -22,6 +22,8 @@ export interface DueQueueOptions extends Pick<SchedulerOptions, "phaseMs"> {
   readonly act: (entry: IndexEntry) => Promise<number | undefined>;
   /** See {@link Scheduler.setPunctual}. */
   readonly isPunctual?: boolean;
+  /** Whether another group may have entries behind the backlog of one. Looking for them reads that backlog twice. */
+  readonly hasSeveralGroups?: () => boolean;
 }
 
 interface Task {
@@ -37,6 +39,10 @@ const unknownTimePollMs = 100;
 
 /** How often to check whether the time has jumped. */
 const jumpCheckMs = 1_000;
+
+/** A group has a backlog if this share of the entries in memory are its own, and have been due for `backlogMs`. */
+const backlogShare = 1 / 4;
+const backlogMs = 500;
 
 /**
  * Runs the entries of one queue of the local index when they are due (R47). Only a window of the earliest entries is in
@@ -54,6 +60,8 @@ export class DueQueue {
   #offsetMs: number | undefined;
   /** The latest due time of a postponed entry. An entry up to it that is read from the store is probably a retry. */
   #postponedUpTo = Number.NEGATIVE_INFINITY;
+  /** The groups whose overdue entries would keep those of the others out of the window. */
+  #backlogged: ReadonlySet<string> = new Set();
   #isStopped = false;
 
   constructor(clock: Clock) {
@@ -72,6 +80,16 @@ export class DueQueue {
     return Array.from(this.#tasks.values(), ({ entry }) => entry);
   }
 
+  /** For each group with an entry in memory, how long its earliest one has been due; 0 if it is not due. */
+  latenessMs(): ReadonlyMap<string, number> {
+    const [now, lateness] = [this.#options?.time() ?? 0, new Map<string, number>()];
+    for (const { entry } of this.#tasks.values()) {
+      const group = this.#groupOf(entry);
+      lateness.set(group, Math.max(lateness.get(group) ?? 0, now - entry.order));
+    }
+    return lateness;
+  }
+
   start(options: DueQueueOptions): void {
     if (this.#isStopped) return;
     this.#options = options;
@@ -81,6 +99,7 @@ export class DueQueue {
         return task && options.rankOf(task.entry, task.isOwn);
       },
       phaseMs: options.phaseMs,
+      groupOf: options.groupOf,
       act: (register) => this.#run(register, options),
     });
     this.#window = options.index.openWindow({
@@ -89,6 +108,7 @@ export class DueQueue {
         if (this.#tasks.size === 0) this.#offsetMs = this.#currentOffsetMs();
         this.#tasks.set(entry.key, { entry, isOwn });
         this.#schedule(entry, isOwn === undefined && entry.order <= this.#postponedUpTo);
+        if (this.#backlogged.size > 0) this.#skipIfBacklogged(entry, options.time());
       },
       onLeave: ({ key, position }) => {
         if (this.#tasks.get(key)?.entry.position !== position) return;
@@ -154,7 +174,29 @@ export class DueQueue {
     for (const { entry } of this.#tasks.values()) this.#schedule(entry);
   }
 
+  #groupOf({ key }: IndexEntry): string {
+    return this.#options?.groupOf?.(key) ?? "";
+  }
+
+  /** Lets the window read past the backlogs, whose entries keep their order and return in its second pass (R47). */
+  #skipBacklogs(): void {
+    const now = this.#options?.time();
+    this.#backlogged = new Set();
+    if (now === undefined || this.#window?.holdsAll !== false || this.#options?.hasSeveralGroups?.() !== true) return;
+    const overdue = this.entries().filter(({ order }) => order <= now - backlogMs);
+    const groups = [...Map.groupBy(overdue, (entry) => this.#groupOf(entry))];
+    const countMin = backlogShare * this.#tasks.size;
+    this.#backlogged = new Set(groups.filter(([, { length }]) => length >= countMin).map(([group]) => group));
+    for (const entry of overdue) this.#skipIfBacklogged(entry, now);
+  }
+
+  #skipIfBacklogged(entry: IndexEntry, now: number | undefined): void {
+    if (entry.order <= (now ?? 0) - backlogMs && this.#backlogged.has(this.#groupOf(entry)))
+      this.#window?.skip?.(entry);
+  }
+
   #checkTime(): void {
+    this.#skipBacklogs();
     if (this.#tasks.size === 0) return;
     const offsetMs = this.#currentOffsetMs();
     this.#timeCheck.start(offsetMs === undefined ? unknownTimePollMs : jumpCheckMs);

@@ -83,3 +83,24 @@ it.each([
   await clock.advance(5_000);
   expect(ranAtMs).toEqual([afterMs]);
 });
+
+it("groups share the concurrent tasks equally, and one without any starts at once", async () => {
+  const [clock, running] = [new ManualClock(), new Set<string>()];
+  const scheduler = new Scheduler(clock);
+  const act = async (register: string): Promise<void> => {
+    running.add(register);
+    await clock.sleep(1_000);
+    running.delete(register);
+  };
+  scheduler.start({ rankOf: () => 0, concurrency: 4, groupOf: (register) => register.charAt(0), act });
+  const groups = () =>
+    Array.from(running, (register) => register.charAt(0))
+      .toSorted()
+      .join("");
+  for (let index = 0; index < 20; index++) scheduler.set(`a${index}`, 0, 0);
+  for (let index = 0; index < 20; index++) scheduler.set(`b${index}`, 200, 1);
+  await clock.advance(300);
+  expect(groups()).toBe("aaaab");
+  await clock.advance(1_000);
+  expect(groups()).toBe("aabb");
+});

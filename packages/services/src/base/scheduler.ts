@@ -12,6 +12,8 @@ export interface SchedulerOptions {
   readonly act: (register: string) => Promise<void>;
   /** The maximum number of concurrent tasks. Default: 128. */
   readonly concurrency?: number;
+  /** The groups share the concurrent tasks equally, and each may always run one. Default: one group. */
+  readonly groupOf?: ((register: string) => string) | undefined;
 }
 
 /** A task takes a read and a round. An earlier takeover would preempt a member that is on time. */
@@ -61,6 +63,12 @@ interface ScheduledTask extends HeapItem {
 
 type Queue = Heap<ScheduledTask>;
 
+interface Group {
+  /** The tasks that this node runs as soon as it has capacity, by order. */
+  readonly ready: Queue;
+  runningCount: number;
+}
+
 /**
  * Runs a task for each register when it is due. The first-ranked member runs it immediately, and the others take over
  * in rank order. All tasks share one timer, and a task costs no CPU time while it waits.
@@ -74,8 +82,8 @@ export class Scheduler {
   readonly #pending: Queue = new Heap();
   /** For each rank, the due tasks that wait for the members ranked before this one, by the start of that wait. */
   readonly #awaitingTakeover = new Map<number, Queue>();
-  /** The tasks that this node runs as soon as it has capacity, by order. */
-  readonly #ready: Queue = new Heap();
+  /** The groups that have a ready or running task. */
+  readonly #groups = new Map<string, Group>();
   #options: SchedulerOptions | undefined;
   #runningCount = 0;
   /**
@@ -195,7 +203,7 @@ export class Scheduler {
       if (task === undefined || atMs > now || steps === stepsMax) return atMs;
       task.rank = this.#options?.rankOf(task.register);
       if (task.rank === undefined) this.#unrankedUntil = now + failureRetryMs;
-      else if (task.rank === 0) enqueue(task, this.#ready, task.order);
+      else if (task.rank === 0) this.#makeReady(task);
       else enqueue(task, this.#takeoverQueueFor(task.rank), now);
     }
   }
@@ -214,27 +222,47 @@ export class Scheduler {
       if (task === undefined) return Number.POSITIVE_INFINITY;
       const atMs = task.priority + waitMs;
       if (atMs > now || steps === stepsMax) return Math.min(atMs, now + lagPollMs);
-      enqueue(task, this.#ready, task.order);
+      this.#makeReady(task);
     }
+  }
+
+  #makeReady(task: ScheduledTask): void {
+    const name = this.#options?.groupOf?.(task.register) ?? "";
+    const { ready } = getOrInsert(this.#groups, name, (): Group => ({ ready: new Heap(), runningCount: 0 }));
+    enqueue(task, ready, task.order);
   }
 
   #startReadyTasks(): void {
     const options = this.#options;
-    while (
-      options !== undefined &&
-      !this.#isStopped &&
-      this.#runningCount < (options.concurrency ?? defaultConcurrency) &&
-      this.#clock.now() >= this.#pausedUntil
-    ) {
-      const task = this.#ready.first;
-      if (task === undefined) return;
+    while (options !== undefined && !this.#isStopped && this.#clock.now() >= this.#pausedUntil) {
+      const group = this.#nextGroup((options.concurrency ?? defaultConcurrency) - this.#runningCount);
+      const task = group?.ready.first;
+      if (group === undefined || task === undefined) return;
       dequeue(task);
       this.#runningCount++;
+      group.runningCount++;
       void this.#runTask(task, options).finally(() => {
         this.#runningCount--;
+        group.runningCount--;
         this.#startReadyTasks();
       });
     }
+  }
+
+  /** Returns the group that may start a task: the one with the earliest if all fit, or else with the fewest running. */
+  #nextGroup(freeCount: number): Group | undefined {
+    let [earliest, leastBusy, readyCount]: [Group | undefined, Group | undefined, number] = [undefined, undefined, 0];
+    for (const [name, group] of this.#groups) {
+      if (group.ready.size === 0) {
+        if (group.runningCount === 0) this.#groups.delete(name);
+        continue;
+      }
+      readyCount += group.ready.size;
+      if (firstOrderOf(group) < firstOrderOf(earliest) || earliest === undefined) earliest = group;
+      if (group.runningCount < (leastBusy?.runningCount ?? Number.POSITIVE_INFINITY)) leastBusy = group;
+    }
+    if (readyCount <= freeCount) return earliest;
+    return freeCount > 0 || leastBusy?.runningCount === 0 ? leastBusy : undefined;
   }
 
   async #runTask(task: ScheduledTask, { act }: SchedulerOptions): Promise<void> {
@@ -248,6 +276,10 @@ export class Scheduler {
       if (isCurrent()) this.#postpone(task, this.#clock.now() + failureRetryMs);
     }
   }
+}
+
+function firstOrderOf(group: Group | undefined): number {
+  return group?.ready.first?.order ?? Number.POSITIVE_INFINITY;
 }
 
 function enqueue(task: ScheduledTask, queue: Queue, priority: number): void {

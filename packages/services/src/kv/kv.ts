@@ -3,6 +3,7 @@ import { type Applied, type Change, type Current, copyShortLived } from "@quorat
 import { cutText } from "@quorate/protos/codecs";
 import type { BulkWindows } from "../base/bulk-window.ts";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
+import type { RegisterBudget } from "../base/register-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
 import { changeWithTtl, commandWithTtl } from "./ttl.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
@@ -15,6 +16,8 @@ export interface KvContext extends BaseContext {
   readonly ttlBytesMax: number;
   /** Bounds the memory of large values between their read and the response. */
   readonly answering: ByteBudget;
+  /** Bounds the memory of the large registers that transitions and deletions work on. */
+  readonly registerBudget: RegisterBudget;
   /** Bounds the delay that large writes and lists cause for other work. */
   readonly bulk: BulkWindows;
 }

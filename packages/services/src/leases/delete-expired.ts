@@ -41,7 +41,10 @@ export function createExpiredDeleter(node: LeaseContext): EndLease {
       open.renewals.set(register, renewal);
       if ((await open.gone).has(register)) return undefined;
     }
-    return await deleteAlone(node, register, renewal);
+    const remove = () => deleteAlone(node, register, renewal);
+    // The keys of a lease are admitted in the steps of its deletion.
+    if (isBatchable || register.startsWith(leasePrefix)) return await remove();
+    return await node.registerBudget.runInBackground(await node.registerBudget.measure([register]), remove);
   };
 }
 

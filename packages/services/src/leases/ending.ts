@@ -56,7 +56,10 @@ export async function endLeaseIf(
     for (let batch: Batch = { registers: [], isPartial: false }; ; ) {
       const { registers, isPartial } = batch;
       const end = (contents: Contents): Resolution<Step> => resolveDeletionStep(register, isDue, isPartial, contents);
-      const step: Step = await node.replica().transact([register, ...registers], end, stepDeadline());
+      const commit = (): Promise<Step> => node.replica().transact([register, ...registers], end, stepDeadline());
+      const step = await (registers.length === 0
+        ? commit()
+        : node.registerBudget.runOnAll(registers, stepDeadline(), commit));
       if (step.kind !== "more") {
         return partlyDeleted === undefined || (step.kind === "renewed" && isSameGrant(step.current))
           ? step
@@ -66,7 +69,7 @@ export async function endLeaseIf(
       batch = await selectKeyBatch(node, step.lease.registers, stepDeadline, stepBytesMax(node, step.lease));
     }
   } catch (error) {
-    if (partlyDeleted === undefined || !(error instanceof OperationError)) throw error;
+    if (partlyDeleted === undefined || !(error instanceof OperationError || error instanceof ServiceError)) throw error;
     const detail = "the lease has been revoked, but its keys are still being deleted; revoke it again to wait for that";
     throw new ServiceError("OUTCOME_UNKNOWN", detail, {}, "unknown");
   }

@@ -1,5 +1,6 @@
 import type { IndexEntry, IndexItem, Indexer, LocalIndex } from "@quorate/replica";
 import type { BaseContext } from "../base/context.ts";
+import { requestDeadline } from "../base/deadline.ts";
 import { DueQueue } from "../base/due-queue.ts";
 import type { IndexSource } from "../base/local-index.ts";
 import { failureRetryMs } from "../base/scheduler.ts";
@@ -23,13 +24,16 @@ export function ttlEntries(countdown: Countdown | undefined): readonly IndexItem
 export class TtlExpiry {
   /** Assigns the due times of new entries. */
   readonly countdowns: NonNullable<Indexer["countdowns"]>;
+  readonly #node: BaseContext;
   readonly #index: IndexSource;
   readonly #leases: LeaseExpiry;
   readonly #time: RunningTime;
   readonly #due: DueQueue;
 
-  constructor({ clock, random }: Pick<BaseContext, "clock" | "random">, index: IndexSource, leases: LeaseExpiry) {
+  constructor(node: BaseContext, index: IndexSource, leases: LeaseExpiry) {
+    const { clock, random } = node;
     const time = new RunningTime(clock, random);
+    this.#node = node;
     this.#index = index;
     this.#leases = leases;
     this.#time = time;
@@ -60,7 +64,7 @@ export class TtlExpiry {
       rankOf: (entry) => (isPlaceholder(entry) ? 0 : rankOf(entry.key)),
       phaseMs,
       act: async (entry) => {
-        if (isPlaceholder(entry)) return index.requeue(entry).then(() => failureRetryMs);
+        if (isPlaceholder(entry)) return index.requeue(entry, requestDeadline(this.#node)).then(() => failureRetryMs);
         // If this store has missed a later write, the stores that have it count its TTL.
         return void (await end(entry.key, entry.data.slice(1), entry.data.startsWith("+")));
       },

@@ -1,5 +1,5 @@
 import type { Clock } from "@quorate/replica";
-import { requestDeadline } from "../base/deadline.ts";
+import { phaseLatencyMs, requestDeadline } from "../base/deadline.ts";
 import { clusterSupports } from "../base/features.ts";
 import { Scheduler } from "../base/scheduler.ts";
 import type { Lock } from "../leases/content.ts";
@@ -85,6 +85,7 @@ export class LockMaintenance {
     this.#node = node;
     this.#tasks.start({
       concurrency,
+      phaseMs: () => phaseLatencyMs(node),
       rankOf: (register) => rankOf(node, register),
       act: (register) =>
         register.startsWith(pagePrefix) ? this.#deleteUnusedPage(node, register) : this.#maintainLock(node, register),

@@ -26,7 +26,6 @@ function createIndex() {
   const ignore = (): void => {};
   const index = {
     count: () => entries.size,
-    load: async (keys: readonly string[]) => keys.map((key) => registers.get(key)),
     openWindow(options: IndexWindowOptions) {
       window = options;
       return { holdsAll: true, postpone: ignore, retryNow: ignore, close: ignore };
@@ -52,6 +51,8 @@ function setUp({ rank = 0, behindMs = 0 } = {}) {
   const state = { behindMs, failures: 0, againMs: undefined as number | undefined };
   alarms.begin({
     index,
+    load: async (register) => registers.get(register),
+    hasSeveralMachines: () => false,
     rankOf: () => rank,
     time: () => startMs + clock.now() - state.behindMs,
     fire: async (register, { name }) => {
@@ -162,10 +163,12 @@ it("an alarm fires on time after the wall clock jumps forward", async () => {
 it("an instance's next alarm does not fire until the previous firing has finished", async () => {
   const clock = new ManualClock();
   const alarms = new AlarmScheduler(clock);
-  const { index, store } = createIndex();
+  const { index, store, registers } = createIndex();
   const fired: (readonly [name: string, atMs: number])[] = [];
   alarms.begin({
     index,
+    load: async (register) => registers.get(register),
+    hasSeveralMachines: () => false,
     rankOf: () => 0,
     time: () => startMs + clock.now(),
     fire: async (register, { name }) => {

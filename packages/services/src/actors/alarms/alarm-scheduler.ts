@@ -1,18 +1,23 @@
 import { BoundedMap, fnv1a } from "@quorate/primitives";
-import type { Clock, IndexItem, LocalIndex } from "@quorate/replica";
+import type { Clock, Current, IndexItem, LocalIndex } from "@quorate/replica";
 import { DueQueue } from "../../base/due-queue.ts";
+import { instanceOf } from "../../base/instance-register.ts";
+import { registerBytes } from "../../base/register-budget.ts";
 import { type SchedulerOptions, failureRetryMs } from "../../base/scheduler.ts";
 import { type NamedAlarm, type Tag, activeWorkOf, parseActiveWork } from "../transitions/tag.ts";
 
 export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf" | "phaseMs"> {
-  readonly index: Pick<LocalIndex, "openWindow" | "load" | "count">;
+  readonly index: Pick<LocalIndex, "openWindow" | "count">;
+  /** Reads a register from the local store. */
+  readonly load: (register: string) => Promise<Current | undefined>;
+  readonly hasSeveralMachines: () => boolean;
   /** The wall-clock time that a majority of the members have reached; undefined while it is unknown. */
   readonly time: () => number | undefined;
   /**
    * Fires the alarm, unless it is no longer set, and any other due alarms of the instance. Resolves with the delay
-   * before a retry, or undefined if none is needed. A rejection also causes a retry.
+   * before a retry, or undefined if none is needed. A rejection also causes a retry. `bytes` is the register's size.
    */
-  readonly fire: (register: string, alarm: NamedAlarm) => Promise<number | undefined>;
+  readonly fire: (register: string, alarm: NamedAlarm, bytes: number) => Promise<number | undefined>;
 }
 
 const queue = "alarm";
@@ -32,7 +37,10 @@ export function alarmEntries(tag: Tag): readonly IndexItem[] {
     : [{ queue, order: alarm.at, data: fnv1a(`${alarm.set} ${alarm.name}`).toString(36) }];
 }
 
-/** Fires the alarms in the local store when they are due (R24). An alarm is read from its register only then. */
+/**
+ * Fires the alarms in the local store when they are due (R24). An alarm is read from its register only then. The
+ * machines take turns (R47).
+ */
 export class AlarmScheduler {
   readonly #due: DueQueue;
   readonly #waiting = new BoundedMap<string, true>(waitingMax);
@@ -47,7 +55,12 @@ export class AlarmScheduler {
     return this.#index?.count(queue) ?? 0;
   }
 
-  begin({ index, rankOf, phaseMs, time, fire }: AlarmSchedulerOptions): void {
+  /** For each machine with an alarm in memory, how long its earliest one has been due; 0 if it is not due. */
+  latenessMs(): ReadonlyMap<string, number> {
+    return this.#due.latenessMs();
+  }
+
+  begin({ index, rankOf, phaseMs, time, load, fire, hasSeveralMachines }: AlarmSchedulerOptions): void {
     this.#index = index;
     this.#due.start({
       index,
@@ -55,6 +68,8 @@ export class AlarmScheduler {
       time,
       phaseMs,
       isPunctual: true,
+      groupOf: (register) => instanceOf(register).machine,
+      hasSeveralGroups: hasSeveralMachines,
       rankOf: ({ key, order }, isOwn) => {
         const isLate = order < (time() ?? 0) - lateMs;
         const rank = rankOf(isLate ? "" : key);
@@ -63,11 +78,14 @@ export class AlarmScheduler {
         return isOwn ? 0 : rank + 1;
       },
       act: async ({ key, order }) => {
-        const [current] = await index.load([key]);
-        const alarm = earliestAlarmOf(parseActiveWork(current?.tag));
+        // The state must not stay in memory while the alarm waits for its turn.
+        const { alarm, bytes } = await load(key).then((current) => ({
+          alarm: earliestAlarmOf(parseActiveWork(current?.tag)),
+          bytes: registerBytes(current),
+        }));
         // The register may be newer than its entry, and its alarm not due yet.
         if (alarm === undefined || alarm.at > order) return failureRetryMs;
-        return await fire(key, alarm).catch(() => failureRetryMs);
+        return await fire(key, alarm, bytes).catch(() => failureRetryMs);
       },
     });
   }

@@ -18,7 +18,10 @@ export function createEffectTasks(node: EffectContext, errors: TaskErrors): Effe
     phaseMs: () => phaseLatencyMs(node),
     time: () => clusterTime(node),
     rolloutLeftMs: (at) => remainingRolloutMs(node, at),
-    expire: (register) => errors.observe("time out an effect", expireAttempts(node, register), { register }),
+    expire: async (register) =>
+      await node.registerBudget.runInBackground(await node.registerBudget.measure([register]), () =>
+        errors.observe("time out an effect", expireAttempts(node, register), { register }),
+      ),
     onError: (error) => errors.report("check the backlog of effects", error),
     announce: (effects) => announceEffects(node, effects),
     onWritten: (register, effects) => logReplacements(node, register, effects),

@@ -1,5 +1,6 @@
+import { placementTuning } from "@quorate/replica";
 import { clusterTime } from "../../base/cluster-time.ts";
-import { requestDeadline } from "../../base/deadline.ts";
+import { phaseLatencyMs, requestDeadline } from "../../base/deadline.ts";
 import { instanceOf } from "../../base/instance-register.ts";
 import { randomId } from "../../base/random.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
@@ -47,11 +48,15 @@ interface Quota {
 
 /** A poll claims at most about twice this many bytes of input. */
 export const inputBytesMax: number = 1024 * 1024;
-/** The timeout of one claim, so that a slow register does not delay the other claims of a poll for long. */
-const claimMsMax = 2_000;
+/**
+ * The timeout of one claim among near voters, so that a slow register does not delay the other claims of a poll for
+ * long. Among distant ones, it is the time that a contended transaction takes.
+ */
+const nearClaimMs = 2_000;
 
-function claimDeadline({ clock, requestTimeoutMs }: EffectContext): number {
-  return clock.now() + Math.min(claimMsMax, requestTimeoutMs);
+function claimDeadline(node: EffectContext): number {
+  const claimMs = Math.max(nearClaimMs, placementTuning.transactionPhases * phaseLatencyMs(node));
+  return node.clock.now() + Math.min(claimMs, node.requestTimeoutMs);
 }
 
 /** Claims effects, spread evenly over the offers. Rejects only if no claim succeeded and one failed. */
@@ -171,5 +176,9 @@ async function claimFromInstance(node: EffectContext, quota: Quota): Promise<Cla
       .filter(({ input = "" }, index) => (bytes += Buffer.byteLength(input)) <= quota.bytes || index === 0)
       .map((effect, index) => withClaim(effect, quota.claimAt(index), now));
   };
-  return (await updateEffects(node, register, update, claimDeadline(node))).map((effect) => ({ register, effect }));
+  const deadline = claimDeadline(node);
+  const claimed = await node.registerBudget.run(register, deadline, () =>
+    updateEffects(node, register, update, deadline),
+  );
+  return claimed.map((effect) => ({ register, effect }));
 }

@@ -1,8 +1,10 @@
 import { MultiMap, backoffMs } from "@quorate/primitives";
 import { type Clock, type Current, placementTuning } from "@quorate/replica";
+import { smallBytes } from "../../base/byte-budget.ts";
 import { phaseLatencyMs } from "../../base/deadline.ts";
 import { localIndex } from "../../base/local-index.ts";
 import { peerProtocol } from "../../base/peer-protocols.ts";
+import { registerBytes } from "../../base/register-budget.ts";
 import { Scheduler } from "../../base/scheduler.ts";
 import { TaskErrors } from "../../base/task-errors.ts";
 import { recordFailure } from "../failures/record.ts";
@@ -17,7 +19,7 @@ import { countMessages } from "./message-entries.ts";
 import { type Batch, ReadyQueue } from "./ready-queue.ts";
 import { RouteEviction } from "./route-eviction.ts";
 import { RouteLoader } from "./route-loader.ts";
-import { type Route, Routes, registerBytes } from "./routes.ts";
+import { type Route, Routes } from "./routes.ts";
 
 /** No further batch starts while this many routes (sender and receiver pairs) are in running transactions. */
 const committingMax = 256;
@@ -103,6 +105,7 @@ export class MessageDispatcher {
         // The transaction coordinator ranks first, because it also delivers the messages of contended registers.
         return node.replica().relay?.coordinator() === undefined ? 1 : ownRank + 2;
       },
+      phaseMs: () => phaseLatencyMs(node),
       // The task is not awaited: querying the other voters is slow while one is down, and must not occupy the
       // scheduler.
       act: async (name) => void this.#onRouteDue(node, this.#routes.findByName(name)),
@@ -200,7 +203,7 @@ export class MessageDispatcher {
     this.#routes.cacheMessages(route, []);
     this.#timers.set(route.name, ms, route.sinceMs);
     this.#eviction.add(route);
-    if (this.#routes.size > this.#windowEntriesMax) this.#scheduleDispatch();
+    if (this.#routes.weight > this.#windowEntriesMax) this.#scheduleDispatch();
   }
 
   #enqueue(route: Route): void {
@@ -262,7 +265,9 @@ export class MessageDispatcher {
     this.#committing += routes.length;
     this.#active += routes.length;
     this.#activeBytes += routes.length * bytesPerRoute;
+    const { isTooLarge, reservedPerRoute } = await reserveMemory(node, routes);
     const handleOutcome = (route: Route, outcome: Outcome): void => {
+      node.registerBudget.give(reservedPerRoute);
       if (this.#receiving.get(route.receiver) === route) this.#receiving.delete(route.receiver);
       this.#active--;
       this.#activeBytes -= bytesPerRoute;
@@ -270,7 +275,8 @@ export class MessageDispatcher {
       this.#scheduleDispatch();
     };
     const startedAt = this.#clock.now();
-    await new BatchDelivery(node, { routes: this.#routes, settle: handleOutcome }).run(routes);
+    if (isTooLarge) for (const route of routes) handleOutcome(route, { kind: "too-large" });
+    else await new BatchDelivery(node, { routes: this.#routes, settle: handleOutcome }).run(routes);
     this.#committing -= routes.length;
     this.#releaseBatch(batch, this.#clock.now() - startedAt);
   }
@@ -350,6 +356,19 @@ export class MessageDispatcher {
     route.mayOverfill = false;
     this.#blocked.delete(route.sender, route.receiver);
   }
+}
+
+/**
+ * Waits for the memory for the registers of a batch, unless they are small on average. A batch is too large if receivers
+ * that were not cached when it was built turn out to be large.
+ */
+async function reserveMemory({ registerBudget, valueBytesMax }: MachineContext, routes: readonly Route[]) {
+  const bytes = await registerBudget.measure(new Set(routes.flatMap(({ sender, receiver }) => [sender, receiver])));
+  const isTooLarge = routes.length > 1 && bytes > valueBytesMax;
+  if (isTooLarge || bytes <= smallBytes * routes.length) return { isTooLarge, reservedPerRoute: 0 };
+  const reservedPerRoute = Math.ceil(bytes / routes.length);
+  await registerBudget.takeInBackground(reservedPerRoute * routes.length);
+  return { isTooLarge, reservedPerRoute };
 }
 
 /** A route that waits for code or for space is not being delivered: another node may have the code, or see a deadlock. */

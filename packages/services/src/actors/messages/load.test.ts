@@ -166,6 +166,19 @@ describe("R33: message delivery in a cluster", () => {
     expect(Math.max(...delivered)).toBeGreaterThan(900);
   });
 
+  it("gives a distant member longer before it takes over its messages", async () => {
+    const actors = await ActorCluster.start(names);
+    const phaseMs = 600;
+    for (const name of names)
+      vi.spyOn(actors.cluster.node(name).replica().relay!, "phaseMs", "get").mockReturnValue(phaseMs);
+    actors.cluster.node("a").messages.stop();
+    await actors.run("s", { send: [["r", { note: "1" }]] });
+    const sentAt = actors.cluster.now();
+    expect(await actors.waitForNotes("r", 1)).toEqual(["1"]);
+    // The message is overdue after eight phases, and each member before this one gets three more.
+    expect(actors.cluster.now() - sentAt).toBeGreaterThanOrEqual(11 * phaseMs);
+  });
+
   it("does not take messages over from a member that is only slow", async () => {
     const { promise: gate, resolve: open } = Promise.withResolvers<void>();
     const evaluators = new Set<string>();

@@ -1,5 +1,4 @@
-import { BoundedMap } from "@quorate/primitives";
-import { take } from "../../base/take.ts";
+import { BoundedMap, WeightedMap } from "@quorate/primitives";
 import type { Route } from "./routes.ts";
 
 /** The maximum number of routes that stay in memory for the detection of deadlocks. */
@@ -7,9 +6,9 @@ const pinnedMax = 4_096;
 
 /** Selects the routes that leave memory when there are too many (R48). It performs no I/O. */
 export class RouteEviction {
-  /** The routes whose last delivery made no progress, and the others, each in order of arrival. */
-  readonly #blocked = new Set<Route>();
-  readonly #queued = new Set<Route>();
+  /** The routes whose last delivery made no progress, and the others, each by name in order of arrival. */
+  readonly #blocked = new WeightedMap<string, Route>();
+  readonly #queued = new WeightedMap<string, Route>();
   /** The routes from one full instance to another. A cycle is only found while all of its routes are in memory. */
   readonly #pinned = new Set<Route>();
   readonly #fullInstances = new BoundedMap<string, true>(pinnedMax);
@@ -21,13 +20,14 @@ export class RouteEviction {
     if (waitsForOutbox) this.#fullInstances.set(route.receiver, true);
     if (waitsForOutbox && this.#fullInstances.has(route.sender) && this.#pinned.size < pinnedMax)
       this.#pinned.add(route);
-    else if (route.isWaitingForReceiver || route.attempts > 1) this.#blocked.add(route);
-    else this.#queued.add(route);
+    else if (route.isWaitingForReceiver || route.attempts > 1) this.#blocked.set(route.name, route);
+    else this.#queued.set(route.name, route);
   }
 
   /** Must be called when a route is being delivered or is gone. */
   delete(route: Route): void {
-    if (!this.#queued.delete(route) && !this.#blocked.delete(route)) this.#pinned.delete(route);
+    for (const routes of [this.#queued, this.#blocked]) if (routes.get(route.name) === route) routes.delete(route.name);
+    this.#pinned.delete(route);
   }
 
   /**
@@ -39,8 +39,15 @@ export class RouteEviction {
   }
 }
 
-function takeOldest(routes: Set<Route>, keptCount: number): Route[] {
-  const oldest = take(routes, routes.size - Math.ceil(keptCount));
-  for (const route of oldest) routes.delete(route);
+function takeOldest(routes: WeightedMap<string, Route>, keptWeight: number): Route[] {
+  const oldest: Route[] = [];
+  const hasExcess = (): boolean => routes.weight > Math.ceil(keptWeight) && routes.size > 1;
+  // A new iterator steps over all deleted entries.
+  if (!hasExcess()) return oldest;
+  for (const route of routes.values()) {
+    routes.delete(route.name);
+    oldest.push(route);
+    if (!hasExcess()) break;
+  }
   return oldest;
 }

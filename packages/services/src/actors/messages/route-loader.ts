@@ -1,8 +1,9 @@
-import { BoundedMap, Timer, getOrInsert } from "@quorate/primitives";
+import { BoundedMap, Timer, WeightedMap, getOrInsert } from "@quorate/primitives";
 import type { Clock, IndexEntry, IndexQuery, LocalIndex } from "@quorate/replica";
+import { registerBytes } from "../../base/register-budget.ts";
 import type { TaskErrors } from "../../base/task-errors.ts";
 import { type PendingMessage, parseActiveWork } from "../transitions/tag.ts";
-import { type Route, type Routes, registerBytes, routeName, routeQueueOf, routeQueuePrefix } from "./routes.ts";
+import { type Route, type Routes, routeName, routeQueueOf, routeQueuePrefix } from "./routes.ts";
 
 /** A position that rotates through a queue of the index. */
 interface Cursor {
@@ -32,8 +33,8 @@ const routesPerDelivery = 4;
 /** The pause after a pass or a failed read. */
 const pauseMs = 500;
 const readyPollMs = 50;
-/** The number of senders that are read at once. Each may have the maximum size of a value. */
-const sendersPerRead = 16;
+/** One sender is read at a time for this many entries of a window. Each may have the maximum size of a value. */
+const windowEntriesPerSender = 256;
 const advancedMax = 4_096;
 
 /** Loads the routes that are only in the index, so that each gets its turn (R48). */
@@ -49,8 +50,8 @@ export class RouteLoader {
   /** The routes of backlogs whose first message has just changed in the index. */
   readonly #advanced = new BoundedMap<string, true>(advancedMax);
   readonly #loadedBy = new WeakMap<Route, Cursor>();
-  /** The loaded routes that have not had their turn yet. */
-  readonly #untried = new Set<Route>();
+  /** The loaded routes that have not had their turn yet, by name. */
+  readonly #untried = new WeightedMap<string, Route>();
   #hasListedQueues = false;
   #isReading = false;
 
@@ -102,12 +103,12 @@ export class RouteLoader {
 
   /** Whether a route was loaded and has not had its turn, so that it must stay in memory. */
   isUntried(route: Route): boolean {
-    return this.#untried.has(route);
+    return this.#untried.get(route.name) === route;
   }
 
   /** Must be called when this node or another one attempts to deliver a route. */
   tried(route: Route): void {
-    if (this.#untried.delete(route)) this.#wake();
+    if (this.isUntried(route) && this.#untried.delete(route.name)) this.#wake();
   }
 
   /** Must be called when the first message of a route is gone. */
@@ -115,7 +116,7 @@ export class RouteLoader {
     const cursor = this.#loadedBy.get(route);
     if (cursor === undefined) return;
     this.#loadedBy.delete(route);
-    this.#untried.delete(route);
+    if (this.isUntried(route)) this.#untried.delete(route.name);
     cursor.paidAtMs -= routesPerDelivery * pauseMsPerRoute;
     this.#wake();
   }
@@ -139,7 +140,7 @@ export class RouteLoader {
     if (!this.#index.status.isReady) return this.#timer.start(readyPollMs);
     if (!this.#hasListedQueues) for (const queue of this.#index.queues(routeQueuePrefix)) this.requestPass(queue);
     this.#hasListedQueues = true;
-    if (this.#untried.size > 2 * this.#pageEntriesMax) return;
+    if (this.#untried.weight > 2 * this.#pageEntriesMax) return;
     for (const backlog of this.#backlogs.values()) {
       const due = backlog.cursors.filter((cursor) => this.#resumesAtMs(cursor) <= this.#clock.now());
       if (due.length > 0) return await this.#takeTurn(backlog, due);
@@ -184,13 +185,13 @@ export class RouteLoader {
     const missing = page.filter(({ key, group }) => this.#routes.findByName(routeName(key, group)) === undefined);
     const bySender = [...Map.groupBy(missing, ({ key }) => key)];
     while (bySender.length > 0) {
-      const senders = bySender.splice(0, sendersPerRead);
+      const senders = bySender.splice(0, Math.ceil(this.#index.windowEntriesMax / windowEntriesPerSender));
       const registers = await this.#index.load(senders.map(([sender]) => sender));
       for (const [position, [sender, entries]] of senders.entries()) {
         const [current, receivers] = [registers[position], entries.map(({ group }) => group)];
         const { outbox = [] } = parseActiveWork(current?.tag);
         for (const route of this.#routes.load(sender, receivers, outbox, registerBytes(current))) {
-          this.#untried.add(route);
+          this.#untried.set(route.name, route);
           this.#loadedBy.set(route, cursor);
           cursor.paidAtMs = Math.max(cursor.paidAtMs, this.#clock.now()) + pauseMsPerRoute;
         }

@@ -1,5 +1,4 @@
-import { MultiMap, fnv1a } from "@quorate/primitives";
-import type { Current } from "@quorate/replica";
+import { MultiMap, WeightedMap, fnv1a } from "@quorate/primitives";
 import { instanceRegister } from "../../base/instance-register.ts";
 import type { PendingMessage } from "../transitions/tag.ts";
 
@@ -31,11 +30,6 @@ export function routeQueueOf({ machine, code }: PendingMessage): string {
 /** Identifies a route among scheduled tasks, and in inquiries. */
 export function routeName(sender: string, receiver: string): string {
   return `${sender.length} ${sender}${receiver}`;
-}
-
-/** The approximate size of a register. */
-export function registerBytes(current: Current | undefined): number {
-  return (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
 }
 
 /** The messages that the next delivery of a route takes, and their approximate size. */
@@ -130,7 +124,7 @@ export class Routes {
   readonly #events: RouteEvents;
   readonly #bySender = new Map<string, Map<string, Route>>();
   readonly #byReceiver = new MultiMap<string, Route>();
-  readonly #byName = new Map<string, Route>();
+  readonly #byName = new WeightedMap<string, Route>();
   #cachedBytes = 0;
   #sequence = 0;
 
@@ -140,6 +134,11 @@ export class Routes {
 
   get size(): number {
     return this.#byName.size;
+  }
+
+  /** The number of routes, in which one with a long name counts as several. */
+  get weight(): number {
+    return this.#byName.weight;
   }
 
   get all(): Iterable<Route> {

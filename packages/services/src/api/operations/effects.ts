@@ -112,7 +112,8 @@ export const complete: Operation<
     if (claim !== "") checkText("claim", claim, nameBytesMax);
     const output = parseOutput(() => parseJsonField(context, "output", outputJson, outputBytesMax));
     const report = { effectId, claim: claim || undefined, ...output, version: parseWorkerVersion(version) };
-    return { kind: "completeEffect", accepted: await completeEffect(context, register, report, deadline) };
+    const run = () => completeEffect(context, register, report, deadline);
+    return { kind: "completeEffect", accepted: await context.registerBudget.run(register, deadline, run) };
   },
 };
 
@@ -149,7 +150,8 @@ export const fail: Operation<
       retryAfterMs: Math.min(retryAfterMs, retryAfterMsMax) || undefined,
     };
     const report = { claim, error, version: parseWorkerVersion(version) };
-    return { accepted: await failEffect(context, register, report, deadline) };
+    const run = () => failEffect(context, register, report, deadline);
+    return { accepted: await context.registerBudget.run(register, deadline, run) };
   },
 };
 

@@ -2,7 +2,7 @@ import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf }
 import type { Current } from "@quorate/replica";
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission } from "../../auth/rights.ts";
-import { type WriteResult, getKey } from "../../kv/kv.ts";
+import { type WriteResult, getKey, registerOfKey } from "../../kv/kv.ts";
 import { listKeys } from "../../kv/list.ts";
 import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
 import { readKeys } from "../../txn/read-keys.ts";
@@ -53,7 +53,8 @@ export const remove: Operation<DeleteOptions & { key: string }, OutputOf<"delete
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, input, { deadline }) => {
-    return { kind: "delete", deleted: await writes.remove(context, withCondition(input), deadline) };
+    const run = () => writes.remove(context, withCondition(input), deadline);
+    return { kind: "delete", deleted: await context.registerBudget.run(registerOfKey(input.key), deadline, run) };
   }),
 };
 

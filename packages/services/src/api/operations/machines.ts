@@ -4,6 +4,7 @@ import { machinePermission, rangePermission } from "../../auth/required-permissi
 import * as machines from "../../actors/instances/execute.ts";
 import { type StateEntry, listStates as listInstances } from "../../actors/instances/list-states.ts";
 import { readPendingWork, type PendingWork } from "../../actors/instances/pending-work.ts";
+import { instanceRegister } from "../../base/instance-register.ts";
 import { type MatchedState, type WaitRequest, waitForState, waitMsMax } from "../../watch/wait.ts";
 import * as writes from "../../writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
@@ -34,7 +35,9 @@ export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, Output
     const input = machines.parseInput(context, inputJson);
     const request = { machine, id, transition, input, condition, idempotencyKey };
     const run = () => writes.executeTransition(context, request, call.deadline);
-    const { output, revision, version } = await context.bulk.write(inputJson.length, call, run, true);
+    const write = () => context.bulk.write(inputJson.length, call, run, true);
+    const register = instanceRegister(machine, id);
+    const { output, revision, version } = await context.registerBudget.run(register, call.deadline, write);
     return { kind: "execute", outputJson: JSON.stringify(output), revision: revision ?? "", version };
   }),
 };
@@ -60,7 +63,9 @@ export const deleteState: Operation<Instance & DeleteOptions, OutputOf<"deleteSt
   permission: ({ machine, id }) => machinePermission("write", machine, id),
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, input, { deadline }) => {
-    return { kind: "deleteState", deleted: await writes.removeState(context, withCondition(input), deadline) };
+    const run = () => writes.removeState(context, withCondition(input), deadline);
+    const register = instanceRegister(input.machine, input.id);
+    return { kind: "deleteState", deleted: await context.registerBudget.run(register, deadline, run) };
   }),
 };
 

@@ -1,0 +1,147 @@
+import { Semaphore } from "@quorate/primitives";
+import type { Current } from "@quorate/replica";
+import { ByteBudget, smallBytes } from "./byte-budget.ts";
+import type { BaseContext } from "./context.ts";
+import { requestDeadline } from "./deadline.ts";
+import { awaitLocalRead, localIndex } from "./local-index.ts";
+
+/** The replica would reject further operations anyway. */
+const waitingMax = 10_000;
+/** A read of the local store makes about a quarter of the copies of a value that a write does. */
+const readsPerWrite = 4;
+
+/** The memory for one register, which the concurrent requests on it share, as they share its rounds. */
+interface Reservation {
+  users: number;
+  bytes: number;
+  /** Where the bytes are counted; undefined if they are not. */
+  budget: ByteBudget | undefined;
+  /** Undefined once the requests may run. */
+  admission: Promise<void> | undefined;
+}
+
+/** The approximate size of a register. */
+export function registerBytes(current: Current | undefined): number {
+  return (current?.payload.length ?? 0) + (current?.tag?.length ?? 0);
+}
+
+/**
+ * Bounds the memory of work whose cost is the size of a stored register, not that of its request: transitions,
+ * deliveries and deletions (R47). A size is a hint from the local store. Small registers never wait. No task may call
+ * the budget again, because it could wait for itself.
+ */
+export class RegisterBudget {
+  readonly #node: BaseContext;
+  readonly #valueBytesMax: number;
+  readonly #measured: ByteBudget;
+  /** Registers that are not cached count with the maximum size here. While there is room, they need no extra read. */
+  readonly #unmeasured: ByteBudget;
+  readonly #reads: ByteBudget;
+  /** Only one background task at a time waits for the budget, so that a request does not wait for a whole backlog. */
+  readonly #backgroundTurn = new Semaphore(1);
+  readonly #reservations = new Map<string, Reservation>();
+
+  constructor(node: BaseContext, bytesMax: number, valueBytesMax: number) {
+    this.#node = node;
+    this.#valueBytesMax = valueBytesMax;
+    this.#measured = new ByteBudget(node.clock, { bytesMax: bytesMax / 2, waitingMax });
+    this.#unmeasured = new ByteBudget(node.clock, { bytesMax: bytesMax / 2, waitingMax: 0 });
+    this.#reads = new ByteBudget(node.clock, { bytesMax: (readsPerWrite * bytesMax) / 2, waitingMax });
+  }
+
+  /** Runs a request on a register. Rejects with OVERLOADED if it cannot start in half of the time until the deadline. */
+  run<Result>(register: string, deadline: number, task: () => Promise<Result>): Promise<Result> {
+    const bytes = this.#node.replica().sizeAtHand?.(register);
+    const shared = this.#reservations.get(register);
+    // Requests on one register start in the order of their arrival.
+    if (shared?.admission !== undefined) return this.#runReserved(register, shared, task);
+    if (bytes !== undefined && bytes <= smallBytes) return task();
+    // A register that is always busy must give up its memory when others wait.
+    const mayShare = shared !== undefined && shared.bytes >= (bytes ?? 0) && !this.#measured.hasWaiters;
+    return this.#runReserved(register, mayShare ? shared : this.#reserve(register, bytes, deadline), task);
+  }
+
+  /** Like {@link run}, for a transaction on several registers. */
+  async runOnAll<Result>(registers: readonly string[], deadline: number, task: () => Promise<Result>): Promise<Result> {
+    const startsBy = (this.#node.clock.now() + deadline) / 2;
+    const bytes = await this.measure(registers, deadline);
+    if (bytes <= smallBytes) return await task();
+    await this.#measured.take(bytes, startsBy);
+    try {
+      return await task();
+    } finally {
+      this.give(bytes);
+    }
+  }
+
+  /** Runs background work on a register of this size, however long it must wait. */
+  async runInBackground<Result>(bytes: number, task: () => Promise<Result>): Promise<Result> {
+    if (bytes <= smallBytes) return await task();
+    await this.takeInBackground(bytes);
+    try {
+      return await task();
+    } finally {
+      this.give(bytes);
+    }
+  }
+
+  /** Reserves bytes for background work, which must be returned with {@link give}. Never rejects. */
+  takeInBackground(bytes: number): Promise<void> {
+    return this.#backgroundTurn.run(async () => await this.#measured.take(bytes, Number.POSITIVE_INFINITY));
+  }
+
+  give(bytes: number): void {
+    this.#measured.give(bytes);
+  }
+
+  /** Returns the total size of registers. One that cannot be read well before the deadline counts with the maximum. */
+  async measure(registers: Iterable<string>, deadline: number = requestDeadline(this.#node)): Promise<number> {
+    const { clock, replica } = this.#node;
+    const readsBy = clock.now() + (deadline - clock.now()) / 4;
+    const sizeOf = async (register: string): Promise<number> =>
+      replica().sizeAtHand?.(register) ??
+      (await this.load(register, readsBy).then(registerBytes, () => this.#valueBytesMax));
+    return (await Promise.all(Array.from(registers, sizeOf))).reduce((sum, bytes) => sum + bytes, 0);
+  }
+
+  /** Reads a register from the local store. The caller must not keep it while it waits. Rejects at the deadline. */
+  async load(register: string, deadline: number = requestDeadline(this.#node)): Promise<Current | undefined> {
+    const index = localIndex(this.#node);
+    if (this.#node.replica().sizeAtHand?.(register) !== undefined) return (await index.load([register]))[0];
+    await this.#reads.take(this.#valueBytesMax, deadline);
+    const read = index.load([register]).finally(() => this.#reads.give(this.#valueBytesMax));
+    return (await awaitLocalRead(this.#node, read, deadline))[0];
+  }
+
+  #reserve(register: string, knownBytes: number | undefined, deadline: number): Reservation {
+    const bytes = knownBytes ?? this.#valueBytesMax;
+    const budget = knownBytes === undefined ? this.#unmeasured : this.#measured;
+    const reservation: Reservation = { users: 0, bytes, budget: undefined, admission: undefined };
+    if (budget.tryTake(bytes)) reservation.budget = budget;
+    else reservation.admission = this.#admit(register, reservation, deadline);
+    this.#reservations.set(register, reservation);
+    return reservation;
+  }
+
+  async #admit(register: string, reservation: Reservation, deadline: number): Promise<void> {
+    const startsBy = (this.#node.clock.now() + deadline) / 2;
+    reservation.bytes = await this.measure([register], deadline);
+    if (reservation.bytes <= smallBytes) return;
+    await this.#measured.take(reservation.bytes, startsBy);
+    reservation.budget = this.#measured;
+  }
+
+  async #runReserved<Result>(register: string, reservation: Reservation, task: () => Promise<Result>): Promise<Result> {
+    reservation.users++;
+    try {
+      if (reservation.admission !== undefined) await reservation.admission;
+      reservation.admission = undefined;
+      return await task();
+    } finally {
+      if (--reservation.users === 0) {
+        reservation.budget?.give(reservation.bytes);
+        if (this.#reservations.get(register) === reservation) this.#reservations.delete(register);
+      }
+    }
+  }
+}
