@@ -5,9 +5,11 @@ import { stat } from "node:fs/promises";
 import https from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { connect } from "node:tls";
 import { eventually } from "@quorate/harness/wait";
-import { expect, it, vi } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import type { CallContext, Gateway } from "../../apps/etcd/src/gateway/api.ts";
+import { loadCertificates } from "../../apps/etcd/src/server/certificates.ts";
 import { serveForTest } from "../../apps/etcd/src/server/server.test-support.ts";
 import type { ServerOptions } from "../../apps/etcd/src/server/server.ts";
 import { parseTlsPolicy } from "../../apps/etcd/src/server/tls-policy.ts";
@@ -41,7 +43,7 @@ async function start(options: Partial<ServerOptions>) {
       async ([response]) => JSON.parse(await text(response)).token,
       () => "rejected",
     );
-  return { ca, client, files, call };
+  return { ca, issue, client, files, url, call };
 }
 
 it("takes a user's name from a certificate only if it is told to", async () => {
@@ -79,6 +81,56 @@ it("rejects a client once it is revoked, even if it resumes a session or the lis
   writeFileSync(files.crl, "");
   expect(await call()).toBe("rejected");
   await expect(serveForTest(gateway, {}, files)).rejects.toThrow(/--client-crl-file .* cannot be read/);
+});
+
+it("applies an expired list, and admits the clients that it does not name or whose CA has none", async () => {
+  const { ca, issue, client, files, call } = await start({});
+  const expired = { ...ca, nextUpdate: new Date(Date.now() - 1_000) };
+  writeFileSync(files.crl, await revoke(expired));
+  expect(await call()).toBe("anonymous");
+  writeFileSync(files.crl, await revoke(expired, client));
+  expect(await call()).toBe("rejected");
+  writeFileSync(files.crl, await revoke(await issue("other", { subject: "CN=other", isCa: true }), client));
+  expect(await call()).toBe("anonymous");
+});
+
+it.each(["TLSv1.2", "TLSv1.3"] as const)(
+  "rejects the clients of a revoked CA on each attempt with %s",
+  async (maxVersion) => {
+    const { ca, issue, files, url, call } = await start({});
+    const issuer = await issue("issuer", { subject: "CN=issuer", isCa: true, issuer: ca });
+    const bob = await issue("bob", { subject: "CN=bob", issuer, chain: [issuer] });
+    const own = { cert: readFileSync(bob.certFile), key: readFileSync(bob.keyFile), maxVersion };
+    expect(await call(own)).toBe("anonymous");
+    writeFileSync(files.crl, await revoke(ca, issuer));
+    // An agent forgets the session of a failed connection.
+    const socket = connect({ ...own, ca: ca.pem, host: "127.0.0.1", port: Number(new URL(url).port) });
+    let session: Buffer | undefined;
+    socket
+      .on("session", (latest) => (session = latest))
+      .on("error", () => undefined)
+      .resume();
+    socket.on("secureConnect", () => socket.write("GET /version HTTP/1.0\r\n\r\n"));
+    await new Promise((resolve) => socket.once("close", resolve));
+    expect(await call({ ...own, ...(session && { session }) })).toBe("rejected");
+  },
+);
+
+it.each([2030, 2060])("warns once when a list expires in %i, and at the next start", async (year) => {
+  const { ca, files } = await start({});
+  const nextUpdate = new Date(Date.UTC(year, 1, 3, 4, 5, 6));
+  writeFileSync(files.crl, await revoke({ ...ca, nextUpdate }));
+  const now = vi.spyOn(Date, "now").mockReturnValue(nextUpdate.getTime());
+  onTestFinished(() => now.mockRestore());
+  const warn = vi.fn<(message: string) => void>();
+  const certificates = loadCertificates(files, { warn } as never);
+  expect(warn).not.toHaveBeenCalled();
+  now.mockReturnValue(nextUpdate.getTime() + 1);
+  certificates();
+  certificates();
+  loadCertificates(files, { warn } as never);
+  const warning = [expect.stringContaining(`expired at ${year}-02-03T04:05:06.000Z`)];
+  expect(warn.mock.calls).toEqual([warning, warning]);
 });
 
 it.each([

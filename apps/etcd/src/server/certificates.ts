@@ -1,10 +1,10 @@
-import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { type SecureContextOptions, createSecureContext } from "node:tls";
+import type { SecureContextOptions } from "node:tls";
 import { TlsError, createReloader, pairOf, readAuthorities, readPem } from "@quorate/client/tls";
-import { messageOf, withTimeout } from "@quorate/primitives";
+import { withTimeout } from "@quorate/primitives";
 import type { Logger } from "pino";
 import { timers } from "../log/timing.ts";
+import { Revocations } from "./revocations.ts";
 
 const reloadTimeoutMs = 1_000;
 
@@ -13,13 +13,15 @@ export interface CertificateFiles {
   readonly cert: string | undefined;
   readonly key: string | undefined;
   readonly ca: string | undefined;
-  /** Revocation lists, of which a single one may also be in DER. Every CA in a client's chain needs one. */
+  /** Revocation lists, of which a single one may also be in DER. */
   readonly crl?: string | undefined;
 }
 
+export type TlsOptions = SecureContextOptions & { readonly revocations?: Revocations };
+
 export interface Certificates {
   /** Returns the current certificates. The result is the same object until they are reloaded. */
-  (): SecureContextOptions;
+  (): TlsOptions;
   /** Never rejects. If the disk hangs, it resolves without a reload. */
   readonly reloadIfChanged?: () => Promise<void>;
 }
@@ -45,32 +47,24 @@ export function loadCertificates(files: CertificateFiles, log: Logger): Certific
   };
   const warn = (): void => log.warn(files, "the certificate files do not respond; keeping the previous certificates");
   const reloadIfChanged = (): Promise<void> => (pending ??= withTimeout(timers, reloadTimeoutMs, check(), warn));
-  return Object.assign(() => current, { reloadIfChanged });
+  const getCurrent = (): TlsOptions => {
+    current.revocations?.warnIfExpired(log);
+    return current;
+  };
+  current.revocations?.warnIfExpired(log);
+  return Object.assign(getCurrent, { reloadIfChanged });
 }
 
-function parse({ cert, key, ca, crl }: CertificateFiles): SecureContextOptions {
+function parse({ cert, key, ca, crl }: CertificateFiles): TlsOptions {
   if (crl !== undefined && ca === undefined) throw new TlsError("--client-crl-file requires --trusted-ca-file");
   const pair =
     cert === undefined || key === undefined
       ? undefined
       : pairOf(readPem(cert, "the certificate"), readPem(key, "the private key"));
+  const authorities = ca === undefined ? undefined : readAuthorities(ca, "the CA file").text;
   return {
     ...(pair && { cert: pair.chain, key: pair.key }),
-    ...(ca !== undefined && { ca: readAuthorities(ca, "the CA file").text, allowPartialTrustChain: true }),
-    ...(crl !== undefined && { crl: readRevocationLists(crl) }),
+    ...(authorities !== undefined && { ca: authorities, allowPartialTrustChain: true }),
+    ...(crl !== undefined && { revocations: new Revocations(crl, authorities ?? "") }),
   };
-}
-
-function readRevocationLists(file: string): string[] {
-  try {
-    const bytes = readFileSync(file);
-    // Node.js takes only PEM, and reads only the first list of each string.
-    const crl = bytes.toString().match(/-----BEGIN X509 CRL-----[^-]*(?:-----END X509 CRL-----)?/g) ?? [
-      `-----BEGIN X509 CRL-----\n${bytes.toString("base64").replaceAll(/.{1,64}/g, "$&\n")}-----END X509 CRL-----`,
-    ];
-    createSecureContext({ crl });
-    return crl;
-  } catch (error) {
-    throw new TlsError(`--client-crl-file ${file} cannot be read: ${messageOf(error)}`, { cause: error });
-  }
 }

@@ -1,3 +1,4 @@
+import { constants } from "node:crypto";
 import http from "node:http";
 import http2 from "node:http2";
 import type net from "node:net";
@@ -5,10 +6,11 @@ import type { Readable, Writable } from "node:stream";
 import tls from "node:tls";
 import { Listener as Ports } from "@quorate/client/listen";
 import { trustIntermediates } from "@quorate/client/tls";
+import { presentedChainOf } from "@quorate/node/internal";
 import { messageOf } from "@quorate/primitives";
 import type { Logger } from "pino";
 import { AcceptQueue } from "./accept-queue.ts";
-import type { Certificates } from "./certificates.ts";
+import type { Certificates, TlsOptions } from "./certificates.ts";
 import { type TlsPolicy, isValidForHost } from "./tls-policy.ts";
 
 /** A request of either HTTP version. */
@@ -69,7 +71,7 @@ export class Listener {
   // The body of a watch never ends, and closing an idle connection can fail a write that is already on its way.
   readonly #http1 = http.createServer({ requestTimeout: 0, headersTimeout: headersMs, keepAliveTimeout: 0 });
   readonly #http2 = http2.createServer(http2Options);
-  #tls: { readonly options: tls.SecureContextOptions; readonly server: tls.Server } | undefined;
+  #tls: { readonly options: TlsOptions; readonly server: tls.Server } | undefined;
   #warnedAt = Number.NEGATIVE_INFINITY;
 
   constructor(handlers: Handlers, certificates: Certificates, log: Logger, policy?: TlsPolicy) {
@@ -141,15 +143,20 @@ export class Listener {
     if (!socket.destroyed) this.#tlsServer(this.#certificates()).emit("connection", socket);
   }
 
-  #serveSecure(socket: tls.TLSSocket): void {
-    const hosts = this.#policy?.allowedHostnames ?? [];
-    if (hosts.length === 0 || hosts.some((host) => isValidForHost(socket.getPeerX509Certificate(), host)))
-      return this.#serve(socket, socket.alpnProtocol === "h2");
-    this.#warn(`the client certificate does not match --client-cert-allowed-hostname ${hosts.join()}`);
+  #serveSecure(socket: tls.TLSSocket, { revocations }: TlsOptions): void {
+    const rejection = revocations?.findRevocation(socket) ?? this.#findHostMismatch(socket);
+    if (rejection === undefined) return this.#serve(socket, socket.alpnProtocol === "h2");
+    this.#warn(rejection);
     socket.destroy();
   }
 
-  #tlsServer(options: tls.SecureContextOptions): tls.Server {
+  #findHostMismatch(socket: tls.TLSSocket): string | undefined {
+    const hosts = this.#policy?.allowedHostnames ?? [];
+    if (hosts.length === 0 || hosts.some((host) => isValidForHost(presentedChainOf(socket)[0], host))) return undefined;
+    return `the client certificate does not match --client-cert-allowed-hostname ${hosts.join()}`;
+  }
+
+  #tlsServer(options: TlsOptions): tls.Server {
     if (this.#tls?.options === options) return this.#tls.server;
     // As in etcd, a trusted CA makes client certificates mandatory.
     const verification = { requestCert: options.ca !== undefined, rejectUnauthorized: true };
@@ -158,12 +165,17 @@ export class Listener {
         ...options,
         ...this.#policy?.protocol,
         ...verification,
+        // A resumed session lacks the client's intermediate CAs, one of which may be revoked.
+        ...(options.revocations && { secureOptions: constants.SSL_OP_NO_TICKET }),
         ALPNProtocols: ["h2", "http/1.1"],
         handshakeTimeout: handshakeMs,
       },
-      (socket) => this.#serveSecure(socket.on("error", ignore)),
+      (socket) => this.#serveSecure(socket.on("error", ignore), options),
     );
     trustIntermediates(server, options);
+    // Node.js returns a chain only once, and its own check takes it. Only this event precedes that in every handshake.
+    if (options.revocations !== undefined)
+      server.on("keylog", (_, socket) => socket.prependOnceListener("secure", () => presentedChainOf(socket)));
     server.on("tlsClientError", ({ reason }: Error & { readonly reason?: string }, socket) => {
       const untrusted = (socket.authorizationError as Error | null)?.toString();
       const cause =

@@ -89,10 +89,14 @@ export function createTestPki(): TestPki {
 }
 
 /** Returns a revocation list in DER. */
-export async function revoke(issuer: TestCertificate, ...revoked: readonly TestCertificate[]): Promise<Buffer> {
+export async function revoke(
+  issuer: TestCertificate & { readonly nextUpdate?: Date },
+  ...revoked: readonly TestCertificate[]
+): Promise<Buffer> {
   const list = await X509CrlGenerator.create({
     issuer: issuer.subject,
     thisUpdate: new Date(Date.now() - 60_000),
+    ...(issuer.nextUpdate && { nextUpdate: issuer.nextUpdate }),
     entries: revoked.map(({ pem }) => ({ serialNumber: new X509Certificate(pem).serialNumber })),
     signingKey: issuer.privateKey,
     signingAlgorithm: ecdsa,

@@ -16,9 +16,12 @@ const malformed = "it must be a complete certificate revocation list, in PEM or 
 
 /** Parses one or more lists (RFC 5280, section 5.1). Throws if the file is empty, truncated or of another kind. */
 export function parseRevocationList(file: Buffer): RevocationList {
-  const blocks = [...file.toString("latin1").matchAll(/-----BEGIN X509 CRL-----([^-]*)/g)];
-  const encoded = blocks.length === 0 ? [file] : blocks.map(([, text = ""]) => Buffer.from(text, "base64"));
-  return new Set(encoded.flatMap(revokedIdsOf));
+  return new Set(listsIn(file).flatMap(({ ids }) => ids));
+}
+
+/** The earliest time by which a list of a valid file should be replaced, as in `Date.now()`. Infinity if none has one. */
+export function nextUpdateOf(file: Buffer): number {
+  return Math.min(...listsIn(file).map(({ nextUpdateMs }) => nextUpdateMs));
 }
 
 /** Identifies a certificate in a {@link RevocationList}. */
@@ -28,12 +31,27 @@ export function revocationIdOf({ raw }: X509Certificate): string {
   return `${nameOf(issuer)} ${serialOf(serial)}`;
 }
 
-function revokedIdsOf(der: Buffer): readonly string[] {
+function listsIn(file: Buffer): readonly ReturnType<typeof parseList>[] {
+  const blocks = [...file.toString("latin1").matchAll(/-----BEGIN X509 CRL-----([^-]*)/g)];
+  return (blocks.length === 0 ? [file] : blocks.map(([, text = ""]) => Buffer.from(text, "base64"))).map(parseList);
+}
+
+function parseList(der: Buffer): { readonly ids: readonly string[]; readonly nextUpdateMs: number } {
   const fields = childrenOf(childrenOf(readElement(der))[0]);
   const [, issuer, thisUpdate, ...rest] = fields.slice(fields[0]?.tag === tags.integer ? 1 : 0);
-  if (thisUpdate?.tag !== tags.utcTime && thisUpdate?.tag !== tags.generalizedTime) throw new Error(malformed);
+  if (timeOf(thisUpdate) === undefined) throw new Error(malformed);
   const [name, entries] = [nameOf(issuer), rest.find(({ tag }) => tag === tags.sequence)];
-  return entries === undefined ? [] : childrenOf(entries).map((entry) => `${name} ${serialOf(childrenOf(entry)[0])}`);
+  const ids =
+    entries === undefined ? [] : childrenOf(entries).map((entry) => `${name} ${serialOf(childrenOf(entry)[0])}`);
+  return { ids, nextUpdateMs: timeOf(rest[0]) ?? Number.POSITIVE_INFINITY };
+}
+
+/** Returns undefined if the element is not a time, and NaN if it is malformed. */
+function timeOf(time: DerElement | undefined): number | undefined {
+  if (time?.tag !== tags.utcTime && time?.tag !== tags.generalizedTime) return undefined;
+  const text = time.content.toString("latin1");
+  const century = time.tag === tags.generalizedTime ? "" : text < "50" ? "20" : "19";
+  return Date.parse((century + text).replace(/^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)/, "$1-$2-$3T$4:$5:"));
 }
 
 /** Ignores the order and the string types of the attributes, because some tools re-encode the issuer in a list. */
