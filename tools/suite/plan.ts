@@ -44,7 +44,7 @@ const slowScenarioFiles = [
   "packages/membership/src/coordinator/coordinator.random.test.ts",
   "packages/xstate/src/differential*.test.ts",
   "apps/node/src/backup/format/format.test.ts",
-  "test/simulation/{contention,costs,operator,simulation}.test.ts",
+  "test/simulation/{contention,costs,etcd-transfers,operator,simulation}.test.ts",
 ];
 
 const smokeFiles = [

@@ -1,6 +1,7 @@
 import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const source = "apps/etcd/src";
+const largeEntryTests = `${source}/log/large-entries.test.ts`;
 const logTests = `${source}/log/replicated-log.test.ts`;
 const authTests = `${source}/gateway/auth.test.ts`;
 const recoveryTests = `${source}/gateway/recovery.test.ts`;
@@ -371,8 +372,29 @@ export const etcd: readonly Mutant[] = [
     name: "etcd-turn-is-replaced",
     rule: "E12",
     breaks: "near gateways keep replacing a distant one's request for a turn",
-    rewrites: [{ file: `${source}/log/turns.ts`, from: "< seniorityMs", to: "< 0" }],
+    rewrites: [{ file: `${source}/log/turns.ts`, from: ">= seniorityMs", to: "< 0" }],
     killer: byTest(logTests, "does not replace a newer request"),
+  },
+  {
+    name: "etcd-busy-writer-is-replaced",
+    rule: "E13",
+    breaks: "a gateway takes over from a writer that is sending a large entry",
+    rewrites: [{ file: `${source}/log/peer-client.ts`, from: "isBusy === true || mayBeOnItsWay", to: "mayBeOnItsWay" }],
+    killer: byTest(largeEntryTests, "waits for a writer of this release"),
+  },
+  {
+    name: "etcd-stalled-writer-is-kept",
+    rule: "E13",
+    breaks: "a writer whose large entry makes no progress keeps the other gateways waiting",
+    rewrites: [{ file: `${source}/log/transfers.ts`, from: "<= silenceMsMax", to: ">= 0" }],
+    killer: byTest(largeEntryTests, "a busy writer that loses its quorum"),
+  },
+  {
+    name: "etcd-lost-batch-is-awaited",
+    rule: "E13",
+    breaks: "a gateway waits for a busy writer that has not received its batch",
+    rewrites: [{ file: `${source}/log/replicated-log.ts`, from: "this.#proposals.hasForwarded(batchId)", to: "true" }],
+    killer: byTest(largeEntryTests, "whose request was lost"),
   },
   {
     name: "etcd-returning-writer-trusts-its-ring",

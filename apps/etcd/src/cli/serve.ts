@@ -128,6 +128,7 @@ function gatewaySettingsOf(flags: ServeFlags, budget: MemoryBudget) {
     quotaBytes: flags.quotaBackendBytes || undefined,
     memory: { capacityBytes: budget.capacityBytes, spareBytes: () => measureSpareBytes(budget) },
     queuedBytes: budget.queuedBytes,
+    watchBytes: budget.capacityBytes,
     compaction: compactionOf(flags),
     progressIntervalMs: flags.watchProgressNotifyInterval ?? flags.experimentalWatchProgressNotifyInterval,
     tokenTtlMs: authTokenTtl ? authTokenTtl * 1_000 : undefined,

@@ -63,6 +63,8 @@ export interface GatewayOptions {
   readonly maxRequestBytes?: number | undefined;
   /** Limits the writes that wait for the log. */
   readonly queuedBytes?: number | undefined;
+  /** Limits the memory of the watches, and of the calls that wait for a lock or an election. Defaults to 1 GiB. */
+  readonly watchBytes?: number | undefined;
   /** Returns the encoded report for `quorate doctor`, which is stored with each registration. */
   readonly report?: (() => Promise<Uint8Array>) | undefined;
   /** Defaults to 128. */

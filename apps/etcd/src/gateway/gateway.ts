@@ -45,6 +45,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     hasWatchers: () => gateway?.hasWatchers ?? false,
     // The voters would take the log back from a learner (E12).
     mayLead: () => gateway?.isLearner === false,
+    hasVoter: () => gateway?.isLearner === false,
     onError: (task, error) => gateway?.handleError(task, error),
   });
   const members = new Members(options, log.machine.clusterId, log.processId);
@@ -88,7 +89,7 @@ class Services implements Gateway {
     const expiry = (this.#expiry = new LeaseExpiry(replica, askPeers));
     const delaysReads = (): boolean => options.isBuildingResponse?.() === true || options.isCongested?.() === true;
     // Watches and reads have separate pacers, so that events do not wait behind large lists.
-    this.#hub = new WatchHub(replica, new Pacer(options.isCongested), () => log.wake());
+    this.#hub = new WatchHub(replica, new Pacer(options.isCongested), () => log.wake(), options.watchBytes);
     this.#compactor = new Compactor(replica, options.compaction);
     const parts = { replica, access, hub: this.#hub, closing: this.#closing.signal, onError: options.onError };
     const leases = leaseCalls(replica, access, expiry, health);

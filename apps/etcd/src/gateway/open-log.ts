@@ -12,7 +12,7 @@ import { recoverNamespace } from "./recovery.ts";
 import type { StoreLog } from "./replica.ts";
 import { restoredRevision } from "./restored-revision.ts";
 
-type Observer = Pick<LogOptions<Store>, "onChange" | "hasWatchers" | "mayLead" | "onError">;
+type Observer = Pick<LogOptions<Store>, "onChange" | "hasWatchers" | "mayLead" | "hasVoter" | "onError">;
 
 const retryMs = 100;
 const retryMsMax = 2_000;

@@ -3,6 +3,9 @@ import type { Pacer } from "./pacer.ts";
 import type { Replica } from "./replica.ts";
 import type { Watcher } from "./watcher.ts";
 
+/** The memory of a watcher apart from its keys. */
+const watcherBytes = 512;
+
 /** Tells the watchers of all streams which revisions concern them. A write costs nothing for the other watchers. */
 export class WatchHub {
   /** The streams to flush at the end of the dispatch. */
@@ -12,9 +15,12 @@ export class WatchHub {
   readonly #onFirstWatcher: () => void;
   readonly #watchers = new Set<Watcher>();
   readonly #index = new IntervalTree<Watcher>();
+  readonly #bytesMax: number;
+  #reservedBytes = 0;
   #revision: number;
 
-  constructor(replica: Replica, pacer: Pacer, onFirstWatcher: () => void) {
+  constructor(replica: Replica, pacer: Pacer, onFirstWatcher: () => void, bytesMax: number = 2 ** 30) {
+    this.#bytesMax = bytesMax;
     this.#replica = replica;
     this.pacer = pacer;
     this.#onFirstWatcher = onFirstWatcher;
@@ -23,6 +29,19 @@ export class WatchHub {
 
   get size(): number {
     return this.#watchers.size;
+  }
+
+  /** Accounts for a watcher until {@link release}, which can be after its deletion. Returns false if it does not fit. */
+  reserve(watcher: Watcher): boolean {
+    if (this.#reservedBytes + sizeOf(watcher) > this.#bytesMax) return false;
+    this.#reservedBytes += sizeOf(watcher);
+    return true;
+  }
+
+  /** Deletes a watcher for which {@link reserve} has succeeded. Call it once. */
+  release(watcher: Watcher): void {
+    this.#reservedBytes -= sizeOf(watcher);
+    this.delete(watcher);
   }
 
   add(watcher: Watcher): void {
@@ -50,4 +69,8 @@ export class WatchHub {
     }
     for (const stream of this.ready) stream.flush();
   }
+}
+
+function sizeOf({ start, end }: Watcher): number {
+  return watcherBytes + start.length + end.length;
 }

@@ -61,7 +61,8 @@ export class Stream implements WatchStream {
     this.#state = "closed";
     this.#outbox.length = 0;
     this.#hub.pacer.cancel(this.flush);
-    for (const watcher of this.#watchers.values()) this.#hub.delete(watcher);
+    for (const watcher of this.#watchers.values()) this.#hub.release(watcher);
+    this.#watchers.clear();
     this.#resumed.notifyAll();
     this.#onClose();
   }
@@ -149,7 +150,7 @@ export class Stream implements WatchStream {
     let watchId = request.watchId;
     if (watchId === 0n) for (watchId = this.#nextId; this.#watchers.has(watchId); ) watchId++;
     const watcher = new Watcher(watchId, request, this.#enqueue);
-    const cancelReason = this.#access.checkCreation(watcher) ?? this.#findProblem(watcher);
+    const cancelReason = this.#access.checkCreation(watcher) ?? this.#admit(watcher);
     if (cancelReason !== undefined) {
       return void this.#outbox.push({ header, watchId: noWatchId, created: true, canceled: true, cancelReason });
     }
@@ -160,11 +161,14 @@ export class Stream implements WatchStream {
     if (request.startRevision !== 0) watcher.addBacklog(request.startRevision, header.revision);
   }
 
-  #findProblem({ id, start, end }: Watcher): string | undefined {
+  /** Reserves the watcher's memory, or returns why it is rejected. */
+  #admit(watcher: Watcher): string | undefined {
+    const { id, start, end } = watcher;
     if (start >= end) return "mvcc: watcher range is empty";
     if (this.#watchers.has(id)) return "mvcc: duplicate watch ID provided on the WatchStream";
-    if (Math.max(this.#hub.size, this.#watchers.size) < watchersMax) return undefined;
-    return `a gateway serves at most ${watchersMax} watches`;
+    if (Math.max(this.#hub.size, this.#watchers.size) >= watchersMax)
+      return `a gateway serves at most ${watchersMax} watches`;
+    return this.#hub.reserve(watcher) ? undefined : "the gateway has no memory for another watch";
   }
 
   #cancel(watchId: bigint): void {
@@ -172,7 +176,7 @@ export class Stream implements WatchStream {
     if (watcher === undefined) return;
     this.#watchers.delete(watchId);
     this.#behind.delete(watcher);
-    this.#hub.delete(watcher);
+    this.#hub.release(watcher);
     this.#outbox.push({ header: this.#replica.header(), watchId, canceled: true });
   }
 

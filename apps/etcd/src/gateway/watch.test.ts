@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { beforeEach, expect, it, vi } from "vitest";
+import { settle } from "../log/logs.test-support.ts";
 import { TestStore } from "../store/stores.test-support.ts";
 import { FilterType } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
@@ -36,6 +37,26 @@ it("assigns, rejects and cancels watch ids in request order", async () => {
     "0: canceled",
     "1: canceled",
     "2: k@2",
+  ]);
+});
+
+it("limits the size of the watched keys of all streams, and frees it when a watch or a stream ends", async () => {
+  const b = await cluster.open("b", { watchBytes: 50_000 });
+  const [first, create] = [openWatch(b), { createRequest: { key: new Uint8Array(10_000) } }];
+  const other = b.watch({ send: () => true, fail() {} });
+  await settle(other.handle(methods.watch.request.decode(methods.watch.request.encode(create))));
+  await first.send(create, create, { cancelRequest: { watchId: 0n } }, create);
+  other.close();
+  other.close();
+  await first.send(create, create);
+  const rejected = "-1: the gateway has no memory for another watch";
+  expect(first.take()).toEqual([
+    "0: created at 1",
+    rejected,
+    "0: canceled",
+    "1: created at 1",
+    "2: created at 1",
+    rejected,
   ]);
 });
 

@@ -57,13 +57,15 @@ export interface LogOptions<Machine> {
   readonly hasWatchers: () => boolean;
   /** Whether this gateway may replace a writer only because that one is far from a majority. Default: true. */
   readonly mayLead?: (() => boolean) | undefined;
+  /** Whether the client's node stores the entries, so that the writer need not return large ones. Default: false. */
+  readonly hasVoter?: (() => boolean) | undefined;
   /** Selects the small commands that go before all others, and do not wait for a checkpoint. It must not throw. */
   readonly isUrgent?: ((command: Uint8Array) => boolean) | undefined;
   /** Reports a failure of background work, which is retried. */
   readonly onError: (task: "follow" | "forward" | "checkpoint", error: unknown) => void;
   /** The timeout of `submit` and `sync`. */
   readonly timeoutMs: number;
-  /** Limits the commands that wait for an entry. Defaults to 256 MiB. */
+  /** Limits the large, the small and the forwarded commands that wait for an entry, each separately. Defaults to 256 MiB. */
   readonly queuedBytes?: number | undefined;
   /** Cancels opening. */
   readonly signal?: AbortSignal | undefined;

@@ -1,5 +1,5 @@
 import type { StateMachine } from "./api.ts";
-import { type Changes, type Manifest, type Segment, segmentCodec, sweptAtOf } from "./format.ts";
+import { type Changes, type Manifest, type Segment, segmentCodec, sweptAtOf, totalBytes } from "./format.ts";
 import type { AnyState } from "./local-state.ts";
 import { findMerge, sizeOf, splitIntoSegments, takeBytes } from "./segments.ts";
 import type { Storage } from "./storage.ts";
@@ -14,6 +14,8 @@ const sweepRatio = 1.5;
 const urgentRatio = 2.5;
 /** The outlines of a segment with more records would take too much memory. */
 const outlinesMax = 256;
+/** The same for their total size, because an outline includes the key. */
+const outlineBytesMax = 64 * 1_024;
 /** How long a sweep pauses after a request. */
 export const sweepPauseMs = 10_000;
 
@@ -190,10 +192,8 @@ export class Checkpointer {
     const { machine } = this.#state;
     const outline = machine.outline?.bind(machine);
     if (!outline || bytes < this.#storage.sizes.segmentBytes / 2 || countRecords(changes) > outlinesMax) return;
-    this.#outlines.set(
-      key,
-      changes.flatMap(({ records }) => records.map(outline)),
-    );
+    const outlines = changes.flatMap(({ records }) => records.map(outline));
+    if (totalBytes(outlines) <= outlineBytesMax) this.#outlines.set(key, outlines);
   }
 
   /** Resolves with undefined if another gateway has replaced one of the segments. */

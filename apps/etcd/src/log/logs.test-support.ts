@@ -2,6 +2,7 @@ import { type Entry, QuorateError } from "@quorate/client";
 import { sleep } from "@quorate/primitives";
 import { vi } from "vitest";
 import type { LogSizes, Registers, ReplicatedLog, StateMachine } from "./api.ts";
+import { requestCodec, responseCodec } from "./format.ts";
 import { openReplicatedLog } from "./replicated-log.ts";
 import { timers } from "./timing.ts";
 
@@ -61,6 +62,13 @@ export class TestLogs {
   readonly entries: Map<string, Entry> = new Map();
   readonly errors: unknown[] = [];
   readonly learners: Set<string> = new Set();
+  readonly watchers: Set<string> = new Set();
+  /** The gateways whose node stores the entries. */
+  readonly voters: Set<string> = new Set();
+  /** The gateways whose messages lack the fields that release 0.6.0 does not know. */
+  readonly outdated: Set<string> = new Set();
+  /** By gateway, the size of the responses that it has received from others. */
+  readonly receivedBytes: Map<string, number> = new Map();
   /** Wraps each call, which is named like `a get log/manifest` or `a peer b`. */
   intercept: <Result>(call: string, run: () => Promise<Result>) => Promise<Result> = (_call, run) => run();
   readonly #logs = new Map<string, CounterLog>();
@@ -77,11 +85,11 @@ export class TestLogs {
       client: this.createClient(name),
       prefix: "log/",
       url: name,
-      transport: (url, request) =>
-        this.#call(`${name} peer ${url}`, () => (this.#logs.get(url) as CounterLog).serve(request)),
+      transport: (url, request) => this.#call(`${name} peer ${url}`, () => this.#serve(name, url, request)),
       createMachine: () => new Counters(),
       onChange: () => {},
-      hasWatchers: () => false,
+      hasWatchers: () => this.watchers.has(name),
+      hasVoter: () => this.voters.has(name),
       mayLead: () => !this.learners.has(name),
       onError: (task, error) => void (task === "forward" || this.errors.push(error)),
       timeoutMs: 5_000,
@@ -135,6 +143,16 @@ export class TestLogs {
         yield* [...entries.keys()].filter((key) => key.startsWith(prefix));
       },
     };
+  }
+
+  async #serve(from: string, to: string, request: Uint8Array): Promise<Uint8Array> {
+    const isOutdated = this.outdated.has(from) || this.outdated.has(to);
+    const known = requestCodec.decode(request);
+    // Release 0.6.0 returns all entries.
+    const sent = { ...known, awaitedBatchId: undefined, entryBytesMax: this.outdated.has(to) ? 0 : undefined };
+    const response = await (this.#logs.get(to) as CounterLog).serve(isOutdated ? requestCodec.encode(sent) : request);
+    this.receivedBytes.set(from, (this.receivedBytes.get(from) ?? 0) + response.length);
+    return isOutdated ? responseCodec.encode({ ...responseCodec.decode(response), isBusy: undefined }) : response;
   }
 
   #call<Result>(call: string, act: () => Result | Promise<Result>): Promise<Result> {

@@ -5,7 +5,7 @@ import { timers } from "./timing.ts";
 
 const queuedCommandsMax = 65_536;
 const defaultQueuedBytes = 256 * 2 ** 20;
-/** Only their number limits commands up to this size, so that large puts cannot keep out deletions and compactions. */
+/** Commands up to this size have their own limit, so that large puts cannot keep out deletions and compactions. */
 const smallCommandBytes = 1_024;
 const forwardedBatchesMax = 256;
 
@@ -28,6 +28,7 @@ interface OwnProposal<Result> extends Proposal {
 }
 
 interface ForwardedProposal extends Proposal {
+  readonly bytes: number;
   readonly finish: (isDeclined: boolean) => void;
 }
 
@@ -43,6 +44,7 @@ export class Lane<Result> {
   readonly #forwarded = new Map<string, ForwardedProposal>();
   #own: OwnProposal<Result> | undefined;
   #bytes = 0;
+  #smallBytes = 0;
   #batches = 0;
 
   constructor(idPrefix: string, timeoutMs: number, entryBytes: number, bytesMax: number = defaultQueuedBytes) {
@@ -62,7 +64,8 @@ export class Lane<Result> {
 
   submit(command: Uint8Array): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const lacksMemory = command.length > smallCommandBytes && this.#bytes >= this.#bytesMax;
+      const isSmall = command.length <= smallCommandBytes;
+      const lacksMemory = (isSmall ? this.#smallBytes : this.#bytes) >= this.#bytesMax;
       if (this.#submissions.size >= queuedCommandsMax || lacksMemory) {
         this.failedCommands++;
         throw new LogError("overloaded", "not-applied", "too many writes are waiting for the log");
@@ -71,14 +74,21 @@ export class Lane<Result> {
       const submission = { command, submittedAt: timers.now(), resolve, reject, cancelTimer };
       this.#submissions.set(submission, undefined);
       this.#bytes += command.length;
+      if (isSmall) this.#smallBytes += command.length;
     });
   }
 
   /** Resolves when the batch is applied or dropped: with true if this gateway has certainly not written it. */
   addForwarded(batch: Batch): Promise<boolean> {
     if (this.#forwarded.has(batch.id)) return Promise.resolve(false);
-    if (this.#forwarded.size >= forwardedBatchesMax) return Promise.resolve(true);
-    return new Promise((finish) => this.#forwarded.set(batch.id, { ...batch, attemptsInDoubt: 0, finish }));
+    const queuedBytes = [...this.#forwarded.values()].reduce((sum, { bytes }) => sum + bytes, 0);
+    if (this.#forwarded.size >= forwardedBatchesMax || queuedBytes >= this.#bytesMax) return Promise.resolve(true);
+    const bytes = totalBytes(batch.commands);
+    return new Promise((finish) => this.#forwarded.set(batch.id, { ...batch, bytes, attemptsInDoubt: 0, finish }));
+  }
+
+  hasForwarded(batchId: string): boolean {
+    return this.#forwarded.has(batchId);
   }
 
   /** Returns this gateway's proposal. It has one at a time, and later commands form the next. */
@@ -94,7 +104,7 @@ export class Lane<Result> {
   /** Returns the proposals for the next entry. Own and forwarded ones each have a share, so neither can starve. */
   nextEntry(): readonly Proposal[] {
     const own = this.own();
-    const forwarded = this.#takeFitting(this.#forwarded.values(), ({ commands }) => totalBytes(commands));
+    const forwarded = this.#takeFitting(this.#forwarded.values(), ({ bytes }) => bytes);
     return own === undefined ? forwarded : [...forwarded, own];
   }
 
@@ -161,7 +171,10 @@ export class Lane<Result> {
 
   #remove(submission: Submission<Result>): void {
     submission.cancelTimer();
-    if (this.#submissions.delete(submission)) this.#bytes -= submission.command.length;
+    if (!this.#submissions.delete(submission)) return;
+    const { length } = submission.command;
+    this.#bytes -= length;
+    if (length <= smallCommandBytes) this.#smallBytes -= length;
   }
 
   /** Takes at least one item. */
@@ -184,7 +197,7 @@ export class Proposals<Result> {
   readonly #lanes: readonly Lane<Result>[];
 
   constructor(gatewayId: string, timeoutMs: number, entryBytes: number, queuedBytes?: number) {
-    this.urgent = new Lane(`${gatewayId}u`, timeoutMs, entryBytes);
+    this.urgent = new Lane(`${gatewayId}u`, timeoutMs, entryBytes, queuedBytes);
     this.ordinary = new Lane(gatewayId, timeoutMs, entryBytes, queuedBytes);
     this.#lanes = [this.urgent, this.ordinary];
   }
@@ -195,6 +208,10 @@ export class Proposals<Result> {
 
   isOwn(batchId: string): boolean {
     return this.#lanes.some((lane) => lane.isOwn(batchId));
+  }
+
+  hasForwarded(batchId: string): boolean {
+    return this.#lanes.some((lane) => lane.hasForwarded(batchId));
   }
 
   complete(batchId: string, results: readonly Result[]): void {

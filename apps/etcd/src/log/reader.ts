@@ -1,12 +1,15 @@
 import { Semaphore, withTimeout } from "@quorate/primitives";
 import { LogError, type StateMachine } from "./api.ts";
-import { type Changes, type Manifest, type Segment, entryCodec, segmentCodec } from "./format.ts";
+import { type Changes, type Manifest, type Segment, entryCodec, isBlob, segmentCodec } from "./format.ts";
 import type { AnyState } from "./local-state.ts";
+import { takeBytes } from "./segments.ts";
 import type { Storage } from "./storage.ts";
 import { RoundTime, timers } from "./timing.ts";
 
 const concurrentEntries = 32;
 const concurrentSegments = 4;
+/** Limits the size of the entries or segments that are downloaded together, unless there is only one. */
+const downloadedSegmentsMax = 8;
 /** A distant gateway spreads this many searches over a round trip, so that no read waits long for its own to start. */
 const concurrentSearches = 8;
 /** Between near nodes, a read gains little from starting earlier, and more searches would reduce the throughput. */
@@ -60,6 +63,12 @@ export class Reader {
   sync(): Promise<void> {
     this.#next ??= this.#searches.run(() => this.#search()).then((end) => this.#catchUp(end));
     return this.#next;
+  }
+
+  /** Applies the entries up to a position that is known to be committed. */
+  readThrough(position: number): Promise<void> {
+    this.#end = Math.max(this.#end, position);
+    return this.#applyThrough(position);
   }
 
   /** A checkpoint names no writer, but its last entry usually stays in the ring. */
@@ -158,22 +167,40 @@ export class Reader {
 
   /** Applies the next of the entries that the search has skipped. */
   async #download(): Promise<void> {
-    const state = this.#state;
+    const [state, storage] = [this.#state, this.#storage];
     const [first, length] = [state.position + 1, Math.min(concurrentEntries, this.#end - state.position)];
-    let isOver = false;
-    const reads = Array.from({ length }, (_, index) =>
+    const slots = Array.from({ length }, (_, index) => storage.readSlot(first + index));
+    for (const slot of slots) slot.catch(() => undefined);
+    let [isOver, bytes] = [false, 0];
+    // The sizes are added in order, so the entries that do not fit are the last ones.
+    let fits = Promise.resolve(true);
+    const reads = slots.map(async (reading, index) => {
+      const earlierFit = fits;
+      fits = Promise.all([reading, earlierFit]).then(
+        ([slot]) => (bytes += isBlob(slot) ? slot.chunks * storage.sizes.chunkBytes : 0) < this.#downloadBytesMax,
+        () => false,
+      );
+      if (!(await earlierFit)) return "deferred";
+      const slot = await reading;
       // The entries usually arrive from the writer first if the nodes are busy.
-      this.#storage.readEntry(first + index, () => !isOver && state.position < first + index),
-    );
+      return slot && (await storage.entryOf(slot, () => !isOver && state.position < first + index));
+    });
     // A failure is thrown below, unless an earlier one ends the loop.
     for (const read of reads) read.catch(() => undefined);
     try {
       for (const [index, read] of reads.entries()) {
-        if (state.position < first + index) await this.#applyDownloaded(first + index, await read);
+        if (state.position >= first + index) continue;
+        const entry = await read;
+        if (entry === "deferred") break;
+        await this.#applyDownloaded(first + index, entry);
       }
     } finally {
       isOver = true;
     }
+  }
+
+  get #downloadBytesMax(): number {
+    return downloadedSegmentsMax * this.#storage.sizes.segmentBytes;
   }
 
   async #applyDownloaded(position: number, entry: Uint8Array | "trimmed" | undefined): Promise<void> {
@@ -232,7 +259,8 @@ export class Reader {
     const remaining = segments.filter(({ last }) => last > position);
     const reads: Promise<Uint8Array | undefined>[] = [];
     for (const [index, segment] of remaining.entries()) {
-      for (const next of remaining.slice(index + reads.length, index + concurrentSegments)) {
+      const window = takeBytes(remaining.slice(index, index + concurrentSegments), this.#downloadBytesMax);
+      for (const next of window.slice(reads.length)) {
         const read = this.#storage.scanBlob(next);
         // A failure is thrown below, unless an earlier segment ends the loop.
         read.catch(() => undefined);

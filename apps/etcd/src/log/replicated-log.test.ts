@@ -234,13 +234,15 @@ it.each([
   ["the writer", 200, /^c peer a|^a peer c/],
   ["any other", 200, /^c peer| peer c/],
   ["any other", 300, /^c peer| peer c/],
+  ["any other, nor they each other", 200, / peer /],
+  ["any other, nor they each other", 300, / peer /],
 ])("busy gateways do not starve a distant one that cannot reach %s (%i ms)", async (_, ms, refused) => {
   const { distant, busy } = await openDistantGateway(refused, ms);
   expect(await settle(repeat(distant, 4, () => "+n"))).toEqual([1, 2, 3, 4]);
   await settle(busy);
 });
 
-it.each([170, 200])("gateways that race each other leave turns to a distant one (%i ms)", async (ms) => {
+it.each([170, 200, 210, 280, 300])("gateways that race each other leave turns to a distant one (%i ms)", async (ms) => {
   const { distant, busy } = await openDistantGateway(/ peer /, ms, 60_000);
   expect((await settle(repeat(distant, 20, () => "+n"))).at(-1)).toBe(20);
   await settle(busy);
@@ -422,6 +424,19 @@ it("a sweep does not read segments whose outlines are all obsolete or all needed
   // The segment of the first, small command has no outline.
   expect(reads.size).toBe(1);
   expect((await settle(logs.open("c"))).machine.values).toEqual(a.machine.values);
+});
+
+it("the writer keeps no outlines that are as large as their segment", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 8, chunkBytes: 200_000, segmentBytes: 100_000 });
+  a.machine.outline = (record) => record;
+  let reads = 0;
+  logs.intercept = (call, run) => {
+    if (/^a get .*segments/.test(call)) reads++;
+    return run();
+  };
+  await settle(repeat(a, 20, () => `+${"n".repeat(100_000)}`));
+  expect(reads).toBeGreaterThan(10);
 });
 
 it("a sweep outpaces the writes that arrive while it reads", async () => {
@@ -642,6 +657,26 @@ it("a read keeps the large entries that it has downloaded before one fails", asy
   release();
   await expect(settle(b.sync())).rejects.toMatchObject({ reason: "storage" });
   expect(b.machine.values.get(name)).toBe(5);
+});
+
+it("a lagging gateway downloads a limited size of entries behind one that is slow", async () => {
+  await settle(logs.close());
+  await start({ ringSize: 512, chunkBytes: 200, segmentBytes: 1_000 });
+  const name = "n".repeat(1_500);
+  // Without records, no checkpoint discards the entries.
+  vi.spyOn(a.machine, "apply").mockReturnValue(0);
+  const release = logs.hold(/^b /);
+  await settle(repeat(a, 30, () => `+${name}`));
+  const started = new Set<string>();
+  logs.intercept = (call, run) => {
+    if (call.startsWith("b peer")) return Promise.reject(new Error("unreachable"));
+    const position = /^b get log\/entries\/(\d+)/.exec(call)?.[1];
+    if (position !== undefined && b.status.position === 1) started.add(position);
+    return /^b get log\/entries\/2-.*\/7$/.test(call) ? sleep(timers, 500).then(run) : run();
+  };
+  release();
+  await settle(b.sync());
+  expect([b.machine.values.get(name), started.size]).toEqual([30, 5]);
 });
 
 it("a read that cannot download an entry fails, and the next one applies it", async () => {

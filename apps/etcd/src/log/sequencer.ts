@@ -1,6 +1,7 @@
 import { QuorateError } from "@quorate/client";
 import { Semaphore, backoffMs, sleep, withJitter } from "@quorate/primitives";
 import type { Checkpointer } from "./checkpointer.ts";
+import type { Follower } from "./follower.ts";
 import { type Batch, type Peer, entryCodec, totalBytes } from "./format.ts";
 import type { AnyState } from "./local-state.ts";
 import { type PeerClient, pollMs } from "./peer-client.ts";
@@ -8,12 +9,14 @@ import type { Lane, Proposal, Proposals } from "./proposals.ts";
 import type { Reader } from "./reader.ts";
 import type { Storage } from "./storage.ts";
 import { RoundTime, timers } from "./timing.ts";
-import type { Turns } from "./turns.ts";
+import { type Turns, distantReadMs } from "./turns.ts";
 import type { WriterDistance } from "./writer-distance.ts";
 
 /** The shortest timeout of one attempt to write an entry. The next attempt can use another node. */
 const attemptMsMin = 1_000;
 const retryMs = 10;
+/** The time until a busy writer has seen a request for a turn, and has finished its entry. */
+const pauseDelayMs = pollMs + 60;
 
 interface SequencerParts<Result> {
   readonly self: Peer;
@@ -24,6 +27,7 @@ interface SequencerParts<Result> {
   readonly reader: Reader;
   readonly checkpointer: Checkpointer;
   readonly peers: PeerClient;
+  readonly follower: Follower;
   readonly proposals: Proposals<Result>;
   readonly turns: Turns;
   readonly writerDistance: WriterDistance;
@@ -135,19 +139,19 @@ export class Sequencer<Result> {
   }
 
   async #forward(writer: Peer, proposal: Proposal): Promise<void> {
-    const { state, proposals, peers, reader, checkpointer, storage, turns } = this.#parts;
+    const { state, proposals, follower, reader, checkpointer, storage, turns } = this.#parts;
     const { position } = state;
     turns.withdraw();
     proposal.attemptsInDoubt++;
     const isBulk = checkpointer.isBehind || totalBytes(proposal.commands) > storage.sizes.chunkBytes;
-    const response = await peers.forward(
-      writer,
-      proposal,
-      isBulk && this.#laneOf(proposal.commands) === proposals.ordinary,
-    );
+    const response = await follower.forward(writer, {
+      batch: proposal,
+      mayQueue: isBulk && this.#laneOf(proposal.commands) === proposals.ordinary,
+      isPending: () => proposals.isOwn(proposal.id),
+    });
     if (response?.isDeclined === true) proposal.attemptsInDoubt--;
-    if (response === undefined) return;
     if (!proposals.isOwn(proposal.id)) return turns.reset();
+    if (response === undefined) return;
     this.#declinedAt = position;
     await reader.sync();
   }
@@ -174,9 +178,20 @@ export class Sequencer<Result> {
     }
     state.apply(position, stored);
     if (this.isWriter) return turns.reset();
-    const [, isNewRequest] = await Promise.all([reader.sync(), turns.recordLoss()]);
-    // That read preceded the pause, and losing another position would use up the turn.
-    if (isNewRequest) await reader.sync();
+    await this.#catchUpAfterLoss();
+  }
+
+  /** Losing another position would use up a turn, and so would an unnecessary round trip of a distant gateway. */
+  async #catchUpAfterLoss(): Promise<void> {
+    const [{ reader, turns }, startedAt] = [this.#parts, timers.now()];
+    const requesting = turns.recordLoss().then((isNew) => (isNew ? timers.now() - startedAt : undefined));
+    const [, requestMs] = await Promise.all([reader.sync(), requesting]);
+    if (requestMs === undefined) return turns.isRequestDue ? await this.#catchUpAfterLoss() : undefined;
+    // Only a read that reaches the registers during the pause finds the end. A near gateway can afford to lose again.
+    const elapsedMs = timers.now() - startedAt;
+    if (elapsedMs - requestMs >= pauseDelayMs) return;
+    if (requestMs >= distantReadMs) await sleep(timers, Math.max(0, pauseDelayMs - elapsedMs));
+    await reader.sync();
   }
 }
 

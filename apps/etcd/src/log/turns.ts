@@ -5,9 +5,14 @@ import { timers } from "./timing.ts";
 /** After losing this many positions in a row, a gateway asks the others for a turn. */
 const lossesMax = 2;
 const recheckMs = 10;
+/** A gateway whose reads take this long is distant. */
+export const distantReadMs = 100;
 /** How long a turn can last on a fast network. The shortest lease, renewed after a third of its 2 s, must outlast it. */
 const turnMs = 1_000;
-/** A gateway that has been losing for this long may replace another's request. A near one gets its turn sooner. */
+/**
+ * A gateway that has been trying for this long, is senior: it asks after each loss, and may replace another's
+ * request. A near one gets its turn sooner, and its pauses do not count.
+ */
 const seniorityMs = turnMs / 2;
 
 /**
@@ -18,7 +23,10 @@ export class Turns {
   readonly #id: string;
   readonly #storage: Storage;
   #losses = 0;
-  #firstLossAt = 0;
+  /** When the attempts began, moved forward by the pauses since then. */
+  #triedSince: number | undefined;
+  /** Set from the loss of a request until this gateway has given way to the one that replaced it. */
+  #wasReplaced = false;
   /** The revision of this gateway's request. */
   #ownRevision: string | undefined;
   #lastRead: TurnRequest | undefined;
@@ -34,27 +42,38 @@ export class Turns {
     return this.#ownRevision !== undefined;
   }
 
+  get #isSenior(): boolean {
+    return timers.now() - (this.#triedSince ??= timers.now()) >= seniorityMs;
+  }
+
+  /** Whether this gateway has become senior since its last loss, and should not wait for another to ask. */
+  get isRequestDue(): boolean {
+    return this.#isSenior && !this.#isRequested && !this.#wasReplaced;
+  }
+
   /** A busy writer calls this periodically, so that its entries need no further read. */
   async poll(): Promise<void> {
     this.#lastRead = await this.#storage.readTurn();
   }
 
-  /** Resolves with whether it has made a request. */
+  /** Resolves with whether it has made a request, for which the others have yet to pause. */
   async recordLoss(): Promise<boolean> {
-    if (this.#losses === 0) this.#firstLossAt = timers.now();
-    if (++this.#losses % lossesMax !== 0) return false;
+    const [isSenior, wasRequested] = [this.#isSenior, this.#isRequested];
+    if (++this.#losses % lossesMax !== 0 && !isSenior) return false;
     // A near gateway loses more often than a distant one, and would keep replacing its request.
-    const mustYield = this.#isRequested || timers.now() - this.#firstLossAt < seniorityMs;
+    const mustYield = wasRequested || this.#wasReplaced || !isSenior;
     const leftover = this.#lastRead?.requester === "" ? this.#lastRead.revision : undefined;
     this.#ownRevision = await (mustYield
       ? this.#storage.tryRequestTurn(this.#id, this.#ownRevision ?? leftover)
       : this.#storage.request("turn", this.#id));
-    return this.#isRequested;
+    this.#wasReplaced ||= wasRequested && !this.#isRequested;
+    return this.#isRequested && !(isSenior && wasRequested);
   }
 
   /** Call it when the commands that lost have been written or have failed. */
   reset(): void {
     this.#losses = 0;
+    this.#triedSince = undefined;
     this.withdraw();
   }
 
@@ -70,28 +89,42 @@ export class Turns {
 
   /** Waits while it is another gateway's turn. Releases up to 0.5.0 never withdraw a request, and get `pauseMs`. */
   async giveWay(isWriter: boolean, pauseMs: number): Promise<void> {
-    if (this.#isRequested) return;
+    // A senior gateway has no time for another read.
+    if (this.#isSenior && this.#isRequested) return;
+    this.#wasReplaced = false;
     const deadline = timers.now() + Math.max(turnMs, pauseMs);
     // The writer may only appear to have failed because it is pausing.
     if (!isWriter) this.#lastRead = await this.#readBefore(deadline);
     const request = this.#lastRead;
     if (request === undefined || request.revision === this.#grantedRevision) return;
+    if (this.#isRequested && request.requester === this.#id) return;
     this.#grantedRevision = request.revision;
     if (request.requester === this.#id) this.#delete(request.revision);
-    else if (request.requester !== "") await this.#awaitWithdrawal(request, deadline);
-    else if (isWriter) await sleep(timers, pauseMs);
+    else if (request.requester !== "") {
+      const next = await this.#awaitWithdrawal(request, deadline);
+      // An entry at this point could cost a senior gateway its turn.
+      if (next !== undefined) await this.#awaitWithdrawal(next, timers.now() + Math.max(turnMs, pauseMs));
+    } else if (isWriter) await sleep(timers, pauseMs);
   }
 
-  async #awaitWithdrawal(request: TurnRequest, deadline: number): Promise<void> {
-    let { revision } = request;
+  /** Resolves with the request of another gateway, if it has replaced this one. */
+  async #awaitWithdrawal(request: TurnRequest, deadline: number): Promise<TurnRequest | undefined> {
+    let revision = (this.#grantedRevision = request.revision);
     for (; ; await sleep(timers, recheckMs)) {
+      const readAt = timers.now();
       const current = await this.#readBefore(deadline);
-      if (current?.requester !== request.requester) break;
+      const isDistant = timers.now() - readAt >= distantReadMs;
+      if (!isDistant && this.#triedSince !== undefined) this.#triedSince += timers.now() - readAt + recheckMs;
+      // Between two reads of a distant gateway, near ones can have several turns, so it might never find none.
+      if (current === undefined || (isDistant && current.revision !== revision)) break;
       this.#lastRead = current;
+      if (current.requester !== request.requester)
+        return [this.#id, ""].includes(current.requester) ? undefined : current;
       this.#grantedRevision = revision = current.revision;
     }
     // The requester has probably died.
     if (timers.now() >= deadline - recheckMs) this.#delete(revision);
+    return undefined;
   }
 
   /** A failed or late read counts as no request, because the write can still succeed. */
@@ -103,6 +136,9 @@ export class Turns {
 
   #delete(revision: string): void {
     // A request that remains delays each gateway at most once.
-    this.#deleting = this.#storage.deleteTurn(revision, turnMs).catch(() => undefined);
+    this.#deleting = this.#storage.deleteTurn(revision, turnMs).catch(() => {
+      // Another gateway may have replaced it, and be about to write.
+      this.poll().catch(() => undefined);
+    });
   }
 }

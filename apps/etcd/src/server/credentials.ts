@@ -15,11 +15,17 @@ export function credentialsOf(
 ): Credentials | undefined {
   const tokens = headers["token"] ?? headers["grpc-metadata-token"] ?? headers.authorization;
   // Some clients send the header twice, and Node.js joins the values.
-  if (tokens !== undefined) return { token: String(tokens).split(",", 1)[0], receivedAt: Date.now() };
+  if (tokens !== undefined) return { token: firstValueOf(String(tokens)), receivedAt: Date.now() };
   if (!trustsCommonNames) return undefined;
   const socket = input instanceof IncomingMessage ? input.socket : (input as ServerHttp2Stream).session?.socket;
   const commonName = socket && commonNameOf(socket as TLSSocket);
   return commonName ? { commonName, receivedAt: Date.now() } : undefined;
+}
+
+/** Returns a copy, because a cached slice would keep the whole header in memory. */
+function firstValueOf(header: string): string {
+  const end = header.indexOf(",");
+  return end === -1 ? header : Buffer.from(header.slice(0, end)).toString();
 }
 
 function commonNameOf(socket: TLSSocket): string {

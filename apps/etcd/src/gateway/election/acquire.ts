@@ -104,8 +104,12 @@ async function awaitTurn(
     const predecessor = findPredecessor(replica.store, name, rev);
     if (predecessor === undefined) break;
     const subscription = new Subscription(parts, signal);
-    for (const watched of [key, predecessor.key]) subscription.watch(watched);
-    await subscription.wait().finally(() => subscription.close());
+    try {
+      for (const watched of [key, predecessor.key]) subscription.watch(watched);
+      await subscription.wait();
+    } finally {
+      subscription.close();
+    }
   }
   // The lease may have ended in an entry that this gateway lacks.
   await replica.sync();

@@ -36,6 +36,7 @@ export class Subscription {
 
   watch(key: Uint8Array, rangeEnd: Uint8Array = noBytes): Watcher {
     const watcher = new Watcher(0n, { ...emptyWatch, key, rangeEnd }, this.#wake);
+    if (!this.#parts.hub.reserve(watcher)) throw etcdError("tooManyRequests");
     this.#watchers.push(watcher);
     this.#parts.hub.add(watcher);
     return watcher;
@@ -53,6 +54,6 @@ export class Subscription {
 
   close(): void {
     for (const each of [this.#signal, this.#parts.closing]) each?.removeEventListener("abort", this.#wake);
-    for (const watcher of this.#watchers) this.#parts.hub.delete(watcher);
+    for (const watcher of this.#watchers.splice(0)) this.#parts.hub.release(watcher);
   }
 }

@@ -1,6 +1,6 @@
 import type { ExpectedEntry } from "@quorate/client";
-import { mapConcurrently } from "@quorate/primitives";
-import { type Manifest, digestOf, entryCodec } from "../format.ts";
+import { Semaphore, mapConcurrently } from "@quorate/primitives";
+import { type Manifest, digestOf, entryCodec, isBlob } from "../format.ts";
 import type { Slot, Storage } from "../storage.ts";
 
 const concurrentEntries = 16;
@@ -75,8 +75,11 @@ export function hasHoleInCheckpoint({ manifest, slots, losers }: Survey): boolea
 }
 
 async function readSummaries(storage: Storage, positions: readonly number[]): Promise<readonly EntrySummary[]> {
+  // A register limits the size of the other entries.
+  const blobs = new Semaphore(1);
   const summaries = await mapConcurrently(positions, concurrentEntries, async (position) => {
-    const encoded = await storage.readEntry(position);
+    const slot = await storage.readSlot(position);
+    const encoded = isBlob(slot) ? await blobs.run(() => storage.entryOf(slot)) : slot;
     if (encoded === undefined || encoded === "trimmed") return [];
     const { checkpointPosition, previousDigest, batches } = entryCodec.decode(encoded);
     return [{ position, checkpointPosition, previousDigest, batchIds: batches.map(({ id }) => id) }];

@@ -1,4 +1,3 @@
-import { BoundedMap } from "@quorate/primitives";
 import { PermissionType } from "../../wire/messages.ts";
 import { toKeyRange } from "../keys.ts";
 import type { Accounts, AuthRecord, AuthSettings, Caller, Role, User } from "./format.ts";
@@ -9,6 +8,8 @@ export type AccessMode = "read" | "write";
 /** Sizes decide whether a command succeeds, so changing this changes the stored format. */
 const itemBytes = 64;
 const cachedUsersMax = 4_096;
+/** Each cached user has a copy of the permissions of its roles. */
+const cachedBytesMax = 32 * 2 ** 20;
 
 export function sizeOfAccount(account: User | Role | undefined): number {
   if (account === undefined) return 0;
@@ -34,7 +35,8 @@ export class AuthState {
   readonly roles: Map<string, Role> = new Map();
   /** The revision of each account's record. */
   readonly #revisions = new WeakMap<object, number>();
-  readonly #ranges = new BoundedMap<User, Record<AccessMode, RangeSet>>(cachedUsersMax);
+  readonly #ranges = new Map<User, Record<AccessMode, RangeSet>>();
+  #cachedBytes = 0;
   /** The ranges that are known to have all keys of a lease. Without it, filling a lease would take quadratic time. */
   #covering = new WeakMap<ReadonlySet<string>, Set<RangeSet>>();
 
@@ -59,7 +61,12 @@ export class AuthState {
   rangesOf(user: User, mode: AccessMode): RangeSet {
     let ranges = this.#ranges.get(user);
     if (ranges === undefined) {
-      const permissions = user.roles.flatMap((name) => this.roles.get(name)?.permissions ?? []);
+      const roles = user.roles.flatMap((name) => this.roles.get(name) ?? []);
+      const permissions = roles.flatMap((role) => role.permissions);
+      // A permission can be in both sets.
+      const bytes = roles.reduce((sum, role) => sum + 2 * sizeOfAccount(role), 0);
+      if (this.#ranges.size >= cachedUsersMax || this.#cachedBytes + bytes > cachedBytesMax) this.#clearCaches();
+      this.#cachedBytes += bytes;
       const select = (type: number): RangeSet =>
         new RangeSet(
           permissions
@@ -89,8 +96,7 @@ export class AuthState {
 
   apply({ revision, settings, user, role, deletedUser, deletedRole }: AuthRecord): void {
     this.revision = revision;
-    this.#ranges.clear();
-    this.#covering = new WeakMap();
+    this.#clearCaches();
     if (settings) this.settings = settings;
     else if (user) this.#replace(this.users, user.name, user);
     else if (role) this.#replace(this.roles, role.name, copyOf(role));
@@ -104,6 +110,13 @@ export class AuthState {
     if (settings) return revision === this.revision;
     const current = user ? this.users.get(user.name) : role && this.roles.get(role.name);
     return current !== undefined && this.#revisions.get(current) === revision;
+  }
+
+  /** Both refer to the range sets, so clearing only one would not free them. */
+  #clearCaches(): void {
+    this.#ranges.clear();
+    this.#cachedBytes = 0;
+    this.#covering = new WeakMap();
   }
 
   #replace<Account extends User | Role>(
