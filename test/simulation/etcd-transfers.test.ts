@@ -78,7 +78,10 @@ async function measure({ bytesPerMs, callers, forMs, valueBytes = 100_000, round
       const { request } = methods.put;
       const put = request.encode({ key: Buffer.from(`k${caller}`), value: new Uint8Array(isSmall ? 10 : valueBytes) });
       for (; time.nowMs < endMs; await sleep(isSmall ? 200 : 50)) {
-        const response = await gateways.at(caller % 3)!.calls.put(request.decode(put)).catch(() => undefined);
+        const response = await gateways
+          .at(caller % 3)!
+          .calls.put(request.decode(put))
+          .catch(() => undefined);
         if (response === undefined) result.failed++;
         else acknowledgedAt.set(response.header.revision, time.nowMs);
         if (response !== undefined && !isSmall) result.puts++;
