@@ -1,5 +1,4 @@
 import { Network } from "@quorate/harness/network";
-import { type ResizableCluster, startResizable } from "../clusters/resizable.ts";
 import { OPERATION_TIMEOUT_MS, driverOptions } from "../generators/driver.ts";
 import { startGenerator } from "../generators/generator.ts";
 import { type Load, VALUE_BYTES } from "../generators/load.ts";
@@ -9,6 +8,7 @@ import type { Measurement } from "../samples/sample.ts";
 import { countErrors } from "../samples/statistics.ts";
 import type { Cell, Run, Suite } from "../suite.ts";
 import type { System } from "../systems.ts";
+import { type ResizableCluster, startResizable } from "./resizable-cluster.ts";
 
 export interface TransferCell extends Cell {
   readonly members: number;

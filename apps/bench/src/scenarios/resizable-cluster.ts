@@ -8,10 +8,10 @@ import { startGenerator } from "../generators/generator.ts";
 import type { Keys } from "../generators/load.ts";
 import { formatKey, randomValue } from "../generators/loops.ts";
 import type { System } from "../systems.ts";
-import type { StoreNode } from "./cluster.ts";
-import { addEtcdVoter, removeEtcdMember } from "./etcd-changes.ts";
-import { startEtcd } from "./etcd.ts";
-import { startQuorate } from "./quorate.ts";
+import type { StoreNode } from "../clusters/cluster.ts";
+import { addEtcdVoter, removeEtcdMember } from "../clusters/etcd-changes.ts";
+import { startEtcd } from "../clusters/etcd.ts";
+import { startQuorate } from "../clusters/quorate.ts";
 
 export interface ResizableOptions {
   readonly members: number;
