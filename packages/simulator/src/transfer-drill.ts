@@ -54,7 +54,8 @@ export class TransferDrill {
       await this.#restart(lagging);
       this.#stop(failing);
       const coordinator = stream.pick([source, lagging]);
-      if (plan.transfer === "replace") await this.#measure(source, 2, () => this.#change(coordinator, [source, lagging]));
+      if (plan.transfer === "replace")
+        await this.#measure(source, 2, () => this.#change(coordinator, [source, lagging]));
       else {
         await this.#measure(source, 1, () => this.#waitForRepair(lagging));
         await this.#restart(failing);
@@ -75,7 +76,11 @@ export class TransferDrill {
     await this.#measure(source, coordinator === full ? 2 : 1, () => this.#change(coordinator, [source, full]), remove);
     const grownBytes = storedBytesOf(full) - bytesBefore;
     if (grownBytes > reserveBytes)
-      watch.reportViolation("a change leaves a full disk its reserve", "R55", `${full.name} stored ${grownBytes} bytes`);
+      watch.reportViolation(
+        "a change leaves a full disk its reserve",
+        "R55",
+        `${full.name} stored ${grownBytes} bytes`,
+      );
     full.disk.room = "ample";
     watch.reach("a voter was replaced beside a full disk");
   }
@@ -85,7 +90,9 @@ export class TransferDrill {
     const { cluster, plan } = this.#options;
     cluster.network.bandwidth = undefined;
     for (const [index, size] of this.#sizes.entries()) {
-      await cluster.call(node, (replica, nowMs) => replica.change(keyAt(index), write(size), nowMs + 10 * plan.roundMs));
+      await cluster.call(node, (replica, nowMs) =>
+        replica.change(keyAt(index), write(size), nowMs + 10 * plan.roundMs),
+      );
     }
   }
 
