@@ -202,7 +202,7 @@ export const collection: readonly Mutant[] = [
         to: 'import { digestOf } from "../encoding/digest.ts";\nimport { isTombstone } from "../encoding/envelope.ts";',
       },
     ],
-    killer: bySimulator(),
+    killer: bySimulator("identity-catch-up"),
   },
   {
     name: "tombstone-not-written-again",

@@ -99,6 +99,11 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
     options,
     guard(server) {
       trustIntermediates(server, first.server);
+      // A caller that offers no ALPN protocol skips that callback, and would hide a revoked intermediate CA.
+      if (certificates.admission !== undefined) {
+        const recordChain = isolateErrors(log, (socket: TLSSocket) => void presentedChainOf(socket));
+        server.on("keylog", (_, socket) => socket.prependOnceListener("secure", () => recordChain(socket)));
+      }
       const rejectPlaintext = (socket: Socket): void => {
         rejections.report(
           socket.remoteAddress,

@@ -1,9 +1,10 @@
 // @isolated: mocks node:fs/promises
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { type AddressInfo, type Socket, connect, createServer } from "node:net";
 import { join } from "node:path";
+import { connect as connectSecurely } from "node:tls";
 import { http2Transport } from "@quorate/client/local";
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -95,6 +96,30 @@ it("refuses a peer whose revoked intermediate CA is only in the CA file", async 
   expect(await b.dial(a)).toBeUndefined();
   expect(b.admission.findings()).toMatchObject([{ found: expect.stringContaining("CN=intermediate is revoked") }]);
 });
+
+it.each([[["h2"]], [[]]])(
+  "refuses a caller that sends a revoked intermediate CA, with ALPN %j",
+  async (ALPNProtocols) => {
+    const { ca, crlFile, issue, start } = await createPeers();
+    const issuer = await issue("intermediate", { subject: "CN=intermediate", issuer: ca, isCa: true });
+    const caller = await issue("caller", { subject: "CN=caller", issuer });
+    const a = await start("a", { crlFile, addressCheck: "off" });
+    const isAdmitted = () => {
+      const credentials = { ca: ca.pem, cert: caller.pem + issuer.pem, key: readFileSync(caller.keyFile) };
+      const socket = connectSecurely({ host: "127.0.0.1", port: a.port, ALPNProtocols, ...credentials });
+      onTestFinished(() => void socket.destroy());
+      return new Promise((resolve) =>
+        socket
+          .on("data", () => resolve(true))
+          .on("error", () => undefined)
+          .on("close", () => resolve(false)),
+      );
+    };
+    expect(await isAdmitted()).toBe(true);
+    writeFileSync(crlFile, await revoke(ca, issuer));
+    expect(await isAdmitted()).toBe(false);
+  },
+);
 
 it("applies the clients' list, unless it is missing or belongs to another CA of the same name", async () => {
   const { ca, crlFile: clientCrlFile, issue, start } = await createPeers();
