@@ -12,6 +12,7 @@ import type { StoreId } from "@quorate/synod";
 import { type Mock, vi } from "vitest";
 import { Access } from "../auth/access.ts";
 import { accessRegister } from "../auth/content.ts";
+import { RegisterBudget } from "../base/register-budget.ts";
 import { Autopilot } from "../cluster/autopilot/autopilot.ts";
 import { Directory } from "../cluster/directory/directory.ts";
 import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
@@ -113,6 +114,7 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
     ...services,
     ...indexed,
     replica: () => replica,
+    registerBudget: new RegisterBudget({ ...services, replica: () => replica }, 1024 ** 2, services.valueBytesMax),
     access,
     directory,
     autopilot,
