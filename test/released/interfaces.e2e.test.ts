@@ -113,7 +113,7 @@ const extendedTypes: Readonly<Record<string, ExtendedTypes>> = {
     "@quorate/client": ["ExecuteArguments"],
     "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
     "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
-    "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner"],
+    "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner", "Situation"],
     "@quorate/protos": ["WireReader", "WireWriter"],
   },
 };
