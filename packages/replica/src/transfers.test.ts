@@ -80,7 +80,7 @@ describe("adding a voter (R54)", () => {
   it("keeps enough in flight for a disk whose syncs take 200 ms", async () => {
     const [a] = await start("a");
     const [bytes, b] = [await load(a, 200, 200_000), await cluster.add("b")];
-    const store = stores[1];
+    const store = stores.at(1)!;
     const write = store.write.bind(store);
     store.write = (batch) => cluster.pause(200).then(() => write(batch));
     const { tookMs } = await measure(a, 1_000, 2, () => reconfigure(a, [a, b]));
@@ -147,7 +147,7 @@ describe("with one voter down and another full (R55)", () => {
   }
 
   async function storedBytesOf(node: TestNode): Promise<number> {
-    const store = stores[cluster.nodes.indexOf(node)];
+    const store = stores.at(cluster.nodes.indexOf(node))!;
     const { entries } = await store.list(undefined, 1_000, Number.MAX_SAFE_INTEGER);
     return entries.reduce((sum, [, { value }]) => sum + (value?.length ?? 0), 0);
   }

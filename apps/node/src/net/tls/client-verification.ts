@@ -99,11 +99,7 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
     options,
     guard(server) {
       trustIntermediates(server, first.server);
-      // A caller that offers no ALPN protocol skips that callback, and would hide a revoked intermediate CA.
-      if (certificates.admission !== undefined) {
-        const recordChain = isolateErrors(log, (socket: TLSSocket) => void presentedChainOf(socket));
-        server.on("keylog", (_, socket) => socket.prependOnceListener("secure", () => recordChain(socket)));
-      }
+      if (certificates.admission !== undefined) recordChains(server, log);
       const rejectPlaintext = (socket: Socket): void => {
         rejections.report(
           socket.remoteAddress,
@@ -137,6 +133,12 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
       });
     },
   };
+}
+
+/** A caller that offers no ALPN protocol skips `ALPNCallback`, and would otherwise hide a revoked intermediate CA. */
+function recordChains(server: Server, log: Logger): void {
+  const recordChain = isolateErrors(log, (socket: TLSSocket) => void presentedChainOf(socket));
+  server.on("keylog", (_, socket) => socket.prependOnceListener("secure", () => recordChain(socket)));
 }
 
 /** Whether the caller connected with the peer server name. */
