@@ -93,9 +93,17 @@ const fullDisks = mutantsOf("R55", [
     "reserve-unbounded",
     "a change that needs a full disk writes to it without a limit",
     `${replica}/membership/copy-rounds.ts`,
-    "reserve.usedBytes += key.length + rewritten.bytes;",
+    "reserve.usedBytes += key.length + (current.payload?.length ?? 0);",
     "",
     inTransfers("needs the full one"),
+  ],
+  [
+    "failed-round-uses-no-reserve",
+    "rounds that time out write to a full disk without a limit",
+    `${replica}/membership/copy-rounds.ts`,
+    "this.#runOrdinaryRound(key, bytes, keepAndCount);",
+    "this.#runOrdinaryRound(key, bytes).then((done) => ((reserve.usedBytes += done.bytes), done));",
+    byTest(`${replica}/membership/copy-rounds.test.ts`, "even if it fails"),
   ],
   [
     "copies-wait-for-full-disk",
