@@ -82,7 +82,7 @@ export interface Progress {
   readonly keysDone: number;
   /** The estimated total number of keys. */
   readonly keysTotal: number;
-  /** The bytes of keys and values copied in bulk. Keys that needed their own consensus round are not counted. */
+  /** The bytes of keys and values copied. Releases up to 0.6.0 omit keys that needed their own consensus round. */
   readonly bytesDone: number;
   /** In phase `CATCH_UP`: the recent growth of `bytesDone`. Absent at first. Releases up to 0.6.0 do not report it. */
   readonly bytesPerSecond?: number;
