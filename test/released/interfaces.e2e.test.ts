@@ -123,7 +123,8 @@ const releasesWithGrownInterfaces = ["0.1.0", "0.2.0", "0.3.0"];
 
 /**
  * Members that releases 0.4.0 to 0.6.0 removed: the bookkeeping of schedulers, which only the services themselves can call
- * correctly, and fields of the model checker's states. Do not add to this list; keep a deprecated member instead.
+ * correctly, and three fields of the model checker's states (pending decisions, transaction state and the configuration
+ * history). Do not add to this list; keep a deprecated member instead.
  */
 const removedInternals = [
   /^@quorate\/services: createServices\(\)\.alarms\.stored$/,

@@ -60,6 +60,8 @@ describe("adding a voter (R54)", () => {
     [10, 400, 20_000],
     [100, 400, 100_000],
     [10, 32, 256_000],
+    [8, 64, 262_144],
+    [24, 64, 262_144],
   ])("at %d Mbit/s sends %d values of %d bytes once, at nearly the link's rate", async (megabits, count, size) => {
     const [a] = await start("a");
     const [bytes, b] = [await load(a, count, size), await cluster.add("b")];
@@ -103,8 +105,8 @@ describe("with one voter down and another far behind (R54)", () => {
     c.crash();
     const bytes = await load(a, 400, 100_000);
     await c.restart();
-    // A restarted voter does not vote until the others have confirmed that its disk is current (R19).
-    await cluster.pause(100);
+    // A restarted voter serves nothing until the others have confirmed that its disk is current (R19).
+    await put(c, "returned", 1);
     b.crash();
     return { a, c, bytes };
   }
@@ -161,16 +163,24 @@ describe("with one voter down and another full (R55)", () => {
     await put(d, "later", 1);
   });
 
-  it("a change whose new majority needs the full one is aborted with advice that works", async () => {
-    const { a, b, c } = await fillDisk();
-    const d = await cluster.add("d");
-    await cluster.pause(defaultReplicaLimits.change.reachMs);
-    const grow = () => changeMembersTo(a, toTargets([a, b, c, d]), { allowDegraded: true });
-    await expect(grow()).rejects.toThrow("c would have to store the writes that it missed, but its disk is full");
-    expect(await storedBytesOf(c)).toBeLessThan(reserveBytes + 2 * 50_000);
-    await cluster.remove(a, "k0");
-    await reconfigure(a, [a, c, await cluster.add("e")]);
-  });
+  it.each(["free space", "choose members"])(
+    'a change whose new majority needs the full one is aborted, and the advice "%s" works',
+    async (advice) => {
+      const { a, b, c } = await fillDisk();
+      const d = await cluster.add("d");
+      await cluster.pause(defaultReplicaLimits.change.reachMs);
+      const grow = () => changeMembersTo(a, toTargets([a, b, c, d]), { allowDegraded: true });
+      await expect(grow()).rejects.toThrow(
+        new RegExp(`c would have to store the writes that it missed, but its disk is full.*${advice}`),
+      );
+      expect(await storedBytesOf(c)).toBeLessThan(reserveBytes + 2 * 50_000);
+      await cluster.remove(a, "k0");
+      const e = await cluster.add("e");
+      if (advice === "free space") room = "ample";
+      await changeMembersTo(a, toTargets(advice === "free space" ? [a, b, c, e] : [a, c, e]), { allowDegraded: true });
+      expect(await storedBytesOf(e)).toBeGreaterThan(4_900_000);
+    },
+  );
 
   it("a key that another voter keeps writing does not hold up the change", async () => {
     const { a, b, c } = await fillDisk();

@@ -106,7 +106,8 @@ export class TransferDrill {
     const { cluster, time } = this.#options;
     node.staysDown = false;
     cluster.start(node);
-    await time.sleep(pollMs);
+    while (node.replica === undefined) await time.sleep(pollMs);
+    await cluster.call(node, (replica, nowMs) => replica.change("small-0", write(5), nowMs + stepsMs));
   }
 
   /** Adds a node to these voters. Resolves with the description of a failure, if any. */

@@ -328,37 +328,37 @@ const strayEvents: readonly ChangeEvent[] = [
 ];
 
 describe(`coordinator under random reordering, loss, duplication and crashes (seed ${seed})`, () => {
-  it.each([
-    ["copy", 900],
-    ["identity", 100],
-  ] as const)("never throws, commits only after a complete catch-up by %s, and then finishes", (catchUp, numRuns) => {
-    const outcomes = new Map<string, number>();
-    const property = fc.property(
-      fc.constantFrom(...shapes),
-      fc.array(fc.subarray(universe), { minLength: 4, maxLength: 4 }),
-      fc.integer({ min: 1, max: 4 }),
-      fc.subarray(universe, { maxLength: 3 }),
-      actions,
-      ([present, newcomers, target], keys, pageKeysMax, busyKeys, steps) => {
-        const world = new FakeCluster(
-          createStableEntry(present),
-          newcomers === "" ? [] : members(newcomers),
-          [],
-          pageKeysMax,
-        );
-        for (const [index, store] of [...world.stores.values()].entries()) store.keys = keys[index] ?? [];
-        world.busyKeys = busyKeys;
-        const checker = new CoordinatorChecker(world, target, catchUp);
-        for (const step of steps) checker.performAction(step);
-        checker.finish();
-        expect(checker.result, "the change ends").toBeDefined();
-        const { result } = checker;
-        const end = result?.kind === "refused" ? result.refusal.reason : (result?.kind ?? "");
-        outcomes.set(end, (outcomes.get(end) ?? 0) + 1);
-      },
-    );
-    fc.assert(property, { seed, numRuns });
-    // Guards against a vacuous test: the runs must include both commits and aborts.
-    expect([...outcomes.keys()].toSorted()).toEqual(expect.arrayContaining(["aborted", "done"]));
-  });
+  it.each(["copy", "identity"] as const)(
+    "never throws, commits only after a complete catch-up by %s, and then finishes",
+    (catchUp) => {
+      const outcomes = new Map<string, number>();
+      const property = fc.property(
+        fc.constantFrom(...shapes),
+        fc.array(fc.subarray(universe), { minLength: 4, maxLength: 4 }),
+        fc.integer({ min: 1, max: 4 }),
+        fc.subarray(universe, { maxLength: 3 }),
+        actions,
+        ([present, newcomers, target], keys, pageKeysMax, busyKeys, steps) => {
+          const world = new FakeCluster(
+            createStableEntry(present),
+            newcomers === "" ? [] : members(newcomers),
+            [],
+            pageKeysMax,
+          );
+          for (const [index, store] of [...world.stores.values()].entries()) store.keys = keys[index] ?? [];
+          world.busyKeys = busyKeys;
+          const checker = new CoordinatorChecker(world, target, catchUp);
+          for (const step of steps) checker.performAction(step);
+          checker.finish();
+          expect(checker.result, "the change ends").toBeDefined();
+          const { result } = checker;
+          const end = result?.kind === "refused" ? result.refusal.reason : (result?.kind ?? "");
+          outcomes.set(end, (outcomes.get(end) ?? 0) + 1);
+        },
+      );
+      fc.assert(property, { seed, numRuns: 1_000 });
+      // Guards against a vacuous test: the runs must include both commits and aborts.
+      expect([...outcomes.keys()].toSorted()).toEqual(expect.arrayContaining(["aborted", "done"]));
+    },
+  );
 });
