@@ -1,6 +1,7 @@
 import { actorSuite } from "./actors/suite.ts";
 import type { Mode } from "./arguments.ts";
 import { growthSizes, growthSuite } from "./growth/suite.ts";
+import { burstSuite } from "./scenarios/bursts.ts";
 import { changeSuite } from "./scenarios/change.ts";
 import { contentionSuites } from "./scenarios/contention.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
@@ -60,6 +61,7 @@ export function listSuites({
     stockSuite,
     stockLargeSuite,
     memorySuite,
+    burstSuite,
     ...applicationSuites,
     actorSuite,
     ...operationSuites(isFull),

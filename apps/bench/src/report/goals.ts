@@ -91,6 +91,14 @@ export const goals: readonly Goal[] = [
   ...["put/1/128B", "list/1/128B", "list/1000"]
     .flatMap((cell) => [cell, `unary/${cell}`])
     .map((cell) => ({ cell, metric: "meanMs", over: etcd, max: 1 })),
+  ...["put", "get", "get-1"]
+    .flatMap((name) => [`stock/${name}`, `burst/${name}`])
+    .map((cell) => ({ cell, metric: "nodeMicros", over: { system: "0.5.0" }, max: 1.05 })),
+  ...["app/ttl", "core/idempotent", "contention/one-distant/idempotent"].map((cell) => ({
+    cell,
+    over: { system: "0.5.0" },
+    min: 0.9,
+  })),
   { cell: "stock/memory", metric: "loadedMiB", over: etcd, max: 2.5 },
   { cell: "stock/memory", metric: "idleMiB", over: { metric: "startupMiB" }, max: 1.5 },
   { cell: "core/transfers-10", metric: "p99Ms", over: etcd, max: 1 },
