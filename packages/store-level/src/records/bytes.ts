@@ -49,6 +49,23 @@ export class ByteReader {
     return this.take(this.remaining);
   }
 
+  /** Like {@link rest}, but returns a plain Uint8Array, because a Buffer compares and serializes differently. */
+  plainRest(): Uint8Array {
+    const rest = new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + this.#at, this.remaining);
+    this.#at = this.#end;
+    return rest;
+  }
+
+  /** Skips the next bytes if they equal `expected`, and returns whether they do. */
+  skipIfNext(expected: Uint8Array): boolean {
+    if (expected.length > this.remaining) return false;
+    for (let index = 0; index < expected.length; index++) {
+      if (this.#bytes[this.#at + index] !== expected[index]) return false;
+    }
+    this.#at += expected.length;
+    return true;
+  }
+
   /** A little-endian base-128 integer up to 2^53 - 1. */
   varint(): number {
     const value = readVarint(this.#bytes, this.#at, this.#end);

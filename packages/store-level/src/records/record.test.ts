@@ -37,6 +37,14 @@ describe("a register record", () => {
     );
   });
 
+  it("does not take the proposer of the previous record if its own is similar", () => {
+    for (const proposer of ["ab", "ab", "a", "ab", "ac", "", "é"] as Register["promised"]["proposer"][]) {
+      const ballot = { epoch: 1, counter: 1, proposer };
+      const register = { promised: ballot, accepted: ballot, value: Uint8Array.of(1) };
+      expect(codec.decodeRegister("key", codec.encodeRegister(key, register))).toEqual(register);
+    }
+  });
+
   it("fails verification if any byte is changed, or if it is truncated or extended", () => {
     const ballot = { epoch: 3, counter: 300, proposer: "p" as Register["promised"]["proposer"] };
     const record = codec.encodeRegister(key, { promised: ballot, accepted: ballot, value: Uint8Array.of(1, 2, 3) });

@@ -184,7 +184,7 @@ export class RecordCodec {
   }
 
   decodeMeta(key: Buffer, record: Buffer): Uint8Array {
-    return toPlainBytes(verifyChecksum(record, crc32(key, this.#seed)).rest());
+    return verifyChecksum(record, crc32(key, this.#seed)).plainRest();
   }
 
   encodeIndexRecord(key: Buffer, value: string): Buffer {
@@ -214,7 +214,7 @@ export class RecordCodec {
     if (flags > (hasValue | sameProposer)) throw new DecodeError(`invalid record flags ${flags}`);
     const promised = readBallot(reader, undefined);
     const accepted = readBallot(reader, (flags & sameProposer) === 0 ? undefined : promised);
-    const value = (flags & hasValue) === 0 ? undefined : toPlainBytes(reader.rest());
+    const value = (flags & hasValue) === 0 ? undefined : reader.plainRest();
     reader.assertEnd();
     return { promised, accepted, value };
   }
@@ -247,8 +247,20 @@ function bytesOfProposer(text: string): Buffer {
 function readBallot(reader: ByteReader, proposerOf: Ballot | undefined): Ballot {
   const epoch = reader.varint();
   const counter = reader.varint();
-  const proposer = proposerOf?.proposer ?? (reader.lengthPrefixed().toString("utf8") as Ballot["proposer"]);
+  const proposer = proposerOf?.proposer ?? (readProposer(reader) as Ballot["proposer"]);
   return { epoch, counter, proposer };
+}
+
+let lastDecoded: { readonly text: string; readonly bytes: Buffer } | undefined;
+
+/** Reuses the previous string if possible. Otherwise each register of a page would keep a copy of its own. */
+function readProposer(reader: ByteReader): string {
+  const length = reader.varint();
+  if (length !== lastDecoded?.bytes.length || !reader.skipIfNext(lastDecoded.bytes)) {
+    const bytes = reader.take(length);
+    lastDecoded = { text: bytes.toString("utf8"), bytes };
+  }
+  return lastDecoded.text;
 }
 
 /** Allocates a record with space for the leading version and the trailing checksum. */
@@ -268,13 +280,8 @@ function writeChecksum(key: Buffer, record: Buffer, seed: number): Buffer {
 function verifyChecksum(record: Buffer, keyChecksum: number, known: number = version): ByteReader {
   const contentBytes = record.length - checksumBytes;
   if (contentBytes < 1) throw new DecodeError(`the record is too short (${record.length} bytes)`);
-  const checksum = crc32(record.subarray(0, contentBytes), keyChecksum);
+  const checksum = crc32(new Uint8Array(record.buffer, record.byteOffset, contentBytes), keyChecksum);
   if (checksum !== record.readUInt32LE(contentBytes)) throw new DecodeError("checksum mismatch");
   if (record[0] !== known) throw new UnknownVersion(`expected format version ${known}, found ${record[0]}`);
   return new ByteReader(record, 1, contentBytes);
-}
-
-/** Returns a plain Uint8Array, because a Buffer compares and serializes differently. */
-function toPlainBytes(bytes: Buffer): Uint8Array {
-  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }

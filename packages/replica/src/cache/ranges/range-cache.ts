@@ -102,22 +102,25 @@ export class RangeCache {
     return entries.length === 0 ? undefined : { entries, sum, upTo: entries.at(-1)?.[0] };
   }
 
-  /** Call this before reading from the store. The returned function caches the result. */
-  beginRead(): (after: string, end: string | undefined, entries: readonly Entry[]) => void {
+  /** Call this before reading from the store. The returned function caches the result, and returns its checksum. */
+  beginRead(): (after: string, end: string | undefined, entries: readonly Entry[]) => number {
     const read: PendingRead = { written: new Map() };
     this.#pendingReads.add(read);
     return (after, end, entries) => {
       this.#pendingReads.delete(read);
       this.#applyQueuedWrites();
-      this.#insertRange(keyAfter(after), end, entries, read);
+      const hashes = entries.map(hashOfEntry);
+      const sum = hashes.reduce(addToChecksum, emptySum);
+      this.#insertRange({ from: keyAfter(after), end, entries: [...entries], hashes, usedAt: ++this.#uses }, read);
+      return sum;
     };
   }
 
-  #insertRange(from: string, end: string | undefined, entries: readonly Entry[], { written }: PendingRead): void {
+  #insertRange(range: CachedRange, { written }: PendingRead): void {
+    const { from, end } = range;
     // Skip an empty range, because lookups would find it instead of the cached range that contains its start key.
     if (end !== undefined && compareKeys(from, end) >= 0) return;
     this.#clearInterval(from, end);
-    const range = { from, end, entries: [...entries], hashes: entries.map(hashOfEntry), usedAt: ++this.#uses };
     this.#ranges.splice(this.#findRangeIndex(from) + 1, 0, range);
     this.#bytes += weightOf(range.entries);
     for (const [key, register] of written) this.#updateEntry(key, register);

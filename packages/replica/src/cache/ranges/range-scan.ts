@@ -96,8 +96,8 @@ async function readRangePage(query: RangeQuery, { store, ranges }: Source): Prom
   // Registers that have only a promise are not listed.
   const range = { from: keyAfter(after), end };
   const entries = read.filter(([key, { value }]) => value !== undefined && isInRange(key, range));
-  cacheResult?.(after, upTo === undefined ? end : keyAfter(upTo), entries);
-  return { entries, sum: checksumOf(entries), upTo };
+  const sum = cacheResult?.(after, upTo === undefined ? end : keyAfter(upTo), entries) ?? checksumOf(entries);
+  return { entries, sum, upTo };
 }
 
 function checksumOf(entries: readonly (readonly [string, Register])[]): number {
