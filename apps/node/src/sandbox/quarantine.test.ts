@@ -21,4 +21,14 @@ describe("a transition that was killed while running in isolation", () => {
     const attempts = [createAttempt("1", "a"), createAttempt("2", "a"), createAttempt("1", "b")];
     expect(attempts.map((each) => suspects.isBlocked(each))).toEqual([true, false, false]);
   });
+
+  it.each([1, 1_000])("is isolated in all instances after three kills, with ids of %d bytes", (length) => {
+    const suspects = new Quarantine();
+    const isSuspect = (letter: string) => suspects.isSuspect("m", "match", letter.repeat(length));
+    suspects.recordCompletion("m", "match", "good");
+    for (const letter of ["a", "b"]) suspects.recordKill("m", "match", letter.repeat(length));
+    expect(["a", "b", "z"].map(isSuspect)).toEqual([true, true, false]);
+    suspects.recordKill("m", "match", "c".repeat(length));
+    expect(isSuspect("z")).toBe(true);
+  });
 });

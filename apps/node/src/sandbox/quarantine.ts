@@ -18,7 +18,10 @@ export interface TransitionAttempt {
  * blocked briefly, because its callers would otherwise queue behind each other past their deadlines.
  */
 export class Quarantine {
-  /** For each transition, the instances in which it was killed, and when each record expires. */
+  /**
+   * For each transition, the instances in which it was killed, and when each record expires.
+   * The keys are digests, because a long id would count as several instances.
+   */
   readonly #killed = new Map<string, Map<string, number>>();
   /** Transitions that have completed in at least one instance, by machine. */
   readonly #completed = new MultiMap<string, string>();
@@ -39,7 +42,7 @@ export class Quarantine {
     for (const [instance, until] of instances) if (until < now) instances.delete(instance);
     if (instances.size === 0) this.#killed.delete(name);
     const others = instances.size;
-    return instances.has(id) || others >= instancesMax || (others > 0 && !this.#completed.get(machine).has(transition));
+    return instances.has(digestOf(id)) || others >= instancesMax || (others > 0 && !this.#completed.get(machine).has(transition));
   }
 
   /** Whether the transition has completed on this node and was not killed recently. */
@@ -50,14 +53,14 @@ export class Quarantine {
   /** Records that the transition completed. */
   recordCompletion(machine: string, transition: string, id: string): void {
     this.#completed.add(machine, transition);
-    if (this.#killed.size > 0) this.#killed.get(`${machine}/${transition}`)?.delete(id);
+    if (this.#killed.size > 0) this.#killed.get(`${machine}/${transition}`)?.delete(digestOf(id));
   }
 
   recordKill(machine: string, transition: string, id: string): void {
     const name = `${machine}/${transition}`;
     const instances = this.#killed.get(name) ?? new BoundedMap<string, number>(instancesMax);
     this.#killed.set(name, instances);
-    instances.set(id, performance.now() + suspectedMs);
+    instances.set(digestOf(id), performance.now() + suspectedMs);
   }
 
   /** Blocks a transition that was killed while running alone. */
@@ -79,8 +82,10 @@ export class Quarantine {
   #blockKeyOf({ machine, step: [transition, input], on }: TransitionAttempt): string {
     const name = `${machine}/${transition}`;
     if (!this.#completed.get(machine).has(transition)) return name;
-    return createHash("sha256")
-      .update(JSON.stringify([name, input, on]))
-      .digest("base64");
+    return digestOf(JSON.stringify([name, input, on]));
   }
+}
+
+function digestOf(text: string): string {
+  return createHash("sha256").update(text).digest("base64");
 }

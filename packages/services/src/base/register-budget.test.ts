@@ -125,6 +125,36 @@ it("requests on one large register share its memory, but yield it when another w
   expect(started.slice(4)).toEqual(["d2", "d0"]);
 });
 
+it("deletions and expiries do not wait for slow transitions", async () => {
+  const { cluster, node, call } = await start(true);
+  const value = Buffer.alloc(stateBytes);
+  const { id: lease } = await call(services.Lease.Grant, { ttlMs: 5_000 });
+  const options = { deleted: {}, expiring: { ttlMs: 5_000 }, leased: { lease } };
+  for (const [key, option] of Object.entries(options)) await call(services.KV.Write, { key, value, ...option });
+  let isOver = false;
+  const slow = node.registerBudget.runInBackground(budget.bytesMax, () => cluster.sleep(60_000));
+  void slow.then(() => (isOver = true));
+  await call(services.KV.Delete, { key: "deleted" });
+  for (const key of Object.keys(options))
+    await cluster.waitUntil(async () => (await node.replica().read(`kv/${key}`, Infinity)) === undefined);
+  expect(isOver).toBe(false);
+  await slow;
+});
+
+it("a lease expires during a backlog of other expiries", async () => {
+  const { cluster, node, call } = await start(true);
+  const { id: lease } = await call(services.Lease.Grant, { ttlMs: 5_000 });
+  await call(services.KV.Write, { key: "leased", value: Buffer.alloc(stateBytes), lease });
+  let done = 0;
+  const keepBusy = async (): Promise<void> => {
+    while (done < 12) await node.deletionBudget.runInBackground(budget.bytesMax, () => cluster.sleep(4_000).then(() => done++));
+  };
+  const backlog = Promise.all([keepBusy(), keepBusy()]);
+  await cluster.waitUntil(async () => (await node.replica().read("kv/leased", Infinity)) === undefined);
+  expect(done).toBeLessThan(6);
+  await backlog;
+});
+
 it("a request waits for at most one task of a backlog, and is not applied if it waits for too long", async () => {
   const { cluster, node } = await start(true);
   let done = 0;

@@ -61,8 +61,9 @@ export class RegisterBudget {
     return this.#runReserved(register, mayShare ? shared : this.#reserve(register, bytes, deadline), task);
   }
 
-  /** Like {@link run}, for a transaction on several registers. */
-  async runOnAll<Result>(registers: readonly string[], deadline: number, task: () => Promise<Result>): Promise<Result> {
+  /** Like {@link run}, for a transaction on several registers. Without a deadline, it is background work. */
+  async runOnAll<Result>(registers: readonly string[], deadline: number | undefined, task: () => Promise<Result>): Promise<Result> {
+    if (deadline === undefined) return await this.runInBackground(await this.measure(registers), task);
     const startsBy = (this.#node.clock.now() + deadline) / 2;
     const bytes = await this.measure(registers, deadline);
     if (bytes <= smallBytes) return await task();

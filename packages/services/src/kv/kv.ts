@@ -16,8 +16,10 @@ export interface KvContext extends BaseContext {
   readonly ttlBytesMax: number;
   /** Bounds the memory of large values between their read and the response. */
   readonly answering: ByteBudget;
-  /** Bounds the memory of the large registers that transitions and deletions work on. */
+  /** Bounds the memory of the large registers that transitions work on. */
   readonly registerBudget: RegisterBudget;
+  /** The same for deletions and expiries, which must not wait for slow machine code (R30). */
+  readonly deletionBudget: RegisterBudget;
   /** Bounds the delay that large writes and lists cause for other work. */
   readonly bulk: BulkWindows;
 }

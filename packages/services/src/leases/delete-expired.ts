@@ -44,7 +44,7 @@ export function createExpiredDeleter(node: LeaseContext): EndLease {
     const remove = () => deleteAlone(node, register, renewal);
     // The keys of a lease are admitted in the steps of its deletion.
     if (isBatchable || register.startsWith(leasePrefix)) return await remove();
-    return await node.registerBudget.runInBackground(await node.registerBudget.measure([register]), remove);
+    return await node.deletionBudget.runInBackground(await node.deletionBudget.measure([register]), remove);
   };
 }
 

@@ -115,6 +115,7 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
     ...indexed,
     replica: () => replica,
     registerBudget: new RegisterBudget({ ...services, replica: () => replica }, 1024 ** 2, services.valueBytesMax),
+    deletionBudget: new RegisterBudget({ ...services, replica: () => replica }, 1024 ** 2, services.valueBytesMax),
     access,
     directory,
     autopilot,

@@ -51,6 +51,10 @@ it("keeps an address that an operator sets while the member runs", async () => {
   expect(await requestedChanges([a, b], [c, b], [c, b])).toEqual([]);
 });
 
+it("keeps another spelling of its own address", async () => {
+  expect(await requestedChanges(["http://127.1:1", b])).toEqual([]);
+});
+
 it("repeats an update that was aborted", async () => {
   expect(await requestedChanges([c, b], [a, b], [c, b])).toEqual([
     [a, b],

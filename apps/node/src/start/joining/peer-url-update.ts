@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Member, type Stable, findMember, membersOf } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
 import { type Occupants, locateMembers, planAddressUpdate } from "@quorate/replica/steps";
-import { formatUrl } from "@quorate/services/values";
+import { formatUrl, isSameUrl } from "@quorate/services/values";
 import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf } from "./identity.ts";
 import { type ListedUrl, type Locator, followMovedMembers } from "./moved-members.ts";
@@ -38,7 +38,7 @@ export async function maintainPeerUrl(given: Bootstrap): Promise<never> {
       checked !== undefined && !formerAddresses.has(known) && findConflict(bootstrap) === undefined;
     checked = known;
     if (isOperatorsChoice) continue;
-    if (known === bootstrap.address || (!isOverridden && (await reachesThisNode(known, bootstrap)))) continue;
+    if (isSameUrl(known, bootstrap.address) || (!isOverridden && (await reachesThisNode(known, bootstrap)))) continue;
     await updatePeerUrl(bootstrap, known);
     formerAddresses.add(known);
     checked = bootstrap.address;
@@ -52,7 +52,7 @@ async function chooseAddress(bootstrap: Bootstrap): Promise<string> {
   if (listed !== undefined && listed !== address && (await reachesThisNode(listed, bootstrap))) return listed;
   if (address === formatUrl(options.listen)) return address;
   const recorded = recordedAddresses(replica);
-  if (!recorded.includes(address) || (await reachesThisNode(address, bootstrap))) return address;
+  if (!recorded.some((each) => isSameUrl(each, address)) || (await reachesThisNode(address, bootstrap))) return address;
   // Behind a wildcard listener or an unchanged list, only a probe shows that this node has another member's address.
   for (const url of recorded) if (await reachesThisNode(url, bootstrap)) return url;
   return address;
@@ -86,7 +86,7 @@ async function reachesThisNode(known: string, bootstrap: Bootstrap): Promise<boo
 /** Returns the other member that is recorded at this node's address, if any. */
 function findConflict({ replica, address }: Bootstrap): Member | undefined {
   const { configuration, store } = replica.status();
-  return configuration && membersOf(configuration).find((each) => each.address === address && each.store !== store);
+  return configuration && membersOf(configuration).find((each) => isSameUrl(each.address, address) && each.store !== store);
 }
 
 function describeConflict(bootstrap: Bootstrap): string {
@@ -110,7 +110,7 @@ async function tryUpdateViaAnyPeer(bootstrap: Bootstrap): Promise<string | undef
   const { replica, options, address, signal } = bootstrap;
   const { configuration, store } = replica.status();
   const known = configuredAddress(replica);
-  if (configuration === undefined || known === undefined || known === address) return undefined;
+  if (configuration === undefined || known === undefined || isSameUrl(known, address)) return undefined;
   const occupants = await locateMembers(replica, address, performance.now() + 2 * replicaLimits(options).roundMs);
   if (configuration.kind === "joint") return "a membership change is in progress";
   const others = configuration.members.filter((member) => member.store !== store);
@@ -124,7 +124,7 @@ async function tryUpdateViaAnyPeer(bootstrap: Bootstrap): Promise<string | undef
     known,
     ...bootstrapUrlsOf(options.bootstrapMode).map((listed) => listed.address),
   ])) {
-    if (url === address) continue;
+    if (isSameUrl(url, address)) continue;
     const peer = new PeerClient(url, bootstrap, await readMemberToken(options.dataDirectory));
     const problem = await tryUpdateViaPeer(peer, bootstrap, occupants);
     signal.throwIfAborted();

@@ -54,7 +54,7 @@ export const remove: Operation<DeleteOptions & { key: string }, OutputOf<"delete
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, input, { deadline }) => {
     const run = () => writes.remove(context, withCondition(input), deadline);
-    return { kind: "delete", deleted: await context.registerBudget.run(registerOfKey(input.key), deadline, run) };
+    return { kind: "delete", deleted: await context.deletionBudget.run(registerOfKey(input.key), deadline, run) };
   }),
 };
 
