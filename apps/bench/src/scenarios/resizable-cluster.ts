@@ -57,7 +57,12 @@ async function startResizableQuorate(system: System, options: ResizableOptions):
       ]);
       await generator.preload(keys, valueBytes);
     },
-    restart: (node) => cluster.restart(node, true),
+    async restart(node) {
+      const { endpoint } = await cluster.restart(node, true);
+      // It votes only once the others have confirmed its disk. If one died before that, there would be no quorum.
+      const direct = connect({ endpoints: [endpoint], discovery: false, timeoutMs });
+      await direct.put("restarted", "").finally(() => direct.close());
+    },
     addVoter: (replaced) =>
       replaced === undefined
         ? client.addMember(name, peerUrl, { timeoutMs })
