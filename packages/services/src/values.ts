@@ -6,7 +6,16 @@ export { findLossyJson } from "./base/json-text.ts";
 export { isPriorityCall, isPriorityRegister } from "./base/priority.ts";
 export { bundleBytesMax, payloadLimits, ttlMsMax, ttlMsMin } from "./base/limits.ts";
 export { UnitError, formatDurationMs, formatSizeBytes, parseDurationMs, parseSizeBytes } from "./base/units.ts";
-export { type NodeUrl, UrlError, formatUrl, isLoopback, isSameUrl, isWildcard, parseListenUrl, parsePeerUrl } from "./base/url.ts";
+export {
+  type NodeUrl,
+  UrlError,
+  formatUrl,
+  isLoopback,
+  isSameUrl,
+  isWildcard,
+  parseListenUrl,
+  parsePeerUrl,
+} from "./base/url.ts";
 export { validateZone } from "./cluster/directory/zone.ts";
 
 // The names under which earlier releases exported these symbols.

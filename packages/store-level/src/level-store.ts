@@ -13,7 +13,7 @@ import type {
 import { type DirectoryLock, lockDirectory } from "./directory-lock.ts";
 import { createDirectory, inspectDirectory, toFileCheckError } from "./directory.ts";
 import { assertCount } from "./records/assert-count.ts";
-import { encodeBatch } from "./write-batch.ts";
+import { encodeBatch, encodeMeta } from "./write-batch.ts";
 import { Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
 import {
@@ -302,7 +302,7 @@ class LevelStore implements AcceptorStore {
         reclaimer: new SpaceReclaimer(),
         engine,
         scrubber: createScrubber(lock, reserve),
-        digest: new RunningDigest(sum),
+        digest: new RunningDigest(sum, encodeMeta(codec, [...head.meta])),
         codec,
         sequence,
         written: sequence,

@@ -35,10 +35,7 @@ export function encodeBatch(
   }
   const isLowOnSpace = reserve.spaceState !== "ample";
   if (isLowOnSpace) for (const [key] of changes) reclaimer.recordGarbage(key);
-  for (const [name, value] of meta) {
-    const key = encodeTextKey(kinds.meta, name);
-    changes.push([key, value && codec.encodeMeta(key, value)]);
-  }
+  for (const change of encodeMeta(codec, meta)) changes.push(change);
   for (const [name, value] of batch.index ?? []) {
     const key = encodeTextKey(kinds.index, name);
     changes.push([key, value === undefined ? undefined : codec.encodeIndexRecord(key, value)]);
@@ -54,4 +51,11 @@ export function encodeBatch(
   const ring = batchRecordKey(sequence);
   changes.push([ring, codec.encodeBatchRecord({ sequence, registers: registersTotal, counter })]);
   return { changes, bytes: changes.reduce((sum, [key, record]) => sum + key.length + (record?.length ?? 0), 0) };
+}
+
+export function encodeMeta(codec: RecordCodec, meta: StoreBatch["meta"]): readonly Change[] {
+  return meta.map(([name, value]) => {
+    const key = encodeTextKey(kinds.meta, name);
+    return [key, value && codec.encodeMeta(key, value)];
+  });
 }

@@ -175,6 +175,14 @@ const digests = mutantsOf("R52", [
     digest("follows writes of keys that were read"),
   ],
   [
+    "digest-assumes-new-metadata",
+    "a write of a metadata record does not subtract the one that the store was opened with",
+    "level-store.ts",
+    "sum, encodeMeta(codec, [...head.meta]))",
+    "sum)",
+    digest("from an earlier session"),
+  ],
+  [
     "digest-survives-erase",
     "an erased store continues its digest",
     "level-store.ts",

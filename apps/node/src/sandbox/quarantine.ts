@@ -42,7 +42,11 @@ export class Quarantine {
     for (const [instance, until] of instances) if (until < now) instances.delete(instance);
     if (instances.size === 0) this.#killed.delete(name);
     const others = instances.size;
-    return instances.has(digestOf(id)) || others >= instancesMax || (others > 0 && !this.#completed.get(machine).has(transition));
+    return (
+      instances.has(digestOf(id)) ||
+      others >= instancesMax ||
+      (others > 0 && !this.#completed.get(machine).has(transition))
+    );
   }
 
   /** Whether the transition has completed on this node and was not killed recently. */

@@ -147,7 +147,8 @@ it("a lease expires during a backlog of other expiries", async () => {
   await call(services.KV.Write, { key: "leased", value: Buffer.alloc(stateBytes), lease });
   let done = 0;
   const keepBusy = async (): Promise<void> => {
-    while (done < 12) await node.deletionBudget.runInBackground(budget.bytesMax, () => cluster.sleep(4_000).then(() => done++));
+    while (done < 12)
+      await node.deletionBudget.runInBackground(budget.bytesMax, () => cluster.sleep(4_000).then(() => done++));
   };
   const backlog = Promise.all([keepBusy(), keepBusy()]);
   await cluster.waitUntil(async () => (await node.replica().read("kv/leased", Infinity)) === undefined);

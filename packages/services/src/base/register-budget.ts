@@ -62,7 +62,11 @@ export class RegisterBudget {
   }
 
   /** Like {@link run}, for a transaction on several registers. Without a deadline, it is background work. */
-  async runOnAll<Result>(registers: readonly string[], deadline: number | undefined, task: () => Promise<Result>): Promise<Result> {
+  async runOnAll<Result>(
+    registers: readonly string[],
+    deadline: number | undefined,
+    task: () => Promise<Result>,
+  ): Promise<Result> {
     if (deadline === undefined) return await this.runInBackground(await this.measure(registers), task);
     const startsBy = (this.#node.clock.now() + deadline) / 2;
     const bytes = await this.measure(registers, deadline);

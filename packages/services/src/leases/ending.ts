@@ -57,7 +57,9 @@ export async function endLeaseIf(
       const { registers, isPartial } = batch;
       const end = (contents: Contents): Resolution<Step> => resolveDeletionStep(register, isDue, isPartial, contents);
       const commit = (): Promise<Step> => node.replica().transact([register, ...registers], end, stepDeadline());
-      const step = await (registers.length === 0 ? commit() : node.deletionBudget.runOnAll(registers, deadline, commit));
+      const step = await (registers.length === 0
+        ? commit()
+        : node.deletionBudget.runOnAll(registers, deadline, commit));
       if (step.kind !== "more") {
         return partlyDeleted === undefined || (step.kind === "renewed" && isSameGrant(step.current))
           ? step

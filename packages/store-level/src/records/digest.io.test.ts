@@ -140,6 +140,13 @@ describe("the digest", () => {
     await expectNoDamage(directory);
   });
 
+  it("follows a write of a metadata record from an earlier session", async () => {
+    const directory = await scratchDirectory();
+    for (const value of [1, 2])
+      await runSession(directory, { ...batchOf([], 0), meta: [["floor", Uint8Array.of(value)]] });
+    await expectNoDamage(directory);
+  });
+
   it("starts over when the store is erased", async () => {
     const directory = await scratchDirectory();
     const store = createTestStore(directory);

@@ -40,9 +40,13 @@ const fnvPrime = 0x01000193;
 export class RunningDigest {
   #sum: number;
   readonly #recent = new RecentHashes();
+  /** The hashes of all metadata records. They are few, and each transaction writes a new one without reading it. */
+  readonly #meta = new Map<string, number>();
 
-  constructor(sum: number) {
+  /** `meta` has all metadata records of the store. */
+  constructor(sum: number, meta: readonly Change[] = []) {
     this.#sum = sum;
+    this.onWritten(meta, sum);
   }
 
   /**
@@ -63,9 +67,11 @@ export class RunningDigest {
     const unknown: Buffer[] = [];
     let sum = this.#sum;
     for (const [key, record] of changes.toReversed()) {
-      const { size } = seen;
-      if (!isDigested(key) || seen.add(key.toString("latin1")).size === size) continue;
-      const previous = this.#recent.get(key);
+      if (!isDigested(key)) continue;
+      const name = key.toString("latin1");
+      if (seen.has(name)) continue;
+      seen.add(name);
+      const previous = key[0] === kinds.meta ? (this.#meta.get(name) ?? 0) : this.#recent.get(key);
       if (previous === undefined) unknown.push(key);
       sum = addHash(sum, hashRecord(key, record) - (previous ?? 0));
     }
@@ -76,6 +82,11 @@ export class RunningDigest {
 
   onWritten(changes: readonly Change[], sum: number): void {
     this.#sum = sum;
-    for (const [key, record] of changes) if (isDigested(key)) this.#recent.set(key, hashRecord(key, record));
+    for (const [key, record] of changes) {
+      if (key[0] === kinds.register) this.#recent.set(key, hashRecord(key, record));
+      if (key[0] !== kinds.meta) continue;
+      if (record === undefined) this.#meta.delete(key.toString("latin1"));
+      else this.#meta.set(key.toString("latin1"), hashRecord(key, record));
+    }
   }
 }

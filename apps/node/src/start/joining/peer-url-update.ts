@@ -86,7 +86,9 @@ async function reachesThisNode(known: string, bootstrap: Bootstrap): Promise<boo
 /** Returns the other member that is recorded at this node's address, if any. */
 function findConflict({ replica, address }: Bootstrap): Member | undefined {
   const { configuration, store } = replica.status();
-  return configuration && membersOf(configuration).find((each) => isSameUrl(each.address, address) && each.store !== store);
+  return (
+    configuration && membersOf(configuration).find((each) => isSameUrl(each.address, address) && each.store !== store)
+  );
 }
 
 function describeConflict(bootstrap: Bootstrap): string {
