@@ -39,7 +39,7 @@ const slowModelFiles = [
 const slowScenarioFiles = [
   "packages/services/src/{leases/faults,locks/lock-faults,idempotency/retention,actors/messages/load}.test.ts",
   "packages/services/src/txn/{router,slow-coordinator}.test.ts",
-  "packages/replica/src/{soak,transfers,forwarding/preferred-proposer,watch/atomic-transactions,proposer/faults}.test.ts",
+  "packages/replica/src/{soak,transfers*,forwarding/preferred-proposer,watch/atomic-transactions,proposer/faults}.test.ts",
   "packages/replica/src/membership/{long-absence,newcomer-lost,slow-return}.test.ts",
   "packages/membership/src/coordinator/coordinator.random.test.ts",
   "packages/xstate/src/differential*.test.ts",

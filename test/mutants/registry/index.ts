@@ -6,6 +6,7 @@ import { autopilot } from "./autopilot.ts";
 import { ballots } from "./ballots.ts";
 import { batchedExpiry } from "./batched-expiry.ts";
 import { busyReads } from "./busy-reads.ts";
+import { busyTransfers } from "./busy-transfers.ts";
 import { budgets } from "./budgets.ts";
 import { changeHealth } from "./change-health.ts";
 import { chosenValues } from "./chosen-values.ts";
@@ -87,6 +88,7 @@ export const mutants: readonly Mutant[] = [
   ...levels,
   ...trustedBallots,
   ...transfers,
+  ...busyTransfers,
   ...truncation,
   ...failover,
   ...autopilot,

@@ -3,6 +3,7 @@ import type { Quorum, StoreId } from "@quorate/synod";
 import { CopyThrottle } from "../peers/copy-throttle.ts";
 import type { FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
+import { cursorBefore } from "../encoding/ranges.ts";
 import type { Peers } from "../peers/peers.ts";
 import { type EndTransfer, TransferWindow, type WindowLimits } from "../peers/transfer-window.ts";
 import type { Dependencies } from "./dependencies.ts";
@@ -23,6 +24,7 @@ interface SentBatch {
   readonly end: EndTransfer;
   /** The longest time that it has spent on the way to one recipient, beyond a round trip and syncs. */
   queuedMs: number;
+  isMeasured: boolean;
 }
 
 /** Measures the pages, copies and rounds of a membership change, and sizes them to their links and stores (R54). */
@@ -67,18 +69,30 @@ export class CopyTraffic {
     sent.queuedMs = Math.max(sent.queuedMs, tookMs - this.#idleMsOf(store));
   }
 
+  /** Excludes a batch whose values may not be sent, and whose duration therefore says nothing about the link. */
+  ignoreBatch(batch: number): void {
+    const sent = this.#batches.get(batch);
+    if (sent !== undefined) sent.isMeasured = false;
+  }
+
+  /** Builds the request for the ballots that a recipient has from this key on. */
+  requestBallots(key: string): FencedBody {
+    const [{ entriesMax }, { bytes }] = [this.#throttle, this.#pageWindow];
+    return { kind: "scan", after: cursorBefore(key), values: false, entriesMax, bytesMax: bytes, isPassing: true };
+  }
+
   /** Ends the measurements of the batches that are no longer in flight, and begins those of the new ones. */
   recordBatches(inFlight: readonly number[], effects: readonly Effect[]): void {
     const nowMs = this.#options.clock.now();
-    for (const [batch, { sentAtMs, queuedMs, end }] of this.#batches) {
+    for (const [batch, { sentAtMs, queuedMs, isMeasured, end }] of this.#batches) {
       if (inFlight.includes(batch)) continue;
       this.#batches.delete(batch);
-      end({ idleMs: nowMs - sentAtMs - queuedMs });
+      end(isMeasured ? { idleMs: nowMs - sentAtMs - queuedMs } : undefined);
     }
     const fills = effects.filter((effect) => effect.kind === "fill").filter(({ batch }) => !this.#batches.has(batch));
     for (const batch of new Set(fills.map((fill) => fill.batch))) {
       const bytes = Math.max(...fills.filter((fill) => fill.batch === batch).map(({ copies }) => sizeOf(copies)));
-      this.#batches.set(batch, { sentAtMs: nowMs, end: this.#window.begin(bytes), queuedMs: 0 });
+      this.#batches.set(batch, { sentAtMs: nowMs, end: this.#window.begin(bytes), queuedMs: 0, isMeasured: true });
     }
   }
 

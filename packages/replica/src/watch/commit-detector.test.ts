@@ -41,7 +41,9 @@ function createDetector({ held, heldEpoch = 1, readCounter, transaction, success
   });
   let quorumContext = quorumContextAt(1, [a, b, c]);
   const finder = new CommitDetector({
+    self: a,
     host: {
+      loadRegister: () => Promise.resolve(undefined),
       cachedRegisterOf: () => ({
         promised: ballotAt(held),
         accepted: { ...ballotAt(held), epoch: heldEpoch },

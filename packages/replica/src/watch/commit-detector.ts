@@ -1,4 +1,4 @@
-import { Timer } from "@quorate/primitives";
+import { Timer, withTimeout } from "@quorate/primitives";
 import { type Ballot, type StoreId, compareBallots, isQuorum, sameBallot, zeroBallot } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
@@ -11,7 +11,8 @@ import { tryDecodeContent, lockOwnerOf, isLocked, undefinedIfBlank } from "./con
 import type { Chosen } from "./view.ts";
 
 export interface CommitDetectorOptions {
-  readonly host: Pick<AcceptorHost, "cachedRegisterOf">;
+  readonly self: StoreId;
+  readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "loadRegister">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext">;
   readonly rounds: Pick<Rounds, "read">;
   readonly ballots: Pick<Ballots, "observeBallot">;
@@ -82,6 +83,11 @@ export class CommitDetector {
   /** The number of unresolved keys. */
   get size(): number {
     return this.#unresolved.size;
+  }
+
+  /** Whether a store has reported a value of this key that is not learned yet. */
+  isReported(key: string): boolean {
+    return (this.#unresolved.get(key)?.stores.length ?? 0) > 0;
   }
 
   /**
@@ -262,7 +268,7 @@ export class CommitDetector {
     for (let misses = 0; ; ) {
       const chosen = await (misses < quorumReadsMax
         ? this.readFromQuorum(key, deadline)
-        : this.#readInRound(key, deadline));
+        : this.readInRound(key, deadline));
       const lock = chosen?.content?.transactionState?.lock;
       firstLockOwner ??= lock?.transaction;
       if (chosen !== undefined && (lock === undefined || lock.transaction !== firstLockOwner)) return chosen;
@@ -277,11 +283,14 @@ export class CommitDetector {
   async readFromQuorum(
     key: string,
     deadline: number,
-    onResponse?: ReadOptions["onResponse"],
+    options: Partial<Omit<ReadOptions, "deadline">> = {},
   ): Promise<Chosen | undefined> {
-    const { host, currentConfiguration, rounds } = this.#options;
-    const cached = host.cachedRegisterOf(key);
-    const verdict = await rounds.read(currentConfiguration.dataQuorumContext(), key, { deadline, cached, onResponse });
+    const { self, host, clock, currentConfiguration, rounds } = this.#options;
+    let cached = options.cached ?? host.cachedRegisterOf(key);
+    // Copies bypass the cache. Without the local value, every store would send its own (R54).
+    if (cached === undefined && this.#unresolved.get(key)?.stores.includes(self) === true)
+      cached = await withTimeout(clock, timeoutMs, host.loadRegister(key));
+    const verdict = await rounds.read(currentConfiguration.dataQuorumContext(), key, { ...options, deadline, cached });
     if (verdict.kind === "value") return { accepted: verdict.accepted, content: tryDecodeContent(verdict.value) };
     return verdict.kind === "absent" ? { accepted: zeroBallot, content: undefined } : undefined;
   }
@@ -290,7 +299,7 @@ export class CommitDetector {
    * Reads the key with a Paxos round on this node, because a forwarded read does not report which transaction wrote the
    * value.
    */
-  async #readInRound(key: string, deadline: number): Promise<Chosen> {
+  async readInRound(key: string, deadline: number): Promise<Chosen> {
     const { proposer } = this.#options;
     const { output } = await proposer.runStep(key, (found) => ({ kind: "keep", output: found }), deadline);
     // The value was chosen at the ballot of its revision, or at a later one.

@@ -7,6 +7,7 @@ import { hasTransactionState, hasLastTransaction } from "../encoding/envelope.ts
 import { isLocked, textBytesOf, tryDecodeContent } from "./contents.ts";
 import { DeliveryPacer } from "./delivery-pacer.ts";
 import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
+import { MissedKeys, type MissedKeysOptions } from "./missed-keys.ts";
 import { PayloadCache } from "./payload-cache.ts";
 import { ProposalCache } from "./proposal-cache.ts";
 import { RangeIndex, coveringRangeOf, isSingleKeyRange } from "./range-index.ts";
@@ -18,10 +19,12 @@ import { Watcher } from "./watcher.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface LearnerOptions
-  extends Pick<CommitDetectorOptions, "rounds" | "ballots" | "waitForUnlock" | "proposer" | "clock">,
-    Pick<StreamsOptions, "exchange" | "peers">,
+  extends Pick<CommitDetectorOptions, "self" | "rounds" | "ballots" | "waitForUnlock" | "proposer" | "clock">,
+    Pick<MissedKeysOptions, "roundMs">,
     Pick<RangeLearnerOptions, "lister">,
     Pick<Dependencies, "process" | "host" | "currentConfiguration"> {
+  readonly exchange: StreamsOptions["exchange"] & MissedKeysOptions["exchange"];
+  readonly peers: StreamsOptions["peers"] & MissedKeysOptions["peers"];
   /** Throws if this node may not serve clients any more. */
   readonly checkServing: () => void;
   /** See `ReplicaOptions.watchBytesMax`. */
@@ -75,6 +78,7 @@ export class Learner {
   readonly #options: LearnerOptions;
   readonly #streams: Streams;
   readonly #commitDetector: CommitDetector;
+  readonly #missedKeys: MissedKeys;
   readonly #budget: WatchBudget;
   readonly #pacer: DeliveryPacer;
   readonly #payloads: PayloadCache;
@@ -113,13 +117,14 @@ export class Learner {
     });
     this.#progressTimer = new Timer(options.clock, () => this.#sendPeriodicProgress());
     this.#narrowingTimer = new Timer(options.clock, () => this.#narrowSubscription());
-    const position = () => this.#position;
-    this.#commitDetector = new CommitDetector({
+    const learning: CommitDetectorOptions = {
       ...options,
-      position,
+      position: () => this.#position,
       isUnseen: (key, ballot) => this.#isUnseen(key, ballot),
       learn: (key, chosen, requestedAt) => this.#learn(key, chosen, requestedAt),
-    });
+    };
+    this.#commitDetector = new CommitDetector(learning);
+    this.#missedKeys = new MissedKeys({ ...learning, ...options, commitDetector: this.#commitDetector });
     this.#streams = new Streams({
       ...options,
       onAcceptReported: (store, key, ballot) => this.#commitDetector.onAcceptReported(store, key, ballot),
@@ -217,6 +222,7 @@ export class Learner {
       number: this.#streams.subscribe(this.#coveringRange),
       streams: this.#streams,
       commitDetector: this.#commitDetector,
+      missedKeys: this.#missedKeys,
       payloads: this.#payloads,
       proposals: this.#proposals,
       scanSlots: this.#scanSlots,

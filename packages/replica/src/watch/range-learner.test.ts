@@ -38,9 +38,9 @@ function createRangeLearner(runs: Map<StoreId, number>, single?: SingleKey) {
     },
     commitDetector: {
       read: () => {},
-      readFromQuorum: (key, _, onResponse) => {
+      readFromQuorum: (key, _, options) => {
         reads.push(key);
-        for (const store of single?.responders ?? []) onResponse?.(store, true);
+        for (const store of single?.responders ?? []) options?.onResponse?.(store, true);
         return Promise.resolve(single?.agree ? { accepted: zeroBallot, content: undefined } : undefined);
       },
       waitUntilLearned: (_, mayLackReports) => {
@@ -50,6 +50,7 @@ function createRangeLearner(runs: Map<StoreId, number>, single?: SingleKey) {
       },
       size: 0,
     },
+    missedKeys: { read: () => Promise.resolve() },
     host: { cachedValueSize: (key) => (key === "uncached" ? undefined : 0) },
     lister: {
       scanQuorum: (_, part) => {

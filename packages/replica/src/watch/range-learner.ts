@@ -6,11 +6,12 @@ import type { Clock } from "../api/ports.ts";
 import { compareKeys, reservedEnd } from "../encoding/keys.ts";
 import { isInRange, cursorBefore } from "../encoding/ranges.ts";
 import type { Lister } from "../list/lister.ts";
-import type { PassResult } from "../list/pass.ts";
+import type { PassResult, ScannedKey } from "../list/pass.ts";
 import { Wakeup } from "./wakeup.ts";
 import { tryDecodeContent, isLocked } from "./contents.ts";
 import type { PayloadCache } from "./payload-cache.ts";
 import type { CommitDetector } from "./commit-detector.ts";
+import type { MissedKeys } from "./missed-keys.ts";
 import { isSingleKeyRange } from "./range-index.ts";
 import type { ProposalCache } from "./proposal-cache.ts";
 import { Staging } from "./staging.ts";
@@ -24,6 +25,7 @@ export interface RangeLearnerOptions {
   readonly number: number;
   readonly streams: Pick<Streams, "runs" | "hasAcknowledged" | "hasQuorum" | "isSupported" | "requestAcknowledgement">;
   readonly commitDetector: Pick<CommitDetector, "read" | "readFromQuorum" | "waitUntilLearned" | "size">;
+  readonly missedKeys: Pick<MissedKeys, "read">;
   readonly host: Pick<AcceptorHost, "cachedValueSize">;
   readonly lister: Pick<Lister, "scanQuorum">;
   readonly payloads: Pick<PayloadCache, "add">;
@@ -262,7 +264,7 @@ export class RangeLearner {
     const stores: StoreId[] = [];
     const onResponse = (store: StoreId, counts: boolean) => void (counts && stores.push(store));
     const chosen = await commitDetector
-      .readFromQuorum(key, clock.now() + pageTimeoutMs, onResponse)
+      .readFromQuorum(key, clock.now() + pageTimeoutMs, { onResponse })
       .catch(() => undefined);
     // A store that was not subscribed may accept a value after its response, and never report it.
     if (!stores.every((store) => runs.has(store))) return false;
@@ -273,7 +275,7 @@ export class RangeLearner {
 
   /** Scans the range, and learns every difference from the view. */
   async #scanRange(): Promise<boolean> {
-    const { streams, lister, commitDetector, clock, position, number } = this.#options;
+    const { streams, lister, commitDetector, missedKeys, clock, position, number } = this.#options;
     const runs = streams.hasQuorum(number) ? streams.runs(number) : undefined;
     // Scan only subscribed stores, so that accepts after a page are not missed.
     const among = runs && ((store: StoreId) => runs.has(store));
@@ -288,7 +290,12 @@ export class RangeLearner {
         .catch(() => undefined);
       if (page === undefined || this.#isStopped) return false;
       for (const store of page.stores) stores.add(store);
-      nextIndex = this.#learnScannedPage(page, present, nextIndex, requestedAt);
+      const missed: ScannedKey[] = [];
+      nextIndex = this.#learnScannedPage(page, present, nextIndex, requestedAt, missed);
+      if (missed.length > 0) {
+        const responsive = () => [...streams.runs(number).keys()];
+        await missedKeys.read(missed, { stores: page.stores, responsive, isStopped: () => this.#isStopped });
+      }
       if (page.upTo === undefined) {
         this.#cover = runs && new Map([...runs].filter(([store]) => stores.has(store)));
         return true;
@@ -301,23 +308,26 @@ export class RangeLearner {
 
   /**
    * Learns one page of a scan, and returns the index in `present` at which the next page starts. The keys before
-   * `nextIndex` belonged to earlier pages.
+   * `nextIndex` belonged to earlier pages. The keys that some store has missed are added to `missed` instead.
    */
   #learnScannedPage(
-    { found, upTo }: PassResult,
+    { found, upTo, stores }: PassResult,
     present: readonly string[],
     nextIndex: number,
     requestedAt: number,
+    missed: ScannedKey[],
   ): number {
     const { commitDetector } = this.#options;
     const keys = new Set<string>();
-    for (const { key, ballot, value } of found) {
+    for (const scanned of found) {
+      const { key, ballot, value, holders = stores } = scanned;
       keys.add(key);
       const known = this.staging.latestStateOf(key);
       // The key has not been written since the known value was chosen, in whichever epoch, even if some stores lack it.
       if (known !== undefined && compareBallots(known.accepted, ballot) >= 0) continue;
       const content = value && tryDecodeContent(value);
-      if (value === undefined || isLocked(content)) commitDetector.read(key, ballot);
+      if (holders.length < stores.length) missed.push(scanned);
+      else if (value === undefined || isLocked(content)) commitDetector.read(key, ballot);
       else if (!this.learn(key, { accepted: ballot, content }, requestedAt)) commitDetector.read(key);
     }
     let index = nextIndex;

@@ -1,0 +1,108 @@
+import { type Ballot, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
+import type { ScannedKey } from "../list/pass.ts";
+import { type Requester, sendToMembers } from "../membership/requests.ts";
+import type { Peers } from "../peers/peers.ts";
+import { TransferWindow, type WindowLimits } from "../peers/transfer-window.ts";
+import type { CommitDetector, CommitDetectorOptions } from "./commit-detector.ts";
+import { isLocked } from "./contents.ts";
+import type { Chosen } from "./view.ts";
+
+export interface MissedKeysOptions
+  extends Pick<CommitDetectorOptions, "self" | "isUnseen" | "position" | "learn">,
+    Pick<Requester, "exchange" | "clock">,
+    WindowLimits {
+  readonly currentConfiguration: CommitDetectorOptions["currentConfiguration"] & Requester["currentConfiguration"];
+  readonly peers: Pick<Peers, "quorumRoundTripMs">;
+  readonly commitDetector: Pick<
+    CommitDetector,
+    "isReported" | "read" | "readFromQuorum" | "readInRound" | "waitUntilLearned"
+  >;
+}
+
+/** The scan that has found the keys. */
+export interface Scan {
+  /** The stores whose pages it merged. */
+  readonly stores: readonly StoreId[];
+  /** Returns the stores that are known to respond. */
+  readonly responsive: () => readonly StoreId[];
+  readonly isStopped: () => boolean;
+}
+
+const readMs = 5_000;
+
+/** The maximum number of concurrent reads, however small the values have been so far. */
+const readsMax = 64;
+
+/**
+ * Reads the scanned keys that a store has missed. If that store is new or far behind, their values cross its links
+ * beside the votes, so they have a window like any other transfer (R54).
+ */
+export class MissedKeys {
+  readonly #options: MissedKeysOptions;
+  readonly #window: TransferWindow;
+  /** The size of the last value, as an estimate of the next. Until one has arrived, any may fill the window. */
+  #valueBytes: number | undefined;
+
+  constructor(options: MissedKeysOptions) {
+    this.#options = options;
+    this.#window = new TransferWindow(options.clock, options);
+  }
+
+  /** Resolves when each key has been learned, or handed to the commit detector. */
+  async read(keys: readonly ScannedKey[], scan: Scan): Promise<void> {
+    const { commitDetector, currentConfiguration, peers, isUnseen } = this.#options;
+    const reads: Promise<void>[] = [];
+    for (const scanned of keys) {
+      const { key, ballot } = scanned;
+      const { bytes: windowBytes } = this.#window;
+      const end = await this.#window.admit(Math.max(this.#valueBytes ?? windowBytes, windowBytes / readsMax));
+      // A copy or a write may have brought the value meanwhile.
+      const isNeeded = !scan.isStopped() && isUnseen(key, ballot);
+      if (!isNeeded || commitDetector.isReported(key)) {
+        if (isNeeded) commitDetector.read(key, ballot);
+        end();
+        continue;
+      }
+      const idleMs = 2 * peers.quorumRoundTripMs(currentConfiguration.dataQuorumContext().quorum);
+      reads.push(
+        this.#readKey(scanned, scan).then((bytes) => end(bytes === undefined ? undefined : { idleMs, bytes })),
+      );
+    }
+    await Promise.all(reads);
+  }
+
+  /** Resolves with the size of the value, if it has arrived. */
+  async #readKey({ key, ballot, holders = [] }: ScannedKey, scan: Scan): Promise<number | undefined> {
+    const { self, commitDetector, currentConfiguration, clock, position, learn } = this.#options;
+    const [deadline, requestedAt] = [clock.now() + readMs, position()];
+    const candidates = scan.responsive().filter((store) => holders.includes(store) || !scan.stores.includes(store));
+    const source = holders.includes(self) ? self : holders.find((store) => candidates.includes(store));
+    // A read that can find no agreement would fetch the value in vain.
+    const mayAgree = source !== undefined && isQuorum(currentConfiguration.dataQuorumContext().quorum, candidates);
+    const reading = mayAgree ? this.#fetchAndConfirm(key, source, deadline) : commitDetector.readInRound(key, deadline);
+    const chosen = await reading.catch(() => undefined);
+    const bytes = chosen && key.length + (chosen.content?.payload?.length ?? 0);
+    this.#valueBytes = bytes ?? this.#valueBytes;
+    if (scan.isStopped()) return bytes;
+    if (mayAgree && isSettled(chosen, ballot) && learn(key, chosen, requestedAt)) return bytes;
+    // After a round, the local store has the value, so this read only confirms it.
+    commitDetector.read(key, ballot);
+    if (chosen === undefined) await commitDetector.waitUntilLearned((each) => each === key);
+    return bytes;
+  }
+
+  /** Reads a key from a quorum, but its value from only one store. */
+  async #fetchAndConfirm(key: string, source: StoreId, deadline: number): Promise<Chosen | undefined> {
+    const { commitDetector, currentConfiguration } = this.#options;
+    const members = currentConfiguration.dataQuorumContext().members.filter(({ store }) => store === source);
+    const response = await sendToMembers(this.#options, members, { kind: "read", key }, readMs, (body) => body);
+    if (response?.kind !== "observed") return undefined;
+    const cached = { promised: response.accepted, accepted: response.accepted, value: response.value };
+    return await commitDetector.readFromQuorum(key, deadline, { cached, needsAllMembers: true });
+  }
+}
+
+/** Whether a read has returned the scanned value or a later one, and no transaction may be about to replace it. */
+function isSettled(chosen: Chosen | undefined, scanned: Ballot): chosen is Chosen {
+  return chosen !== undefined && compareBallots(chosen.accepted, scanned) >= 0 && !isLocked(chosen.content);
+}

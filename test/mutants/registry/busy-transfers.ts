@@ -1,0 +1,50 @@
+import { type Mutant, byTest } from "../mutant.ts";
+
+const replica = "packages/replica/src";
+const inTest = (test: string) => byTest(`${replica}/transfers-beside-clients.test.ts`, test);
+
+/** Mutants of transfers beside watches and writes. */
+export const busyTransfers: readonly Mutant[] = [
+  {
+    name: "missed-keys-limited-by-count",
+    rule: "R54",
+    breaks: "a watch reads 64 values that its node lacks at once, however narrow the link",
+    rewrites: [
+      {
+        file: `${replica}/watch/missed-keys.ts`,
+        from: "Math.max(this.#valueBytes ?? windowBytes, windowBytes / readsMax)",
+        to: "windowBytes / readsMax",
+      },
+    ],
+    killer: inTest("on a voter that is far behind"),
+  },
+  {
+    name: "copied-value-read-again",
+    rule: "R54",
+    breaks: "a watch reads a value over the network although a copy has just brought it",
+    rewrites: [
+      { file: `${replica}/watch/commit-detector.ts`, from: "stores.includes(self) === true", to: "isReading === 0" },
+    ],
+    killer: inTest("on a node that joins"),
+  },
+  {
+    name: "recent-writes-copied",
+    rule: "R54",
+    breaks: "a catch-up sends the writes that the new member has accepted, and never overtakes a client that appends",
+    rewrites: [{ file: `${replica}/membership/held-copies.ts`, from: "return surplusBytes > 0;", to: "return false;" }],
+    killer: inTest("clients append keys"),
+  },
+  {
+    name: "older-value-passes-for-copy",
+    rule: "R31",
+    breaks: "a catch-up skips a key of which the new member has only an older value",
+    rewrites: [
+      {
+        file: `${replica}/membership/held-copies.ts`,
+        from: "ballot === undefined || !sameBallot(ballot, ballots[index] as Ballot)",
+        to: "ballot === undefined",
+      },
+    ],
+    killer: inTest("that it missed during the change"),
+  },
+];
