@@ -44,8 +44,8 @@ async function setUp(hasOtherCode = false) {
     { kind: "giveRole", user: "bob", role: "admin" },
     { kind: "enable" },
   ];
-  for (const change of changes) await clock.run(updateUsers(sender, change, operator, clock.now() + 5_000));
-  await clock.run(clock.sleep(1_500));
+  for (const change of changes) await updateUsers(sender, change, operator, clock.now() + 5_000);
+  await clock.sleep(1_500);
   vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(coordinator.replica().status().store);
   const send = (
     node: RequestContext,
@@ -59,9 +59,7 @@ async function setUp(hasOtherCode = false) {
       credentials: () => ({ ...noCredentials, authorization: `Bearer ${user}` }),
     });
     const call = { name: "Txn", deadline: clock.now() + 5_000, idempotencyKey, isClosed: () => false };
-    return clock.run(
-      pipeline.invoke(context, txn, { compare: [], success, failure: [], preview: false, ...parts }, call),
-    );
+    return pipeline.invoke(context, txn, { compare: [], success, failure: [], preview: false, ...parts }, call);
   };
   return { clock, coordinator, sender, other, send, ranThere: vi.spyOn(coordinator.replica(), "transact") };
 }
@@ -87,9 +85,9 @@ it("an alarm that a forwarded transition sets records the user", async () => {
   const { clock, sender, send, ranThere } = await setUp();
   await send(sender, "bob", [put, start]);
   expect(ranThere).toHaveBeenCalledOnce();
-  expect(
-    JSON.stringify((await clock.run(readPendingWork(sender, "timer", "t", clock.now() + 5_000))).alarms),
-  ).toContain("id of bob");
+  expect(JSON.stringify((await readPendingWork(sender, "timer", "t", clock.now() + 5_000)).alarms)).toContain(
+    "id of bob",
+  );
 });
 
 it("a transition runs locally if the coordinator has a different version of the machine", async () => {
@@ -110,7 +108,7 @@ it.each([
     { kind: "grant", role: "r", grant: { right, on: "kv/b", isPrefix: false } },
     { kind: "giveRole", user: "eve", role: "r" },
   ];
-  for (const change of changes) await clock.run(updateUsers(sender, change, operator, clock.now() + 5_000));
+  for (const change of changes) await updateUsers(sender, change, operator, clock.now() + 5_000);
   const declare = vi.fn<Intent["declare"]>();
   vi.spyOn(coordinator.replica().intents!, "create").mockReturnValue({ declare, withdraw: () => {} });
   const compare = ["a", "b"].map(

@@ -24,7 +24,7 @@ async function setUp(contendedPrefix?: string) {
   const cluster = await startRoutedCluster();
   const { clock, nodes } = cluster;
   const [coordinator, sender] = nodes;
-  await clock.run(grantLease(coordinator, { id: "l", ttlMs: 60_000 }, deadlineOf(coordinator)));
+  await grantLease(coordinator, { id: "l", ttlMs: 60_000 }, deadlineOf(coordinator));
   const relay = sender.replica().relay!;
   if (contendedPrefix !== undefined)
     vi.spyOn(relay.placement!, "isContended").mockImplementation((key) => key.startsWith(contendedPrefix));
@@ -39,15 +39,15 @@ it("uncontended lease puts and snapshot reads stay local, even if another node h
     () => attach(sender, "a", { idempotencyKey: "k" }),
     () => read(sender, ["a", "b"]),
   ]) {
-    await clock.run(attach(coordinator, "a").then(() => clock.sleep(1_500)));
-    await clock.run<unknown>(act());
+    await attach(coordinator, "a").then(() => clock.sleep(1_500));
+    await act();
   }
   expect(sent).not.toHaveBeenCalled();
 });
 
 describe("a put with a contended lease", () => {
   it("runs at the owner, and returns the revision and version that it wrote", async () => {
-    const { clock, nodes } = await setUp();
+    const { nodes } = await setUp();
     const write = async (node: RequestContext, caller: number) => {
       for (let version = 1; version <= 5; version++) {
         const { revision, ...written } = await attach(node, `k${caller}`);
@@ -55,22 +55,22 @@ describe("a put with a contended lease", () => {
         expect(await get(node, `k${caller}`)).toMatchObject({ revision, version, tag: "l" });
       }
     };
-    await clock.run(Promise.all([...nodes, ...nodes, ...nodes].map(write)));
+    await Promise.all([...nodes, ...nodes, ...nodes].map(write));
     expect(nodes.map(({ router }) => router.forwarded > 0)).toEqual([false, true, true]);
   });
 
   it("has its own outcome if another put of its batch is rejected", async () => {
-    const { clock, sender } = await setUp("time/lease/");
+    const { sender } = await setUp("time/lease/");
     const puts = ["a", "a", "b"].map((key) => attach(sender, key, { condition: { kind: "absent" } }));
     puts.push(attach(sender, "c", { expiry: { lease: "missing" } }));
-    expect(await clock.run(Promise.allSettled(puts))).toMatchObject([
+    expect(await Promise.allSettled(puts)).toMatchObject([
       { value: { version: 1 } },
       { reason: { reason: "KEY_EXISTS", outcome: "not-applied" } },
       { value: { version: 1 } },
       { reason: { reason: "LEASE_NOT_FOUND", outcome: "not-applied" } },
     ]);
     const condition = { holds: () => false, refusal: "KEY_EXISTS", text: "" } as const;
-    await expect(clock.run(attach(sender, "a", { condition }))).rejects.toMatchObject({ reason: "KEY_EXISTS" });
+    await expect(attach(sender, "a", { condition })).rejects.toMatchObject({ reason: "KEY_EXISTS" });
   });
 
   it.each(["relay", "relayed"])(
@@ -80,28 +80,28 @@ describe("a put with a contended lease", () => {
       const late: (() => void)[] = [];
       cluster.route = ({ messages }, deliver) =>
         messages.some(({ body }) => body.kind === kind) ? void late.push(deliver) : deliver();
-      const { revision } = await clock.run(attach(sender, "a"));
+      const { revision } = await attach(sender, "a");
       for (const deliver of late.splice(0)) deliver();
-      expect(await clock.run(clock.sleep(500).then(() => get(sender, "a")))).toMatchObject({ revision, version: 1 });
+      expect(await clock.sleep(500).then(() => get(sender, "a"))).toMatchObject({ revision, version: 1 });
     },
   );
 
   it("is forwarded in a full batch, although the revisions enlarge the recorded result", async () => {
-    const { clock, sender } = await setUp("time/lease/");
-    await clock.run(Promise.all(Array.from({ length: 101 }, (_, index) => attach(sender, `k${index}`))));
+    const { sender } = await setUp("time/lease/");
+    await Promise.all(Array.from({ length: 101 }, (_, index) => attach(sender, `k${index}`)));
     expect(sender.router.forwarded).toBe(2);
   });
 
   it("is declined by a coordinator that ignores the lease fields, as release 0.4.0 does", async () => {
-    const { clock, coordinator, sender, relay } = await setUp("time/lease/");
+    const { coordinator, sender, relay } = await setUp("time/lease/");
     const send = relay.send.bind(relay);
     const sent = vi.spyOn(relay, "send").mockImplementation((store, request, deadline) => {
       const renamed = Buffer.from(request).toString("latin1").replace('"leases":', '"unread":');
       return send(store, Buffer.from(renamed, "latin1"), deadline);
     });
     const ranThere = vi.spyOn(coordinator.replica(), "transact");
-    expect(await clock.run(attach(sender, "a"))).toMatchObject({ version: 1 });
-    expect(await clock.run(attach(sender, "a", { idempotencyKey: "k" }))).toMatchObject({ version: 2 });
+    expect(await attach(sender, "a")).toMatchObject({ version: 1 });
+    expect(await attach(sender, "a", { idempotencyKey: "k" })).toMatchObject({ version: 2 });
     expect(sent).toHaveBeenCalledTimes(2);
     expect(ranThere).not.toHaveBeenCalled();
   });
@@ -118,35 +118,35 @@ describe("a put with a contended lease", () => {
       ]),
       { kind: "enable" },
     ];
-    for (const change of changes) await clock.run(updateUsers(sender, change, operator, deadlineOf(sender)));
-    await clock.run(clock.sleep(1_500));
+    for (const change of changes) await updateUsers(sender, change, operator, deadlineOf(sender));
+    await clock.sleep(1_500);
     const asUser = (user: string) =>
       withCaller(sender, sender.access.callerWith({ ...noCredentials, authorization: `Bearer ${user}` }));
-    await clock.run(grantLease(asUser("ann"), { id: "owned", ttlMs: 60_000 }, deadlineOf(sender)));
+    await grantLease(asUser("ann"), { id: "owned", ttlMs: 60_000 }, deadlineOf(sender));
     const audits = [sender, coordinator].map(({ access }) => vi.spyOn(access.audit, "refused"));
     const write = (user: string, key = `k-${user}`) =>
       attach(asUser(user), key, { expiry: { lease: "owned" }, idempotencyKey: form === "batch" ? undefined : key });
 
-    for (const user of ["ann", "root"]) await clock.run(write(user));
+    for (const user of ["ann", "root"]) await write(user);
     expect(sender.router.forwarded).toBe(2);
-    await expect(clock.run(write("bob"))).rejects.toThrow("lease owned belongs to another user");
-    await expect(clock.run(write("root", "other"))).rejects.toThrow("does not have write permission");
+    await expect(write("bob")).rejects.toThrow("lease owned belongs to another user");
+    await expect(write("root", "other")).rejects.toThrow("does not have write permission");
     expect(audits.map(({ mock }) => mock.calls.map(([{ user }]) => user))).toEqual([["bob", "root"], []]);
     const mixed = ["ann", "ann", "root", "bob"].map((user, at) => write(user, `k${at}`));
     const [written, denied] = [
       { status: "fulfilled" },
       { reason: { reason: "PERMISSION_DENIED", outcome: "not-applied" } },
     ];
-    expect(await clock.run(Promise.allSettled(mixed))).toMatchObject([written, written, written, denied]);
+    expect(await Promise.allSettled(mixed)).toMatchObject([written, written, written, denied]);
   });
 });
 
 describe("a snapshot read of contended keys", () => {
   it("runs at the owner, and returns the same entries as a local read", async () => {
-    const { clock, coordinator, sender } = await setUp("kv/");
-    await clock.run(Promise.all([attach(coordinator, "a"), attach(coordinator, "b", { value: Buffer.alloc(0) })]));
+    const { coordinator, sender } = await setUp("kv/");
+    await Promise.all([attach(coordinator, "a"), attach(coordinator, "b", { value: Buffer.alloc(0) })]);
     const readAt = async (node: RequestContext) => {
-      const { entries } = await clock.run(read(node, ["b", "missing", "a", "b"]));
+      const { entries } = await read(node, ["b", "missing", "a", "b"]);
       return entries.map((entry) => ({ ...entry, value: [...entry.value] }));
     };
     expect(await readAt(sender)).toEqual(await readAt(coordinator));
@@ -154,10 +154,10 @@ describe("a snapshot read of contended keys", () => {
   });
 
   it.each([3, 7])("reports the page limit for %i values of half that size", async (length) => {
-    const { clock, coordinator, sender } = await setUp("kv/");
+    const { coordinator, sender } = await setUp("kv/");
     const keys = Array.from({ length }, (_, at) => `k${at}`);
     for (const key of keys)
-      await clock.run(put(coordinator, { key, value: Buffer.alloc(pageBytesMax / 2) }, deadlineOf(coordinator)));
-    await expect(clock.run(read(sender, keys))).rejects.toThrow(String(pageBytesMax));
+      await put(coordinator, { key, value: Buffer.alloc(pageBytesMax / 2) }, deadlineOf(coordinator));
+    await expect(read(sender, keys)).rejects.toThrow(String(pageBytesMax));
   });
 });

@@ -17,7 +17,7 @@ async function setUp() {
     { kind: "addToken", user: "ann", token: toStoredToken("ann", 0) },
     { kind: "giveRole", user: "ann", role: "admin" },
   ];
-  for (const change of changes) await clock.run(updateUsers(nodes[0], change, operator, clock.now() + 5_000));
+  for (const change of changes) await updateUsers(nodes[0], change, operator, clock.now() + 5_000);
   const enable = async (timeoutMs: number): Promise<number> => {
     const startedAt = clock.now();
     const call = { name: "Change", deadline: startedAt + timeoutMs, isClosed: () => false };
@@ -26,7 +26,7 @@ async function setUp() {
     const context = pipeline.contextFor(operation, {
       credentials: () => ({ ...noCredentials, authorization: "Bearer ann" }),
     });
-    await clock.run(pipeline.invoke(context, operation, { change: "enabled", enabled: true }, call));
+    await pipeline.invoke(context, operation, { change: "enabled", enabled: true }, call);
     return clock.now() - startedAt;
   };
   const enabledByNode = () => nodes.map(({ access }) => access.userIndex.users.isEnabled);

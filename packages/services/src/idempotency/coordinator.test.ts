@@ -21,7 +21,7 @@ async function retryWithReorderedInput(firstLevel: number): Promise<unknown> {
   const send = (inputJson: string) => {
     const step = { kind: "execute", machine: "counter", id: "a", transition: "add", inputJson } as const;
     const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
-    return clock.run(runTxn(sender, { txn, idempotencyKey: "k" }, clock.now() + 5_000));
+    return runTxn(sender, { txn, idempotencyKey: "k" }, clock.now() + 5_000);
   };
   await send('{"b":2,"a":1}');
   expect(sender.router.forwarded).toBe(1);

@@ -10,7 +10,7 @@ it("R16: a transaction whose writes are too large in total is rejected with a re
   const putKeys = (length: number) => {
     const success = Array.from({ length }, (_, at) => ({ kind: "put", key: `k${at}`, value }) as const);
     const txn: Txn<TxnStep> = { kind: "txn", compare: [], success, failure: [], preview: false };
-    return clock.run(transactOnce(node, "once", txn, clock.now() + 5_000));
+    return transactOnce(node, "once", txn, clock.now() + 5_000);
   };
   await expect(putKeys(100)).rejects.toMatchObject({
     reason: "VALUE_TOO_LARGE",

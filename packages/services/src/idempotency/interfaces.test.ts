@@ -19,7 +19,7 @@ it("R16: a unary call returns the result that the same request recorded in a ses
   const { clock, nodes } = await startRoutedCluster();
   const run = (operation: unknown, input: unknown) => {
     const call = { name: "test", deadline: clock.now() + 5_000, isClosed: () => false };
-    return clock.run(Promise.resolve((operation as Operation<unknown, unknown>).run(nodes[0], input, call)));
+    return Promise.resolve((operation as Operation<unknown, unknown>).run(nodes[0], input, call));
   };
   const runInSession = (operation: SessionOperation) => run(operationFor(operation), roundTrip(operation));
 

@@ -25,9 +25,9 @@ async function setUp() {
     { kind: "giveRole", user, role: "admin" },
   ]);
   for (const change of [...changes, { kind: "enable" } as const]) {
-    await clock.run(updateUsers(nodes[0], change, operator, clock.now() + 5_000));
+    await updateUsers(nodes[0], change, operator, clock.now() + 5_000);
   }
-  await clock.run(clock.sleep(1_500));
+  await clock.sleep(1_500);
   const write = async (node: RequestContext, user: string, idempotencyKey: string): Promise<number> => {
     const context = withCaller(node, node.access.callerWith({ ...noCredentials, authorization: `Bearer ${user}` }));
     return (await put(context, { key: "k", value: Buffer.from("v"), idempotencyKey }, clock.now() + 5_000)).version;
@@ -36,9 +36,9 @@ async function setUp() {
 }
 
 it("a request locks only one idempotency record if no other user has used its key", async () => {
-  const { clock, nodes, write } = await setUp();
+  const { nodes, write } = await setUp();
   const transact = vi.spyOn(nodes[0].replica(), "transact");
-  await clock.run(write(nodes[0], "ann", "key"));
+  await write(nodes[0], "ann", "key");
   expect(transact.mock.calls.map(([registers]) => registers.length)).toEqual([2]);
 });
 
@@ -47,7 +47,7 @@ it("R16: users who use the same idempotency key have independent retention perio
   const stream = streamOf(seed);
   const requests = users.flatMap((user) => Array.from({ length: 20 }, (_, key) => [user, String(key)] as const));
   const applied = new Map<string, { readonly version: number; readonly atMs: number }>();
-  for (const user of users) await clock.run(write(nodes[0], user, "never repeated"));
+  for (const user of users) await write(nodes[0], user, "never repeated");
   let applications = users.length;
   for (let step = 0; step < 10; step++) {
     const [atMs, before] = [clock.now(), applications];
@@ -64,12 +64,12 @@ it("R16: users who use the same idempotency key have independent retention perio
       applied.set(name, { version, atMs });
       applications++;
     };
-    await clock.run(Promise.all(requests.filter(() => stream.chance(0.3)).map(check)));
-    await clock.run(clock.sleep(stepMs));
+    await Promise.all(requests.filter(() => stream.chance(0.3)).map(check));
+    await clock.sleep(stepMs);
   }
   const replica = nodes[0].replica();
-  expect(await clock.run(replica.read("kv/k", clock.now() + 5_000))).toMatchObject({ version: applications });
+  expect(await replica.read("kv/k", clock.now() + 5_000)).toMatchObject({ version: applications });
   // Two retention periods have passed, so even the marker of a collision has been deleted.
   const key = digestOf("never repeated");
-  expect(await clock.run(replica.read(`${leasePrefix}~done.${key}`, clock.now() + 5_000))).toBeUndefined();
+  expect(await replica.read(`${leasePrefix}~done.${key}`, clock.now() + 5_000)).toBeUndefined();
 });

@@ -13,12 +13,12 @@ async function start(options: Parameters<typeof startRoutedCluster>[0] = {}) {
   const newDeadline = () => clock.now() + 5_000;
   return {
     write: (key: string, request: Partial<Put>) =>
-      clock.run(put(node, { key, value: Buffer.from("v"), ...request }, newDeadline())),
-    read: (key: string) => clock.run(getKey(node, key, newDeadline())),
-    grant: (id: string) => clock.run(grantLease(node, { id, ttlMs }, newDeadline())),
+      put(node, { key, value: Buffer.from("v"), ...request }, newDeadline()),
+    read: (key: string) => getKey(node, key, newDeadline()),
+    grant: (id: string) => grantLease(node, { id, ttlMs }, newDeadline()),
     /** Waits until every store has the earlier writes, and then reports this share of the limit as used. */
     fill: async (share: number) => {
-      await clock.run(clock.sleep(50));
+      await clock.sleep(50);
       for (const { leaseExpiry, ttlBytesMax } of nodes) {
         vi.spyOn(leaseExpiry.ages, "bytes", "get").mockReturnValue(share * ttlBytesMax);
       }

@@ -123,22 +123,22 @@ describe("R24: registers that expire together", () => {
   });
 
   it("are deleted one by one after a conflict with another node's retries", async () => {
-    const { clock, nodes } = await startRoutedCluster();
+    const { nodes } = await startRoutedCluster();
     const [expiring, retrying] = nodes;
     for (const node of nodes) node.ttlExpiry.stop();
-    const registers = await clock.run(storeRecords(expiring, 20));
-    const seen = (await clock.run(Promise.all(registers.map((each) => read(expiring, each))))) as Current[];
+    const registers = await storeRecords(expiring, 20);
+    const seen = (await Promise.all(registers.map((each) => read(expiring, each)))) as Current[];
     const transact = vi.spyOn(expiring.replica(), "transact");
     const replay = () => ({ writes: new Map(), output: undefined });
-    const retry = () => retrying.replica().transact([registers[0]!, "kv/k"], replay, requestDeadline(retrying));
+    const retry = () => retrying.replica().transact([registers.at(0)!, "kv/k"], replay, requestDeadline(retrying));
     const keepRetrying = async (): Promise<void> => {
       for (let count = 0; count < 20; count++) await retry();
     };
-    await clock.run(retry());
+    await retry();
     const deleteExpired = createExpiredDeleter(expiring);
     const deletions = registers.map((each, at) => deleteExpired(each, seen.at(at)!.revision, true));
-    await clock.run(Promise.all([keepRetrying(), ...deletions]));
+    await Promise.all([keepRetrying(), ...deletions]);
     expect(transact.mock.settledResults[0]).toMatchObject({ type: "rejected", value: { reason: "OVERLOADED" } });
-    expect(await clock.run(registersOf(expiring, recordPrefix))).toEqual([]);
+    expect(await registersOf(expiring, recordPrefix)).toEqual([]);
   });
 });

@@ -26,23 +26,23 @@ describe.each(["an administrator", "a program that embeds the node"])("R27: %s",
     const [node] = nodes;
     const newDeadline = () => clock.now() + 5_000;
     const update = async (some: readonly UsersChange[]) => {
-      for (const change of some) await clock.run(updateUsers(node, change, operator, newDeadline()));
-      await clock.run(clock.sleep(1_500));
+      for (const change of some) await updateUsers(node, change, operator, newDeadline());
+      await clock.sleep(1_500);
     };
     await update(changes);
     const callerOf = (user: string) => node.access.callerWith({ ...noCredentials, authorization: `Bearer ${user}` });
     const owner = withCaller(node, callerOf("ann"));
     const writer = withCaller(node, principal === "an administrator" ? callerOf("root") : system);
-    const { id } = await clock.run(grantLease(owner, { id: "", ttlMs: 60_000 }, newDeadline()));
+    const { id } = await grantLease(owner, { id: "", ttlMs: 60_000 }, newDeadline());
     const attach = (key: string, idempotencyKey?: string) =>
-      clock.run(put(writer, { key, value: Buffer.from("v"), expiry: { lease: id }, idempotencyKey }, newDeadline()));
+      put(writer, { key, value: Buffer.from("v"), expiry: { lease: id }, idempotencyKey }, newDeadline());
 
     const denied = { reason: "PERMISSION_DENIED", outcome: "not-applied" };
     await expect(attach("other")).rejects.toMatchObject(denied);
     await expect(attach("other", "once")).rejects.toMatchObject(denied);
-    expect(await clock.run(getKey(writer, "other", newDeadline()))).toBeUndefined();
+    expect(await getKey(writer, "other", newDeadline())).toBeUndefined();
     expect(await attach("ann/key")).toMatchObject({ created: true });
-    expect(await clock.run(renewLease(owner, id, newDeadline()))).toBe(60_000);
+    expect(await renewLease(owner, id, newDeadline())).toBe(60_000);
 
     await update([{ kind: "disable" }]);
     expect(await attach("other", "once")).toMatchObject({ created: true });

@@ -26,8 +26,8 @@ async function setUp() {
   const { clock, nodes } = cluster;
   /** Completes a call, and lets every store learn its result. */
   const run = async <Result>(call: Promise<Result>): Promise<Result> => {
-    const result = await clock.run(call);
-    await clock.advance(2 * roundTripMs);
+    const result = await call;
+    await clock.sleep(2 * roundTripMs);
     return result;
   };
   const roundTripsOf = (call: Promise<unknown>): Promise<number> => {
@@ -44,7 +44,7 @@ async function setUpUsers() {
   const [node] = nodes;
   const update = async (...changes: readonly UsersChange[]) => {
     for (const change of changes) await run(updateUsers(node, change, operator, requestDeadline(node)));
-    await clock.advance(1_500);
+    await clock.sleep(1_500);
   };
   await update(
     { kind: "addRole", role: "writer" },
@@ -81,7 +81,7 @@ describe("R24: between distant voters", () => {
       await run(grant(node));
       const first = await run(acquire(node));
       await run(releaseLock(node, request));
-      await clock.advance(20_000);
+      await clock.sleep(20_000);
       expect(await run(node.replica().read(register, requestDeadline(node)))).toBeUndefined();
       vi.spyOn(node.lockMaintenance, "tracks").mockReturnValue(exists);
       expect((await run(acquire(node))).fence).toBeGreaterThan(first.fence);
@@ -106,7 +106,7 @@ describe("R24: between distant voters", () => {
     const ageMs = async () =>
       ttlMs - (await run(readLeaseStatus(node, request.lease, requestDeadline(node)))).remainingMs;
     await run(grant(node));
-    await clock.advance(5_000);
+    await clock.sleep(5_000);
     await run(acquire(node, "other"));
     expect(await ageMs()).toBeGreaterThan(5_000);
     const connection = { ended: new AbortController().signal, isClosed: () => false };
@@ -120,7 +120,7 @@ describe("R24: between distant voters", () => {
       Promise.all(nodes.map((node) => grantLease(node, { id: node.name, ttlMs: 1_000 }, requestDeadline(node)))),
     );
     const locks = nodes.map((node) => acquireLock(node, { ...request, name: node.name, lease: node.name }, 0));
-    await clock.advance(roundTripMs / 4);
+    await clock.sleep(roundTripMs / 4);
     const renewals = nodes.map((node) => renewLease(node, node.name, requestDeadline(node)));
     expect(await roundTripsOf(Promise.all(renewals))).toBe(1);
     await run(Promise.all(locks));

@@ -50,6 +50,8 @@ export interface VirtualClusterOptions {
 /** The services on real replicas in virtual time, which passes while the test waits. It is closed with the test. */
 export class VirtualCluster {
   readonly network: MemoryNetwork;
+  /** The cluster's time. A deadline belongs on the clock of its node instead, which begins when the node starts. */
+  readonly clock: Pick<ReplicaCluster["clock"], "now" | "after" | "sleep">;
   readonly #replicas: ReplicaCluster;
   readonly #random: Stream = streamOf(1);
   readonly #hosts = new Map<string, Host>();
@@ -58,6 +60,7 @@ export class VirtualCluster {
 
   private constructor(replicas: ReplicaCluster, options: VirtualClusterOptions) {
     this.network = replicas.network;
+    this.clock = replicas.clock;
     this.#replicas = replicas;
     this.#options = options;
   }

@@ -20,10 +20,10 @@ async function start() {
   const cluster = await startRoutedCluster();
   const { clock } = cluster;
   const [coordinator, node] = cluster.nodes;
-  for (const key of keys) await clock.run(putKey(node, key, value, clock.now() + 5_000));
-  await clock.run(clock.sleep(10));
+  for (const key of keys) await putKey(node, key, value, clock.now() + 5_000);
+  await clock.sleep(10);
   const send = (txn: Txn<TxnStep>, idempotencyKey?: string) =>
-    clock.run(runTxn(node, { txn, idempotencyKey }, clock.now() + 5_000));
+    runTxn(node, { txn, idempotencyKey }, clock.now() + 5_000);
   return { cluster, coordinator, node, send };
 }
 
@@ -56,7 +56,7 @@ describe("a transaction whose comparison fails", () => {
     const { cluster, coordinator, node, send } = await start();
     const { store } = node.replica().status();
     cluster.route = (frame, deliver) => void (frame.to !== store && deliver());
-    await cluster.clock.run(putKey(coordinator, "a", value, cluster.clock.now() + 5_000));
+    await putKey(coordinator, "a", value, cluster.clock.now() + 5_000);
     cluster.route = (_, deliver) => deliver();
     expect(await send(txnOf(2))).toMatchObject({ succeeded: true });
     expect(await send(txnOf(7))).toMatchObject({ results: [{ version: 3 }, { version: 2 }] });
@@ -66,7 +66,7 @@ describe("a transaction whose comparison fails", () => {
     const { cluster, coordinator, node, send } = await start();
     const [own, other] = [node, coordinator].map((each) => each.replica().status().store);
     cluster.route = (frame, deliver) => void (frame.to !== own && deliver());
-    await cluster.clock.run(putKey(coordinator, "a", value, cluster.clock.now() + 5_000));
+    await putKey(coordinator, "a", value, cluster.clock.now() + 5_000);
     // The two stores that respond disagree, so the read needs a round, whose accept requests are lost.
     let accepts = 0;
     cluster.route = ({ to, messages }, deliver) => {

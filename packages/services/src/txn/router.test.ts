@@ -27,8 +27,8 @@ const send = (node: RequestContext, txn = txnOf(putBoth), idempotencyKey?: strin
   runTxn(node, { txn, idempotencyKey }, deadlineOf(node));
 
 /** The number of times that each of the two keys was written. */
-async function countWrites({ clock }: RoutedCluster, node: RequestContext): Promise<readonly number[]> {
-  const found = await clock.run(Promise.all(["a", "b"].map((key) => getKey(node, key, deadlineOf(node)))));
+async function countWrites(node: RequestContext): Promise<readonly number[]> {
+  const found = await Promise.all(["a", "b"].map((key) => getKey(node, key, deadlineOf(node))));
   return found.map((current) => current?.version ?? 0);
 }
 
@@ -51,7 +51,7 @@ function withholdFrames(cluster: RoutedCluster, kind: Kind, isCopy = false): () 
   return async () => {
     expect(withheld).not.toEqual([]);
     for (const deliver of withheld) deliver();
-    await cluster.clock.run(cluster.clock.sleep(500));
+    await cluster.clock.sleep(500);
   };
 }
 
@@ -76,7 +76,7 @@ async function runLoad(
   const runCaller = async (node: RequestContext): Promise<void> => {
     for (; cluster.clock.now() < untilMs; counts.done++) await act(node, started++);
   };
-  await cluster.clock.run(Promise.all(nodes.map(runCaller)));
+  await Promise.all(nodes.map(runCaller));
   return { ...counts };
 }
 
@@ -89,7 +89,7 @@ describe("transaction routing", () => {
     const second = await runLoad(cluster, [...nodes, ...nodes], 100, sendFrom);
     const fromOthers = sendFrom.mock.calls.filter(([node]) => node !== nodes[0]).length;
     expect(second).toMatchObject({ relayed: fromOthers, prepares: 0, conflicts: 0 });
-    expect(await countWrites(cluster, nodes[0])).toEqual([first.done + second.done, first.done + second.done]);
+    expect(await countWrites(nodes[0])).toEqual([first.done + second.done, first.done + second.done]);
     const sendAndPause = (node: RequestContext) => send(node).then(() => clock.sleep(100));
     await runLoad(cluster, [nodes[1]], 2_500, sendAndPause);
     expect((await runLoad(cluster, [nodes[1]], 300, sendAndPause)).relayed).toBe(0);
@@ -139,7 +139,7 @@ describe("transaction routing", () => {
     const [preferred, , holder] = cluster.nodes;
     await runLoad(cluster, [holder], 10);
     const ranThere = vi.spyOn(holder.replica(), "transact");
-    await cluster.clock.run(send(preferred));
+    await send(preferred);
     expect(ranThere).toHaveBeenCalledOnce();
   });
 
@@ -154,7 +154,7 @@ describe("transaction routing", () => {
     const cluster = await startRoutedCluster();
     const { nodes, clock } = cluster;
     const keys = nodes.flatMap(({ name }) => Array.from({ length: 20 }, (_, index) => name + index));
-    await clock.run(Promise.all(keys.map((key, at) => put(nodes.at(at % 3)!, { key, value }, clock.now() + 5_000))));
+    await Promise.all(keys.map((key, at) => put(nodes.at(at % 3)!, { key, value }, clock.now() + 5_000)));
     const [callers, write] = [
       nodes.flatMap((node) => [node, node, node, node]),
       writeRandomKeys(20, ({ name }) => name),
@@ -169,12 +169,12 @@ describe("transaction routing", () => {
     const remote = nodes.at(at)!;
     cluster.route = (frame, deliver) =>
       frame.to === storeOf(remote) || frame.from.store === storeOf(remote) ? void clock.after(130, deliver) : deliver();
-    await clock.run(clock.sleep(21_000));
+    await clock.sleep(21_000);
     const untilMs = clock.now() + 4_000;
     const runCaller = async (node: RequestContext): Promise<void> => {
       while (clock.now() < untilMs) await send(node).then(() => clock.sleep(50));
     };
-    await clock.run(Promise.all(nodes.map(runCaller)));
+    await Promise.all(nodes.map(runCaller));
     const expected = storeOf(nodes[at === 0 ? 1 : 0]);
     expect(nodes.map((node) => node.replica().relay?.placement?.preferred())).toEqual([expected, expected, expected]);
     expect(remote.router.forwarded).toBeGreaterThan(5);
@@ -183,11 +183,11 @@ describe("transaction routing", () => {
   it("runs an occasional transaction locally if the owner of its keys is distant", async () => {
     const cluster = await startRoutedCluster();
     const { nodes, clock } = cluster;
-    await clock.run(send(nodes[0]));
+    await send(nodes[0]);
     cluster.route = (_, deliver) => void clock.after(50, deliver);
-    await clock.run(clock.sleep(21_000));
+    await clock.sleep(21_000);
     const startedAtMs = clock.now();
-    await clock.run(send(nodes[1]));
+    await send(nodes[1]);
     expect(clock.now() - startedAtMs).toBeLessThan(210);
   });
 
@@ -197,7 +197,7 @@ describe("transaction routing", () => {
       put(node, { key: "a", value, idempotencyKey: `key ${Math.floor(count / 2)}` }, deadlineOf(node));
     const { done, relayed } = await runLoad(cluster, [...cluster.nodes, ...cluster.nodes], 400, write);
     expect(relayed).toBeGreaterThan(0);
-    expect(await countWrites(cluster, cluster.nodes[0])).toEqual([Math.ceil(done / 2), 0]);
+    expect(await countWrites(cluster.nodes[0])).toEqual([Math.ceil(done / 2), 0]);
   });
 
   it("forwards nothing below format level 4", async () => {
@@ -206,8 +206,8 @@ describe("transaction routing", () => {
   });
 
   it("batches concurrent requests and their responses into one frame each", async () => {
-    const { cluster, clock, sender } = await startForwardingCluster();
-    await clock.run(send(sender));
+    const { cluster, sender } = await startForwardingCluster();
+    await send(sender);
     const batches: Partial<Record<Kind, number[]>> = { relay: [], relayed: [] };
     cluster.route = (frame, deliver) => {
       for (const [kind, messages] of Map.groupBy(frame.messages, ({ body }) => body.kind)) {
@@ -215,15 +215,15 @@ describe("transaction routing", () => {
       }
       deliver();
     };
-    await clock.run(Promise.all(Array.from({ length: 32 }, (_, index) => send(sender, undefined, `key ${index}`))));
+    await Promise.all(Array.from({ length: 32 }, (_, index) => send(sender, undefined, `key ${index}`)));
     expect(batches).toEqual({ relay: [32], relayed: [32] });
   });
 
   it("serves more concurrent writes than fit in one forwarding session", async () => {
-    const { cluster, clock, sender, ranLocally } = await startForwardingCluster();
-    await clock.run(Promise.all(Array.from({ length: 300 }, () => send(sender))));
+    const { sender, ranLocally } = await startForwardingCluster();
+    await Promise.all(Array.from({ length: 300 }, () => send(sender)));
     expect(ranLocally).not.toHaveBeenCalled();
-    expect(await countWrites(cluster, sender)).toEqual([300, 300]);
+    expect(await countWrites(sender)).toEqual([300, 300]);
   });
 });
 
@@ -233,85 +233,85 @@ describe("a retried transaction", () => {
 
   it("makes a competing forwarded transaction wait at the coordinator beyond the peer timeout, without a takeover", async () => {
     const { clock, coordinator, sender, ranLocally } = await startForwardingCluster();
-    await clock.run(send(coordinator, { ...txnOf(putBoth, [exists]), retry }));
+    await send(coordinator, { ...txnOf(putBoth, [exists]), retry });
     const startedAt = clock.now();
-    await clock.run(send(sender));
+    await send(sender);
     expect(clock.now() - startedAt).toBeGreaterThan(500);
     expect(ranLocally).not.toHaveBeenCalled();
   });
 
   it("reserves no registers if it cannot write", async () => {
-    const { clock, coordinator } = await startForwardingCluster();
-    expect(await clock.run(send(coordinator, { ...txnOf([], [exists]), retry }))).toMatchObject({ succeeded: false });
+    const { coordinator } = await startForwardingCluster();
+    expect(await send(coordinator, { ...txnOf([], [exists]), retry })).toMatchObject({ succeeded: false });
     expect(coordinator.reservations.size).toBe(0);
   });
 
   it("counts as the same request as the first attempt for an idempotency key", async () => {
-    const { cluster, clock, coordinator } = await startForwardingCluster();
-    await clock.run(send(coordinator, txnOf(putBoth), "key"));
-    expect(await clock.run(send(coordinator, { ...txnOf(putBoth), retry }, "key"))).toMatchObject({ succeeded: true });
-    expect(await countWrites(cluster, coordinator)).toEqual([1, 1]);
+    const { coordinator } = await startForwardingCluster();
+    await send(coordinator, txnOf(putBoth), "key");
+    expect(await send(coordinator, { ...txnOf(putBoth), retry }, "key")).toMatchObject({ succeeded: true });
+    expect(await countWrites(coordinator)).toEqual([1, 1]);
   });
 });
 
 describe("a forwarded transaction", () => {
   it.each([undefined, "key"])("returns its result if the response is lost (idempotency key: %s)", async (key) => {
-    const { cluster, clock, sender, ranLocally } = await startForwardingCluster();
+    const { cluster, sender, ranLocally } = await startForwardingCluster();
     withholdFrames(cluster, "relayed");
-    const result = await clock.run(send(sender, txnOf(putBoth), key));
+    const result = await send(sender, txnOf(putBoth), key);
     expect(result).toMatchObject({ succeeded: true, results: [{ created: true }, { created: true }] });
     expect(ranLocally).not.toHaveBeenCalled();
-    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(sender)).toEqual([1, 1]);
   });
 
   it("is not applied again when its request arrives after the takeover", async () => {
-    const { cluster, clock, sender } = await startForwardingCluster();
+    const { cluster, sender } = await startForwardingCluster();
     const deliver = withholdFrames(cluster, "relay");
-    await clock.run(send(sender));
+    await send(sender);
     await deliver();
-    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(sender)).toEqual([1, 1]);
   });
 
   it("is not applied again after its entry was dropped from the sender's session register", async () => {
-    const { cluster, clock, sender, coordinator } = await startForwardingCluster();
+    const { cluster, sender, coordinator } = await startForwardingCluster();
     vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(storeOf(coordinator));
     const deliver = withholdFrames(cluster, "relay");
-    await clock.run(send(sender));
-    await clock.run(send(sender));
+    await send(sender);
+    await send(sender);
     await deliver();
-    expect(await countWrites(cluster, sender)).toEqual([2, 2]);
+    expect(await countWrites(sender)).toEqual([2, 2]);
   });
 
   it("is not applied again after its session has expired", async () => {
     const { cluster, clock, sender, coordinator } = await startForwardingCluster();
     const before = coordinator.replica().status().registers;
     const deliver = withholdFrames(cluster, "relay");
-    await clock.run(send(sender));
-    await clock.run(clock.sleep(sessionTtlMs + 20_000));
+    await send(sender);
+    await clock.sleep(sessionTtlMs + 20_000);
     expect(coordinator.replica().status().registers).toBe(before + 2);
     await deliver();
-    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(sender)).toEqual([1, 1]);
   });
 
   it("does not succeed through a duplicate frame after its comparison failed", async () => {
-    const { cluster, clock, sender } = await startForwardingCluster();
+    const { cluster, sender } = await startForwardingCluster();
     const deliver = withholdFrames(cluster, "relay", true);
     const exists = { key: "c", machine: "", id: "", result: "NOT_EQUAL", target: { kind: "absent" } } as const;
-    expect(await clock.run(send(sender, txnOf(putBoth, [exists])))).toMatchObject({ succeeded: false });
-    await clock.run(put(sender, { key: "c", value }, deadlineOf(sender)));
+    expect(await send(sender, txnOf(putBoth, [exists]))).toMatchObject({ succeeded: false });
+    await put(sender, { key: "c", value }, deadlineOf(sender));
     await deliver();
-    expect(await countWrites(cluster, sender)).toEqual([0, 0]);
+    expect(await countWrites(sender)).toEqual([0, 0]);
   });
 
   it("has an unknown outcome if its sender is partitioned after sending it", async () => {
-    const { cluster, clock, sender, other } = await startForwardingCluster();
+    const { cluster, sender, other } = await startForwardingCluster();
     let isCutOff = false;
     cluster.route = (frame, deliver) => {
       if (!isCutOff || (frame.from.store !== storeOf(sender) && frame.to !== storeOf(sender))) deliver();
       isCutOff ||= hasMessage(frame, "relay");
     };
-    await expect(clock.run(send(sender))).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
-    expect(await countWrites(cluster, other)).toEqual([1, 1]);
+    await expect(send(sender)).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
+    expect(await countWrites(other)).toEqual([1, 1]);
   });
 
   it("is applied once and within a second, at whichever step its coordinator pauses", async () => {
@@ -326,30 +326,30 @@ describe("a forwarded transaction", () => {
         if (isFrozen) withheld.push(deliver);
         else deliver();
       };
-      await clock.run(send(sender));
+      await send(sender);
       expect(clock.now() - startedAt).toBeLessThan(1_000);
       cluster.route = (_, deliver) => deliver();
       for (const deliver of withheld) deliver();
-      await clock.run(clock.sleep(1_500));
-      expect(await countWrites(cluster, sender)).toEqual([step, step]);
+      await clock.sleep(1_500);
+      expect(await countWrites(sender)).toEqual([step, step]);
     }
   });
 
   it("goes to another coordinator while the first one drains", async () => {
-    const { cluster, clock, sender, coordinator } = await startForwardingCluster();
-    await clock.run(coordinator.replica().drain(clock.now() + 100));
-    await clock.run(send(sender));
+    const { sender, coordinator } = await startForwardingCluster();
+    await coordinator.replica().drain(coordinator.clock.now() + 100);
+    await send(sender);
     expect(sender.replica().relay?.coordinator()).toBeUndefined();
-    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(sender)).toEqual([1, 1]);
   });
 
   it("runs locally, once, if its result is too large for the session", async () => {
-    const { cluster, clock, sender, ranLocally } = await startForwardingCluster();
-    await clock.run(put(sender, { key: "c", value: Buffer.alloc(2_000) }, deadlineOf(sender)));
-    const { results } = await clock.run(send(sender, txnOf([{ kind: "get", key: "c" }, ...putBoth])));
+    const { sender, ranLocally } = await startForwardingCluster();
+    await put(sender, { key: "c", value: Buffer.alloc(2_000) }, deadlineOf(sender));
+    const { results } = await send(sender, txnOf([{ kind: "get", key: "c" }, ...putBoth]));
     expect(results[0]).toMatchObject({ value: { length: 2_000 } });
     expect(ranLocally).toHaveBeenCalledOnce();
-    expect(await countWrites(cluster, sender)).toEqual([1, 1]);
+    expect(await countWrites(sender)).toEqual([1, 1]);
   });
 });
 
@@ -359,9 +359,9 @@ describe("a sender that leaves", () => {
     const { clock, nodes } = cluster;
     const [coordinator, sender, other] = nodes;
     sender.replica().relay?.placement?.recordReport(["kv/a"], "contended");
-    await clock.run(send(sender));
+    await send(sender);
     expect(sender.router.forwarded).toBe(1);
-    const target = [coordinator, other].map(({ name }) => ({ node: name as NodeId, address: `memory://${name}` }));
+    const target = [coordinator, other].map(({ name }) => ({ node: name as NodeId, address: name }));
     const request = { target, replace: [], expectedEpoch: undefined, dryRun: false };
     const remove = () => sender.replica().reconfigure(request, () => {}, deadlineOf(sender));
     const departures = {
@@ -373,10 +373,10 @@ describe("a sender that leaves", () => {
   }
 
   it("forwards no transaction after its removal", async () => {
-    const { cluster, clock, sender, other, remove } = await startLeavingSender();
-    await clock.run(remove());
-    await expect(clock.run(send(sender))).rejects.toMatchObject({ reason: "NOT_A_MEMBER", outcome: "not-applied" });
-    expect(await countWrites(cluster, other)).toEqual([1, 1]);
+    const { sender, other, remove } = await startLeavingSender();
+    await remove();
+    await expect(send(sender)).rejects.toMatchObject({ reason: "NOT_A_MEMBER", outcome: "not-applied" });
+    expect(await countWrites(other)).toEqual([1, 1]);
   });
 
   describe.each(["is removed", "is removed and erases its store", "drains"] as const)("because it %s", (how) => {
@@ -384,15 +384,15 @@ describe("a sender that leaves", () => {
       { lost: "relayed", result: { succeeded: true }, writes: 2 },
       { lost: "relay", result: { outcome: "not-applied" }, writes: 1 },
     ] as const)("learns the outcome if the message $lost is lost", async ({ lost, result, writes }) => {
-      const { cluster, clock, sender, other, departures } = await startLeavingSender();
+      const { cluster, sender, other, departures } = await startLeavingSender();
       const sent = createDeferred<void>();
       cluster.route = (frame, deliver) => (hasMessage(frame, lost) ? sent.resolve() : deliver());
       const sending = send(sender).catch((error: unknown) => error);
-      await clock.run(sent.promise);
+      await sent.promise;
       cluster.route = (_, deliver) => deliver();
-      await clock.run<unknown>(departures[how]());
-      expect(await clock.run(sending)).toMatchObject(result);
-      expect(await countWrites(cluster, other)).toEqual([writes, writes]);
+      await departures[how]();
+      expect(await sending).toMatchObject(result);
+      expect(await countWrites(other)).toEqual([writes, writes]);
     });
   });
 });

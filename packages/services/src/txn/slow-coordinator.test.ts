@@ -45,12 +45,12 @@ async function startBusyCluster() {
         await clock.sleep(20);
       }
     };
-    await clock.run(Promise.all([sender, other].map(runCaller)));
+    await Promise.all([sender, other].map(runCaller));
     return latencies.reduce((sum, ms) => sum + ms) / latencies.length;
   }
 
   const keys = Array.from({ length: 11 }, (_, index) => [`a${index}`, `b${index}`]).flat();
-  await clock.run(Promise.all(keys.map((key) => put(cluster.nodes[0], { key, value }, clock.now() + 5_000))));
+  await Promise.all(keys.map((key) => put(cluster.nodes[0], { key, value }, clock.now() + 5_000)));
   await measureLatency(1_200);
   expect(sender.router.forwarded).toBeGreaterThan(0);
   return { cluster, sender, load: measureLatency };
@@ -85,7 +85,7 @@ describe("transactions that do not conflict", () => {
     await measureLatency(withinMs);
     expect(await measureLatency(400)).toBeLessThan(6);
     end();
-    await cluster.clock.run(cluster.clock.sleep(30_000));
+    await cluster.clock.sleep(30_000);
     const before = sender.router.forwarded;
     await measureLatency(1_200);
     expect(sender.router.forwarded).toBeGreaterThan(before);
@@ -111,7 +111,7 @@ describe("transactions that do not conflict", () => {
     });
     const txn = { kind: "txn", compare: [], success: [], failure: [], preview: false } as const;
     const read = { txn, header: { machines: [] }, registers: [], mayWrite: false };
-    await clock.run(sender.router.send(sender, storeOf(nodes[0]), read, clock.now() + 600));
+    await sender.router.send(sender, storeOf(nodes[0]), read, sender.clock.now() + 600);
     const before = sender.router.forwarded;
     await measureLatency(100);
     expect(sender.router.forwarded > before).toBe(isForwarded);
