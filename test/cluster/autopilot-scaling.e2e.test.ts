@@ -12,6 +12,8 @@ import { createSeededRandom } from "../chaos/random.ts";
 import { addAdministrator } from "./support/cluster-fixture.ts";
 import { collect } from "../support/collect.ts";
 
+// `packages/services/src/cluster/autopilot/scaling.test.ts` scales further, and in several steps, in virtual time.
+
 const script = fileURLToPath(new URL("autopilot-service.ts", import.meta.url));
 const seed = Number(process.env["SEED"]);
 
@@ -56,7 +58,7 @@ class Service {
   async waitForWrite(name: string): Promise<void> {
     const { length } = this.written;
     const hasWritten = () => this.written.slice(length).some((key) => key.startsWith(`written/${name}/`)) || undefined;
-    // Nine processes start at once.
+    // Several processes start at once.
     await eventually(`a write of ${name}`, hasWritten, 3 * hangMs);
   }
 }
@@ -67,9 +69,9 @@ async function enableAuthentication(client: Client, asRoot: (token?: string) => 
   return token;
 }
 
-it(`autopilot keeps three voters while an embedded service scales from 3 to 12 processes and back (SEED=${seed})`, async () => {
+it(`autopilot keeps three voters while an embedded service scales from 3 to 6 processes and back (SEED=${seed})`, async () => {
   const cluster = await createCluster({ flags: [], tls: true });
-  const names = Array.from({ length: 12 }, (_, index) => `p${index + 1}`);
+  const names = Array.from({ length: 6 }, (_, index) => `p${index + 1}`);
   const urls: Record<string, string> = {};
   for (const name of names) urls[name] = `https://127.0.0.1:${await freePort()}`;
   const service = new Service(cluster, urls);
@@ -103,24 +105,12 @@ it(`autopilot keeps three voters while an embedded service scales from 3 to 12 p
   await Promise.all(
     names.slice(3).map((name) => service.start(name, { join: Object.values(peers), role: "standby", token })),
   );
-  expect((await admin.members()).standbys).toHaveLength(9);
+  expect((await admin.members()).standbys).toHaveLength(3);
 
   const random = createSeededRandom(seed);
-  for (const [voterCount, standbyCount] of [
-    [3, 2],
-    [1, 0],
-    [2, 1],
-  ] as const) {
-    const current = await eventually("three running voters", async () => {
-      const found = await listVoters();
-      return found.every((name) => service.running.has(name)) ? found : undefined;
-    });
-    const standbys = [...service.running.keys()].filter((name) => !current.includes(name));
-    await service.stop([
-      ...random.shuffled(current).slice(0, voterCount),
-      ...random.shuffled(standbys).slice(0, standbyCount),
-    ]);
-  }
+  const standbys = names.slice(3);
+  expect((await listVoters()).toSorted()).toEqual(first);
+  await service.stop([...random.shuffled(first).slice(0, 2), ...random.shuffled(standbys).slice(0, 1)]);
 
   const remaining = [...service.running.keys()];
   await Promise.all(remaining.map((name) => service.waitForWrite(name)));

@@ -3,11 +3,12 @@ import { freePort } from "@quorate/harness/ports";
 import type { OpenNode, OpenOptions } from "@quorate/node";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { createSeededRandom } from "../chaos/random.ts";
-import { cases } from "./cases.ts";
+import { restDriver } from "./drivers/rest.ts";
 import { useNodes } from "./nodes.ts";
-import { findModelMismatches, drivers, whyUnsupported } from "./suite.ts";
+import { findModelMismatches, drivers, sampleCases } from "./suite.ts";
 
-// A sample of the cases on every interface, against three nodes that reach each other through delaying proxies.
+// One case on every interface, against three nodes that reach each other through delaying proxies. `delay.test.ts` runs
+// a case of each group in virtual time, except for REST, which needs a socket.
 
 const random = createSeededRandom(Number(process.env["SEED"]));
 const network = new Network();
@@ -36,12 +37,8 @@ it("every interface conforms with round trips of up to 300 ms between the nodes"
   const found: string[] = [];
   // All drivers at once would saturate this process on a slow host, and requests would exceed the nodes' 5 s timeout.
   for (const driver of drivers) {
-    const sample = Object.values(cases).flatMap((group) =>
-      random
-        .shuffled(group)
-        .filter((one) => whyUnsupported(driver, one) === undefined)
-        .slice(0, 1),
-    );
+    const all = sampleCases(random, driver);
+    const sample = driver === restDriver ? all : random.shuffled(all).slice(0, 1);
     found.push(...(await findModelMismatches(cluster, driver, sample)));
   }
   expect(found).toEqual([]);

@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { QuorateError } from "@quorate/client";
+import { type Client, QuorateError } from "@quorate/client";
 import type { OpenNode } from "@quorate/node";
 import { mapConcurrently } from "@quorate/primitives";
 import { beforeAll, describe, expect, it } from "vitest";
 import { readAttemptMs } from "../../packages/client/src/limits.ts";
+import type { Random } from "../chaos/random.ts";
 import { type Case, cases, casesByUser } from "./cases.ts";
 import { cliDriver } from "./drivers/cli.ts";
 import { clientDriver, embeddedDriver } from "./drivers/client.ts";
@@ -23,12 +24,14 @@ export const drivers: readonly Driver[] = [
   cliDriver,
 ];
 
+type Observer = Pick<Client, "get" | "put" | "list" | "machine" | "leases">;
+
 /** The cluster under test. */
 export interface Cluster {
   /** The node that receives the requests of the cases. */
-  readonly node: OpenNode;
+  readonly node: Observer & Pick<OpenNode, "url" | "auth"> & Partial<Pick<OpenNode, "httpUrl">>;
   /** The node that prepares each case and reads the state afterwards. */
-  readonly observer: OpenNode;
+  readonly observer: Observer;
   readonly ca?: string;
 }
 
@@ -41,6 +44,16 @@ const firstAttemptMs = 0.75 * readAttemptMs;
 export function whyUnsupported(driver: Driver, { user, requests }: Case): string | undefined {
   if (user !== undefined && user !== "root" && driver.withoutUsers !== undefined) return driver.withoutUsers;
   return requests.map((request) => driver.prepare(request)).find((call) => typeof call === "string");
+}
+
+/** Draws one case of each group that the driver supports. */
+export function sampleCases(random: Random, driver: Driver): readonly Case[] {
+  return Object.values(cases).flatMap((group) =>
+    random
+      .shuffled(group)
+      .filter((one) => whyUnsupported(driver, one) === undefined)
+      .slice(0, 1),
+  );
 }
 
 /**
@@ -71,7 +84,7 @@ export function declareConformanceTests(cluster: () => Cluster, stride = 1): voi
   });
 }
 
-async function enableAuthentication({ auth }: OpenNode, tokens: Map<User | undefined, string>): Promise<void> {
+async function enableAuthentication({ auth }: Cluster["node"], tokens: Map<User | undefined, string>): Promise<void> {
   for (const user of ["guest", "reader", "root"] as const) {
     await auth.change({ addUser: user });
     tokens.set(user, (await auth.change({ addToken: user })).token ?? "");
@@ -130,7 +143,7 @@ function predictResults(
 }
 
 async function runCase(
-  observer: OpenNode,
+  observer: Observer,
   driver: Driver,
   connection: unknown,
   { exists, requests }: Case,
@@ -162,7 +175,7 @@ async function runCase(
 }
 
 /** Returns "stored" if the result has the revision that is stored now, and "" if it has none. */
-async function normalizeRevision(observer: OpenNode, request: Request, { revision }: Result): Promise<unknown> {
+async function normalizeRevision(observer: Observer, request: Request, { revision }: Result): Promise<unknown> {
   if ((revision ?? "") === "") return "";
   const stored =
     "key" in request
@@ -173,7 +186,7 @@ async function normalizeRevision(observer: OpenNode, request: Request, { revisio
   return (await stored)?.revision === revision ? "stored" : revision;
 }
 
-async function readState(observer: OpenNode, prefix: string, lease: string | undefined): Promise<Result> {
+async function readState(observer: Observer, prefix: string, lease: string | undefined): Promise<Result> {
   const [keys, instances, leased] = await Promise.all([
     collect(observer.list({ prefix, withTtl: true }), ({ key, value, version, ttlMs }) => {
       return { key, value: Buffer.from(value).toString(), version, expires: ttlMs !== undefined };

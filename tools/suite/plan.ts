@@ -37,13 +37,14 @@ const slowModelFiles = [
 
 /** In-memory tests that take too long for `npm test`. */
 const slowScenarioFiles = [
-  "packages/services/src/{leases/faults,locks/lock-faults,idempotency/retention,actors/messages/load}.test.ts",
+  "packages/services/src/{leases/faults,locks/lock-faults,idempotency/retention,actors/messages/load,cluster/autopilot/scaling}.test.ts",
   "packages/services/src/txn/{router,slow-coordinator}.test.ts",
   "packages/replica/src/{soak,transfers*,forwarding/preferred-proposer,watch/atomic-transactions,proposer/faults}.test.ts",
   "packages/replica/src/membership/{long-absence,newcomer-lost,slow-return}.test.ts",
   "packages/membership/src/coordinator/coordinator.random.test.ts",
   "packages/xstate/src/differential*.test.ts",
   "apps/node/src/backup/format/format.test.ts",
+  "test/conformance/delay.test.ts",
   "test/simulation/{contention,costs,etcd-transfers,operator,simulation}.test.ts",
 ];
 
@@ -60,7 +61,7 @@ const rules: readonly Rule[] = [
   shard("timing-node", ["**/*.timing.*"], 1),
   // These need no processes, but wait for real failovers and delays, or are too slow for the gate.
   shard("slow-io", [
-    "test/conformance/{cluster,delay,retry,standby}.*",
+    "test/conformance/{cluster,delay,retry,standby}.io.*",
     "apps/node/src/embedded/{recovery,standby}.*",
     "packages/store-level/src/{damage,garbage-collection,files/files}.io.test.ts",
     "packages/client/src/connection/session.io.test.ts",

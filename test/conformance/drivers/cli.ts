@@ -11,6 +11,11 @@ import {
   normalizeStepResult,
 } from "../request.ts";
 
+interface Connection extends Target {
+  /** Replaces the client's `connect`. */
+  readonly connect?: typeof connect;
+}
+
 type Output = Result & Readonly<Record<"entries" | "machines" | "members" | "results", readonly Result[]>>;
 
 /** Converts `{ ifRevision: "r", ifAbsent: true }` to `--if-revision r --if-absent`. */
@@ -25,15 +30,15 @@ function cliCall(
   argv: readonly string[],
   read: (output: Output) => Result,
   { omits = [], stdin = "" }: { readonly omits?: readonly string[]; readonly stdin?: string } = {},
-): Call<Target> {
+): Call<Connection> {
   return {
     omits,
-    async send({ url, token, ca }) {
+    async send({ url, token, ca, connect: connectTo = connect }) {
       const { stdout, stderr } = await runCli(
         [...argv, ...toFlags({ endpoints: url, token, timeout: `${hangMs}ms`, writeOut: "json" })],
         {
           stdin: [Buffer.from(stdin)],
-          connect: (options) => connect(ca === undefined ? options : { ...options, tls: { ca } }),
+          connect: (options) => connectTo(ca === undefined ? options : { ...options, tls: { ca } }),
         },
       );
       if (!stderr.startsWith('{"error"')) return read(JSON.parse(stdout || "{}") as Output);
@@ -47,7 +52,7 @@ function cliCall(
 const outputAsResult = (output: Output): Result => output;
 const parseTtl = ({ ttlMs }: Output): Result => ({ ttlMs });
 
-const calls: Calls<Target> = {
+const calls: Calls<Connection> = {
   put: ({ key, value, ttlMs, ...options }) =>
     cliCall(["put", key, value, ...toFlags({ ttl: ttlMs && `${ttlMs}ms`, ...options })], outputAsResult, {
       omits: ["created"],
@@ -91,7 +96,7 @@ const calls: Calls<Target> = {
 };
 
 /** The CLI, run in this process with the real client. */
-export const cliDriver: Driver<Target> = {
+export const cliDriver: Driver<Connection> = {
   name: "CLI",
   retriesWrites: true,
   connect: (target) => target,

@@ -52,9 +52,9 @@ export class StandbyCluster {
     return this.cluster.node(name);
   }
 
-  /** Starts a standby, without waiting for its registration. */
-  async spawnStandby(name: string, seed: string, url = `http://${name}:1`): Promise<RequestContext> {
-    await this.cluster.start(name);
+  /** Starts a standby, without waiting for its registration. Autopilot can promote it only if its `address` is its URL. */
+  async spawnStandby(name: string, seed: string, url = `http://${name}:1`, address = name): Promise<RequestContext> {
+    await this.cluster.start(name, address);
     const node = this.node(name);
     node.access.pass = `the-own-token-of-${name}`;
     node.relay.registration.becomeStandby({ url, seeds: [seed] });
