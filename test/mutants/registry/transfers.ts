@@ -71,6 +71,14 @@ const windows = mutantsOf("R54", [
     inTransfers("syncs take 200 ms"),
   ],
   [
+    "dead-member-awaited",
+    "a change waits for a removed member that has long been silent",
+    "packages/membership/src/coordinator/leave-joint.ts",
+    "stage.silent?.has(store) !== true",
+    "store !== undefined",
+    byTest("packages/membership/src/coordinator/leave-joint.test.ts", "does not wait for a removed member"),
+  ],
+  [
     "digest-spans-one-page",
     "a catch-up waits a round trip for each page of values",
     `${replica}/acceptor/store-requests.ts`,

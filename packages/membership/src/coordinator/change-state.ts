@@ -213,6 +213,8 @@ export interface Leaving extends CatchUpCounters {
   readonly adopted: ReadonlySet<StoreId>;
   /** When the wait for the remaining members began, or undefined until a majority has adopted the configuration. */
   readonly sinceMs: number | undefined;
+  /** The stores that had already been silent for `graceMs` when the joint stage ended. */
+  readonly silent?: ReadonlySet<StoreId>;
 }
 
 /** The final stage of a change. */
@@ -227,6 +229,8 @@ export interface Finished {
    * store then stops voting.
    */
   readonly farewell: Effect | undefined;
+  /** The last attempts to tell other stores of their removal. No response is awaited. */
+  readonly notifications?: readonly Effect[];
 }
 
 /** The steps of a format level upgrade, in order (R26). */

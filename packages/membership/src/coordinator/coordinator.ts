@@ -240,6 +240,7 @@ function emitEffects(state: ChangeState): ChangeStep {
     asked.set(effectKey, isDue ? { atMs: nowMs, pauseMs: retryIntervalMs(state, effect, last) } : last);
   }
   if (stage.kind === "finished") {
+    effects.push(...(stage.notifications ?? []));
     if (stage.farewell !== undefined) effects.push(stage.farewell);
     effects.push({ kind: "finish", result: stage.result });
   }

@@ -112,6 +112,12 @@ function majorityResponseTimeMs(stage: InJoint, members: readonly Member[]): num
   return times[majority(stores.length) - 1] ?? stage.sinceMs;
 }
 
+/** Returns the old members that have not responded for `graceMs`. */
+export function silentStores({ nowMs, limits }: ChangeState, stage: InJoint): ReadonlySet<StoreId> {
+  const stores = storesIn(stage.link.configuration.old);
+  return new Set(stores.filter((store) => nowMs - lastResponseTimeMs(stage, store) >= limits.graceMs));
+}
+
 /** Returns when a store last responded or, if it has not, when the stage began. */
 export function lastResponseTimeMs({ heardMs, sinceMs }: InJoint, store: StoreId): number {
   return heardMs.get(store) ?? sinceMs;

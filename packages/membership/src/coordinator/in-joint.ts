@@ -22,7 +22,7 @@ import {
   membersOf,
 } from "../configuration.ts";
 import { beginLeaving, asJointSuccessor } from "./leave-joint.ts";
-import { awaitedMembers, awaitsApproval, recordResponse, findAbortReason } from "./failure-detector.ts";
+import { awaitedMembers, awaitsApproval, recordResponse, findAbortReason, silentStores } from "./failure-detector.ts";
 import { finishAsUnknown } from "./outcome.ts";
 
 /** Enters the joint stage. Once the joint configuration is chosen, only a successor can end the change. */
@@ -131,7 +131,8 @@ function handleChosenValue(state: ChangeState, stage: InJoint, link: Configurati
   const successor = asJointSuccessor(configuration, link);
   if (successor !== undefined) {
     const reason = successor.configuration.id === state.ids.aborted ? abortReason(stage.task) : undefined;
-    return beginLeaving(configuration, successor, reason ?? "by another coordinator", stage);
+    const leaving = beginLeaving(configuration, successor, reason ?? "by another coordinator", stage);
+    return { ...leaving, silent: silentStores(state, stage) };
   }
   if (link.configuration.epoch > configuration.epoch + 1) return finishAsUnknown(state, link.configuration);
   if (stage.task.kind !== "consult" || link.configuration.id !== configuration.id) return stage;

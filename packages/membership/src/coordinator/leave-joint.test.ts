@@ -3,6 +3,8 @@ import { expect, it } from "vitest";
 import { enterJoint, leaveJoint } from "../index.ts";
 import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "../roles.test-support.ts";
 import type { ChangeState } from "./change-state.ts";
+import { FakeCluster, createStableEntry, limits, members } from "./fake-cluster.test-support.ts";
+import { Scenario } from "./scenario.test-support.ts";
 import { advanceLeaving, beginLeaving } from "./leave-joint.ts";
 
 it("a change to two voters and a witness retires the old members only after a majority of the new members has adopted it", () => {
@@ -14,4 +16,18 @@ it("a change to two voters and a witness retires the old members only after a ma
     advanceLeaving(afterGracePeriod, { ...leaving, step: "adopt", sinceMs: 0, adopted: new Set(adopted.map(storeOf)) });
   expect(stageAfterAdoption(["a"])).toMatchObject({ step: "adopt" });
   expect(stageAfterAdoption(["a", "w"])).toMatchObject({ step: "retire" });
+});
+
+it.each([
+  ["does not wait for a removed member that was silent during the copy", false, "done"],
+  ["waits for a removed member that has only just become silent", true, undefined],
+])("a change %s, and tells it", (_, isUpDuringCopy, result) => {
+  const cluster = new FakeCluster(createStableEntry("1 2 3"), members("4"), ["key"], 3);
+  const script = new Scenario(cluster, "", "").begin("1 2 4").run("reconfig-adopt-joint");
+  [cluster.store("3").isUp, cluster.store("4").isUp] = [isUpDuringCopy, false];
+  script.run().advanceTime(limits.graceMs);
+  [cluster.store("3").isUp, cluster.store("4").isUp] = [false, true];
+  script.advanceTime(2 * limits.retryMs);
+  expect(script.result?.kind).toBe(result);
+  expect(script.text()).toMatch(/adopt stable\(s1 s2 s4\).* at s3/);
 });

@@ -5,6 +5,7 @@ import {
   type CatchUpCounters,
   type ChangeStage,
   type ChangeState,
+  type Finished,
   type Leaving,
   type StableEntry,
   leavingMembersOf,
@@ -85,8 +86,12 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
       return isWaitOver ? { ...stage, step: "retire", sinceMs: state.nowMs } : stage;
     }
     case "retire": {
-      const isNotified = otherLeavingMembers(state, stage).every(({ store }) => stage.adopted.has(store));
-      return isNotified || isGracePeriodOver(state, stage.sinceMs ?? state.nowMs) ? finishLeaving(state, stage) : stage;
+      const missing = membersNotIn(otherLeavingMembers(state, stage), stage.adopted);
+      // A member often leaves because it is dead. Its silence during the change counts as its grace period.
+      const isAwaited = missing.some(({ store }) => stage.silent?.has(store) !== true);
+      if (isAwaited && !isGracePeriodOver(state, stage.sinceMs ?? state.nowMs)) return stage;
+      const notifications = isAwaited ? [] : leavingEffects(state, stage);
+      return { ...finishLeaving(state, stage), notifications };
     }
   }
 }
@@ -115,7 +120,7 @@ function otherLeavingMembers({ self }: ChangeState, stage: Leaving): readonly Me
   return leavingMembersOf(stage).filter(({ store }) => store !== self);
 }
 
-function finishLeaving(state: ChangeState, stage: Leaving): ChangeStage {
+function finishLeaving(state: ChangeState, stage: Leaving): Finished {
   const { link, aborted } = stage;
   const own = leavingMembersOf(stage).find(({ store }) => store === state.self);
   const farewell: Effect | undefined = own && { kind: "adopt", link, member: own };
