@@ -98,12 +98,16 @@ export class CopyTraffic {
 
   /** Begins the measurement of a round. It prepares and accepts with a quorum, and is then confirmed by `holders`. */
   beginRound(bytes: number, quorum: Quorum, holders: readonly Member[]): (isCopied: boolean) => void {
-    const end = this.#window.begin(bytes);
+    const { clock } = this.#options;
+    const [startedAtMs, end] = [clock.now(), this.#window.begin(bytes)];
     return (isCopied) => {
       const syncMs = Math.min(...this.#syncMs.values());
       const phaseMs = this.#options.peers.quorumRoundTripMs(quorum) + (Number.isFinite(syncMs) ? syncMs : 0);
       const confirmMs = holders.map(({ store }) => this.#idleMsOf(store));
-      end(isCopied ? { idleMs: 2 * phaseMs + Math.max(0, ...confirmMs) } : undefined);
+      const tookMs = clock.now() - startedAtMs;
+      // The window limits the delay of one message, and both phases have waited in the queue.
+      const queuedMs = (tookMs - 2 * phaseMs - Math.max(0, ...confirmMs)) / 2;
+      end(isCopied ? { idleMs: tookMs - queuedMs } : undefined);
     };
   }
 
