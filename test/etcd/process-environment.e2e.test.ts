@@ -55,6 +55,20 @@ it("notifies systemd, and lists a long name in full", async () => {
   expect((await connectTo(url).call("memberList", {})).members).toMatchObject([{ name }]);
 });
 
+it.each([
+  ["is missing", "", "ENOENT"],
+  ["is sought below a regular file", process.execPath, "ENOTDIR"],
+  ["fails", "", "no such socket"],
+])("a member warns and keeps serving if systemd-notify %s", async (how, file, cause) => {
+  const folder = temporaryDirectory();
+  if (how === "fails")
+    writeFileSync(join(folder, "systemd-notify"), `#!/bin/sh\necho ${cause} >&2; exit 1`, { mode: 0o755 });
+  const env = { PATH: file === "" ? folder : join(file, "bin"), NOTIFY_SOCKET: join(folder, "socket") };
+  const member = await endWithTest(spawnMember(await plan(), [], { env })).ready();
+  await member.waitFor(new RegExp(`cannot notify systemd.*${cause}`, "s"));
+  expect((await connectTo(member.url).call("memberList", {})).members).toHaveLength(1);
+});
+
 it("the log and doctor report a member that has too little memory", async () => {
   const member = await endWithTest(spawnMember(await plan(), [], limitedTo(192))).ready();
   const shortage = "has 192 MiB of memory but needs at least";

@@ -1,6 +1,8 @@
 import { execFile } from "node:child_process";
 import { setMaxListeners } from "node:events";
+import { promisify } from "node:util";
 import { createLogger } from "@quorate/node/internal";
+import { messageOf } from "@quorate/primitives";
 import type { Logger } from "pino";
 import { type ServeFlags, logLevelOf } from "./serve-flags.ts";
 
@@ -29,13 +31,18 @@ export class Lifetime {
     if (!process.env["NOTIFY_SOCKET"]) return;
     // Node.js has no Unix datagram sockets. Only root's helper can send the message on behalf of this process.
     if (process.getuid?.() !== 0) this.log.info("notifying systemd; a unit with Type=notify needs NotifyAccess=all");
-    execFile("systemd-notify", ["--ready"], { timeout: notifyTimeoutMs }, (error) => {
-      if (error) this.log.warn(`cannot notify systemd; set Type=exec in the unit: ${error.message}`);
-    });
+    notifySystemd().catch((error: unknown) =>
+      this.log.warn(`cannot notify systemd; set Type=exec in the unit: ${messageOf(error)}`),
+    );
   }
 
   readonly stop = (error?: Error): void => {
     this.failure ??= error;
     this.#stopping.abort();
   };
+}
+
+/** Rejects for every failure. `execFile` throws for some, such as ENOTDIR if PATH has an entry below a regular file. */
+async function notifySystemd(): Promise<void> {
+  await promisify(execFile)("systemd-notify", ["--ready"], { timeout: notifyTimeoutMs });
 }
