@@ -68,15 +68,25 @@ export class Http2Call implements Call {
   }
 
   cancel(): void {
-    this.stream?.close(constants.NGHTTP2_CANCEL);
+    // `close` ignores a stream that the server has completed, which would wait for its paused data to be read.
+    if (this.stream?.closed === true && this.stream.isPaused()) this.stream.destroy();
+    else this.stream?.close(constants.NGHTTP2_CANCEL);
   }
 
-  /** Opens the stream. Returns undefined if the connection has been closed. */
+  /** Opens the stream. Returns undefined if the connection takes no more streams. */
   private openStream(requestHeaders: OutgoingHttpHeaders): ClientHttp2Stream | undefined {
     let stream: ClientHttp2Stream;
     try {
       stream = this.connection.request(requestHeaders);
     } catch {
+      return undefined;
+    }
+    // The close event reports the same error.
+    stream.on("error", () => undefined);
+    // Some versions of Node.js throw on a closed connection, and others return a stream without an id. All return one
+    // after the last id, and leave the connection open.
+    if (stream.pending) {
+      this.connection.close();
       return undefined;
     }
     stream.on("response", (headers) => {
@@ -93,8 +103,6 @@ export class Http2Call implements Call {
     stream.on("end", () => {
       if (!stream.writableEnded) this.cancel();
     });
-    // The close event reports the same error.
-    stream.on("error", () => undefined);
     stream.on("close", () => this.events.ended(this.classifyEnd(stream.rstCode)));
     return stream;
   }

@@ -10,7 +10,7 @@ import { Http2Call } from "./http2-call.ts";
 import { hostAndPortOf } from "../input/url.ts";
 import { flowControlWindowBytes, keepaliveMs, keepaliveTimeoutMs } from "../limits.ts";
 import type { Encryption } from "../tls/renewal.ts";
-import { noTls, secure } from "../tls/secure.ts";
+import { explainRejection, noTls, secure } from "../tls/secure.ts";
 import { timeoutHeader } from "./timeout-header.ts";
 import type { TraceHeaders } from "./tracing.ts";
 import type { ConnectAttempt, Connection } from "./transport.ts";
@@ -66,15 +66,19 @@ export class Http2Connection implements Connection {
 
   private static openSecurely(url: string, encryption: Encryption, lookup?: LookupFunction): Http2Attempt {
     const { serverName, check } = encryption;
-    const securing = secure({ ...hostAndPortOf(url), serverName, lookup, check }, encryption.current());
+    const credentials = encryption.current();
+    const securing = secure({ ...hostAndPortOf(url), serverName, lookup, check, mayBeSilent: true }, credentials);
     let attempt: Http2Attempt | undefined;
     let failure: ConnectFailure | undefined;
     let isCancelled = false;
     const ready = securing.ready.then(
-      (socket) => {
+      async (socket) => {
         if (isCancelled) return undefined;
         attempt = Http2Connection.openSession(url, encryption, { createConnection: () => socket });
-        return attempt.ready;
+        const connection = await attempt.ready;
+        if (connection === undefined && socket.bytesRead === 0)
+          failure = { kind: "other", message: explainRejection(credentials) };
+        return connection;
       },
       (error: Error) => void (failure = classifyError(error)),
     );
@@ -160,6 +164,10 @@ export class Http2Connection implements Connection {
     if (this.calls === 0) this.session.destroy();
   }
 
+  private get receivedBytes(): number {
+    return this.session.socket.bytesRead;
+  }
+
   private releaseCall(): void {
     this.calls--;
     if (this.calls > 0) return;
@@ -167,11 +175,17 @@ export class Http2Connection implements Connection {
     if (this.retired) this.session.destroy();
   }
 
-  /** Sends a keepalive ping, and closes the connection if no reply arrives in time. */
+  /** Sends a keepalive ping, and closes the connection if it is silent before the reply arrives. */
   private keepAlive(): void {
     this.timer = undefined;
     if (this.session.destroyed) return;
-    const timeout = setTimeout(() => this.session.destroy(), keepaliveTimeoutMs).unref();
+    let received = this.receivedBytes;
+    // On a slow link, the reply waits behind a whole window of data.
+    const timeout = setTimeout(() => {
+      if (this.session.destroyed || this.receivedBytes === received) return this.session.destroy();
+      received = this.receivedBytes;
+      timeout.refresh();
+    }, keepaliveTimeoutMs).unref();
     this.session.ping(() => {
       clearTimeout(timeout);
       if (this.calls > 0) this.timer ??= setTimeout(() => this.keepAlive(), keepaliveMs).unref();

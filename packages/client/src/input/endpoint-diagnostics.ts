@@ -65,7 +65,11 @@ const unreachableCodes: ReadonlySet<unknown> = new Set(["ECONNREFUSED", "EHOSTUN
 
 async function probeTls(url: string, encryption: Encryption): Promise<string | undefined> {
   const securing = secure({ ...hostAndPortOf(url), serverName: encryption.serverName }, encryption.current());
-  const timer = setTimeout(securing.cancel, probeTimeoutMs);
+  let isSilent = false;
+  const timer = setTimeout(() => {
+    isSilent = true;
+    securing.cancel();
+  }, probeTimeoutMs);
   try {
     (await securing.ready).destroy();
     return undefined;
@@ -73,9 +77,9 @@ async function probeTls(url: string, encryption: Encryption): Promise<string | u
     const { message, cause } = error as Error;
     const { code } = (cause ?? {}) as NodeJS.ErrnoException;
     if (code === "ENOTFOUND") return noHost;
-    return unreachableCodes.has(code) || (cause === undefined && message === "the connection was closed")
-      ? undefined
-      : message;
+    // A proxy that waits for data has not rejected the certificate.
+    const isClosed = isSilent || (cause === undefined && message === "the connection was closed");
+    return unreachableCodes.has(code) || isClosed ? undefined : message;
   } finally {
     clearTimeout(timer);
   }

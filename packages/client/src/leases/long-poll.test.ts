@@ -19,7 +19,8 @@ function createSilentNode(isProxied = false) {
     state.waits.push(waitMs);
     return new Promise((resolve) => signal.addEventListener("abort", () => resolve({ kind: "stopped", sent: true })));
   };
-  const endpoint = { current: { isProxied, ping }, platform: nodePlatform, unary };
+  const connection = { isProxied, isOpen: true, ping };
+  const endpoint = { current: connection, platform: nodePlatform, unary };
   const runner = {
     isDraining: false,
     runLongPoll: async (_: string, __: unknown, open: Parameters<Runner["runLongPoll"]>[2]) => {
@@ -31,7 +32,7 @@ function createSilentNode(isProxied = false) {
     const call = { name: "lock", method: {} as never, request: {}, onAbandoned: () => state.abandoned++, ...options };
     longPoll(runner as unknown as Runner, call, {}).catch(({ message }: Error) => state.ends.push(message));
   };
-  return { state, runner, wait };
+  return { state, connection, runner, wait };
 }
 
 it("long polls on one connection share its pings, and all time out when the node freezes", async () => {
@@ -68,4 +69,12 @@ it("many long polls through a proxy last longer, so that repeating them does not
   const { state, wait } = createSilentNode(true);
   for (let index = 0; index < 300; index++) wait();
   expect([20, 100, 299].map((index) => state.waits[index])).toEqual([1_000, 5_000, 10_000]);
+});
+
+it("long polls continue on a connection that a proxy is closing, although it cannot be pinged", async () => {
+  const { state, connection, wait } = createSilentNode(true);
+  wait();
+  [connection.isOpen, state.isFrozen] = [false, true];
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(state).toMatchObject({ ends: [], abandoned: 0 });
 });

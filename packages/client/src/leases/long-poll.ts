@@ -112,7 +112,8 @@ function startHeartbeat(
   const listeners = new Set<Listener>();
   let beats = 0;
   const timer = platform.setInterval(() => {
-    beats++;
+    // After a GOAWAY, Node.js sends no pings. A proxy completes the polls, and each is short and has a timeout.
+    beats = connection.isProxied && !connection.isOpen ? 0 : beats + 1;
     for (const listener of listeners) listener(beats >= missedHeartbeatsMax);
     if (beats === 1) connection.ping(() => (beats = 0));
   }, heartbeatMs);

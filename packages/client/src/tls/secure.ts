@@ -18,6 +18,11 @@ export interface Destination {
   readonly serverName?: string | undefined;
   /** Called once the server's certificate is verified. A returned reason fails the connection. */
   readonly check?: ((socket: TLSSocket) => string | undefined) | undefined;
+  /**
+   * Whether the server may wait for this end to send data, as HAProxy does. `ready` then resolves without its first
+   * bytes, so the server can still reject the client certificate.
+   */
+  readonly mayBeSilent?: boolean;
 }
 
 /** A TLS connection attempt in progress. */
@@ -47,10 +52,12 @@ export function secure(destination: Destination, credentials: Credentials): Secu
       reject(new TlsError(why, { cause }));
     };
     const onClosed = (error?: unknown): void => fail(explainEarlyClose(error, isVerified, credentials), error);
-    const onReadable = (): void => {
-      if (!isVerified || socket.readableLength === 0) return;
+    const succeed = (): void => {
       socket.off("readable", onReadable).off("close", onClosed).off("error", onClosed);
       resolve(socket);
+    };
+    const onReadable = (): void => {
+      if (socket.readableLength > 0) succeed();
     };
     // A permanent listener, so that a later socket error cannot crash the process.
     socket.on("error", () => undefined);
@@ -65,6 +72,7 @@ export function secure(destination: Destination, credentials: Credentials): Secu
       const rejection = destination.check?.(socket);
       if (rejection !== undefined) return fail(rejection);
       isVerified = true;
+      if (destination.mayBeSilent === true) return succeed();
       // In TLS 1.3 the server rejects a client certificate only after the handshake, so wait for its first bytes.
       socket.on("readable", onReadable);
     });
@@ -85,13 +93,18 @@ const alerts: readonly (readonly [code: RegExp, why: string])[] = [
 ];
 
 /** Explains why a connection closed before the server sent any data. */
-function explainEarlyClose(error: unknown, isVerified: boolean, { own }: Credentials): string {
+function explainEarlyClose(error: unknown, isVerified: boolean, credentials: Credentials): string {
   const { code = "" } = (error ?? {}) as { readonly code?: string };
   const known = alerts.find(([pattern]) => pattern.test(code));
   if (known !== undefined) return known[1];
   const isAboutCertificate = isVerified || /CERTIFICATE|HANDSHAKE_FAILURE|UNKNOWN_CA/.test(code);
   if (!isAboutCertificate && code !== "ECONNRESET")
     return (error instanceof Error && messageOf(error)) || "the connection was closed";
+  return explainRejection(credentials);
+}
+
+/** Explains why a verified server closed the connection without sending any data. */
+export function explainRejection({ own }: Credentials): string {
   const ended = "closed the connection during the TLS handshake";
   if (own === undefined) return `${ended}: it requires a client certificate`;
   const it = named(own.certificate, own.origin);
