@@ -3,7 +3,8 @@
 export { createLogger, flushLog } from "./base/log.ts";
 export { resolveToken } from "./cli/token.ts";
 export { type GatewayProblem, encodeGatewayReport } from "./diagnostics/gateway-report.ts";
+export { streamResetLimits } from "./net/stream-resets.ts";
 export { withTrustedIssuers } from "./net/tls/chain.ts";
 export { type RevocationList, nextUpdateOf, parseRevocationList, revocationIdOf } from "./net/tls/revocation-list.ts";
-export { presentedChainOf } from "./net/tls/verify-caller.ts";
+export { presentedChainOf, recordChains } from "./net/tls/verify-caller.ts";
 export { MetricRegistry } from "./telemetry/registry.ts";

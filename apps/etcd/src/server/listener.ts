@@ -6,7 +6,7 @@ import type { Readable, Writable } from "node:stream";
 import tls from "node:tls";
 import { Listener as Ports } from "@quorate/client/listen";
 import { trustIntermediates } from "@quorate/client/tls";
-import { presentedChainOf } from "@quorate/node/internal";
+import { presentedChainOf, recordChains, streamResetLimits } from "@quorate/node/internal";
 import { messageOf } from "@quorate/primitives";
 import type { Logger } from "pino";
 import { AcceptQueue } from "./accept-queue.ts";
@@ -52,9 +52,7 @@ const http2Options = {
   settings: { initialWindowSize: 256 * 1_024 },
   // `Calls` limits streams and memory for the whole process. The default would refuse calls during a large response.
   maxSessionMemory: 2 ** 20,
-  // A client that shuts down cancels all its watches at once.
-  streamResetBurst: 100_000,
-  streamResetRate: 10_000,
+  ...streamResetLimits,
 };
 
 /** Serves HTTP/1.1 and HTTP/2 on the same ports, with or without TLS. */
@@ -173,9 +171,7 @@ export class Listener {
       (socket) => this.#serveSecure(socket.on("error", ignore), options),
     );
     trustIntermediates(server, options);
-    // Node.js returns a chain only once, and its own check takes it. Only this event precedes that in every handshake.
-    if (options.revocations !== undefined)
-      server.on("keylog", (_, socket) => socket.prependOnceListener("secure", () => presentedChainOf(socket)));
+    if (options.revocations !== undefined) recordChains(server, this.#log);
     server.on("tlsClientError", ({ reason }: Error & { readonly reason?: string }, socket) => {
       const untrusted = (socket.authorizationError as Error | null)?.toString();
       const cause =

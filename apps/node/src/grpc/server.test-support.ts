@@ -1,5 +1,5 @@
 import { promisify } from "node:util";
-import { type Server, ServerCredentials } from "@grpc/grpc-js";
+import { type Server, ServerCredentials, type ServerOptions } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
 import type { Services } from "@quorate/services/internal";
 import { onTestFinished } from "vitest";
@@ -8,13 +8,18 @@ import type { Certificates } from "../net/tls/certificates.ts";
 import { createGrpcServer } from "./server.ts";
 
 /** Serves a node over gRPC on a free port until the test ends. Its peer service ends every stream immediately. */
-export async function startGrpcServer(node: Services, certificates?: Certificates, clients = 1_000) {
+export async function startGrpcServer(
+  node: Services,
+  certificates?: Certificates,
+  clients = 1_000,
+  options: ServerOptions = {},
+) {
   const peer = {
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
   const limiter = new ConnectionLimiter({ clients, spare: 2 }, node.log);
-  const server = createGrpcServer(node, peer, limiter, {}, certificates);
+  const server = createGrpcServer(node, peer, limiter, options, certificates);
   onTestFinished(() => server.stop(500));
   return { limiter, port: await server.listen({ host: "127.0.0.1", port: 0 }) };
 }

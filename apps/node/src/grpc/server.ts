@@ -19,6 +19,7 @@ import { rejectPeerCalls } from "./peer-only.ts";
 import { type PeerVerification, peerVerificationMode } from "../net/tls/settings.ts";
 import { isolateCalls, sanitizeStatus } from "./error-boundary.ts";
 import { Health, type ServingStatus } from "./health.ts";
+import { adjustHttp2Servers } from "./http2-server.ts";
 import { createAdmissionInterceptor } from "./admission.ts";
 import { addReflection } from "./reflection.ts";
 import { rejectAllExcept } from "./reserved-connections.ts";
@@ -57,6 +58,12 @@ const clientServices = [
 const rejectedIdleMs = 1_000;
 
 /**
+ * If half-open connections were allowed, a dead process would keep its streams until the next ping. The keepalive
+ * covers the connections that are not pinged.
+ */
+const socketOptions = { allowHalfOpen: false, keepAlive: true, keepAliveInitialDelay: 30_000 };
+
+/**
  * Creates the server without listening. Connections beyond the client limit go to a second server, which serves only
  * peers. If TLS identifies peers, they get a third server, and the other two reject peer RPCs.
  */
@@ -73,7 +80,7 @@ export function createGrpcServer(
   const peerPaths = Object.values(peer.definition).map(({ path }) => path);
   const createServer = (extraOptions: ServerOptions, verified: PeerVerification = "nothing"): Server => {
     const server = new Server({ ...options, ...extraOptions });
-    isolateCalls(node, server, peerPaths);
+    adjustHttp2Servers(node, server, (created) => isolateCalls(node, created, peerPaths));
     server.addService(peer.definition, peer.implementation);
     const peerCheck = verified === "nothing" ? undefined : verified;
     addMethods(server, rpc, peerCheck);
@@ -108,8 +115,7 @@ export function createGrpcServer(
     if (admission === "none") socket.destroy();
     else socketHandlers[admission](socket);
   };
-  // If half-open connections were allowed, a dead process would keep its streams until the next ping.
-  const listener = new Listener(isolateErrors(node.log, onConnection), { allowHalfOpen: false });
+  const listener = new Listener(isolateErrors(node.log, onConnection), socketOptions);
   const setHealth = (status: ServingStatus): void => {
     for (const service of ["", ...clientServices]) health.setStatus(service, status);
   };

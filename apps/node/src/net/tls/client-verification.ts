@@ -5,7 +5,14 @@ import { trustIntermediates } from "@quorate/client/tls";
 import { messageOf } from "@quorate/primitives";
 import { isolateErrors } from "../isolate.ts";
 import type { Logger } from "../../base/log.ts";
-import { type Rejection, verifyClient, verifyPeer, presentedCertificateOf, presentedChainOf } from "./verify-caller.ts";
+import {
+  type Rejection,
+  verifyClient,
+  verifyPeer,
+  presentedCertificateOf,
+  presentedChainOf,
+  recordChains,
+} from "./verify-caller.ts";
 import type { Certificates } from "./certificates.ts";
 import { explainHandshakeFailure } from "./handshake-failures.ts";
 import { dispatchByFirstByte, rejectWithHttp400 } from "./first-byte.ts";
@@ -133,12 +140,6 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
       });
     },
   };
-}
-
-/** A caller that offers no ALPN protocol skips `ALPNCallback`, and would otherwise hide a revoked intermediate CA. */
-function recordChains(server: Server, log: Logger): void {
-  const recordChain = isolateErrors(log, (socket: TLSSocket) => void presentedChainOf(socket));
-  server.on("keylog", (_, socket) => socket.prependOnceListener("secure", () => recordChain(socket)));
 }
 
 /** Whether the caller connected with the peer server name. */

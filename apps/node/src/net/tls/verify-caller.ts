@@ -1,6 +1,8 @@
 import type { X509Certificate } from "node:crypto";
-import type { TLSSocket } from "node:tls";
+import type { Server, TLSSocket } from "node:tls";
 import { commonNamesOf, hostsOf, named, refusal } from "@quorate/client/tls";
+import type { Logger } from "../../base/log.ts";
+import { isolateErrors } from "../isolate.ts";
 import type { Identity } from "./identities.ts";
 
 /** The reason why a caller is rejected after the TLS handshake, for the log; undefined if it is accepted. */
@@ -78,4 +80,13 @@ export function presentedChainOf(socket: TLSSocket): readonly X509Certificate[] 
   for (let next = socket.getPeerX509Certificate(); next !== undefined; next = next.issuerCertificate) chain.push(next);
   chains.set(socket, chain);
   return chain;
+}
+
+/**
+ * Makes {@link presentedChainOf} complete for every caller of a server, so that none can hide a revoked intermediate CA.
+ * The check of Node.js takes the chain, and only `keylog` precedes it in every handshake, also in one without ALPN.
+ */
+export function recordChains(server: Server, log: Logger): void {
+  const recordChain = isolateErrors(log, (socket: TLSSocket) => void presentedChainOf(socket));
+  server.on("keylog", (_, socket) => socket.prependOnceListener("secure", () => recordChain(socket)));
 }
