@@ -1,16 +1,15 @@
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { request } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { type Client, type ConnectOptions, type QuorateError, connect } from "@quorate/client";
-import { type Cluster, createCluster, quorate, spawnProcess } from "@quorate/harness";
-import { freePort } from "@quorate/harness/ports";
+import { type Cluster, createCluster, quorate } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, type TestContext } from "vitest";
-import { root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
+import { type Installation, type Proxy, defaultProxies, startShippedNginx } from "./proxy-servers.ts";
 import { longTimeoutFlags } from "./support/flags.ts";
 
 async function cli(...args: readonly string[]): Promise<void> {
@@ -27,27 +26,14 @@ async function createClusterAndCertificates(): Promise<void> {
   await cli("cert", "node=127.0.0.1", "proxy=127.0.0.1", "--out", cluster.directory);
 }
 
-interface Proxy {
-  readonly url: string;
-  stop(): Promise<void>;
-}
-
-/** Runs nginx until the test ends. `server` returns the content of the `http` block for a listen address. */
-async function startProxy(context: TestContext, server: (address: string) => string): Promise<Proxy> {
-  const program = requireProgram(context, "nginx");
-  const address = `127.0.0.1:${await freePort()}`;
-  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
-    (name) => `${name}_temp_path ${pathOf(name)};`,
-  );
-  const main = `daemon off; master_process off; pid ${pathOf("nginx.pid")}; events {}`;
-  writeFileSync(pathOf("nginx.conf"), `${main} http { access_log off; ${paths.join(" ")}\n${server(address)} }`);
-  const nginx = spawnProcess(program, ["-c", pathOf("nginx.conf"), "-e", "stderr"], {
-    stdio: ["ignore", "ignore", "inherit"],
-  });
-  const stop = async (): Promise<void> => void (await nginx.kill());
-  onTestFinished(stop);
-  const proxy = { url: `https://${address}`, stop };
-  await eventually("the start of nginx", () => callRest(proxy, "GET", "/livez"));
+/** Runs a proxy until the test ends. */
+async function useProxy(
+  context: TestContext,
+  name: string,
+  start: (installation: Installation) => Promise<Proxy>,
+): Promise<Proxy> {
+  const proxy = await start({ program: requireProgram(context, name), folder: cluster.directory });
+  onTestFinished(() => proxy.stop());
   return proxy;
 }
 
@@ -104,6 +90,24 @@ function defineCommonTests(start: (context: TestContext) => Promise<Proxy>): voi
     await held.release();
   });
 
+  it("no write fails, and a watch and a waiter continue, while the proxy is reloaded", async (context) => {
+    const proxy = await start(context);
+    const client = clientOf(proxy, { discovery: false });
+    const followed = client.follow({ prefix: "reload/" });
+    const held = await client.lock("reload", { ttlMs: hangMs });
+    const waiter = client.lock("reload", { ttlMs: hangMs });
+    // The client moves to a new stream after every MiB, so it also tries to open one on the old connection.
+    for (let index = 0; index < 300; index++) {
+      if (index === 20) proxy.reload();
+      await client.put("reloading", new Uint8Array(50_000));
+    }
+    await held.release();
+    await (await waiter).release();
+    await client.put("reload/end", "v");
+    await eventually(() => expect(followed.has("reload/end")).toBe(true));
+    await client.delete("reload/end");
+  });
+
   it("a lease is renewed through the proxy by a POST without a body", async (context) => {
     const proxy = await start(context);
     const { lease } = JSON.parse((await callRest(proxy, "POST", "/v1/leases", '{"ttlMs":60000}')).body);
@@ -122,25 +126,26 @@ function defineCommonTests(start: (context: TestContext) => Promise<Proxy>): voi
   });
 }
 
-describe("nginx with default settings, in front of a plaintext node", () => {
+/** Forms a plaintext node for the enclosing suite. Returns a function that starts a proxy in front of it. */
+function useDefaultProxy(name: keyof typeof defaultProxies): (context: TestContext) => Promise<Proxy> {
   beforeAll(async () => {
     await createClusterAndCertificates();
     await cluster.form({ name: "n1" });
   });
   afterAll(() => cluster.close());
+  return (context) => useProxy(context, name, (installed) => defaultProxies[name](installed, cluster.node("n1").info));
+}
 
-  const start = (context: TestContext): Promise<Proxy> => {
-    const { grpcUrl, httpUrl } = cluster.node("n1").info;
-    return startProxy(
-      context,
-      (address) => `server {
-        listen ${address} ssl http2; ssl_certificate ${pathOf("proxy.pem")}; ssl_certificate_key ${pathOf("proxy.key")};
-        location /quorate.v1. { grpc_pass ${new URL(grpcUrl).host}; }
-        location /grpc. { grpc_pass ${new URL(grpcUrl).host}; }
-        location / { proxy_pass ${httpUrl}; }
-      }`,
-    );
-  };
+// The full suite does not install these, so they run on request: PROXIES=haproxy,traefik.
+for (const name of ["haproxy", "traefik"] as const) {
+  if (process.env["PROXIES"]?.split(",").includes(name) !== true) continue;
+  describe(`${name} with default settings, in front of a plaintext node`, () => {
+    defineCommonTests(useDefaultProxy(name));
+  });
+}
+
+describe("nginx with default settings, in front of a plaintext node", () => {
+  const start = useDefaultProxy("nginx");
 
   defineCommonTests(start);
 
@@ -191,17 +196,10 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
   });
   afterAll(() => cluster.close());
 
-  const start = (context: TestContext): Promise<Proxy> =>
-    startProxy(context, (address) =>
-      readFileSync(join(root, "deploy/nginx/quorate.conf"), "utf8")
-        .replaceAll(/10\.0\.0\.(\d):(42\d0)/g, (_, number: string, port: string) => {
-          const { grpcUrl, httpUrl } = cluster.node(`n${number}`).info;
-          return new URL(port === "4270" ? grpcUrl : httpUrl).host;
-        })
-        .replace("listen 443", `listen ${address}`)
-        .replaceAll("store.example.com", "localhost")
-        .replaceAll("/etc/quorate", cluster.directory),
-    );
+  const start = (context: TestContext): Promise<Proxy> => {
+    const nodes = ["n1", "n2", "n3"].map((name) => cluster.node(name).info);
+    return useProxy(context, "nginx", (installed) => startShippedNginx(installed, nodes));
+  };
 
   defineCommonTests(start);
 
@@ -216,6 +214,13 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
     await client.put("followed/a", "v");
     await eventually(() => expect(followed.has("followed/a")).toBe(true));
     expect(client.endpoints).toEqual([proxy.url]);
+  });
+
+  it("passes on a read of several keys of the greatest length", async (context) => {
+    const proxy = await start(context);
+    const keys = [1, 2, 3, 4].map((last) => `key=${encodeURIComponent("鍵".repeat(341))}${last}`);
+    const listed = await callRest(proxy, "GET", `/v1/kv?${keys.join("&")}`);
+    expect(listed.status, listed.body).toBe(200);
   });
 
   it("blocks the peer service", async (context) => {

@@ -73,6 +73,8 @@ export interface Target {
   readonly token?: string | undefined;
   /** The CA certificate, in PEM, if the node uses TLS. */
   readonly ca?: string | undefined;
+  /** False if a client must not connect to the URLs that the members advertise. */
+  readonly discovery?: boolean;
 }
 
 /** A request as one interface expresses it. */

@@ -33,6 +33,8 @@ export interface Cluster {
   /** The node that prepares each case and reads the state afterwards. */
   readonly observer: Observer;
   readonly ca?: string;
+  /** A proxy that receives the requests in place of `node`, except for embedded calls. */
+  readonly proxyUrl?: string | undefined;
 }
 
 /** Enough concurrent cases to share disk syncs. */
@@ -103,8 +105,9 @@ export async function findModelMismatches(
   all: readonly Case[],
   token?: string,
 ): Promise<string[]> {
-  const { node, observer, ca } = cluster;
-  const connection = driver.connect({ url: node.url, httpUrl: node.httpUrl ?? "", token, ca }, node);
+  const { node, observer, ca, proxyUrl } = cluster;
+  const urls = { url: proxyUrl ?? node.url, httpUrl: proxyUrl ?? node.httpUrl ?? "" };
+  const connection = driver.connect({ ...urls, token, ca, discovery: proxyUrl === undefined }, node);
   const found: string[] = [];
   try {
     await mapConcurrently(all, concurrency, async (one) => {

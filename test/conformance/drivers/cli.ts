@@ -33,9 +33,10 @@ function cliCall(
 ): Call<Connection> {
   return {
     omits,
-    async send({ url, token, ca, connect: connectTo = connect }) {
+    async send({ url, token, ca, discovery, connect: connectTo = connect }) {
+      const flags = { endpoints: url, token, timeout: `${hangMs}ms`, writeOut: "json" };
       const { stdout, stderr } = await runCli(
-        [...argv, ...toFlags({ endpoints: url, token, timeout: `${hangMs}ms`, writeOut: "json" })],
+        [...argv, ...toFlags({ ...flags, noDiscovery: discovery === false || undefined })],
         {
           stdin: [Buffer.from(stdin)],
           connect: (options) => connectTo(ca === undefined ? options : { ...options, tls: { ca } }),
