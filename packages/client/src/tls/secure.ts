@@ -59,8 +59,8 @@ export function secure(destination: Destination, credentials: Credentials): Secu
     const onReadable = (): void => {
       if (socket.readableLength > 0) succeed();
     };
-    // A permanent listener, so that a later socket error cannot crash the process.
-    socket.on("error", () => undefined);
+    // A permanent listener. An alert after the handshake leaves the socket open, and its HTTP/2 session would never close.
+    socket.on("error", () => socket.destroy());
     socket.once("error", onClosed).once("close", onClosed);
     socket.once("secureConnect", () => {
       const code = String(socket.authorizationError);
