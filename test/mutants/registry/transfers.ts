@@ -47,6 +47,14 @@ const windows = mutantsOf("R54", [
     bySimulator("repair-transfers"),
   ],
   [
+    "repair-guesses-sizes",
+    "after small values, repair starts many rounds on large ones at once",
+    `${replica}/repair/jobs.ts`,
+    "reportedSizes.size > 0 ?",
+    "false ?",
+    bySimulator("repair-transfers"),
+  ],
+  [
     "queued-copy-resent",
     "a copy is sent again while it is still on its way",
     `${replica}/membership/pending-requests.ts`,

@@ -120,9 +120,10 @@ async function compareRange({ after, end, digest }: CompareBody, context: StoreC
   const entries = page.entries.filter(([key]) => isAtOrBelow(key, end));
   if (isComplete && digestOf(entries) === digest) return { kind: "same", standing: replicationLag };
   const scanned = toScanPage({ entries, last: page.last }, total(), false);
+  const sizes = entries.flatMap(([, { value }]) => value?.length ?? []);
   return {
     kind: "differs",
-    page: { ...scanned, end: isComplete ? end : entries.at(-1)?.[0] },
+    page: { ...scanned, sizes, end: isComplete ? end : entries.at(-1)?.[0] },
     standing: replicationLag,
   };
 }

@@ -10,6 +10,8 @@ export interface MissingRegister {
   readonly ballot: Ballot;
   /** Whether this store has no record of the key. */
   readonly isAbsent: boolean;
+  /** The size of the other store's value. Releases up to 0.6.0 do not report it. */
+  readonly valueBytes?: number | undefined;
 }
 
 /** How this store and another one differ in a range. */
@@ -38,7 +40,8 @@ export function diffRegisters(own: StorePage["entries"], page: ScanPage, end: st
     const register = order <= 0 ? mine?.[1] : undefined;
     const ballot = (order >= 0 ? page.ballots[pageIndex] : undefined) ?? zeroBallot;
     const ballotOrder = compareBallots(ballot, register?.accepted ?? zeroBallot);
-    if (ballotOrder > 0) lacking.push({ key, ballot, isAbsent: register === undefined });
+    const valueBytes = page.sizes?.[pageIndex];
+    if (ballotOrder > 0) lacking.push({ key, ballot, isAbsent: register === undefined, valueBytes });
     else if (ballotOrder < 0 && (isLive(register as Register) || !isZeroBallot(ballot))) ahead.push(key);
     if (order <= 0) ownIndex++;
     if (order >= 0) pageIndex++;
