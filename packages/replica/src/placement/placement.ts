@@ -41,6 +41,7 @@ export class NodePlacement implements Placement {
   readonly distances: Distances;
   readonly #options: NodePlacementOptions;
   readonly #keys: KeyTable;
+  readonly #startedAtMs: number;
   /** Until when each member gets no further keys, and until when it gets no work at all. */
   readonly #avoided = new BoundedMap<StoreId, { newKeysUntilMs: number; allUntilMs: number }>(peersMax);
   #configuration: Configuration | undefined;
@@ -51,6 +52,7 @@ export class NodePlacement implements Placement {
 
   constructor(options: NodePlacementOptions) {
     this.#options = options;
+    this.#startedAtMs = options.clock.now();
     this.#keys = new KeyTable(options.self);
     this.distances = new Distances(options);
   }
@@ -113,6 +115,11 @@ export class NodePlacement implements Placement {
     const voters = this.#currentVoters();
     if (!voters.has(self) || stageOf(host.state).kind !== "member") return undefined;
     return rendezvousRank([...voters.keys()], self, key, scoreOf);
+  }
+
+  isSilent(store: StoreId): boolean {
+    const { self, peers, clock } = this.#options;
+    return store !== self && clock.now() - peers.silentSinceMs(store, this.#startedAtMs) > 2 * this.windowMs;
   }
 
   recordUse(keys: readonly string[], user: StoreId = this.#options.self): KeySharing {

@@ -13,10 +13,15 @@ import type { LeaseContext } from "./permissions.ts";
 export function createExpiryRanker(node: LeaseContext): (register: string) => number | undefined {
   const ranks = new Map<number, number | undefined>();
   let cachedConfiguration: Configuration | undefined;
+  let cachedUntilMs = 0;
   return (register) => {
     if (register.startsWith(leasePrefix)) return rankOf(node, register);
     const { configuration } = node.replica().status();
-    if (configuration !== cachedConfiguration) ranks.clear();
+    // The ranks also change when a voter falls silent or returns.
+    if (configuration !== cachedConfiguration || node.clock.now() >= cachedUntilMs) {
+      ranks.clear();
+      cachedUntilMs = node.clock.now() + placementTuning.refreshMs;
+    }
     cachedConfiguration = configuration;
     const shard = crc32(register) % placementTuning.rankShards;
     const rank = getOrInsert(ranks, shard, () => rankOf(node, String(shard)));

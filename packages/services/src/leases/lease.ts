@@ -189,7 +189,12 @@ export function checkTtl(ttlMs: number): void {
 /** This node's rank among the voters that run the scheduled task of a register; undefined if it is not a voter (R24). */
 export function rankOf(node: LeaseContext, register: string): number | undefined {
   const placement = node.replica().relay?.placement;
-  return placement === undefined ? 0 : placement.rankOf(register, rankScoreOf);
+  if (placement === undefined) return 0;
+  // A silent voter ranks last. Its tasks would otherwise fill every window of a backlog while they wait for a takeover.
+  return placement.rankOf(
+    register,
+    (key, store) => (placement.isSilent?.(store) === true ? "~" : "") + rankScoreOf(key, store),
+  );
 }
 
 /** Mixed clusters rely on this order, which is that of release 0.2.0. */
