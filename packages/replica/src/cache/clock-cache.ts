@@ -71,6 +71,7 @@ export class ClockCache<Value> {
     this.#weight -= slot.weight;
     this.#slots.delete(key);
     // An iterator that is not advanced keeps the map's old tables alive, with all deleted entries in them.
+    slot.value = undefined as Value;
     if (++this.#deletions > this.#slots.size + deletionsMax) this.#beginSweep();
   }
 
@@ -88,8 +89,9 @@ export class ClockCache<Value> {
     const [key, slot] = next.value;
     if (slot.used) slot.used = false;
     else {
+      const { value } = slot;
       this.delete(key);
-      this.#onEvicted?.(key, slot.value);
+      this.#onEvicted?.(key, value);
     }
   }
 }

@@ -1,18 +1,20 @@
 import type { Register } from "@quorate/synod";
+import { type ReadLimits, unsizedReadsMax } from "../api/unsized-reads.ts";
 import { reservedEnd } from "../encoding/keys.ts";
 import { keyAfter } from "../encoding/ranges.ts";
 import type { BuildOptions } from "./build.ts";
 import { decodeEntry, spanOf } from "./positions.ts";
 
 export interface StartupReportOptions extends Omit<BuildOptions, "host"> {
+  readonly limits: BuildOptions["limits"] & ReadLimits;
   /** Called for each register found, unless a write of it has been reported since it was read. */
   readonly onFound: (key: string, register: Register) => void;
 }
 
 type Found = readonly (readonly [key: string, register: Register | undefined])[];
 
-/** The number of registers that are read at once by key. Their sizes are unknown. */
-const keysPerRead = 32;
+/** The maximum number of registers that are read at once by key. */
+const keysPerReadMax = 32;
 
 /** Reports every register of the store. */
 export async function reportStore(options: StartupReportOptions): Promise<void> {
@@ -29,6 +31,7 @@ export async function reportStore(options: StartupReportOptions): Promise<void> 
 /** Reports the registers that have an entry in a queue. */
 export async function reportQueue(options: StartupReportOptions, queue: string): Promise<void> {
   const { store, stored, isStopped } = options;
+  const keysPerRead = unsizedReadsMax(options.limits, keysPerReadMax);
   const span = spanOf({ queue });
   for (let { from } = span; !isStopped(); ) {
     const records = await stored.records.listIndex(from, span.end, keysPerRead);

@@ -1,6 +1,7 @@
 import { Timer, mapConcurrently, sleep } from "@quorate/primitives";
 import type { TransactionRecord } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
+import { unsizedReadsMax } from "../api/unsized-reads.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 import type { Proposer } from "../proposer/proposer.ts";
@@ -9,7 +10,7 @@ import { type TransactionRecoveryOptions, abandonedDelayMs, checkIntervalMs, con
 
 export interface RecordSweepOptions
   extends Pick<Dependencies, "clock" | "random">,
-    Pick<TransactionRecoveryOptions, "isMember"> {
+    Pick<TransactionRecoveryOptions, "isMember" | "limits"> {
   readonly host: Pick<AcceptorHost, "records">;
   readonly proposer: Pick<Proposer, "runStep" | "multiKey">;
 }
@@ -48,7 +49,7 @@ export class RecordSweep {
   }
 
   async #sweep(): Promise<void> {
-    const { host, clock, random, isMember } = this.#options;
+    const { host, clock, random, isMember, limits } = this.#options;
     const records = host.records.listUnfinished();
     const nowMs = clock.now();
     const dueAtMs = new Map(records.map(({ id }) => [id, this.#dueAtMs.get(id) ?? nowMs + abandonedDelayMs(random)]));
@@ -57,7 +58,8 @@ export class RecordSweep {
     for (const { id } of due) dueAtMs.delete(id);
     this.#dueAtMs = dueAtMs;
     this.#isRunning = true;
-    await mapConcurrently(due, concurrencyMax, (record) => this.#remove(record).catch(() => undefined));
+    const recordsMax = unsizedReadsMax(limits, concurrencyMax);
+    await mapConcurrently(due, recordsMax, (record) => this.#remove(record).catch(() => undefined));
     this.#isRunning = false;
     if (host.records.unfinishedKeyCount > 0) this.start();
   }

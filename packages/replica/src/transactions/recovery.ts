@@ -1,6 +1,7 @@
 import type { Register } from "@quorate/synod";
 import type { Clock, Random } from "../api/ports.ts";
 import type { IndexWindow, LocalIndex } from "../api/local-index.ts";
+import { type ReadLimits, unsizedReadsMax } from "../api/unsized-reads.ts";
 import { replicaQueues } from "../indexing/items.ts";
 import { type LockResolver, storedTransactionState } from "./lock-resolver.ts";
 
@@ -13,6 +14,7 @@ export interface TransactionRecoveryOptions {
   readonly index: Pick<LocalIndex, "openWindow" | "count" | "subscribe">;
   readonly clock: Clock;
   readonly random: Random;
+  readonly limits: ReadLimits;
 }
 
 /**
@@ -91,8 +93,9 @@ export class TransactionRecovery {
     if (!this.#options.isMember()) return;
     const nowMs = this.#options.clock.now();
     const due: string[] = [];
+    const dueMax = unsizedReadsMax(this.#options.limits, concurrencyMax);
     for (const [key, { dueAtMs }] of this.#tracked) {
-      if (dueAtMs <= nowMs && due.length < concurrencyMax) due.push(key);
+      if (dueAtMs <= nowMs && due.length < dueMax) due.push(key);
     }
     await Promise.all(due.map((key) => this.#resolveRegister(key).catch(() => undefined)));
   }

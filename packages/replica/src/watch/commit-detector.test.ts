@@ -75,6 +75,7 @@ function createDetector({ held, heldEpoch = 1, readCounter, transaction, success
       },
     },
     clock,
+    limits: { waitingBytesMax: 8_000, payloadBytesMax: 1_000 },
     isUnseen: () => true,
     position: () => 0,
     learn: (_, { accepted }) => {
@@ -89,6 +90,12 @@ function createDetector({ held, heldEpoch = 1, readCounter, transaction, success
 }
 
 describe("CommitDetector", () => {
+  it("reads only as many keys at once as the largest values fit into memory", () => {
+    const { finder, asked } = createDetector({ held: 5, readCounter: () => 5 });
+    for (let index = 0; index < 100; index++) finder.read(`k${index}`);
+    expect(asked).toHaveLength(8);
+  });
+
   it("learns a value only once a quorum has reported the same ballot", () => {
     const { finder, learned } = createDetector({ held: 5, readCounter: () => 5 });
     finder.onAcceptReported(a, "k", ballotAt(5));

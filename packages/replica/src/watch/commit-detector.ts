@@ -3,6 +3,7 @@ import { type Ballot, type StoreId, compareBallots, isQuorum, sameBallot, zeroBa
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
 import type { Clock } from "../api/ports.ts";
+import { type ReadLimits, unsizedReadsMax } from "../api/unsized-reads.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import type { CurrentConfiguration } from "../membership/current-configuration.ts";
 import type { ReadOptions, Rounds } from "../peers/rounds.ts";
@@ -21,6 +22,7 @@ export interface CommitDetectorOptions {
   /** Reads a key with a full Paxos round, after which no lower ballot can be chosen. */
   readonly proposer: { read(key: string, deadline: number): Promise<unknown> } & Pick<Proposer, "runStep">;
   readonly clock: Clock;
+  readonly limits: ReadLimits;
   /** Whether any watcher of the key has not seen this ballot yet. */
   readonly isUnseen: (key: string, ballot: Ballot) => boolean;
   /** Returns the position of the last change that watchers may have seen. */
@@ -213,8 +215,9 @@ export class CommitDetector {
   }
 
   #startDueReads(): void {
+    const readingMax = unsizedReadsMax(this.#options.limits, readsMax);
     for (const key of this.#due) {
-      if (this.#reading >= readsMax || this.#isStopped) return;
+      if (this.#reading >= readingMax || this.#isStopped) return;
       const unresolved = this.#unresolved.get(key);
       // A key that is being read is queued again if that read does not resolve it.
       if (unresolved?.isReading === true) continue;

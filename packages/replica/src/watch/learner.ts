@@ -3,6 +3,7 @@ import { type Ballot, compareBallots } from "@quorate/synod";
 import { OperationError, notAppliedError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
+import { unsizedReadsMax } from "../api/unsized-reads.ts";
 import { hasTransactionState, hasLastTransaction } from "../encoding/envelope.ts";
 import { isLocked, textBytesOf, tryDecodeContent } from "./contents.ts";
 import { DeliveryPacer } from "./delivery-pacer.ts";
@@ -19,7 +20,10 @@ import { Watcher } from "./watcher.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 export interface LearnerOptions
-  extends Pick<CommitDetectorOptions, "self" | "rounds" | "ballots" | "waitForUnlock" | "proposer" | "clock">,
+  extends Pick<
+      CommitDetectorOptions,
+      "self" | "rounds" | "ballots" | "waitForUnlock" | "proposer" | "clock" | "limits"
+    >,
     Pick<MissedKeysOptions, "roundMs">,
     Pick<RangeLearnerOptions, "lister">,
     Pick<Dependencies, "process" | "host" | "currentConfiguration"> {
@@ -83,7 +87,7 @@ export class Learner {
   readonly #pacer: DeliveryPacer;
   readonly #payloads: PayloadCache;
   readonly #proposals: ProposalCache;
-  readonly #scanSlots = new Semaphore(concurrentScansMax);
+  readonly #scanSlots: Semaphore;
   readonly #watched = new Map<string, WatchedRange>();
   readonly #index = new RangeIndex<RangeLearner>();
   readonly #changed = new Set<WatchedRange>();
@@ -106,6 +110,7 @@ export class Learner {
   constructor(options: LearnerOptions) {
     this.#options = options;
     const { clock, watchBytesMax = () => defaultBytesMax } = options;
+    this.#scanSlots = new Semaphore(unsizedReadsMax(options.limits, concurrentScansMax));
     this.#payloads = new PayloadCache(Math.min(64 * mebibyte, watchBytesMax() / 16));
     this.#proposals = new ProposalCache(Math.min(16 * mebibyte, watchBytesMax() / 32));
     this.#pacer = new DeliveryPacer(clock, Math.min(4 * mebibyte, watchBytesMax() / 32));

@@ -109,6 +109,19 @@ describe("RangeCache", () => {
     expect(reads).toHaveLength(301);
   });
 
+  it("does not queue more written values than fit into the cache", async () => {
+    const { store, reads } = createStore(new Map([[keyOf(1), registerAt(1)]]), () => undefined);
+    const taken: number[] = [];
+    const context = createScanContext(store, new RangeCache(100_000, (bytes) => taken.push(bytes)));
+    const list = () => scanRange({ kind: "scan", after: "", end: "l", values: false, entriesMax: 9 }, context);
+    await list();
+    context.ranges.written(keyOf(1), registerAt(2, new Uint8Array(60_000)));
+    context.ranges.written("outside", registerAt(2, new Uint8Array(60_000)));
+    expect(Math.floor((taken.at(-1) ?? 0) / 60_000)).toBe(1);
+    await list();
+    expect(reads).toHaveLength(1);
+  });
+
   it("is cleared after many writes without a listing", async () => {
     const { store, reads } = createStore(new Map([[keyOf(1), registerAt(1)]]), () => undefined);
     const taken: number[] = [];

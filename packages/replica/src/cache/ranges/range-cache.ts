@@ -34,8 +34,7 @@ interface PendingRead {
 const entryBytes = 800;
 
 /**
- * The maximum number of writes queued for the next listing. Beyond that, rereading the store is cheaper than applying
- * them.
+ * The maximum number of writes between two listings. Beyond that, rereading the store is cheaper than applying them.
  */
 const queuedWritesMax = 4_096;
 
@@ -47,7 +46,7 @@ const rangeEntriesMax = 8_192;
 
 /**
  * Caches the durable content of some ranges, so that listing them needs no disk reads. Writes are only recorded, and
- * applied by the next listing.
+ * applied by the next listing, or when they no longer fit into the cache.
  */
 export class RangeCache {
   readonly deleted: DeletedPages = new DeletedPages();
@@ -57,6 +56,8 @@ export class RangeCache {
   #ranges: CachedRange[] = [];
   #bytes = 0;
   #written: (readonly [string, Register | undefined])[] = [];
+  #writtenBytes = 0;
+  #writesSinceUse = 0;
   readonly #pendingReads = new Set<PendingRead>();
   #uses = 0;
 
@@ -71,12 +72,17 @@ export class RangeCache {
     this.deleted.written(key);
     for (const { written } of this.#pendingReads) written.set(key, register);
     if (this.#ranges.length === 0) return;
-    if (this.#written.push([key, register]) > queuedWritesMax) this.#clear();
+    if (++this.#writesSinceUse > queuedWritesMax) return this.#clear();
+    this.#written.push([key, register]);
+    this.#writtenBytes += key.length + (register?.value?.length ?? 0);
+    // Applying the writes releases the values that were overwritten or lie outside the cached ranges.
+    if (this.#bytes + this.#writtenBytes > this.#bytesMax) this.#applyQueuedWrites();
   }
 
   /** Returns the cached prefix of a range, or undefined if there is none. */
   getPage({ after, end, entriesMax, bytesMax }: RangeQuery): CachedPage | undefined {
     this.#applyQueuedWrites();
+    this.#writesSinceUse = 0;
     let cursor = keyAfter(after);
     let index = this.#findRangeIndex(cursor);
     const entries: Entry[] = [];
@@ -161,6 +167,7 @@ export class RangeCache {
   #clear(): void {
     this.#ranges = [];
     this.#written = [];
+    this.#writtenBytes = 0;
     this.#bytes = 0;
     this.#onBytes(0);
   }
@@ -169,6 +176,7 @@ export class RangeCache {
     const written = this.#written;
     if (written.length === 0) return;
     this.#written = [];
+    this.#writtenBytes = 0;
     for (const [key, register] of written) this.#updateEntry(key, register);
     this.#evictToLimit();
   }
