@@ -70,3 +70,14 @@ it("does not start a write whose client left while it was queued", async () => {
   await expect(clock.run(windows.write(2 ** 21, call, task))).rejects.toThrow("deadline");
   expect(task).not.toHaveBeenCalled();
 });
+
+it("rejects a small write while the queued ones fill their memory", async () => {
+  const clock = new ManualClock();
+  const [windows, call] = [new BulkWindows(clock, 10 * 16_384), { deadline: 5_000, isClosed: () => false }];
+  const burst = async (): Promise<number> => {
+    const writes = Array.from({ length: 1_000 }, () => windows.write(16_384, call, () => sleep(clock, 10)));
+    return (await clock.run(Promise.allSettled(writes))).filter(({ status }) => status === "fulfilled").length;
+  };
+  // The window starts with room for 16, and grows by one for each that has waited.
+  expect([await burst(), await burst()]).toEqual([16 + 10, 26 + 10]);
+});

@@ -30,11 +30,11 @@ export class BulkWindow {
   /** The estimated duration of a task without queueing. */
   #fastestMs = Number.POSITIVE_INFINITY;
 
-  constructor(clock: Clock, bytesMax: number) {
+  constructor(clock: Clock, bytesMax: number, waitingBytesMax?: number) {
     this.#clock = clock;
     this.#bytesMax = bytesMax;
     this.#bytes = bytesMax / initialDivisor;
-    this.#budget = new ByteBudget(clock, { bytesMax: this.#bytes, waitingMax });
+    this.#budget = new ByteBudget(clock, { bytesMax: this.#bytes, waitingMax, waitingBytesMax });
   }
 
   /**
@@ -100,12 +100,15 @@ export class BulkWindows {
   /** Writes that run state machine code, which may be slow and must not delay other keys (R30). */
   readonly #transitions: BulkWindow;
 
-  constructor(clock: Clock) {
+  /** `queuedBytesMax` limits the queues of writes, of which no other budget counts the small ones. */
+  constructor(clock: Clock, queuedBytesMax: number = Number.POSITIVE_INFINITY) {
+    // A write in progress has several copies of its value.
+    const smallBytesMax = Math.max(2 * mebibyte, Math.min(8 * mebibyte, queuedBytesMax / 4));
     this.pages = new BulkWindow(clock, 32 * mebibyte);
     // Together these fit into the default send queue of a peer, which drops frames when it is full.
-    this.#smallWrites = new BulkWindow(clock, 8 * mebibyte);
+    this.#smallWrites = new BulkWindow(clock, smallBytesMax, queuedBytesMax);
     this.#largeWrites = new BulkWindow(clock, 16 * mebibyte);
-    this.#transitions = new BulkWindow(clock, 4 * mebibyte);
+    this.#transitions = new BulkWindow(clock, 4 * mebibyte, queuedBytesMax);
   }
 
   /** Runs a write of this size; see {@link BulkWindow.run}. The task must not call this method again. */

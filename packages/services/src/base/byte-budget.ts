@@ -14,19 +14,29 @@ interface Waiter {
   readonly admit: () => void;
 }
 
+interface Limits {
+  readonly bytesMax: number;
+  readonly waitingMax: number;
+  /** The total size of the waiting requests, if they are in memory already. Default: unlimited. */
+  readonly waitingBytesMax?: number | undefined;
+}
+
 /** Bounds the bytes that requests hold in memory. Requests over the limit wait in FIFO order. */
 export class ByteBudget {
   #bytesMax: number;
   readonly #waitingMax: number;
+  readonly #waitingBytesMax: number;
   readonly #clock: Clock;
   readonly #waiting = new Set<Waiter>();
   #bytes = 0;
+  #waitingBytes = 0;
   #isScheduled = false;
 
-  constructor(clock: Clock, limits: { readonly bytesMax: number; readonly waitingMax: number }) {
+  constructor(clock: Clock, limits: Limits) {
     this.#clock = clock;
     this.#bytesMax = limits.bytesMax;
     this.#waitingMax = limits.waitingMax;
+    this.#waitingBytesMax = limits.waitingBytesMax ?? Number.POSITIVE_INFINITY;
   }
 
   get usage(): { readonly bytes: number; readonly bytesMax: number } {
@@ -45,17 +55,21 @@ export class ByteBudget {
   take(bytes: number, deadline: number, hasPriority = false): Promise<void> | undefined {
     if (this.tryTake(bytes, hasPriority)) return undefined;
     if (deadline === Number.POSITIVE_INFINITY) return new Promise((admit) => void this.#waiting.add({ bytes, admit }));
-    if (this.#waiting.size >= this.#waitingMax) return Promise.reject(this.#overloadedError());
+    if (this.#waiting.size >= this.#waitingMax || this.#waitingBytes >= this.#waitingBytesMax)
+      return Promise.reject(this.#overloadedError());
+    this.#waitingBytes += bytes;
     return new Promise((resolve, reject) => {
       const waiter = {
         bytes,
         admit: () => {
+          this.#waitingBytes -= bytes;
           cancel();
           resolve();
         },
       };
       const cancel = this.#clock.after(Math.max(0, deadline - this.#clock.now()), () => {
         this.#waiting.delete(waiter);
+        this.#waitingBytes -= bytes;
         reject(this.#overloadedError());
         // Later waiters may need fewer bytes.
         this.#scheduleAdmission();

@@ -9,6 +9,8 @@ import { awaitLocalRead, localIndex } from "./local-index.ts";
 const waitingMax = 10_000;
 /** A read of the local store makes about a quarter of the copies of a value that a write does. */
 const readsPerWrite = 4;
+/** The budget of a node with 1 GiB of memory. */
+const ampleBytes = 32 * 1024 * 1024;
 
 /** The memory for one register, which the concurrent requests on it share, as they share its rounds. */
 interface Reservation {
@@ -31,6 +33,11 @@ export function registerBytes(current: Current | undefined): number {
  * the budget again, because it could wait for itself.
  */
 export class RegisterBudget {
+  /**
+   * Whether puts should pass the budget too, because they load the values that they replace. That costs a burst of new
+   * keys an extra read each, so only a node with little memory does it.
+   */
+  readonly admitsPuts: boolean;
   readonly #node: BaseContext;
   readonly #valueBytesMax: number;
   readonly #measured: ByteBudget;
@@ -42,11 +49,15 @@ export class RegisterBudget {
   readonly #reservations = new Map<string, Reservation>();
 
   constructor(node: BaseContext, bytesMax: number, valueBytesMax: number) {
+    this.admitsPuts = bytesMax < ampleBytes;
     this.#node = node;
     this.#valueBytesMax = valueBytesMax;
     this.#measured = new ByteBudget(node.clock, { bytesMax: bytesMax / 2, waitingMax });
     this.#unmeasured = new ByteBudget(node.clock, { bytesMax: bytesMax / 2, waitingMax: 0 });
-    this.#reads = new ByteBudget(node.clock, { bytesMax: (readsPerWrite * bytesMax) / 2, waitingMax });
+    this.#reads = new ByteBudget(node.clock, {
+      bytesMax: readsPerWrite * Math.max(bytesMax / 2, valueBytesMax),
+      waitingMax,
+    });
   }
 
   /** Runs a request on a register. Rejects with OVERLOADED if it cannot start in half of the time until the deadline. */
@@ -67,9 +78,10 @@ export class RegisterBudget {
     deadline: number | undefined,
     task: () => Promise<Result>,
   ): Promise<Result> {
-    if (deadline === undefined) return await this.runInBackground(await this.measure(registers), task);
+    const nameBytes = registers.reduce((sum, { length }) => sum + length, 0);
+    if (deadline === undefined) return await this.runInBackground(nameBytes + (await this.measure(registers)), task);
     const startsBy = (this.#node.clock.now() + deadline) / 2;
-    const bytes = await this.measure(registers, deadline);
+    const bytes = nameBytes + (await this.measure(registers, deadline));
     if (bytes <= smallBytes) return await task();
     await this.#measured.take(bytes, startsBy);
     try {

@@ -1,4 +1,4 @@
-import { Timer, getOrInsert, timerMsMax } from "@quorate/primitives";
+import { Timer, WeightedMap, getOrInsert, timerMsMax } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import { Heap, type HeapItem } from "./heap.ts";
 
@@ -77,7 +77,7 @@ export class Scheduler {
   readonly #clock: Clock;
   readonly #rankMs: number;
   readonly #timer: Timer;
-  readonly #tasks = new Map<string, ScheduledTask>();
+  readonly #tasks = new WeightedMap<string, ScheduledTask>();
   /** The tasks that are not due yet, by due time. */
   readonly #pending: Queue = new Heap();
   /** For each rank, the due tasks that wait for the members ranked before this one, by the start of that wait. */
@@ -105,6 +105,11 @@ export class Scheduler {
 
   get size(): number {
     return this.#tasks.size;
+  }
+
+  /** Like `size`, but a task with a long register name counts as several. */
+  get weight(): number {
+    return this.#tasks.weight;
   }
 
   has(register: string): boolean {

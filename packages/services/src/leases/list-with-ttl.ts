@@ -6,8 +6,9 @@ import { type Page, type PageQuery, toListedKey, keyPrefix, listPage } from "../
 import { parseTtlTag } from "../kv/ttl.ts";
 import { parseLease, leasePrefix, renewalOf } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
+import { readInBatches } from "./read-each.ts";
 
-/** The maximum number of concurrent lease reads. One lease can list 1,000 keys, so this bounds memory. */
+/** The maximum number of concurrent reads of the index. */
 const readsMax = 64;
 
 /** Lists keys with their remaining TTLs. The TTLs are read after the page, so they are not part of a snapshot. */
@@ -21,8 +22,10 @@ export async function listKeysWithTtl(
   }
   return await listPage(node, { ...query, namespace: keyPrefix }, deadline, async (entries) => {
     const leases = entries.flatMap(({ current: { tag } }) => (parseTtlTag(tag) === undefined ? (tag ?? []) : []));
-    const read = async (id: string) => [id, await readRemainingLeaseMs(node, id, deadline)] as const;
-    const remaining = new Map<string | undefined, number>(await mapConcurrently(new Set(leases), readsMax, read));
+    const remaining = new Map<string | undefined, number>();
+    // A lease lists up to 1,000 keys, so it can be large.
+    for await (const { id, ms } of readInBatches([...new Set(leases)], (each) => readLeaseTime(node, each, deadline)))
+      remaining.set(id, ms);
     const listing = mapConcurrently(entries, readsMax, async (entry) => {
       const { tag, revision } = entry.current;
       const ownMs = parseTtlTag(tag);
@@ -36,13 +39,14 @@ export async function listKeysWithTtl(
   });
 }
 
-/** Returns at least 1, even for a lease that has just ended, because 0 means that a key never expires. */
-async function readRemainingLeaseMs(node: LeaseContext, id: string, deadline: number): Promise<number> {
+/** The remaining time is at least 1, even for a lease that has just ended, because 0 means that a key never expires. */
+async function readLeaseTime(node: LeaseContext, id: string, deadline: number) {
   const register = leasePrefix + id;
   const current = await node.replica().read(register, deadline);
-  if (current === undefined) return 1;
+  if (current === undefined) return { id, ms: 1, bytes: 0 };
   const lease = parseLease(current);
-  return remainingTtlMs(node.leaseExpiry.leftMs(register, renewalOf(current, lease)), lease.ttlMs);
+  const ms = remainingTtlMs(node.leaseExpiry.leftMs(register, renewalOf(current, lease)), lease.ttlMs);
+  return { id, ms, bytes: current.payload.length };
 }
 
 /** Returns the remaining TTL, which is at least 1. It is the full TTL if the local store has missed the write. */

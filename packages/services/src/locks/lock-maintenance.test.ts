@@ -26,6 +26,16 @@ it.each([3, 4])(
   },
 );
 
+it("lock maintenance tracks fewer free locks if their names are long", () => {
+  const countTracked = (nameLength: number): number => {
+    const maintenance = new LockMaintenance(new ManualClock(), () => false, undefined, 35_000);
+    for (let index = 0; index < 200; index++)
+      maintenance.lockStored(lockPrefix + String(index).padEnd(nameLength), { fence: 1, places: [] });
+    return maintenance.size;
+  };
+  expect([countTracked(10), countTracked(512)]).toEqual([100, 20]);
+});
+
 it("lock maintenance deletes a backlog of free locks with at most 32 tasks in flight", async () => {
   const [replica, clock] = [new MemoryReplica(), new ManualClock()];
   replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 4 };

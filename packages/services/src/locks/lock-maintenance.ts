@@ -1,3 +1,4 @@
+import { WeightedMap } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import { phaseLatencyMs, requestDeadline } from "../base/deadline.ts";
 import { clusterSupports } from "../base/features.ts";
@@ -35,6 +36,8 @@ const concurrency = 32;
  * than fit in memory.
  */
 const tasksMaxDefault = 100_000;
+/** The heap of a task with a short name. */
+const taskBytes = 350;
 
 /**
  * The background work on locks, from format level 4: it deletes free locks, removes expired holders that nobody waits for,
@@ -45,6 +48,7 @@ export class LockMaintenance {
   readonly #hasLease: (id: string) => boolean;
   readonly #tasks: Scheduler;
   readonly #tasksMax: number;
+  readonly #bytesMax: number;
   /** Held locks need no task until the lease of their holder ends. */
   readonly #holders = new HolderIndex();
   /** The locks whose task moves entries to pages. Further writes must not postpone it. */
@@ -52,16 +56,22 @@ export class LockMaintenance {
   /** The locks whose task is running, and that the local store has not written since it began. */
   readonly #unchangedSinceTaskStart = new Set<string>();
   /** The registers whose tasks wait for format level 4; undefined from then on. */
-  #deferred: Set<string> | undefined = new Set();
+  #deferred: WeightedMap<string, true> | undefined = new WeightedMap();
   #node: LeaseContext | undefined;
   #cancelLevelCheck: (() => void) | undefined;
   /** A lower bound for the fencing tokens of new locks that is known to be committed. */
   #floor = 0;
 
-  /** `hasLease` tells whether the local store has a lease. */
-  constructor(clock: Clock, hasLease: (id: string) => boolean, tasksMax: number = tasksMaxDefault) {
+  /** `hasLease` tells whether the local store has a lease. `bytesMax` limits the memory of the tasks. */
+  constructor(
+    clock: Clock,
+    hasLease: (id: string) => boolean,
+    tasksMax: number = tasksMaxDefault,
+    bytesMax: number = Infinity,
+  ) {
     this.#clock = clock;
     this.#tasksMax = tasksMax;
+    this.#bytesMax = bytesMax;
     this.#hasLease = hasLease;
     this.#tasks = new Scheduler(clock, takeoverMs);
   }
@@ -136,12 +146,13 @@ export class LockMaintenance {
    */
   #scheduleDeletion(register: string): void {
     this.#cancelTask(register);
-    if (this.size < this.#tasksMax) this.#scheduleTask(register, idleMs);
+    const bytes = taskBytes * (this.#deferred ?? this.#tasks).weight;
+    if (this.size < this.#tasksMax && bytes < this.#bytesMax) this.#scheduleTask(register, idleMs);
   }
 
   #scheduleTask(register: string, delayMs: number): void {
     if (this.#deferred === undefined) return this.#tasks.set(register, delayMs, this.#clock.now() + delayMs);
-    this.#deferred.add(register);
+    this.#deferred.set(register, true);
     this.#waitForFormatLevel();
   }
 
@@ -160,7 +171,8 @@ export class LockMaintenance {
       return;
     if (clusterSupports(node, "lockRecords")) {
       this.#deferred = undefined;
-      for (const register of deferred) this.#scheduleTask(register, this.#needsPaging.has(register) ? 0 : idleMs);
+      for (const register of deferred.keys())
+        this.#scheduleTask(register, this.#needsPaging.has(register) ? 0 : idleMs);
       return;
     }
     this.#cancelLevelCheck = this.#clock.after(idleMs, () => {

@@ -1,5 +1,6 @@
 import { failoverLimits } from "@quorate/membership";
 import { type ReplicaLimits, defaultReplicaLimits } from "@quorate/replica";
+import type { ServicesOptions } from "@quorate/services/internal";
 import { isPriorityRegister, payloadLimits } from "@quorate/services/values";
 import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
 import type { ConnectionLimits } from "../../net/connection-limiter.ts";
@@ -43,6 +44,7 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
     cachedRegistersBytesMax: cachedRegisters,
     cachedPromisesBytesMax: cachedPromises,
     packedRegistersBytesMax: packedRegisters,
+    volatilePromisesBytesMax: Math.min(4 * mebibyte, Math.floor(cachedPromises / 4)),
     waitingBytesMax: waiting,
     windowEntriesMax: windowEntriesMax(operations),
     // A round that times out on a dead peer must leave time for a retry, although a busy node waits up to twice as
@@ -60,13 +62,20 @@ function windowEntriesMax(operationsBytes: number): number {
   return Math.max(128, Math.min(4_096, Math.floor((operationsBytes - 4 * mebibyte) / (14 * 1024))));
 }
 
-/** The memory budgets for large values in requests and responses. */
+/** The memory budgets for requests and responses. */
 export function byteBudgets({
   values: bytesMax,
-}: MemoryBudget): Readonly<Record<"arriving" | "answering", { bytesMax: number; waitingMax: number }>> {
+  registers,
+  operations,
+}: MemoryBudget): NonNullable<ServicesOptions["budgets"]> {
   // Each queued request already occupies memory with its first bytes.
   const waitingMax = Math.ceil((16 * bytesMax) / mebibyte);
-  return { arriving: { bytesMax, waitingMax }, answering: { bytesMax, waitingMax: pendingOperationsMax } };
+  return {
+    arriving: { bytesMax, waitingMax },
+    answering: { bytesMax, waitingMax: pendingOperationsMax },
+    queuedBytesMax: operations,
+    registerBytesMax: registers / 2,
+  };
 }
 
 /** File descriptors reserved for the store, child processes and peer streams. */

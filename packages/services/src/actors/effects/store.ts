@@ -1,4 +1,5 @@
 import { type Change, PendingDecision } from "@quorate/replica";
+import { readRegister } from "../../kv/kv.ts";
 import { type PendingEffect, activeWorkOf, parseActiveWork, parseTag, writeWithTag } from "../transitions/tag.ts";
 import { describeLimitExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";
@@ -13,7 +14,7 @@ export async function readEffects(
   deadline: number,
 ): Promise<readonly PendingEffect[]> {
   const updateIndex = node.effects.observe(register);
-  const tag = (await node.replica().read(register, deadline))?.tag;
+  const tag = (await readRegister(node, register, deadline))?.tag;
   updateIndex(tag, false);
   return parseActiveWork(tag).effects ?? [];
 }

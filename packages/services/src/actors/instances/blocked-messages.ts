@@ -1,6 +1,7 @@
 import type { Current } from "@quorate/replica";
 import { clusterTime } from "../../base/cluster-time.ts";
 import { instanceRegister } from "../../base/instance-register.ts";
+import { readRegister } from "../../kv/kv.ts";
 import { heldAlarmError } from "../alarms/catch-up.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -30,7 +31,9 @@ export async function explainMessages(
   // A receiver that cannot be read must not hide the sender's pending work.
   await Promise.allSettled(
     [...receivers].slice(0, receiversMax).map(async (register) => {
-      contents.set(register, await node.replica().read(register, readBy));
+      const current = await readRegister(node, register, readBy);
+      // Only the metadata is needed, and the states may be large.
+      contents.set(register, current && { ...current, payload: new Uint8Array(0) });
     }),
   );
   return outbox.map((message) => {

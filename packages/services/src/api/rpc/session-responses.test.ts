@@ -15,12 +15,18 @@ const denied: SessionResult = {
   metadata: {},
 };
 
-/** Sends each result in a message of its own, and returns the owner that each message names. */
-function collectOwnerHints(address: string | undefined, results: readonly SessionResult[]): (string | undefined)[] {
+/** Sends each result in a message of its own, to a client that reads none of them. */
+function send(address: string | undefined, results: readonly SessionResult[]): readonly Buffer[] {
   const deferred: (() => void)[] = [];
   const messages: Buffer[] = [];
   const replica = { status: () => ({}), dominantOwner: () => (address === undefined ? undefined : { address }) };
-  const services = { name: "n1", replica: () => replica, clock: { defer: (task: () => void) => deferred.push(task) } };
+  const answering = { usage: { bytesMax: 2 ** 20 }, lend: () => () => {} };
+  const services = {
+    name: "n1",
+    answering,
+    replica: () => replica,
+    clock: { defer: (task: () => void) => deferred.push(task) },
+  };
   const stream = { isClosed: () => false, write: (message: Buffer) => messages.push(message) };
   const responses = new SessionResponses(
     services as unknown as Services,
@@ -31,10 +37,23 @@ function collectOwnerHints(address: string | undefined, results: readonly Sessio
     responses.add(id, result);
     deferred.pop()?.();
   }
-  return messages.map((message) => readResponses(message).ownerUrl);
+  return messages;
+}
+
+function collectOwnerHints(address: string | undefined, results: readonly SessionResult[]): (string | undefined)[] {
+  return send(address, results).map((message) => readResponses(message).ownerUrl);
 }
 
 it("a session names the preferred node for writes only in messages with a successful write", () => {
   expect(collectOwnerHints("http://n2", [put, denied, put])).toEqual(["http://n2", undefined, "http://n2"]);
   expect(collectOwnerHints(undefined, [put])).toEqual([undefined]);
+});
+
+it("a small node keeps at most 8 MiB of unread responses for a session", () => {
+  const get: SessionResult = { kind: "get", value: new Uint8Array(1e6), revision: "1.1.a.0", version: 1 };
+  const messages = send(
+    undefined,
+    Array.from({ length: 20 }, () => get),
+  );
+  expect(messages.filter(({ length }) => length > 1e6)).toHaveLength(8);
 });

@@ -17,8 +17,10 @@ import { headerIfReady } from "./header.ts";
 /** A message is sent once it reaches this size, so it exceeds it by at most one large result. */
 const messageBytesMax = 1024 * 1024;
 
-/** If the client has this many bytes of unread responses, a large result is replaced by an error. */
-const unreadBytesMax = 64 * 1024 * 1024;
+/** The range of the limit on unread responses, beyond which a large result is replaced by an error. */
+const unreadRange = { min: 8 * 1024 * 1024, max: 64 * 1024 * 1024 };
+/** The budget for responses counts each once, and the node has memory for this many copies. */
+const copiesPerResponse = 4;
 const largeBytes = 1024;
 
 /** Batches the results of one event loop tick into one message, and counts the bytes that the client has not read. */
@@ -27,6 +29,7 @@ export class SessionResponses {
   readonly #stream: Stream<unknown, Buffer>;
   readonly #onSent: () => void;
   readonly #writer = new WireWriter();
+  readonly #unreadMax: number;
   #unread = 0;
   /**
    * Whether the current message contains a successful write of a key. Only such a message tells the client which node
@@ -41,6 +44,8 @@ export class SessionResponses {
     this.#services = services;
     this.#stream = stream;
     this.#onSent = onSent;
+    const { bytesMax } = services.answering.usage;
+    this.#unreadMax = Math.max(unreadRange.min, Math.min(unreadRange.max, copiesPerResponse * bytesMax));
   }
 
   /** The bytes that are batched or written, and not sent yet. */
@@ -54,10 +59,10 @@ export class SessionResponses {
       result.kind === "pollEffects"
         ? result.effects.reduce((sum, { inputJson }) => sum + inputJson.length, 0)
         : resultSizeOf(result);
-    const overflows = bytes > largeBytes && this.unreadBytes + bytes > unreadBytesMax;
+    const overflows = bytes > largeBytes && this.unreadBytes + bytes > this.#unreadMax;
     if (this.#writer.length + bytes > messageBytesMax) this.#flush();
     this.#beginMessage();
-    writeResponse(this.#writer, id, overflows ? overflowError(result) : result);
+    writeResponse(this.#writer, id, overflows ? overflowError(result, this.#unreadMax) : result);
     if (!this.#hasWrite && isKeyWrite(result)) this.#addOwnerHint();
   }
 
@@ -115,7 +120,7 @@ function isKeyWrite({ kind }: SessionResult): boolean {
   return kind === "put" || kind === "delete" || kind === "compareAndSet";
 }
 
-function overflowError({ kind }: SessionResult): SessionFailure {
+function overflowError({ kind }: SessionResult, unreadBytesMax: number): SessionFailure {
   const message = `the session has more than ${unreadBytesMax} bytes of unread responses; read faster or send fewer requests at a time`;
   // Transitions, transactions and polls have already written. The other operations with large results only read.
   const outcome = kind === "execute" || kind === "txn" || kind === "pollEffects" ? "applied" : "not-applied";
