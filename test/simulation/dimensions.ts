@@ -24,6 +24,8 @@ export interface Sizes {
   readonly valueBytes: number;
   readonly keysPerTransaction: number;
   readonly keysPerLease: number;
+  /** Whether the nodes have the least memory for such values, so that their limits by bytes are reached. */
+  readonly hasLeastMemory: boolean;
 }
 
 /** The latency between nodes, in addition to the jitter of the replica simulator. */
@@ -90,6 +92,7 @@ function randomSizes(stream: Stream): Sizes {
     valueBytes: randomUpTo(stream, 8, keysPerTransaction === 1 ? valueBytesMax : Math.min(valueBytesMax, share)),
     keysPerTransaction,
     keysPerLease: isExtreme ? stream.between(400, 1_000) : randomUpTo(stream, 1, 1_000),
+    hasLeastMemory: stream.chance(0.5),
   };
 }
 
@@ -107,6 +110,20 @@ function randomNetworkLatency(stream: Stream): Distance {
 
 function randomDeployment(stream: Stream): Deployment {
   return { stepMs: stream.pick([100, 300, 600]), aborts: stream.pick([0, 0.5]), changesSender: stream.chance(0.7) };
+}
+
+/** About those of a node with 128 MiB. */
+export const leastReplicaLimits = {
+  cachedRegistersBytesMax: 6 * mebibyte,
+  cachedPromisesBytesMax: 4 * mebibyte,
+  waitingBytesMax: 8 * mebibyte,
+  windowEntriesMax: 300,
+};
+
+/** The budgets of a node that has memory for one of the largest values at a time. */
+export function leastBudgets({ valueBytesMax }: Sizes) {
+  const budget = { bytesMax: Math.max(mebibyte, valueBytesMax), waitingMax: 1_000 };
+  return { arriving: budget, answering: budget, queuedBytesMax: 8 * mebibyte };
 }
 
 /** The one-way latency between two nodes. */

@@ -25,6 +25,7 @@ import { journal } from "./workloads/repairs.ts";
 import { workflow } from "./workloads/results.ts";
 import { throttled } from "./workloads/effect-limits.ts";
 import { metronome } from "./workloads/recurring-alarms.ts";
+import { leastBudgets, leastReplicaLimits } from "./dimensions.ts";
 import { type Plan, zoneOf } from "./plan.ts";
 import { simulateSandbox } from "./sandbox.ts";
 import { runStandbyLifecycle } from "./standbys.ts";
@@ -109,6 +110,7 @@ export class Nodes {
       machineSource: { load: async () => loadMachines() },
       requestTimeoutMs,
       ...(sizes && { valueBytesMax: sizes.valueBytesMax }),
+      ...(sizes?.hasLeastMemory && { budgets: leastBudgets(sizes) }),
       zone: layout && zoneOf(layout, name),
       connect: (url) => network.transportOf(process, () => this.#count("standby call")).connect(url),
     });
@@ -152,6 +154,7 @@ export class Nodes {
     const limits = {
       ...defaultReplicaLimits,
       ...(sizes && payloadLimits(sizes.valueBytesMax)),
+      ...(sizes?.hasLeastMemory && leastReplicaLimits),
       roundMs: Math.min(defaultReplicaLimits.roundMs, requestTimeoutMs / 4),
       retainedLinks: this.#simulation.plan.retainedLinks,
     };

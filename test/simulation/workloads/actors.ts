@@ -5,6 +5,7 @@ import { type EffectRun, createHandlers } from "../../actors/handlers.ts";
 import { order } from "../../actors/machines.ts";
 import { randomOrder, retryFailures } from "../../actors/operations.ts";
 import { type ClientProcess, type Context, takeBackup, randomCallOptions, classifyFailure } from "../context.ts";
+import { padKey } from "../dimensions.ts";
 import { sleep } from "../globals.ts";
 import type { Workload } from "./workload.ts";
 
@@ -92,9 +93,10 @@ export class ActorWorkload implements Workload {
   async #placeOrders(process: ClientProcess): Promise<void> {
     const [context, stream] = [this.#context, this.#stream];
     while (!context.isOver() && this.#orders < ordersMax) {
-      const id = `${this.#runs === undefined ? "r" : "o"}${++this.#orders}`;
+      const name = `${this.#runs === undefined ? "r" : "o"}${++this.#orders}`;
+      const id = padKey(context.plan, name);
       const placement = randomOrder((limit) => stream.below(limit), this.#articles);
-      const key = stream.chance(0.5) ? { idempotencyKey: id } : undefined;
+      const key = stream.chance(0.5) ? { idempotencyKey: name } : undefined;
       for (let left = key === undefined ? 1 : 3; left > 0; left--) {
         try {
           const options = { ...randomCallOptions(context, stream, process), ...key };
