@@ -12,9 +12,10 @@ import { type StoredKey, readStoredKeys } from "../chaos/fleet/stored-keys.ts";
 import { OverwriteLoad } from "../chaos/load/overwrites.ts";
 import type { WriteLog } from "../chaos/load/write-log.ts";
 import { createSeededRandom } from "../chaos/random.ts";
-import { sameUrlFlags, withClient, withCluster } from "../cluster/support/cluster-fixture.ts";
+import { sameUrlFlags, withCluster } from "../cluster/support/cluster-fixture.ts";
 import { readGauges } from "../cluster/support/resources.ts";
 import { restoreAndList, saveBackupSlowly } from "./support/backups.ts";
+import { waitForRepair } from "./support/repair.ts";
 
 const minutes = Number(process.env["BACKUPS_MINUTES"] ?? 20);
 const seed = Number(process.env["SEED"] ?? 1);
@@ -118,18 +119,6 @@ async function takeSample(cluster: Cluster): Promise<Sample> {
 async function stopAll(cluster: Cluster): Promise<void> {
   const exits = await Promise.all(names.map((name) => cluster.node(name).stop()));
   expect(exits.map(({ code }) => code)).toEqual([0, 0, 0]);
-}
-
-/** A restarted node reports that it lags until it has compared all keys with a majority. */
-async function waitForRepair(cluster: Cluster): Promise<void> {
-  await withClient({ endpoints: cluster.endpoints() }, async (client) => {
-    for (const endpoint of cluster.endpoints()) {
-      await eventually(`the repair of ${endpoint}`, async () => {
-        const { storeId, standings } = await client.status(endpoint);
-        return standings.find((standing) => standing.storeId === storeId)?.state === "whole";
-      });
-    }
-  });
 }
 
 /**
