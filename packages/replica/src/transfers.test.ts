@@ -90,6 +90,17 @@ describe("adding a voter (R54)", () => {
     expect(bytes / tookMs).toBeGreaterThan(4_000);
   });
 
+  it("names the new voter's disk if it fills up during the copy", async () => {
+    const [a, b] = await start("a", "b");
+    await load(a, 100, 50_000);
+    const c = await cluster.add("c");
+    Object.assign(links, { bytesPerMs: 1_000, roundTripMs: 20 });
+    const change = changeMembersTo(a, toTargets([a, b, c]), {}, cluster.now() + 600_000);
+    await cluster.until("the copy", () => c.replica.status().registers > 10);
+    room = "low";
+    await expect(change).rejects.toThrow("the disk is full");
+  });
+
   it("copies 200 MB over 1 Gbit/s and 200 ms within 15 s", async () => {
     const [a, b, c] = await start("a", "b", "c");
     const [bytes, d] = [await load(a, 2_000, 100_000), await cluster.add("d")];

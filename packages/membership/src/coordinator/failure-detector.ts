@@ -76,13 +76,17 @@ function detectStalledCopy(
 ): string | undefined {
   if (task.kind !== "fill") return undefined;
   const waitMs = stalledPeriods * limits.reachMs;
+  const adviceFor = (members: readonly Member[]): string =>
+    members.some(({ store }) => full?.has(store) === true)
+      ? "(the disk is full; free space there)"
+      : "(check the log there)";
   if (required.length > 0 && task.rounds.size > 0 && nowMs - (task.roundsSinceMs ?? nowMs) >= waitMs) {
-    return `because no key on which the voters disagree could be written to ${formatNodes(required)} for ${waitMs} ms (check the log there)`;
+    return `because no key on which the voters disagree could be written to ${formatNodes(required)} for ${waitMs} ms ${adviceFor(required)}`;
   }
   const overdueBatch = task.batches.find(({ sinceMs }) => nowMs - sinceMs >= waitMs);
   const stalled = required.filter(({ store }) => overdueBatch?.holders.has(store) === false);
   if (stalled.length > 0)
-    return `because ${formatNodes(stalled)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
+    return `because ${formatNodes(stalled)} answered but stored no copied keys for ${waitMs} ms ${adviceFor(stalled)}`;
   const lackingSpace = link.configuration.new.filter(
     ({ store }) => full?.has(store) === true && overdueBatch?.holders.has(store) === false,
   );
