@@ -237,4 +237,11 @@ export const rounds: readonly Mutant[] = [
     ],
     killer: byTest("packages/replica/src/peers/rounds-stubbed.test.ts", "lost before a quorum has replied"),
   },
+  {
+    name: "recovery-ignores-distant-store",
+    rule: "M9",
+    breaks: "a recovery never hears from a distant store that alone has the record",
+    rewrites: [{ file: "packages/replica/src/peers/phase.ts", from: "&& isLive(store)", to: "&& false" }],
+    killer: byTest("packages/replica/src/peers/preferred-replies.test.ts", "waits for a distant member"),
+  },
 ];

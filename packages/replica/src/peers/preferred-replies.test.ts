@@ -1,0 +1,36 @@
+import { quorumOf } from "@quorate/synod";
+import { expect, it } from "vitest";
+import type { ResponseBody } from "../api/frame.ts";
+import { memberOf } from "../test-support/acceptor.test-support.ts";
+import { AdaptiveTimeout } from "./adaptive-timeout.ts";
+import { Phase, type QuorumContext } from "./phase.ts";
+
+const roundMs = 1_000;
+
+it.each([
+  ["waits for a distant member", -100, roundMs],
+  ["does not wait for a silent member", -roundMs, roundMs / 50],
+])("a phase whose verdict is of little use %s", (_, lastFrameAtMs, endedAtMs) => {
+  const members = ["a", "b", "c"].map((name) => memberOf(name));
+  const stores = members.map(({ store }) => store);
+  let nowMs = 0;
+  const ends: (readonly [number, string])[] = [];
+  const phase = new Phase(
+    { members, quorum: quorumOf(stores) } as Partial<QuorumContext> as QuorumContext,
+    {
+      counts: (body): body is ResponseBody => body.kind === "committed",
+      verdict: (__, responses) => ({ kind: responses.length < 2 ? "pending" : "won" }),
+      prefersMore: ({ kind }) => kind === "won",
+    },
+    new AdaptiveTimeout(roundMs),
+    { now: () => nowMs },
+    {},
+    (__, { kind }) => ends.push([nowMs, kind]),
+  );
+  for (const store of stores.slice(0, 2)) phase.recordResponse(store, { kind: "committed" });
+  while (!phase.isOver) {
+    nowMs = phase.dueMs;
+    phase.timeOut({ queueMovedAtMs: () => Number.NEGATIVE_INFINITY, lastFrameAtMs: () => lastFrameAtMs });
+  }
+  expect(ends).toEqual([[endedAtMs, "won"]]);
+});
