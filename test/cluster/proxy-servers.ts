@@ -70,7 +70,7 @@ export function startShippedNginx(installation: Installation, nodes: readonly Up
   return startNginx(installation, (address) =>
     readFileSync(join(root, "deploy/nginx/quorate.conf"), "utf8")
       .replaceAll(/10\.0\.0\.(\d):(42\d0)/g, (_, number: string, port: string) => {
-        const { grpcUrl, httpUrl } = nodes[Number(number) - 1];
+        const { grpcUrl, httpUrl } = nodes.at(Number(number) - 1)!;
         return new URL(port === "4270" ? grpcUrl : httpUrl).host;
       })
       .replace("listen 443", `listen ${address}`)
