@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
-import { eventually } from "@quorate/harness/wait";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect } from "vitest";
 import document from "./document.ts";
@@ -13,6 +13,8 @@ const valueBytesMax = 1024 * kibibyte;
 const instanceBytesMax = valueBytesMax - 20 * kibibyte;
 const workBytesMax = 250 * kibibyte;
 const outputBytesMax = 127 * kibibyte;
+/** Only detects a hang. The work of a burst runs in any order, so one item may wait for all the others. */
+const burstMsMax = 3 * hangMs;
 /** Random, so that the store cannot compress it. */
 const largestValue = randomBytes(valueBytesMax);
 
@@ -72,13 +74,17 @@ function put(client: Client, { name, isLarge }: Item, options: Parameters<Client
 }
 
 async function waitForNoKeys(client: Client): Promise<void> {
-  await eventually("the keys to be gone", async () => (await client.listKeys({ prefix: "burst-" }).next()).done);
+  await eventually(
+    "the keys to be gone",
+    async () => (await client.listKeys({ prefix: "burst-" }).next()).done,
+    burstMsMax,
+  );
 }
 
 async function waitForSteps(client: Client, instances: readonly Item[]): Promise<void> {
   await mapConcurrently(instances, 8, async ({ name }) => {
     const read = async (): Promise<number> => (await client.machine(document, name).get()).state.steps;
-    await eventually(`a step of ${name.slice(0, 20)}`, async () => (await read()) > 0);
+    await eventually(`a step of ${name.slice(0, 20)}`, async () => (await read()) > 0, burstMsMax);
   });
 }
 
@@ -96,7 +102,7 @@ async function untilAdmitted(request: () => Promise<unknown>): Promise<void> {
 const expiries: Burst = async (client, keys) => {
   const dueAt = await writeAllDue(keys, (key, at) => put(client, key, { ttlMs: Math.max(1_000, at - Date.now()) }));
   return async () => {
-    await sleep(dueAt - Date.now());
+    await sleep(Math.max(0, dueAt - Date.now()));
     await waitForNoKeys(client);
   };
 };
@@ -143,7 +149,7 @@ const alarms: Burst = async (client, instances) => {
     client.machine(document, name).execute("write", { bytes: isLarge ? instanceBytesMax : 1, alarmAt }),
   );
   return async () => {
-    await sleep(dueAt - Date.now());
+    await sleep(Math.max(0, dueAt - Date.now()));
     await waitForSteps(client, instances);
   };
 };
@@ -159,7 +165,9 @@ const messages: Burst = async (client, instances) => {
       const sender = randomBytes(keyBytesMax / 2).toString("hex");
       const bytes = Math.floor(workBytesMax / receivers.length) - keyBytesMax - 200;
       const input = { ids: receivers.map(({ name }) => name), bytes };
-      return untilAdmitted(() => client.machine(document, sender).execute("notify", input));
+      // With the idempotency key, a call that times out in the burst can be repeated.
+      const options = { idempotencyKey: sender.slice(0, 32) };
+      return eventually(() => client.machine(document, sender).execute("notify", input, options));
     });
     await waitForSteps(client, instances);
   };
