@@ -93,4 +93,11 @@ export const dueTimes: readonly Mutant[] = [
     ],
     killer: byTest(pendingWorkTest, "until it has built its index"),
   },
+  {
+    name: "silent-voter-keeps-rank",
+    rule: "R47",
+    breaks: "every window of a backlog waits for a dead voter",
+    rewrites: [{ file: `${services}/leases/lease.ts`, from: "placement.isSilent?.(store) === true", to: "false" }],
+    killer: byTest(`${services}/leases/backlog.test.ts`, "does not wait for a dead voter"),
+  },
 ];

@@ -9,8 +9,6 @@ import { awaitLocalRead, localIndex } from "./local-index.ts";
 const waitingMax = 10_000;
 /** A read of the local store makes about a quarter of the copies of a value that a write does. */
 const readsPerWrite = 4;
-/** The budget of a node with 1 GiB of memory. */
-const ampleBytes = 32 * 1024 * 1024;
 
 /** The memory for one register, which the concurrent requests on it share, as they share its rounds. */
 interface Reservation {
@@ -33,11 +31,6 @@ export function registerBytes(current: Current | undefined): number {
  * the budget again, because it could wait for itself.
  */
 export class RegisterBudget {
-  /**
-   * Whether puts should pass the budget too, because they load the values that they replace. That costs a burst of new
-   * keys an extra read each, so only a node with little memory does it.
-   */
-  readonly admitsPuts: boolean;
   readonly #node: BaseContext;
   readonly #valueBytesMax: number;
   readonly #measured: ByteBudget;
@@ -49,7 +42,6 @@ export class RegisterBudget {
   readonly #reservations = new Map<string, Reservation>();
 
   constructor(node: BaseContext, bytesMax: number, valueBytesMax: number) {
-    this.admitsPuts = bytesMax < ampleBytes;
     this.#node = node;
     this.#valueBytesMax = valueBytesMax;
     this.#measured = new ByteBudget(node.clock, { bytesMax: bytesMax / 2, waitingMax });

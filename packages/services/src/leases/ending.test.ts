@@ -69,16 +69,6 @@ describe("a lease at its size limits (R24)", () => {
     },
   );
 
-  it("deletes at most 2 MiB of values in one transaction on a node with little memory", async () => {
-    const budget = { bytesMax: mebibyte, waitingMax: 100 };
-    const optionsOf = () => ({ budgets: { arriving: budget, answering: budget } });
-    const { cluster, node } = await start({ keys: 6, keyBytes: 8, valueBytes: 900_000 }, { optionsOf });
-    const groups = await watchDeletionGroups(node);
-    expect(await revokeLease(node, "l", deadlineOf(node))).toBe(true);
-    await cluster.sleep(1_000);
-    expect(groups).toEqual([2, 2, 2]);
-  });
-
   it("rejects keys beyond the value limit at format level 4, until deleted keys can be pruned", async () => {
     const options = { level: 4, optionsOf: () => ({ valueBytesMax: 4_096 }) };
     const { node, put } = await start({ keys: 3, keyBytes: 1_024, valueBytes: 4_096 }, options);

@@ -19,11 +19,6 @@ const partBytesMax = 4 * 1024 * 1024;
 /** The highest value limit that any node may have had. */
 const valueBytesMax = 2 * 1024 * 1024;
 
-/** Lowers a limit on a small node. A transaction may take the three budgets for large values, less 1 MiB for the lease. */
-function limitToMemory(node: LeaseContext, bytesMax: number): number {
-  return Math.min(bytesMax, Math.max(valueBytesMax, 3 * node.answering.usage.bytesMax - 1024 * 1024));
-}
-
 /** The result of an attempt to end a lease. */
 export type Ending =
   | { readonly kind: "ended" }
@@ -82,9 +77,9 @@ export async function endLeaseIf(
 
 /** Returns the total value size up to which the next transaction deletes all remaining keys of the lease. */
 function stepBytesMax(node: LeaseContext, { isEnding }: Lease): number {
-  if (isEnding === true) return limitToMemory(node, partBytesMax);
+  if (isEnding === true) return partBytesMax;
   // An older member ignores the `isEnding` flag, and may renew a lease that has already lost keys.
-  return clusterSupports(node, "leaseEndInParts") ? limitToMemory(node, atomicBytesMax) : Number.POSITIVE_INFINITY;
+  return clusterSupports(node, "leaseEndInParts") ? atomicBytesMax : Number.POSITIVE_INFINITY;
 }
 
 /**
@@ -95,21 +90,18 @@ export async function selectKeyBatch(
   node: LeaseContext,
   registers: readonly string[],
   deadline: () => number,
-  bytesMax: number = limitToMemory(node, partBytesMax),
+  bytesMax: number = partBytesMax,
 ): Promise<Batch> {
   if (registers.length * valueBytesMax <= bytesMax) return { registers, isPartial: false };
   const replica = node.replica();
-  // The budget limits the local reads of all leases together.
-  const read = async (key: string) =>
-    (await node.deletionBudget.load(key, deadline())) ?? (await replica.read(key, deadline()));
   const sizeOf = async (key: string) => ({
-    bytes: replica.sizeAtHand?.(key) ?? (await read(key))?.payload.length ?? 0,
+    bytes: replica.sizeAtHand?.(key) ?? (await replica.read(key, deadline()))?.payload.length ?? 0,
   });
   let [total, batchLength] = [0, 0];
   for await (const { bytes } of readInBatches(registers, sizeOf)) {
     total += Math.min(bytes, valueBytesMax);
     if (total > bytesMax) return { registers: registers.slice(0, batchLength), isPartial: true };
-    if (total <= limitToMemory(node, partBytesMax)) batchLength++;
+    if (total <= partBytesMax) batchLength++;
   }
   return { registers, isPartial: false };
 }

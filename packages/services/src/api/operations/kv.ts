@@ -1,6 +1,5 @@
 import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
-import type { RequestContext } from "../../assembly/services.ts";
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission } from "../../auth/rights.ts";
 import { type WriteResult, getKey, registerOfKey } from "../../kv/kv.ts";
@@ -8,7 +7,7 @@ import { listKeys } from "../../kv/list.ts";
 import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
 import { readKeys } from "../../txn/read-keys.ts";
 import * as writes from "../../writes/write.ts";
-import type { Call, Operation, Service } from "../operation.ts";
+import type { Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
@@ -29,17 +28,10 @@ export const put: Operation<writes.Put, OutputOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
   // This is not an `async` function, because that would cost several more allocations per put.
-  run: afterIntents((context, input, call) => admitPut(context, input, call).then(toPutResponse)),
+  run: afterIntents((context, input, call) =>
+    context.bulk.write(input.value.length, call, () => writes.put(context, input, call.deadline)).then(toPutResponse),
+  ),
 };
-
-function admitPut(context: RequestContext, input: writes.Put, call: Call): Promise<WriteResult> {
-  const { bulk, deletionBudget } = context;
-  const run = () => writes.put(context, input, call.deadline);
-  // The puts of a lease are written in batches, which admitting them one by one would break up.
-  const isAdmitted = deletionBudget.admitsPuts && (input.expiry === undefined || !("lease" in input.expiry));
-  const admit = isAdmitted ? () => deletionBudget.run(registerOfKey(input.key), call.deadline, run) : run;
-  return bulk.write(input.value.length, call, admit);
-}
 
 /** A put whose condition comes from a `WriteRequest`. */
 export const write: Operation<writes.Put & { readonly condition?: ExpectedContent | undefined }, OutputOf<"put">> = {
@@ -72,7 +64,9 @@ export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compar
     if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
       throw invalidArgument("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
     }
-    const { revision, version } = await admitPut(context, { key, value, condition: expected }, call);
+    const { revision, version } = await context.bulk.write(value.length, call, () =>
+      writes.put(context, { key, value, condition: expected }, call.deadline),
+    );
     return { kind: "compareAndSet", revision, version };
   }),
 };
