@@ -23,7 +23,7 @@ const background = { perSecond: 500, valueBytes: 128 };
 const readMemoryLimitMiB = 160;
 const pageDelayMs = 1_000;
 /** A backup is replaced after this many pages, well before the node has sent the last one and released its snapshot. */
-const backupPagesMax = 60;
+const backupPagesMax = 30;
 
 /** Puts with default settings, and reads of more data than the nodes cache. Each also runs during a slow backup. */
 export const storageSuites: readonly Suite<StorageCell>[] = [
