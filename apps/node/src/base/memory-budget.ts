@@ -43,8 +43,6 @@ export interface MemoryBudget {
   readonly unused: number;
   /** Large request values, and the same amount again for responses, each counted once. */
   readonly values: number;
-  /** Large stored values that transitions, deletions and other work are using, each counted once. */
-  readonly registers: number;
 }
 
 export function computeMemoryBudget(memory: number, hasMachines: boolean): MemoryBudget {
@@ -63,24 +61,22 @@ export function computeMemoryBudget(memory: number, hasMachines: boolean): Memor
     unused: share(1 / 16, 64 * mebibyte),
   };
   const most = share(1 / 16, 256 * mebibyte);
-  const left = memory - totalBudgetBytes({ ...parts, values: 0, registers: 0 });
-  if (memory >= ampleMemoryBytes) return { ...parts, values: most, registers: most };
-  const values = Math.max(mebibyte, Math.floor(Math.min(most, left / (2 * copiesPerWrite + copiesPerRead))));
-  const leftForRegisters = Math.max(0, left - (copiesPerWrite + copiesPerRead) * values);
-  return { ...parts, values, registers: Math.min(values, Math.floor(leftForRegisters / copiesPerWrite)) };
+  const left = memory - totalBudgetBytes({ ...parts, values: 0 });
+  const values = memory >= ampleMemoryBytes ? most : Math.min(most, left / (copiesPerWrite + copiesPerRead));
+  return { ...parts, values: Math.max(mebibyte, Math.floor(values)) };
 }
 
 /** The total memory when every part is full. */
-export function totalBudgetBytes({ young, writeBuffer, values, registers, ...others }: MemoryBudget): number {
+export function totalBudgetBytes({ young, writeBuffer, values, ...others }: MemoryBudget): number {
   const once = Object.values(others).reduce((sum, bytes) => sum + bytes, 0);
-  return once + 3 * young + 2 * writeBuffer + (copiesPerWrite + copiesPerRead) * values + copiesPerWrite * registers;
+  return once + 3 * young + 2 * writeBuffer + (copiesPerWrite + copiesPerRead) * values;
 }
 
 /** The minimum memory for handling one value of this size at a time. */
 export function minimumMemoryBytes(valueBytesMax: number, hasMachines: boolean): number {
   const isTooSmall = (memory: number): boolean => {
     const budget = computeMemoryBudget(memory, hasMachines);
-    return totalBudgetBytes({ ...budget, values: Math.max(budget.values, valueBytesMax), registers: 0 }) > memory;
+    return totalBudgetBytes({ ...budget, values: Math.max(budget.values, valueBytesMax) }) > memory;
   };
   let memory = 32 * mebibyte;
   while (memory < ampleMemoryBytes && isTooSmall(memory)) memory += 32 * mebibyte;

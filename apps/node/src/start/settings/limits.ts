@@ -63,18 +63,14 @@ function windowEntriesMax(operationsBytes: number): number {
 }
 
 /** The memory budgets for requests and responses. */
-export function byteBudgets({
-  values: bytesMax,
-  registers,
-  operations,
-}: MemoryBudget): NonNullable<ServicesOptions["budgets"]> {
+export function byteBudgets({ values: bytesMax, operations }: MemoryBudget): NonNullable<ServicesOptions["budgets"]> {
   // Each queued request already occupies memory with its first bytes.
   const waitingMax = Math.ceil((16 * bytesMax) / mebibyte);
   return {
     arriving: { bytesMax, waitingMax },
     answering: { bytesMax, waitingMax: pendingOperationsMax },
     queuedBytesMax: operations,
-    registerBytesMax: registers / 2,
+    registerBytesMax: bytesMax / 2,
   };
 }
 
