@@ -30,7 +30,7 @@ it.each([
   ["--full --only mixed/16/*", ["mixed/16/128B", "mixed/16/4KiB", "mixed/16/256KiB"]],
   ["--compare current,etcd,0.3.0 --only steady/* --only witness", ["steady/idempotent"]],
   ["--compare current,restate --only */hot", ["actors/hot"]],
-  ["--compare gateway,etcd --only */get", ["gateway/get", "stock/get"]],
+  ["--compare gateway,etcd --only */get", ["gateway/get", "stock/get", "burst/get"]],
 ])("buildPlan selects the cells of %s", (line, ids) => {
   expect(idsOf(planFor(line))).toEqual(ids);
 });
