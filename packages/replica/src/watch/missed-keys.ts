@@ -77,7 +77,7 @@ export class MissedKeys {
     const [deadline, requestedAt] = [clock.now() + readMs, position()];
     const candidates = scan.responsive().filter((store) => holders.includes(store) || !scan.stores.includes(store));
     const source = holders.includes(self) ? self : holders.find((store) => candidates.includes(store));
-    // A read that can find no agreement would fetch the value in vain.
+    // If no quorum can report the same ballot, a read would fail, so a round fetches the value instead.
     const mayAgree = source !== undefined && isQuorum(currentConfiguration.dataQuorumContext().quorum, candidates);
     const reading = mayAgree ? this.#fetchAndConfirm(key, source, deadline) : commitDetector.readInRound(key, deadline);
     const chosen = await reading.catch(() => undefined);
