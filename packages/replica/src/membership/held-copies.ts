@@ -3,7 +3,7 @@ import { type Ballot, type StoreId, sameBallot } from "@quorate/synod";
 
 /**
  * Whether most of these bytes were written during the change. Their recipient has then probably received them as
- * accepts, which is worth a round trip to find out.
+ * accepts, so the coordinator requests its ballots first.
  */
 export function areMostlyRecent({ keys, ballots, values }: Copies, epoch: number): boolean {
   let surplusBytes = 0;
@@ -15,7 +15,7 @@ export function areMostlyRecent({ keys, ballots, values }: Copies, epoch: number
 }
 
 /**
- * The values that the recipients of a catch-up have reported in their latest pages (R54). A page proves as much as an
+ * The values that the recipients of a catch-up have reported in their latest pages (R54). A page is equivalent to an
  * acknowledged copy (R6): it follows a sync in this epoch, and a store never returns to a lower ballot.
  */
 export class HeldCopies {
