@@ -2,6 +2,7 @@ import { mapConcurrently } from "@quorate/primitives";
 import { afterEach, describe, expect, it } from "vitest";
 import type { AcceptorStore } from "./api/ports.ts";
 import { defaultReplicaLimits } from "./default-limits.ts";
+import { keyAfter } from "./encoding/ranges.ts";
 import { type TestNode, reconfigure } from "./test-support/cluster.test-support.ts";
 import { Links } from "./test-support/links.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
@@ -45,6 +46,19 @@ async function load(node: TestNode): Promise<void> {
   Object.assign(links, { bytesPerMs, roundTripMs: 20, sentBytes: 0 });
 }
 
+/** Returns a voter that has all values, and the only other one that is up, which has none. */
+async function startWithLaggingVoter(): Promise<readonly [TestNode, TestNode]> {
+  const a = await start("a", "b", "c");
+  const c = cluster.node("c");
+  c.crash();
+  await load(a);
+  await c.restart();
+  // A restarted voter does not vote until the others have confirmed that its disk is current (R19).
+  await cluster.pause(100);
+  cluster.node("b").crash();
+  return [a, c];
+}
+
 /** Runs small puts until the work has ended, and returns the longest time that one took. Each must succeed. */
 async function slowestPutDuring(node: TestNode, work: Promise<unknown>): Promise<number> {
   let [slowestMs, isOver] = [0, false];
@@ -77,15 +91,36 @@ describe("a watch of values that its node lacks (R54)", () => {
   });
 
   it("on a voter that is far behind leaves room for small writes", async () => {
-    const a = await start("a", "b", "c");
-    const c = cluster.node("c");
-    c.crash();
-    await load(a);
-    await c.restart();
-    // A restarted voter does not vote until the others have confirmed that its disk is current (R19).
-    await cluster.pause(100);
-    cluster.node("b").crash();
+    const [a, c] = await startWithLaggingVoter();
     expect(await slowestPutDuring(a, watchAllValues(c))).toBeLessThan(1_000);
+  });
+});
+
+async function listAllValues(node: TestNode, reverse = false): Promise<void> {
+  const keys: string[] = [];
+  for (let [from, end] = ["k", "l"]; ; ) {
+    const query = { from, end, reverse, entriesMax: 1_000, bytesMax: 1_000_000 };
+    const { entries, next } = await node.replica.list(query, cluster.now() + 5_000);
+    keys.push(...entries.map(({ key }) => key));
+    if (next === undefined) break;
+    if (reverse) end = next;
+    else from = keyAfter(next);
+  }
+  expect(keys.toSorted()).toEqual(Array.from({ length: count }, (_, index) => keyAt("k", index)));
+}
+
+describe("a list of values that its node lacks (R54)", () => {
+  it("on a joining node leaves room for small writes", async () => {
+    const [a, d] = [await start("a", "b", "c"), await cluster.add("d")];
+    await load(a);
+    const change = reconfigure(a, cluster.nodes);
+    await cluster.until("d is joining", () => d.replica.status().stage.kind === "joining");
+    expect(await slowestPutDuring(a, Promise.all([change, listAllValues(d)]))).toBeLessThan(1_000);
+  });
+
+  it("on a voter that is far behind leaves room for small writes", async () => {
+    const [a, c] = await startWithLaggingVoter();
+    expect(await slowestPutDuring(a, listAllValues(c))).toBeLessThan(1_000);
   });
 });
 

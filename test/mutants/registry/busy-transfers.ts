@@ -11,12 +11,19 @@ export const busyTransfers: readonly Mutant[] = [
     breaks: "a watch reads 64 values that its node lacks at once, however narrow the link",
     rewrites: [
       {
-        file: `${replica}/watch/missed-keys.ts`,
-        from: "Math.max(this.#valueBytes ?? windowBytes, windowBytes / readsMax)",
-        to: "windowBytes / readsMax",
+        file: `${replica}/peers/read-window.ts`,
+        from: "Math.max(likelyBytes, ",
+        to: "Math.max(0, ",
       },
     ],
-    killer: inTest("on a voter that is far behind"),
+    killer: inTest("a watch of values that its node lacks"),
+  },
+  {
+    name: "listed-keys-limited-by-count",
+    rule: "R54",
+    breaks: "a list reads 64 values that its node lacks at once, however narrow the link",
+    rewrites: [{ file: `${replica}/list/lister.ts`, from: "value === undefined ? await", to: "false ? await" }],
+    killer: inTest("a list of values that its node lacks"),
   },
   {
     name: "copied-value-read-again",

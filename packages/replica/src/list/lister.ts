@@ -5,6 +5,7 @@ import type { KeyRange, ListQuery, Listing } from "../api/listing.ts";
 import { currentOf } from "../encoding/envelope.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { cursorBefore, keyAfter } from "../encoding/ranges.ts";
+import { ReadWindow, type ReadWindowOptions } from "../peers/read-window.ts";
 import type { LateVote } from "../proposer/late-vote.ts";
 import { decodeOrThrow } from "../proposer/reader.ts";
 import { DeletedRuns, type DeletedRunsOptions } from "./deleted-runs.ts";
@@ -12,7 +13,8 @@ import { type PassRequest, requestQuorumPages } from "./page-requests.ts";
 import { PageBuilder, type ListedKey, entrySizeOf } from "./page.ts";
 import { type ScannedKey, type PassResult, mergeQuorumPages } from "./pass.ts";
 
-export interface ListerOptions extends DeletedRunsOptions {
+export interface ListerOptions extends DeletedRunsOptions, Pick<ReadWindowOptions, "peers"> {
+  readonly limits: DeletedRunsOptions["limits"] & ReadWindowOptions["limits"];
   readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
   readonly lateVote: LateVote;
   /** Estimates from the local store where the last entries of a range start. Default: the start of the range. */
@@ -40,6 +42,8 @@ const readsMax = 64;
 /** The limits of one page, and the callback for the keys that it covers. */
 interface PageContext {
   readonly page: PageBuilder;
+  /** Each page has its own, because a read may wait for a transaction. */
+  readonly window: ReadWindow;
   readonly bytesMax: number;
   readonly deadline: number;
   /**
@@ -77,24 +81,26 @@ export class Lister {
   ): Promise<Listing> {
     const partialResultAtMs = (this.#options.clock.now() + deadline) / 2;
     const page = new PageBuilder({ entriesMax, bytesMax, keysOnly });
-    const pageContext = { page, bytesMax, deadline, partialResultAtMs, onKey, shouldRead };
+    const window = new ReadWindow(this.#options);
+    const pageContext = { page, window, bytesMax, deadline, partialResultAtMs, onKey, shouldRead };
     const next = await (reverse ? this.#fillPageInReverse(range, pageContext) : this.#fillPage(range, pageContext));
     return { entries: page.entries, next };
   }
 
-  async #fillPage(
-    range: KeyRange,
-    { page, deadline, partialResultAtMs, onKey, shouldRead }: PageContext,
-  ): Promise<string | undefined> {
+  async #fillPage(range: KeyRange, pageContext: PageContext): Promise<string | undefined> {
+    const { page, deadline, partialResultAtMs, onKey } = pageContext;
     let entriesMin = scanEntriesMin;
     for (let after = cursorBefore(range.from); ; ) {
       const entriesMax = Math.max(entriesMin, page.remaining);
       const { found, upTo } = await this.#scanOrSkip(range, { after, entriesMax }, deadline, onKey === undefined);
-      for (let index = 0; index < found.length; index += readsMax) {
-        for (const keyState of await this.#resolveKeys(found.slice(index, index + readsMax), deadline, shouldRead)) {
+      for (let index = 0; index < found.length; ) {
+        if (index > 0 && this.#options.clock.now() > partialResultAtMs) return page.lastKey;
+        const keyStates = await this.#resolveKeys(found.slice(index, index + readsMax), pageContext);
+        for (const keyState of keyStates) {
           if (!page.add(keyState)) return page.lastKey;
           onKey?.(keyState);
         }
+        index += keyStates.length;
       }
       if (upTo === undefined) return undefined;
       // Return a full page without checking whether more keys follow. The request for the next page finds that out.
@@ -135,13 +141,16 @@ export class Lister {
   /** Returns as many of a range's last keys as fit in the page, and the key from which no entry is omitted. */
   async #readTail(
     range: KeyRange,
-    { page, bytesMax, deadline, shouldRead }: PageContext,
+    pageContext: PageContext,
   ): Promise<{ readonly reached: string; readonly last: readonly ListedKey[] }> {
+    const { page, bytesMax, deadline } = pageContext;
     let [reached, last] = [range.from, [] as ListedKey[]];
     for (let after = cursorBefore(range.from); ; ) {
       const { found, upTo } = await this.#scanOrSkip(range, { after, entriesMax: scanEntriesMax }, deadline, false);
-      for (let index = 0; index < found.length; index += readsMax) {
-        last.push(...(await this.#resolveKeys(found.slice(index, index + readsMax), deadline, shouldRead)));
+      for (let index = 0; index < found.length; ) {
+        const keyStates = await this.#resolveKeys(found.slice(index, index + readsMax), pageContext);
+        last.push(...keyStates);
+        index += keyStates.length;
       }
       // Other stores may hold far more keys than the local one, so keep only the last ones.
       const first = firstIndexThatFits(last, Math.max(scanEntriesMin, page.remaining), bytesMax);
@@ -176,31 +185,49 @@ export class Lister {
       asked.context.epoch,
     );
     if (pass.found.every(({ holders }) => holders === undefined)) return pass;
-    const addLateVote = async ({ key, ballot, holders, value }: ScannedKey): Promise<ScannedKey> => ({
+    const addLateVote = async ({ key, ballot, holders, value, localBytes }: ScannedKey): Promise<ScannedKey> => ({
       key,
       ballot,
+      localBytes,
       value: holders === undefined ? value : await this.#options.lateVote(asked, key, { ballot, holders }, deadline),
     });
     return { found: await Promise.all(pass.found.map(addLateVote)), upTo: pass.upTo };
   }
 
   /**
-   * Returns the state of each key. Values known to be chosen are decoded directly; the other keys are read
-   * individually.
+   * Returns the states of the first keys, at least one. Values known to be chosen are decoded directly. The other keys
+   * are read individually, until they would fill a page or a partial page is due.
    */
   async #resolveKeys(
     found: readonly ScannedKey[],
-    deadline: number,
-    shouldRead: PageContext["shouldRead"],
+    { window, bytesMax, deadline, partialResultAtMs, shouldRead }: PageContext,
   ): Promise<readonly ListedKey[]> {
-    const { reader } = this.#options;
+    const { reader, clock } = this.#options;
     // Decode before starting any read, because decoding may throw and leave that read's promise unhandled.
     const states = found.map(({ key, value }) => value && this.#decodeUnlocked(key, value));
     const reads: Promise<void>[] = [];
-    for (const [index, { key }] of found.entries()) {
+    let [readBytes, hasFailed] = [0, false];
+    for (const [index, { key, value, localBytes }] of found.entries()) {
       if (states[index] !== undefined) continue;
-      const read = shouldRead?.(key) === false ? Promise.resolve(undefined) : reader.read(key, deadline);
-      reads.push(read.then((current) => void (states[index] = { key, current, tombstone: undefined })));
+      states[index] = { key, current: undefined, tombstone: undefined };
+      if (shouldRead?.(key) === false) continue;
+      // The local store has the value of a locked key, so that read only waits.
+      const end = value === undefined ? await window.admit(localBytes) : undefined;
+      if (reads.length > 0 && (hasFailed || readBytes > bytesMax || clock.now() > partialResultAtMs)) {
+        end?.();
+        states.length = index;
+        break;
+      }
+      const read = reader.read(key, deadline).then((current) => {
+        states[index] = { key, current, tombstone: undefined };
+        readBytes += entrySizeOf(key, current);
+        end?.(entrySizeOf(key, current));
+      });
+      reads.push(read);
+      read.catch(() => {
+        hasFailed = true;
+        end?.();
+      });
     }
     if (reads.length > 0) await Promise.all(reads);
     return states as ListedKey[];

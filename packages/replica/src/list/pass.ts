@@ -16,6 +16,8 @@ export interface ScannedKey {
    * trusted; the key must then be read individually.
    */
   readonly value: Uint8Array | undefined;
+  /** If the value is undefined, the size of the version that the local store has. */
+  readonly localBytes?: number | undefined;
 }
 
 export interface PassResult {
@@ -86,7 +88,9 @@ function mergeIdenticalPages(
   for (let index = lowerBoundIndex(from, keys); index < endIndex; index++) {
     const ballot = ballots[index] as Ballot;
     const isChosen = context !== undefined && isTrusted(ballot, context);
-    found.push({ key: keys[index] as string, ballot, value: isChosen ? values?.[index] : undefined });
+    const key = keys[index] as string;
+    const value = values?.[index];
+    found.push(isChosen ? { key, ballot, value } : { key, ballot, value: undefined, localBytes: value?.length });
   }
   const coversRange = upTo !== undefined && end !== undefined && compareKeys(upTo, end) >= 0;
   return { found, upTo: coversRange ? undefined : upTo };
@@ -120,9 +124,10 @@ function mergeKey(key: string, cursors: readonly Cursor[], context: Context): Sc
   const ballot = cursors.map(ballotOf).reduce(maxBallot);
   const highest = cursors.filter((cursor) => sameBallot(ballotOf(cursor), ballot));
   const holders = highest.map(({ store }) => store);
-  const local = highest.find(({ store }) => store === context.self);
-  const isChosen = local !== undefined && isTrusted(ballot, context) && isQuorum(context.quorum, holders);
-  return isChosen ? { key, ballot, value: local.page.values?.[local.at] } : { key, ballot, holders, value: undefined };
+  const local = cursors.find(({ store }) => store === context.self);
+  const value = local?.page.values?.[local.at];
+  const isChosen = holders.includes(context.self) && isTrusted(ballot, context) && isQuorum(context.quorum, holders);
+  return isChosen ? { key, ballot, value } : { key, ballot, holders, value: undefined, localBytes: value?.length };
 }
 
 function ballotOf({ page, at }: Cursor): Ballot {

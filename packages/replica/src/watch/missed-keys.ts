@@ -1,8 +1,7 @@
 import { type Ballot, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
 import type { ScannedKey } from "../list/pass.ts";
 import { type Requester, sendToMembers } from "../membership/requests.ts";
-import type { Peers } from "../peers/peers.ts";
-import { TransferWindow, type WindowLimits } from "../peers/transfer-window.ts";
+import { ReadWindow, type ReadWindowOptions } from "../peers/read-window.ts";
 import type { CommitDetector, CommitDetectorOptions } from "./commit-detector.ts";
 import { isLocked } from "./contents.ts";
 import type { Chosen } from "./view.ts";
@@ -10,9 +9,8 @@ import type { Chosen } from "./view.ts";
 export interface MissedKeysOptions
   extends Pick<CommitDetectorOptions, "self" | "isUnseen" | "position" | "learn">,
     Pick<Requester, "exchange" | "clock">,
-    WindowLimits {
+    Pick<ReadWindowOptions, "roundMs" | "limits" | "peers"> {
   readonly currentConfiguration: CommitDetectorOptions["currentConfiguration"] & Requester["currentConfiguration"];
-  readonly peers: Pick<Peers, "quorumRoundTripMs">;
   readonly commitDetector: Pick<
     CommitDetector,
     "isReported" | "read" | "readFromQuorum" | "readInRound" | "waitUntilLearned"
@@ -30,32 +28,23 @@ export interface Scan {
 
 const readMs = 5_000;
 
-/** The maximum number of concurrent reads, however small the values have been so far. */
-const readsMax = 64;
-
-/**
- * Reads the scanned keys that a store has missed. If that store is new or far behind, their values cross its links
- * beside the votes, so they have a window like any other transfer (R54).
- */
+/** Reads the scanned keys that a store has missed. */
 export class MissedKeys {
   readonly #options: MissedKeysOptions;
-  readonly #window: TransferWindow;
-  /** The size of the last value, as an estimate of the next. Until one has arrived, any may fill the window. */
-  #valueBytes: number | undefined;
+  readonly #window: ReadWindow;
 
   constructor(options: MissedKeysOptions) {
     this.#options = options;
-    this.#window = new TransferWindow(options.clock, options);
+    this.#window = new ReadWindow(options);
   }
 
   /** Resolves when each key has been learned, or handed to the commit detector. */
   async read(keys: readonly ScannedKey[], scan: Scan): Promise<void> {
-    const { commitDetector, currentConfiguration, peers, isUnseen } = this.#options;
+    const { commitDetector, isUnseen } = this.#options;
     const reads: Promise<void>[] = [];
     for (const scanned of keys) {
       const { key, ballot } = scanned;
-      const { bytes: windowBytes } = this.#window;
-      const end = await this.#window.admit(Math.max(this.#valueBytes ?? windowBytes, windowBytes / readsMax));
+      const end = await this.#window.admit();
       // A copy or a write may have brought the value meanwhile.
       const isNeeded = !scan.isStopped() && isUnseen(key, ballot);
       if (!isNeeded || commitDetector.isReported(key)) {
@@ -63,10 +52,7 @@ export class MissedKeys {
         end();
         continue;
       }
-      const idleMs = 2 * peers.quorumRoundTripMs(currentConfiguration.dataQuorumContext().quorum);
-      reads.push(
-        this.#readKey(scanned, scan).then((bytes) => end(bytes === undefined ? undefined : { idleMs, bytes })),
-      );
+      reads.push(this.#readKey(scanned, scan).then(end));
     }
     await Promise.all(reads);
   }
@@ -82,7 +68,6 @@ export class MissedKeys {
     const reading = mayAgree ? this.#fetchAndConfirm(key, source, deadline) : commitDetector.readInRound(key, deadline);
     const chosen = await reading.catch(() => undefined);
     const bytes = chosen && key.length + (chosen.content?.payload?.length ?? 0);
-    this.#valueBytes = bytes ?? this.#valueBytes;
     if (scan.isStopped()) return bytes;
     if (mayAgree && isSettled(chosen, ballot) && learn(key, chosen, requestedAt)) return bytes;
     // After a round, the local store has the value, so this read only confirms it.
