@@ -39,9 +39,9 @@ function put(node: TestNode, key: string, bytes: number): Promise<unknown> {
 const keyAt = (prefix: string, index: number): string => `${prefix}${String(index).padStart(5, "0")}`;
 
 /** Writes the values at unlimited speed, and then narrows the links. */
-async function load(node: TestNode): Promise<void> {
+async function load(node: TestNode, bytes = valueBytes): Promise<void> {
   const keys = Array.from({ length: count }, (_, index) => keyAt("k", index));
-  await mapConcurrently(keys, 50, (key) => put(node, key, valueBytes));
+  await mapConcurrently(keys, 50, (key) => put(node, key, bytes));
   await cluster.pause(10);
   Object.assign(links, { bytesPerMs, roundTripMs: 20, sentBytes: 0 });
 }
@@ -93,6 +93,19 @@ describe("a watch of values that its node lacks (R54)", () => {
   it("on a voter that is far behind leaves room for small writes", async () => {
     const [a, c] = await startWithLaggingVoter();
     expect(await slowestPutDuring(a, watchAllValues(c))).toBeLessThan(1_000);
+  });
+
+  it("does not wait for a dead voter if no quorum has them", async () => {
+    const a = await start("a", "b", "c", "d", "e");
+    const behind = [cluster.node("c"), cluster.node("d")];
+    for (const node of behind) node.crash();
+    await load(a, 10);
+    for (const node of behind) await node.restart();
+    await cluster.pause(100);
+    cluster.node("e").crash();
+    const startedAtMs = cluster.now();
+    await watchAllValues(a);
+    expect(cluster.now() - startedAtMs).toBeLessThan(defaultReplicaLimits.roundMs);
   });
 });
 

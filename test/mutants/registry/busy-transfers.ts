@@ -26,6 +26,39 @@ export const busyTransfers: readonly Mutant[] = [
     killer: inTest("a list of values that its node lacks"),
   },
   {
+    name: "watch-awaits-dead-voter",
+    rule: "R54",
+    breaks: "a watch waits a timeout for a dead voter before it reads a key that no quorum has",
+    rewrites: [
+      {
+        file: `${replica}/watch/missed-keys.ts`,
+        from: "{ cached, needsAllMembers }",
+        to: "{ cached, needsAllMembers: true }",
+      },
+    ],
+    killer: inTest("does not wait for a dead voter"),
+  },
+  {
+    name: "recent-batch-not-measured",
+    rule: "R54",
+    breaks: "the window neither grows nor shrinks while a catch-up sends writes that were made during the change",
+    rewrites: [{ file: `${replica}/membership/copy-traffic.ts`, from: "bytes, isMeasured: true }", to: "bytes }" }],
+    killer: byTest(`${replica}/membership/copy-traffic.test.ts`, "is then sent"),
+  },
+  {
+    name: "live-removed-member-not-awaited",
+    rule: "R11",
+    breaks: "after a pause of the coordinator, a change ends before a removed member has retired",
+    rewrites: [
+      {
+        file: "packages/membership/src/coordinator/leave-joint.ts",
+        from: 'event.kind === "reached" &&',
+        to: "false &&",
+      },
+    ],
+    killer: byTest("packages/membership/src/coordinator/leave-joint.test.ts", "seemed silent"),
+  },
+  {
     name: "copied-value-read-again",
     rule: "R54",
     breaks: "a watch reads a value over the network although a copy has just brought it",

@@ -5,7 +5,7 @@ import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "..
 import type { ChangeState } from "./change-state.ts";
 import { FakeCluster, createStableEntry, limits, members } from "./fake-cluster.test-support.ts";
 import { Scenario } from "./scenario.test-support.ts";
-import { advanceLeaving, beginLeaving } from "./leave-joint.ts";
+import { advanceLeaving, beginLeaving, handleLeavingEvent } from "./leave-joint.ts";
 
 it("a change to two voters and a witness retires the old members only after a majority of the new members has adopted it", () => {
   const joint = enterJoint(createStableConfig("a b c"), parseMembers("a b w:witness"), toConfigurationId("c8"));
@@ -16,6 +16,15 @@ it("a change to two voters and a witness retires the old members only after a ma
     advanceLeaving(afterGracePeriod, { ...leaving, step: "adopt", sinceMs: 0, adopted: new Set(adopted.map(storeOf)) });
   expect(stageAfterAdoption(["a"])).toMatchObject({ step: "adopt" });
   expect(stageAfterAdoption(["a", "w"])).toMatchObject({ step: "retire" });
+});
+
+it("a change waits for a removed member that seemed silent, once it answers a heartbeat", () => {
+  const joint = enterJoint(createStableConfig("a b c"), parseMembers("a b d"), toConfigurationId("c8"));
+  const ballot = { epoch: 8, counter: 1, proposer: "p" as ProposerId };
+  const leaving = beginLeaving(joint, { configuration: leaveJoint(joint, toConfigurationId("c9")), ballot }, "");
+  const retiring = { ...leaving, step: "retire", sinceMs: 0, silent: new Set([storeOf("c")]) } as const;
+  const reached = handleLeavingEvent(retiring, { kind: "reached", store: storeOf("c") });
+  expect(advanceLeaving({ nowMs: 0, limits: { graceMs: 100 } } as ChangeState, reached)).toBe(reached);
 });
 
 it.each([

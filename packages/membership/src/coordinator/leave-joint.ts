@@ -59,6 +59,9 @@ export function beginLeaving(
 
 /** Handles one event while the configuration that ends the joint phase is distributed to the members. */
 export function handleLeavingEvent(stage: Leaving, event: ChangeEvent): Leaving {
+  // After a pause of the coordinator, every member seems to have been silent.
+  if (event.kind === "reached" && stage.silent?.has(event.store) === true)
+    return { ...stage, silent: new Set([...stage.silent].filter((store) => store !== event.store)) };
   if (event.kind !== "installed" && event.kind !== "adopted") return stage;
   if (findMember(stage.joint, event.store) === undefined) return stage;
   const installed = new Set(stage.installed).add(event.store);

@@ -20,7 +20,11 @@ export interface PageRequest {
 }
 
 interface SentBatch {
-  readonly sentAtMs: number;
+  readonly begunAtMs: number;
+  /** Later, if the recipient was asked for its ballots first. */
+  sentAtMs: number;
+  /** Its size, if it was sent without the values that its recipient has. */
+  bytes?: number;
   readonly end: EndTransfer;
   /** The longest time that it has spent on the way to one recipient, beyond a round trip and syncs. */
   queuedMs: number;
@@ -75,6 +79,14 @@ export class CopyTraffic {
     if (sent !== undefined) sent.isMeasured = false;
   }
 
+  /** Measures an ignored batch from now on, because these copies are sent after all. */
+  recordLackingCopies(batch: number, copies: Copies): void {
+    const sent = this.#batches.get(batch);
+    if (sent === undefined) return;
+    const bytes = Math.max(sent.bytes ?? 0, sizeOf(copies));
+    Object.assign(sent, { sentAtMs: this.#options.clock.now(), bytes, isMeasured: true });
+  }
+
   /** Builds the request for the ballots that a recipient has from this key on. */
   requestBallots(key: string): FencedBody {
     const [{ entriesMax }, { bytes }] = [this.#throttle, this.#pageWindow];
@@ -84,15 +96,16 @@ export class CopyTraffic {
   /** Ends the measurements of the batches that are no longer in flight, and begins those of the new ones. */
   recordBatches(inFlight: readonly number[], effects: readonly Effect[]): void {
     const nowMs = this.#options.clock.now();
-    for (const [batch, { sentAtMs, queuedMs, isMeasured, end }] of this.#batches) {
+    for (const [batch, { begunAtMs, bytes, queuedMs, isMeasured, end }] of this.#batches) {
       if (inFlight.includes(batch)) continue;
       this.#batches.delete(batch);
-      end(isMeasured ? { idleMs: nowMs - sentAtMs - queuedMs } : undefined);
+      end(isMeasured ? { idleMs: nowMs - begunAtMs - queuedMs, bytes } : undefined);
     }
     const fills = effects.filter((effect) => effect.kind === "fill").filter(({ batch }) => !this.#batches.has(batch));
     for (const batch of new Set(fills.map((fill) => fill.batch))) {
       const bytes = Math.max(...fills.filter((fill) => fill.batch === batch).map(({ copies }) => sizeOf(copies)));
-      this.#batches.set(batch, { sentAtMs: nowMs, end: this.#window.begin(bytes), queuedMs: 0, isMeasured: true });
+      const end = this.#window.begin(bytes);
+      this.#batches.set(batch, { begunAtMs: nowMs, sentAtMs: nowMs, end, queuedMs: 0, isMeasured: true });
     }
   }
 

@@ -1,18 +1,23 @@
-import { quorumOf } from "@quorate/synod";
+import { type ProposerId, quorumOf } from "@quorate/synod";
 import { expect, it } from "vitest";
 import type { ResponseBody } from "../api/frame.ts";
 import { memberOf } from "../test-support/acceptor.test-support.ts";
 import { AdaptiveTimeout } from "./adaptive-timeout.ts";
+import { Peers } from "./peers.ts";
 import { Phase, type QuorumContext } from "./phase.ts";
 
 const roundMs = 1_000;
 
 it.each([
   ["waits for a distant member", -100, roundMs],
-  ["does not wait for a silent member", -roundMs, roundMs / 50],
-])("a phase whose verdict is of little use %s", (_, lastFrameAtMs, endedAtMs) => {
+  ["does not wait for a member that sends frames, but no responses", -roundMs, roundMs / 50],
+])("a phase whose verdict is of little use %s", (_, respondedAtMs, endedAtMs) => {
   const members = ["a", "b", "c"].map((name) => memberOf(name));
   const stores = members.map(({ store }) => store);
+  const [peers, third] = [new Peers(), memberOf("c").store];
+  peers.recordFrame(third, "p" as ProposerId, respondedAtMs);
+  peers.recordResponse(third, 1, undefined);
+  peers.recordFrame(third, "p" as ProposerId, 0);
   let nowMs = 0;
   const ends: (readonly [number, string])[] = [];
   const phase = new Phase(
@@ -30,7 +35,7 @@ it.each([
   for (const store of stores.slice(0, 2)) phase.recordResponse(store, { kind: "committed" });
   while (!phase.isOver) {
     nowMs = phase.dueMs;
-    phase.timeOut({ queueMovedAtMs: () => Number.NEGATIVE_INFINITY, lastFrameAtMs: () => lastFrameAtMs });
+    phase.timeOut(peers);
   }
   expect(ends).toEqual([[endedAtMs, "won"]]);
 });

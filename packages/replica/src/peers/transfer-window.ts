@@ -18,7 +18,7 @@ export interface Delivery {
   /** The time that its round trips take on idle links. */
   readonly idleMs: number;
   /** Its size, if only the response has revealed it. */
-  readonly bytes?: number;
+  readonly bytes?: number | undefined;
 }
 
 /** Ends a transfer. One that was lost or abandoned has no delivery. */

@@ -1,4 +1,4 @@
-import { type Ballot, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
+import { type Ballot, type Register, type StoreId, compareBallots, isQuorum } from "@quorate/synod";
 import type { ScannedKey } from "../list/pass.ts";
 import { type Requester, sendToMembers } from "../membership/requests.ts";
 import { ReadWindow, type ReadWindowOptions } from "../peers/read-window.ts";
@@ -65,9 +65,12 @@ export class MissedKeys {
     const source = holders.includes(self) ? self : holders.find((store) => candidates.includes(store));
     // If no quorum can report the same ballot, a read would fail, so a round fetches the value instead.
     const mayAgree = source !== undefined && isQuorum(currentConfiguration.dataQuorumContext().quorum, candidates);
-    const reading = mayAgree ? this.#fetchAndConfirm(key, source, deadline) : commitDetector.readInRound(key, deadline);
-    const chosen = await reading.catch(() => undefined);
-    const bytes = chosen && key.length + (chosen.content?.payload?.length ?? 0);
+    const cached = mayAgree ? await this.#fetch(key, source) : undefined;
+    const reading = mayAgree
+      ? cached && this.#confirm(key, cached, scan, deadline)
+      : commitDetector.readInRound(key, deadline);
+    const chosen = await reading?.catch(() => undefined);
+    const bytes = (cached ?? chosen) && key.length + ((cached?.value ?? chosen?.content?.payload)?.length ?? 0);
     if (scan.isStopped()) return bytes;
     if (mayAgree && isSettled(chosen, ballot) && learn(key, chosen, requestedAt)) return bytes;
     // After a round, the local store has the value, so this read only confirms it.
@@ -76,14 +79,23 @@ export class MissedKeys {
     return bytes;
   }
 
-  /** Reads a key from a quorum, but its value from only one store. */
-  async #fetchAndConfirm(key: string, source: StoreId, deadline: number): Promise<Chosen | undefined> {
-    const { commitDetector, currentConfiguration } = this.#options;
+  /** Reads a value from one store, so that the others need only confirm its ballot. */
+  async #fetch(key: string, source: StoreId): Promise<Register | undefined> {
+    const { currentConfiguration } = this.#options;
     const members = currentConfiguration.dataQuorumContext().members.filter(({ store }) => store === source);
     const response = await sendToMembers(this.#options, members, { kind: "read", key }, readMs, (body) => body);
     if (response?.kind !== "observed") return undefined;
-    const cached = { promised: response.accepted, accepted: response.accepted, value: response.value };
-    return await commitDetector.readFromQuorum(key, deadline, { cached, needsAllMembers: true });
+    return { promised: response.accepted, accepted: response.accepted, value: response.value };
+  }
+
+  /** The slowest member may complete a quorum that agrees, but one that is down would cost a timeout per key. */
+  #confirm(key: string, cached: Register, scan: Scan, deadline: number): Promise<Chosen | undefined> {
+    const { commitDetector, currentConfiguration } = this.#options;
+    const responsive = scan.responsive();
+    const needsAllMembers = currentConfiguration
+      .dataQuorumContext()
+      .members.every(({ store }) => responsive.includes(store));
+    return commitDetector.readFromQuorum(key, deadline, { cached, needsAllMembers });
   }
 }
 
