@@ -1,6 +1,6 @@
 import { type Configuration, membersOf, supports } from "@quorate/membership";
 import type { Bank } from "./bank.ts";
-import { type ActorOptions, describeFailure, reconfigure } from "./cluster.ts";
+import { type ActorOptions, describeFailure, limitsOf, reconfigure } from "./cluster.ts";
 import { waitForQuietCluster } from "./liveness.ts";
 import type { Stream } from "./random.ts";
 import type { BankInput } from "./watching/bank-model.ts";
@@ -10,7 +10,10 @@ export interface ContentionOptions extends ActorOptions {
   readonly bank: Bank;
 }
 
-/** The time limits, in round trips of the longest link. A membership change also gets time for each page of keys. */
+/**
+ * The time limits, in round trips of the longest link. A membership change also gets time for each page of keys, and
+ * for the pauses that its rate limit requires.
+ */
 const roundTripsMax = { operation: 40, change: 80, page: 4 } as const;
 
 /** Any two of these operations have an account in common. */
@@ -111,10 +114,13 @@ export class Contention {
   #changeMembers(voters: readonly SimNode[], joining: SimNode): Promise<void> {
     const { cluster, stream, plan, watch } = this.#options;
     const coordinator = stream.pick(voters);
-    const pages = Math.ceil(coordinator.disk.image.registers.size / plan.pageEntries);
+    const { registers } = coordinator.disk.image;
+    const pages = Math.ceil(registers.size / plan.pageEntries);
+    const bytes = [...registers].reduce((sum, [key, { value }]) => sum + key.length + (value?.length ?? 0), 0);
+    const pauses = Math.floor((1_000 * bytes) / limitsOf(plan).change.copyBytesPerSecond / this.#roundTripMs);
     const target = [...voters, joining].map((node) => node.target);
     const what = `a membership change through ${coordinator.name}`;
-    return this.#expectWithin(roundTripsMax.change + pages * roundTripsMax.page, what, () =>
+    return this.#expectWithin(roundTripsMax.change + pages * roundTripsMax.page + pauses, what, () =>
       reconfigure(cluster, coordinator, { target }).then(({ configuration }) => {
         watch.reconfigured(configuration);
         return undefined;

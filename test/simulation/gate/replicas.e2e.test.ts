@@ -9,3 +9,7 @@ it("the replica simulator finds no violation in the first seeds of each profile"
 it("the replica simulator decides a history in which an outage left 25 outcomes unknown", async () => {
   expect(await runChecks([{ by: "simulator", seed: 56009311 }])).toEqual([]);
 });
+
+it("the replica simulator allows a change the time that its rate limit requires for large values", async () => {
+  expect(await runChecks([{ by: "simulator", seed: 105000474 }])).toEqual([]);
+});
