@@ -3,9 +3,9 @@ import { unknownOutcomeAdvice } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { explainError } from "./failure.ts";
 
-function explain(message: string, reason: string, outcome: QuorateError["outcome"]) {
+function explain(message: string, reason: string, outcome: QuorateError["outcome"], command = "put") {
   const error = new QuorateError(message, { reason, outcome, retryable: false, code: 2, metadata: {} });
-  return explainError(error, { command: "put", subject: "", effect: "write", endpoints: [], timeoutMs: 1 });
+  return explainError(error, { command, subject: "", effect: "write", endpoints: [], timeoutMs: 1 });
 }
 
 it.each([
@@ -15,6 +15,14 @@ it.each([
   ["too many large writes or lists are queued", "fewer concurrent requests"],
 ])("gives advice that fits the overload: %s", (message, advice) => {
   expect(explain(message, "OVERLOADED", "not-applied").next).toContain(advice);
+});
+
+it.each([
+  ["UNSAFE_RECONFIG", "n4 would receive the cluster's data unencrypted", "--cert-file"],
+  ["MEMBER_UNREACHABLE", "the certificate of n4 is not trusted", "a certificate from the members' CA"],
+  ["MEMBER_UNREACHABLE", "no answer from n4", "--wait-to-join"],
+])("gives advice that fits a new node's fault: %s, %s", (reason, message, advice) => {
+  expect(explain(message, reason, "not-applied", "member add").next).toContain(advice);
 });
 
 it.each([

@@ -199,7 +199,7 @@ function suggestNextStep(
   if (exitCode === ExitCode.outcomeUnknown) {
     if (message.includes(SAME_KEY_ADVICE)) return SAME_KEY_ADVICE;
     return /^(member|reconfig)/.test(context.command)
-      ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry"
+      ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry; if it makes no progress, `quorate doctor` names the cause"
       : unknownOutcomeAdvice;
   }
   if ("paused" in metadata) return "run `quorate instances resume MACHINE ID`, then retry";
@@ -226,7 +226,11 @@ function suggestNextStep(
   if (context.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {
     return backupAdvice;
   }
-  if (reason === "UNSAFE_RECONFIG" && /data unencrypted|no voter would run/.test(message))
+  if (reason === "UNSAFE_RECONFIG" && message.includes("data unencrypted"))
+    return "restart the new node with --cert-file, --key-file, --trusted-ca-file and https:// URLs, or pass --allow-degraded if this is intended";
+  if (reason === "MEMBER_UNREACHABLE" && context.command.startsWith("member") && isTlsErrorMessage(message))
+    return "start the new node with https:// URLs and a certificate from the members' CA, and let it trust that CA; see `quorate cert --help`";
+  if (reason === "UNSAFE_RECONFIG" && message.includes("no voter would run"))
     return "restart the new node with those flags, or pass --allow-degraded if this is intended";
   if (reason === "UNSAFE_RECONFIG" && / is full;/.test(message))
     return "free up disk space on the named node, then retry";

@@ -22,7 +22,7 @@ const DESCRIPTIONS: PhaseDescriptions = {
   PROBING: "checking that every member of the resulting cluster is reachable",
   JOINT: "writes need a majority of both the old and the new members",
   CATCH_UP: "copying the data",
-  COMMITTING: "committing the new membership",
+  COMMITTING: "the members decide to commit or abort",
   ADOPTING: "notifying all members",
   DONE: "done",
   ABORTED: "aborted; the membership is unchanged",
@@ -53,8 +53,7 @@ export function describeProgress(
   { phase, keysDone, keysTotal, bytesDone, bytesPerSecond, remainingMs, epoch }: Progress,
   descriptions: PhaseDescriptions = {},
 ): string {
-  const keys =
-    phase === "CATCH_UP" || keysTotal > 0 ? `, ${keysDone} of about ${Math.max(keysTotal, keysDone)} keys` : "";
+  const keys = keysDone + keysTotal > 0 ? `, ${keysDone} of about ${Math.max(keysTotal, keysDone)} keys` : "";
   const bytes = bytesDone > 0 ? `, ${(bytesDone / MEBIBYTE).toFixed(1)} MiB` : "";
   const rate = bytesPerSecond === undefined ? "" : `, ${formatSize(bytesPerSecond)}/s`;
   const left =

@@ -85,6 +85,13 @@ describe("diagnoseCluster", () => {
     expect(findProblems(createSurvey(healthy))).toEqual([]);
   });
 
+  it("names the full disk of a joining node, and does not blame the quorum", () => {
+    const survey = createSurvey(reportsWithOverride("n3", { stage: "joining", isServing: false, room: "low" }));
+    expect(diagnoseCluster(survey).filter(({ about, urgency }) => about === "n3" && urgency === "must")).toMatchObject([
+      { check: "space", todo: "free up disk space" },
+    ]);
+  });
+
   it("reports a dead member once, instead of once for each peer that cannot reach it", () => {
     const unreached = [createMember("n3").peerUrl];
     const alive = ["n1", "n2"].map((name) => createNodeReport(name, { unreached }));

@@ -255,6 +255,8 @@ function checkNode(report: NodeReport, newest: NodeReport, reports: readonly Nod
       "stop the node, and pass a current member in --endpoints",
     );
   else if (isServing) findings.ok("quorum", "the node can reach a quorum");
+  else if (stage === "joining")
+    findings.note("member", "the node is receiving the data, and serves when it has joined");
   else if (!hasStalledDisk(status) && !waitsOnlyForIndex(status)) {
     findings.fail(
       "quorum",
@@ -293,8 +295,8 @@ function checkNode(report: NodeReport, newest: NodeReport, reports: readonly Nod
     );
   }
   if (room !== "ample") {
-    // Deleting keys frees disk space only on voters.
-    const todo = isVoter(status) ? "delete keys or free up disk space" : "free up disk space";
+    // Deleting keys frees disk space only on voters that have all data.
+    const todo = isVoter(status) && stage !== "joining" ? "delete keys or free up disk space" : "free up disk space";
     findings.fail("space", "the disk is full, so the node rejects new data", todo);
   }
   if (status.insecure)
