@@ -10,7 +10,7 @@ export const listing: readonly Mutant[] = [
     rule: "R21",
     breaks: "a listing trusts the local store regardless of the other stores",
     rewrites: [
-      { file, from: "highest.find(", to: "cursors.find(" },
+      { file, from: "holders.includes(context.self) && ", to: "" },
       { file, from: " && isQuorum(context.quorum, holders)", to: "" },
     ],
     killer: bySimulator(),
