@@ -131,19 +131,26 @@ function waitForRepair(options: ActorOptions): Promise<void> {
   return waitUntilResolved(options, "every member holds every register", "R29, liveness", findMissingRegister);
 }
 
-/** Polls the stable cluster until `findProblem` finds none. Reports a violation if that takes too long. */
+/**
+ * Polls the stable cluster until `findProblem` finds none. Reports a violation if that takes too long. The time starts
+ * again whenever `countBacklog` reaches a new low.
+ */
 async function waitUntilResolved(
   options: ActorOptions,
   invariant: string,
   rule: string,
   findProblem: (members: readonly SimNode[]) => string | undefined,
+  countBacklog: (members: readonly SimNode[]) => number = () => Number.POSITIVE_INFINITY,
 ): Promise<void> {
   const { time, watch, plan } = options;
-  const untilMs = time.nowMs + backgroundMsMax * plan.timeScale;
+  let [sinceMs, leastBacklog] = [time.nowMs, Number.POSITIVE_INFINITY];
   for (;;) {
-    const problem = findProblem(await waitForStableCluster(options));
+    const members = await waitForStableCluster(options);
+    const problem = findProblem(members);
     if (problem === undefined) return;
-    if (time.nowMs > untilMs) return watch.reportViolation(invariant, rule, problem);
+    const backlog = countBacklog(members);
+    if (backlog < leastBacklog) [sinceMs, leastBacklog] = [time.nowMs, backlog];
+    if (time.nowMs > sinceMs + backgroundMsMax * plan.timeScale) return watch.reportViolation(invariant, rule, problem);
     await time.sleep(pollMs);
   }
 }
@@ -247,10 +254,17 @@ async function checkAccountsReadable(options: LivenessOptions): Promise<void> {
   }
 }
 
-/** Checks that tombstones and promise-only records are garbage collected when all members have a disk (R14). */
+/**
+ * Checks that tombstones and promise-only records are garbage collected when all members have a disk (R14). A node
+ * collects one window of them at a time, so the time grows with their number and the length of their keys.
+ */
 function waitForGarbageCollection(options: ActorOptions): Promise<void> {
-  return waitUntilResolved(options, "deleted keys leave no trace", "R14, liveness", (members) =>
-    canCollectGarbage(members) ? findUncollectedRecord(members) : undefined,
+  return waitUntilResolved(
+    options,
+    "deleted keys leave no trace",
+    "R14, liveness",
+    (members) => (canCollectGarbage(members) ? findUncollectedRecord(members) : undefined),
+    (members) => members.reduce((sum, { disk }) => sum + disk.image.registers.size, 0),
   );
 }
 
