@@ -48,7 +48,7 @@ export const changeHealth: readonly Mutant[] = [
     rewrites: [
       { file: "packages/membership/src/coordinator/probing.ts", from: "stage.isProvisional !== true &&", to: "" },
     ],
-    killer: byTest(tests, "adds a node at a round trip"),
+    killer: byTest("packages/membership/src/coordinator/steps.test.ts", "a first objection that arrives late"),
   },
   {
     name: "unencrypted-node-added",

@@ -254,3 +254,15 @@ it("a pause of the coordinator does not count towards the timeout of its probes"
   expect(progressOf(step.state).phase).toBe("PROBING");
   expect(step.effects.map(({ kind }) => kind)).toEqual(["announce", "announce", "announce"]);
 });
+
+it("a first objection that arrives late rejects a change only if the next assessment repeats it (R31)", () => {
+  let state: ChangeStep["state"] = { ...beginChangeTo("1 2").state, isAssessed: true };
+  for (const { store } of members("1 2 3")) ({ state } = stepChange(state, { kind: "reached", store }, 0));
+  for (let now = 0; now < 0.9 * limits.probeMs; now += limits.retryMs)
+    ({ state } = stepChange(state, { kind: "tick" }, now));
+  const objection = { kind: "assessed", step: "start", assessment: { objection: "2 cannot reach 1" } } as const;
+  const first = stepChange(state, objection, 0.9 * limits.probeMs);
+  expect(first.state.stage.kind).toBe("probing");
+  const second = stepChange(first.state, objection, 0.95 * limits.probeMs);
+  expect(second.effects).toMatchObject([{ kind: "finish", result: { refusal: { reason: "UNSAFE_RECONFIG" } } }]);
+});
