@@ -190,6 +190,19 @@ export function connectionHint(message: string): string {
     : "check --endpoints (or QUORATE_ENDPOINTS) and that a node is running there; see `quorate start --help`";
 }
 
+/** Returns advice if a membership change was refused because of a node's TLS settings, state machines or disk. */
+function suggestForNewNode(reason: string, message: string, context: CommandContext): string | undefined {
+  if (reason === "UNSAFE_RECONFIG" && message.includes("data unencrypted"))
+    return "restart the new node with --cert-file, --key-file, --trusted-ca-file and https:// URLs, or pass --allow-degraded if this is intended";
+  if (reason === "MEMBER_UNREACHABLE" && context.command.startsWith("member") && isTlsErrorMessage(message))
+    return "start the new node with https:// URLs and a certificate from the members' CA, and let it trust that CA; see `quorate cert --help`";
+  if (reason === "UNSAFE_RECONFIG" && message.includes("no voter would run"))
+    return "restart the new node with those flags, or pass --allow-degraded if this is intended";
+  if (reason === "UNSAFE_RECONFIG" && / is full;/.test(message))
+    return "free up disk space on the named node, then retry";
+  return undefined;
+}
+
 function suggestNextStep(
   { reason, message, refusal, metadata }: QuorateError,
   exitCode: ExitCode,
@@ -226,14 +239,8 @@ function suggestNextStep(
   if (context.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {
     return backupAdvice;
   }
-  if (reason === "UNSAFE_RECONFIG" && message.includes("data unencrypted"))
-    return "restart the new node with --cert-file, --key-file, --trusted-ca-file and https:// URLs, or pass --allow-degraded if this is intended";
-  if (reason === "MEMBER_UNREACHABLE" && context.command.startsWith("member") && isTlsErrorMessage(message))
-    return "start the new node with https:// URLs and a certificate from the members' CA, and let it trust that CA; see `quorate cert --help`";
-  if (reason === "UNSAFE_RECONFIG" && message.includes("no voter would run"))
-    return "restart the new node with those flags, or pass --allow-degraded if this is intended";
-  if (reason === "UNSAFE_RECONFIG" && / is full;/.test(message))
-    return "free up disk space on the named node, then retry";
+  const forNewNode = suggestForNewNode(reason, message, context);
+  if (forNewNode !== undefined) return forNewNode;
   if (reason === "INVALID_ARGUMENT" && message.includes("--never-promote")) {
     return "choose another standby; `quorate member list` shows them";
   }
