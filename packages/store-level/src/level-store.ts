@@ -108,6 +108,7 @@ class LevelStore implements AcceptorStore {
   #isFailureReported = false;
   #reopen: Promise<StoreHead> | undefined;
   #opened: OpenState | undefined;
+  #largestBytesAtOpen = 0;
   #closing: Promise<void> | undefined;
   #failure: StoreError | undefined;
   /** Settles when all modifications submitted so far have finished. */
@@ -282,6 +283,11 @@ class LevelStore implements AcceptorStore {
     await this.#closing;
   }
 
+  /** The logs are ignored. They hold at most two write buffers, so their values cannot exhaust the memory. */
+  largestBytesAtOpen(): number {
+    return this.#largestBytesAtOpen;
+  }
+
   async #openOnce(): Promise<StoreHead> {
     let lock: DirectoryLock | undefined;
     let engine: Engine | undefined;
@@ -293,6 +299,7 @@ class LevelStore implements AcceptorStore {
       if (!(await reserve.recover(0, false))) throw diskFullError(this.#directory, undefined);
       engine = await this.#openEngine(lock, reserve, files);
       const { database, codec, head } = engine;
+      this.#largestBytesAtOpen = files?.largestBlockBytes ?? 0;
       const { sequence } = head;
       const sum = (await readDigest(database, this.#directory, sequence)) ?? (await createDigest(engine, reserve));
       reserve.onBatchWritten();

@@ -118,6 +118,20 @@ describe("opening a directory", () => {
     expect([error.code, error.message]).toEqual(["FOREIGN", expect.stringContaining("BitewiseComparator")]);
   });
 
+  it.each([10, 100_000])("tells that the largest register in its tables has about %i bytes", async (bytes) => {
+    const directory = await createStore(3);
+    const first = createTestStore(directory);
+    await first.open();
+    await first.write(batchOf([["largest", registerAt(4, bytes)]], 4));
+    await first.close();
+    // The first open moves the log to a table.
+    await withDatabase(directory, async () => {});
+    const store = createTestStore(directory);
+    await store.open();
+    expect(store.largestBytesAtOpen?.()).toBeGreaterThan(bytes);
+    expect(store.largestBytesAtOpen?.()).toBeLessThan(bytes + 5_000);
+  });
+
   it("completes an interrupted erase", async () => {
     const directory = await createStore(3);
     await withDatabase(directory, (database) =>

@@ -13,6 +13,7 @@ const slots = 2 ** 17;
 export class RecordSizes {
   readonly #hashes = new Uint32Array(slots);
   readonly #sizes = new Uint32Array(slots);
+  #isEmpty = true;
 
   onRead(key: Buffer, bytes: number): void {
     if (bytes > deletionBytesMin) this.#exchange(key, bytes);
@@ -27,6 +28,8 @@ export class RecordSizes {
 
   /** Stores a size and returns the previous one, or 0 if it is unknown. Small records do not evict others. */
   #exchange(key: Buffer, bytes: number): number {
+    if (this.#isEmpty && bytes <= deletionBytesMin) return 0;
+    this.#isEmpty = false;
     const hash = crc32(key);
     const slot = hash % slots;
     const previous = this.#hashes[slot] === hash ? (this.#sizes[slot] ?? 0) : 0;

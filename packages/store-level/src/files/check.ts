@@ -9,6 +9,7 @@ import { type LogFile, readLogFile } from "./log-file.ts";
 import { type Manifest, type Table, readManifest } from "./manifest.ts";
 import { fileName, keptLogSuffix, manifestNumberOf } from "./names.ts";
 import { openTableFile } from "./table-file.ts";
+import type { Chunk } from "./table.ts";
 
 /** The verified files of a closed database. */
 export interface DatabaseFiles {
@@ -19,6 +20,8 @@ export interface DatabaseFiles {
   readonly nextSequence: number;
   /** By key, in Latin-1. Empty unless the tables were merged. */
   readonly misplaced: ReadonlyMap<string, MisplacedVersion>;
+  /** No record in the tables is larger, because a block holds whole records. Undefined unless the tables were read. */
+  readonly largestBlockBytes?: number;
 }
 
 export interface Log extends LogFile {
@@ -36,7 +39,11 @@ export async function checkDatabaseFiles(directory: string): Promise<DatabaseFil
   const batches = files.logs.flatMap(({ records }) => records);
   // Whatever wrote the first batch had opened the tables that exist now, or flushed them.
   const isLogDigested = batches[0] !== undefined && storesDigest(batches[0]);
-  const source = { open: (table: Table) => openTableFile(directory, table), chunkBytes };
+  let largestBlockBytes = 0;
+  const onChunk = ({ blockSizes }: Chunk): void => {
+    for (const size of blockSizes) largestBlockBytes = Math.max(largestBlockBytes, size);
+  };
+  const source = { open: (table: Table) => openTableFile(directory, table), chunkBytes, onChunk };
   // Only a compaction loses or misplaces a version, and this release has audited the tables that it began the manifest
   // with.
   const audit = await mergeTables(
@@ -44,11 +51,11 @@ export async function checkDatabaseFiles(directory: string): Promise<DatabaseFil
     source,
     (hasDigest) => !files.manifest.hasCompaction && (hasDigest || isLogDigested),
   );
-  if (audit === undefined) return files;
+  if (audit === undefined) return { ...files, largestBlockBytes };
   // After a failed recovery, the tables can have later batches without earlier ones until the logs are replayed.
   const isReplayed = batches[0] !== undefined && sequenceOfBatch(batches[0]) <= audit.lastSequence;
   if (audit.mismatch !== undefined && !isReplayed) throw audit.mismatch;
-  return { ...files, misplaced: audit.misplaced };
+  return { ...files, misplaced: audit.misplaced, largestBlockBytes };
 }
 
 function storesDigest(batch: Buffer): boolean {

@@ -10,6 +10,7 @@ export interface TableSource {
   readonly chunkBytes: number;
   /** Awaited after each chunk is read. */
   readonly pace?: (bytes: number) => Promise<void>;
+  readonly onChunk?: (chunk: Chunk) => void;
 }
 
 /** In a table, a key is followed by one byte for its type and seven for its sequence number. */
@@ -115,6 +116,7 @@ export class TableCursor {
       this.table = table;
       try {
         for await (const chunk of reader.read(file)) {
+          source.onChunk?.(chunk);
           await source.pace?.(chunk.bytes.length);
           yield chunk;
         }

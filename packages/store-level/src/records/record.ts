@@ -76,6 +76,11 @@ export function batchRecordKey(sequence: number): Buffer {
 
 /** The LevelDB key of a register or a meta record. Throws a TypeError for text that has no UTF-8 form. */
 export function encodeTextKey(kind: number, text: string): Buffer {
+  const ascii = allocateAscii(text, 0);
+  if (ascii !== undefined) {
+    ascii[0] = kind;
+    return ascii;
+  }
   if (!text.isWellFormed()) {
     throw new TypeError(`key must be well-formed Unicode, but ${JSON.stringify(text)} has an unpaired surrogate`);
   }
@@ -83,6 +88,22 @@ export function encodeTextKey(kind: number, text: string): Buffer {
   key[0] = kind;
   key.write(text, 1);
   return key;
+}
+
+/** Up to this length, a loop copies a text faster than the calls that measure and encode it. */
+const shortTextMax = 96;
+
+/** Returns a short ASCII text after one unset byte and before `trailingBytes`. Undefined for any other text. */
+function allocateAscii(text: string, trailingBytes: number): Buffer | undefined {
+  if (text.length > shortTextMax) return undefined;
+  const bytes = Buffer.allocUnsafe(1 + text.length + trailingBytes);
+  let bits = 0;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    bits |= code;
+    bytes[1 + at] = code;
+  }
+  return bits < 0x80 ? bytes : undefined;
 }
 
 /** The register key or meta name in a LevelDB key, whose record has been checked. */
@@ -188,8 +209,8 @@ export class RecordCodec {
   }
 
   encodeIndexRecord(key: Buffer, value: string): Buffer {
-    const record = allocateRecord(Buffer.byteLength(value));
-    record.write(value, 1);
+    const record = allocateAscii(value, checksumBytes) ?? Buffer.from(`\0${value}${"\0".repeat(checksumBytes)}`);
+    record[0] = version;
     return writeChecksum(key, record, this.#seed);
   }
 
