@@ -74,7 +74,7 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}lock-resolver.ts`,
-        from: "    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
+        from: "steps.add(sizes.get(update.key) ?? 0, applyUpdate(update));",
         to: "",
       },
       {

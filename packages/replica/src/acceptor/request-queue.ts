@@ -1,10 +1,7 @@
-import type { Ballot, Register } from "@quorate/synod";
+import type { Ballot } from "@quorate/synod";
 import type { ResponseBody, ConditionalAcceptBody, ControlBody, FencedBody, FrameHeader } from "../api/frame.ts";
-import { configurationKey } from "../encoding/keys.ts";
-import type { AcceptorStore } from "../api/ports.ts";
-import type { RegisterCache } from "../cache/register-cache.ts";
 import type { PendingBatch } from "./pending-batch.ts";
-import { type Vote, requiredKeysOf } from "./vote.ts";
+import type { Vote } from "./vote.ts";
 
 /**
  * A request from a peer. It is processed in queue order, and the response is sent once its writes and those of all
@@ -68,6 +65,10 @@ export class RequestQueue {
     return this.#entries.length === 0;
   }
 
+  get batchBytesMax(): number {
+    return this.#bytesMax * batchShare;
+  }
+
   /** Whether the queue has capacity for a request of this size. */
   hasCapacity(bytes: number): boolean {
     return this.#entries.length < entriesMax && this.#bytes + bytes <= this.#bytesMax;
@@ -80,7 +81,7 @@ export class RequestQueue {
 
   /** Removes and returns as many entries as fit into one batch. */
   takeBatch(): readonly QueueEntry[] {
-    const bytesMax = this.#bytesMax * batchShare;
+    const bytesMax = this.batchBytesMax;
     if (this.#entries.length <= batchEntriesMax && this.#bytes <= bytesMax) return this.takeAll();
     let [count, bytes] = [0, 0];
     for (const entry of this.#entries) {
@@ -92,43 +93,18 @@ export class RequestQueue {
     return this.#entries.splice(0, count);
   }
 
+  /** Returns the end of the last batch to the front of the queue. */
+  putBack(entries: readonly QueueEntry[]): void {
+    this.#entries = entries.concat(this.#entries);
+    for (const { bytes } of entries) this.#bytes += bytes;
+  }
+
   takeAll(): readonly QueueEntry[] {
     const taken = this.#entries;
     this.#entries = [];
     this.#bytes = 0;
     return taken;
   }
-}
-
-/**
- * The registers read for a batch. Those in `uncached` are only overwritten with values copied from other members, and
- * caching them would evict registers that are in use.
- */
-export interface LoadedRegisters {
-  readonly loaded: ReadonlyMap<string, Register | undefined>;
-  readonly uncached: ReadonlySet<string>;
-}
-
-/** Loads the uncached registers that a batch needs, in one read. */
-export async function loadRegisters(
-  store: AcceptorStore,
-  cache: RegisterCache,
-  entries: readonly QueueEntry[],
-): Promise<LoadedRegisters> {
-  const keys = new Set<string>();
-  const uncached = new Set<string>();
-  for (const entry of entries) {
-    const bypassesCache = entry.kind === "asked" ? entry.body.kind === "fill" : entry.bypassesCache;
-    for (const key of entry.kind === "asked" ? requiredKeysOf(entry.body) : entry.keys)
-      if (!cache.has(key)) (bypassesCache ? uncached : keys).add(key);
-  }
-  // Adoption writes the configuration register, although the request does not contain its key.
-  if (!cache.has(configurationKey)) keys.add(configurationKey);
-  for (const key of keys) uncached.delete(key);
-  const wanted = uncached.size === 0 ? [...keys] : [...keys, ...uncached];
-  if (wanted.length === 0) return { loaded: new Map(), uncached };
-  const registers = await store.get(wanted);
-  return { loaded: new Map(wanted.map((key, index) => [key, registers[index]])), uncached };
 }
 
 /** Responds to the peer requests of a batch. Local requests deliver their results themselves. */

@@ -127,6 +127,11 @@ export interface AcceptorStore {
    */
   room?(): FreeSpace;
   /**
+   * Returns roughly the size of the largest register that the store had when it was opened. Without this method, any
+   * register that is not cached may have the maximum size, so fewer operations on such keys run at once.
+   */
+  largestBytesAtOpen?(): number;
+  /**
    * Durably removes all records and resets the sequence number to 0. Used to reformat the store of a removed member
    * (R12).
    */

@@ -437,6 +437,8 @@ export interface Replica {
   timeAtMost?(): number | undefined;
   /** Returns the size of a key's value if it is cached on this node, and undefined otherwise. */
   sizeAtHand?(key: string): number | undefined;
+  /** Returns how large a value in this node's store may be, or Infinity if that is unknown. This is a hint. */
+  sizeAtMost?(): number;
   /**
    * Whether a transaction on these keys is expected to take one round trip whichever node wrote them last, and a round
    * trip costs more than the transaction's syncs (R50). This is a hint.

@@ -6,7 +6,9 @@ import { createEntry } from "./positions.ts";
 export interface Indexed {
   /** By position. */
   readonly entries: ReadonlyMap<string, WeightedEntry>;
-  readonly countdown: CountdownRecord | undefined;
+  countdown: CountdownRecord | undefined;
+  /** The queue of its only entry, if that is a placeholder without a group, an id or a weight. */
+  readonly placeholderQueue?: string | undefined;
 }
 
 /** A register's items after a write. */
@@ -41,14 +43,19 @@ export class IndexDraft {
     return this.#startsCountdown;
   }
 
-  /** Adds the difference between a register's old and new entries, and returns the new ones. */
-  add({ key, items, isOwn }: ItemsWrite, { entries: previous, countdown: old }: Indexed): Indexed {
+  /** Adds the difference between a register's old and new entries, and returns the new ones. A renewal that keeps them updates and returns `indexed` itself. */
+  add({ key, items, isOwn }: ItemsWrite, indexed: Indexed): Indexed {
+    const { entries: previous, countdown: old } = indexed;
     const countdown = nextCountdown(this.#clock, key, items, old);
     if (countdown !== old) {
       this.records.set(countdownKeyOf(key), countdown && encodeCountdown(countdown));
       this.#startsCountdown ||= countdown !== undefined;
     }
-    if (keepsOnlyPlaceholder(previous, items, countdown)) return { entries: previous, countdown };
+    const placeholderQueue = placeholderQueueOf(items, countdown);
+    if (placeholderQueue !== undefined && placeholderQueue === indexed.placeholderQueue) {
+      indexed.countdown = countdown;
+      return indexed;
+    }
     const next = entriesOf(key, items, countdown);
     for (const [position, { entry, weight }] of previous) {
       this.#grow(entry.queue, -weight);
@@ -59,7 +66,7 @@ export class IndexDraft {
       const data = previous.get(position)?.entry.data;
       if (data !== entry.data) this.#record({ kind: data === undefined ? "added" : "updated", entry, isOwn });
     }
-    return { entries: next, countdown };
+    return { entries: next, countdown, placeholderQueue };
   }
 
   /** Replaces a placeholder with the entry that it stands for. Does nothing if `entry` is not one. */
@@ -83,15 +90,10 @@ export class IndexDraft {
 }
 
 /** Recognizes the usual renewal without encoding its entry. */
-function keepsOnlyPlaceholder(
-  previous: Indexed["entries"],
-  items: readonly IndexItem[],
-  record: CountdownRecord | undefined,
-): boolean {
-  if (record?.placeholder === undefined || previous.size !== 1 || items.length !== 1) return false;
-  const { entry, weight: oldWeight } = previous.values().next().value as WeightedEntry;
-  const { queue, group = "", id = "", weight = 1 } = items[0] as IndexItem;
-  return entry.data === "" && entry.queue === queue && entry.group === group && entry.id === id && oldWeight === weight;
+function placeholderQueueOf(items: readonly IndexItem[], record: CountdownRecord | undefined): string | undefined {
+  if (record?.placeholder === undefined || items.length !== 1) return undefined;
+  const { queue, group, id, weight } = items[0] as IndexItem;
+  return group === undefined && id === undefined && weight === undefined ? queue : undefined;
 }
 
 /** Returns a register's entries by position. */

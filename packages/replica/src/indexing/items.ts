@@ -40,7 +40,8 @@ export function itemsOfRegister(
       items = [{ queue: replicaQueues.transactions, data: (state.commitRecord ?? state.lock)?.transaction }];
     if (indexer?.selects(key, hasTag(value)) !== true) return items;
     const current = indexedContentOf(register);
-    return current === undefined ? items : items.concat(indexer.itemsOf(key, current).filter(isEncodable));
+    const added = current === undefined ? none : indexer.itemsOf(key, current);
+    return items === none && added.every(isEncodable) ? added : items.concat(added.filter(isEncodable));
   } catch {
     // A read of the key reports a malformed value. Throwing here would stop every voter, at every start.
     return items;
@@ -49,7 +50,11 @@ export function itemsOfRegister(
 
 /** An indexer may copy fields from a malformed value without checking their types. */
 function isEncodable({ queue, group = "", order = 0, id = "", data = "" }: IndexItem): boolean {
-  return typeof order === "number" && [queue, group, id, data].every((field) => typeof field === "string");
+  return typeof order === "number" && isText(queue) && isText(group) && isText(id) && isText(data);
+}
+
+function isText(field: unknown): boolean {
+  return typeof field === "string";
 }
 
 /** Returns the content by which a register is indexed. Undefined if it is absent, deleted or malformed. */

@@ -175,6 +175,7 @@ export class StoredIndex implements BatchIndexer {
 
   #addWrite(write: ItemsWrite, previous: Indexed): void {
     const next = this.#openDraft().add(write, previous);
+    if (next === previous) return;
     let bytes = 0;
     for (const { entry } of next.entries.values())
       bytes += entryBytes.fixed + 2 * (entry.position.length + entry.data.length);

@@ -109,7 +109,13 @@ export function createControlledStore(disk: MemoryDisk = createMemoryDisk()): Co
 type HostLimits = Partial<
   Pick<
     AcceptorHostOptions,
-    "pageEntriesMax" | "pageBytesMax" | "frameBytesMax" | "volatilePromisesBytesMax" | "roundMs"
+    | "pageEntriesMax"
+    | "pageBytesMax"
+    | "frameBytesMax"
+    | "volatilePromisesBytesMax"
+    | "roundMs"
+    | "waitingBytesMax"
+    | "cachedRegistersBytesMax"
   >
 >;
 
@@ -147,6 +153,7 @@ export async function startAcceptorHost(limits: HostLimits, disk?: MemoryDisk): 
     cachedRegistersBytesMax: 16 * 1024 * 1024,
     pageEntriesMax: 100,
     pageBytesMax: 1024,
+    payloadBytesMax: 1024 * 1024,
     frameBytesMax: 4 * 1024 * 1024,
     volatilePromisesBytesMax: 0,
     ...limits,

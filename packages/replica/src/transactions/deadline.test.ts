@@ -32,19 +32,26 @@ it("a transaction fails at its deadline even if the rounds that release its lock
   expect(end).toMatchObject({ outcome: "not-applied" });
 });
 
-it("a transaction tries again if the outcome of a lock request is unknown before its deadline", async () => {
+it.each([
+  ["the outcome of a lock request is unknown", 2, () => Promise.resolve(undefined)],
+  ["the local disk hangs", 0, () => new Promise<never>(() => {})],
+])("a transaction commits before its deadline although %s", async (_, lostRequest, loadRegister) => {
   const clock = createManualClock();
   const envelopes = new Map<string, Envelope>();
   let requests = 0;
   const runStep = async <Output>(key: string, step: TransactionStep<Output>) => {
-    if (++requests === 2) throw outcomeUnknownError("later writes removed the record of this operation");
+    if (++requests === lostRequest) throw outcomeUnknownError("later writes removed the record of this operation");
     const result = step(envelopes.get(key) ?? emptyEnvelope, emptyEnvelope);
     const transactionState = result.kind === "mark" ? result.transactionState : envelopes.get(key)?.transactionState;
     envelopes.set(key, { ...emptyEnvelope, ...(transactionState && { transactionState }) });
     return { output: result.output, revision: undefined, version: 0 };
   };
-  const transactions = createLockingTransactions(clock, { runStep, cancel: () => {} });
+  const transactions = createLockingTransactions(
+    clock,
+    { runStep, cancel: () => {} },
+    { host: { records: {}, loadRegister } as never },
+  );
   const result = transactions.run(["a", "b"], () => ({ writes: new Map(), output: "done" }), 1_000);
-  await clock.advance(10);
+  await clock.advance(110);
   expect(await result).toBe("done");
 });

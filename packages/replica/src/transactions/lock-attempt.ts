@@ -13,12 +13,15 @@ import {
   cleanupTimeoutMs,
   storedTransactionState,
 } from "./lock-resolver.ts";
+import { type LocalSizesOptions, loadSizes } from "./local-sizes.ts";
+import { PacedSteps } from "./paced-steps.ts";
 import type { PendingTransaction } from "./pending-transaction.ts";
 import { type LockResult, type Locked, abortUnlessCommitted, commitStep, lockStep, unlockStep } from "./steps.ts";
 
 export interface LockAttemptOptions
   extends Pick<Dependencies, "latencyMs" | "clock" | "failpoint">,
-    Pick<LockResolverOptions, "cachedRegisterOf"> {
+    Pick<LockResolverOptions, "cachedRegisterOf" | "limits">,
+    LocalSizesOptions {
   readonly proposer: Pick<Proposer, "runStep" | "cancel">;
   readonly lockResolver: Pick<LockResolver, "applySecondaryUpdates" | "waitForUnlock" | "waitForCommitRecordRemoval">;
   /** Called when a key is locked by the transaction with this id, or has its commit record. */
@@ -51,6 +54,8 @@ export class LockAttempt implements CommitAttempt {
   readonly #dropped = new Set<string>();
   /** The keys whose lock requests failed, but may have been applied. */
   readonly #inDoubt = new Set<string>();
+  /** The sizes of the registers in the local store. They affect only timing. */
+  #sizes: ReadonlyMap<string, number> = new Map();
   readonly #options: LockAttemptOptions;
   /** Whether the format level lets the commit record store revisions and versions (R32). */
   readonly #storesRevisions: boolean;
@@ -68,7 +73,9 @@ export class LockAttempt implements CommitAttempt {
   async acquire(keys: readonly string[], transactions: readonly PendingTransaction[], deadline: number): Promise<void> {
     // A reservation would block the holder of a lock that this attempt waits for. Each step takes its own ticket.
     for (const { ticket } of transactions) ticket?.release();
-    const attempt = Math.max(...transactions.map((each) => Math.max(each.aborts, lockTimeoutDoublings(each.keys))));
+    this.#sizes = await loadSizes(this.#options, keys);
+    const doublingsOf = (each: PendingTransaction) => lockTimeoutDoublings(each.keys, (key) => this.#sizes.get(key));
+    const attempt = Math.max(...transactions.map((each) => Math.max(each.aborts, doublingsOf(each))));
     this.#ownLock = { ...this.#ownLock, attempt };
     await this.#lock(this.#ownLock.primaryKey, true, deadline);
     if (this.acquired.size > 0) {
@@ -97,8 +104,12 @@ export class LockAttempt implements CommitAttempt {
     if (!this.#storesRevisions) this.lateWriter = results.find(({ isWriting }) => isWriting)?.transaction;
     const writeOf = (key: string) => (this.#storesRevisions ? draft.writeOf(key) : withoutRevision(draft.writeOf(key)));
     if (await this.#writeCommitRecord(writeOf, deadline)) return true;
-    for (const { transaction } of results)
-      transaction.aborts = Math.max(transaction.aborts + 1, lockTimeoutDoublings(transaction.keys, this.acquired));
+    // The local store may have missed the values.
+    const sizeOf = (key: string) => this.acquired.get(key)?.current?.payload.length;
+    for (const { transaction } of results) {
+      transaction.aborts = Math.max(transaction.aborts + 1, lockTimeoutDoublings(transaction.keys, sizeOf));
+      transaction.lostCommits++;
+    }
     return false;
   }
 
@@ -107,8 +118,18 @@ export class LockAttempt implements CommitAttempt {
     const { transaction, primaryKey } = this.#ownLock;
     const secondaryUpdates = this.#secondaryUpdates;
     if (secondaryUpdates === undefined) return await this.#releaseLocks();
+    // Readers now get the written values, and the updates of large ones take a while.
+    for (const { key, write } of secondaryUpdates) {
+      if (write !== undefined) this.acquired.set(key, { ...(this.acquired.get(key) as Locked), current: undefined });
+    }
     const commitRecord = { transaction, secondaryUpdates };
-    await this.#options.lockResolver.applySecondaryUpdates(primaryKey, commitRecord, this.#onKey, onUsable);
+    await this.#options.lockResolver.applySecondaryUpdates(
+      primaryKey,
+      commitRecord,
+      this.#sizes,
+      this.#onKey,
+      onUsable,
+    );
   }
 
   /** A lock that cannot be released now is removed by the next operation that encounters it. */
@@ -134,17 +155,19 @@ export class LockAttempt implements CommitAttempt {
     const contended = new Set(
       transactions.flatMap(({ keys, lockFailures }) => (lockFailures >= lockFailuresMax ? keys : [])),
     );
-    let requests: Promise<void>[] = [];
+    // Locks that take too long are resolved as abandoned, so each lost commit doubles the pace.
+    const lostCommits = Math.max(...transactions.map((each) => each.lostCommits));
+    const requests = new PacedSteps(this.#options.limits, 2 ** lostCommits);
     for (const key of all.toSorted(compareKeys).slice(1)) {
+      if (requests.isFull) await requests.drain();
       if (!contended.has(key) && storedTransactionState(this.#options.cachedRegisterOf(key))?.lock === undefined) {
-        requests.push(this.#lock(key, false, deadline));
+        requests.add(this.#sizes.get(key) ?? 0, this.#lock(key, false, deadline));
         continue;
       }
-      await Promise.all(requests);
-      requests = [];
+      await requests.drain();
       await this.#lock(key, true, deadline);
     }
-    await Promise.all(requests);
+    await requests.drain();
   }
 
   /**
@@ -226,11 +249,15 @@ export class LockAttempt implements CommitAttempt {
   }
 
   async #releaseLocks(): Promise<void> {
-    const { proposer, clock } = this.#options;
-    const deadline = clock.now() + cleanupTimeoutMs;
+    const { proposer, clock, limits } = this.#options;
     const unlock = unlockStep(this.#ownLock.transaction, undefined);
     const keys = [...this.#secondaryKeysOf(this.acquired), ...this.#secondaryKeysOf(this.#inDoubt)];
-    await Promise.all(keys.map((key) => proposer.runStep(key, unlock, deadline)));
+    const steps = new PacedSteps(limits);
+    for (const key of keys) {
+      if (steps.isFull) await steps.drain();
+      steps.add(this.#sizes.get(key) ?? 0, proposer.runStep(key, unlock, clock.now() + cleanupTimeoutMs));
+    }
+    await steps.drain();
   }
 }
 
@@ -238,9 +265,9 @@ export class LockAttempt implements CommitAttempt {
  * Returns how many times a transaction's lock timeout must double to suit its size. Reaching that through aborts alone
  * could take longer than its deadline, so that one reader of its keys would prevent it from ever committing.
  */
-function lockTimeoutDoublings(keys: readonly string[], locked?: ReadonlyMap<string, Locked>): number {
-  const bytes = locked && keys.reduce((sum, key) => sum + (locked.get(key)?.current?.payload.length ?? 0), 0);
-  return Math.ceil(Math.log2(Math.max(1, keys.length / keysPerTimeout, (bytes ?? 0) / bytesPerTimeout)));
+function lockTimeoutDoublings(keys: readonly string[], sizeOf: (key: string) => number | undefined): number {
+  const bytes = keys.reduce((sum, key) => sum + (sizeOf(key) ?? 0), 0);
+  return Math.ceil(Math.log2(Math.max(1, keys.length / keysPerTimeout, bytes / bytesPerTimeout)));
 }
 
 /**

@@ -20,6 +20,9 @@ function createResolver(held: Register | undefined) {
     },
     cachedRegisterOf: () => held,
     phaseMs: () => 1,
+    limits: {},
+    roundMs: 100,
+    host: { keysPerRead: 1, cachedValueSize: () => 0, loadRegister: () => Promise.resolve(held) },
     clock,
     failpoint: () => Promise.resolve(),
   });

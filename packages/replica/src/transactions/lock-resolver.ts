@@ -5,14 +5,17 @@ import { notAppliedError } from "../api/error.ts";
 import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
 import type { SecondaryUpdate, Lock, TransactionState, CommitRecord } from "../encoding/transaction-state.ts";
 import type { Proposer } from "../proposer/proposer.ts";
+import { type LocalSizesOptions, loadSizes } from "./local-sizes.ts";
+import { PacedSteps } from "./paced-steps.ts";
 import { removeCommitRecord, abortUnlessCommitted, unlockStep } from "./steps.ts";
 import type { Dependencies } from "../membership/dependencies.ts";
 
 /** Receives a key's revision and version after a committed transaction, or undefined if they are unknown. */
 export type OnKey = (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void;
 
-export interface LockResolverOptions extends Pick<Dependencies, "phaseMs" | "clock" | "failpoint"> {
+export interface LockResolverOptions extends Pick<Dependencies, "phaseMs" | "clock" | "failpoint">, LocalSizesOptions {
   readonly proposer: Pick<Proposer, "runStep">;
+  readonly limits: Pick<Dependencies["limits"], "waitingBytesMax">;
   /** Returns a key's register from the local store, if it is cached. */
   readonly cachedRegisterOf: (key: string) => Register | undefined;
 }
@@ -143,22 +146,25 @@ export class LockResolver {
       abortUnlessCommitted(commitRecord.transaction),
       clock.now() + cleanupTimeoutMs,
     );
-    if (status.kind === "decided") await this.applySecondaryUpdates(primaryKey, status.commitRecord);
+    if (status.kind !== "decided") return;
+    const keys = status.commitRecord.secondaryUpdates.map(({ key }) => key);
+    await this.applySecondaryUpdates(primaryKey, status.commitRecord, await loadSizes(this.#options, keys));
   }
 
   /**
    * Updates the secondary keys of a committed transaction, then removes its commit record, which must be known to be
    * chosen. `onUnlocked` is called as soon as the removal is queued, so that the next lock request for the primary key
-   * shares that round.
+   * shares that round. `sizes` has the sizes of the keys' values, which pace the updates.
    */
   async applySecondaryUpdates(
     primaryKey: string,
     { transaction, secondaryUpdates }: CommitRecord,
+    sizes: ReadonlyMap<string, number>,
     onKey: OnKey = () => {},
     onUnlocked?: () => void,
   ): Promise<void> {
-    const { proposer, clock, failpoint } = this.#options;
-    const deadline = clock.now() + cleanupTimeoutMs;
+    const { proposer, clock, failpoint, limits } = this.#options;
+    let deadline = clock.now() + cleanupTimeoutMs;
     const applyUpdate = async ({ key, write }: SecondaryUpdate): Promise<void> => {
       try {
         const { output: isDone, ...result } = await proposer.runStep(key, unlockStep(transaction, write), deadline);
@@ -168,7 +174,18 @@ export class LockResolver {
         throw error;
       }
     };
-    await Promise.all(secondaryUpdates.map(applyUpdate));
+    const steps = new PacedSteps(limits);
+    for (const [at, update] of secondaryUpdates.entries()) {
+      if (steps.isFull) {
+        await steps.drain().catch((error: unknown) => {
+          for (const { key } of secondaryUpdates.slice(at)) onKey(key, undefined);
+          throw error;
+        });
+        deadline = clock.now() + cleanupTimeoutMs;
+      }
+      steps.add(sizes.get(update.key) ?? 0, applyUpdate(update));
+    }
+    await steps.drain();
     await failpoint("txn-finished" satisfies TransactionFailpoint);
     const dropped = proposer.runStep(primaryKey, removeCommitRecord(transaction), deadline);
     onUnlocked?.();

@@ -44,7 +44,7 @@ export class TransformRun {
     this.input = input;
     // Each run gets its own copies, because a transform may modify a payload in place.
     const contents = new Map<string, Current | undefined>();
-    for (const [key, current] of input) contents.set(key, current && copyCurrent(current));
+    for (const [key, current] of input) contents.set(key, current && copyInput(current));
     const onResolved = (resolution: Resolution<unknown>) => this.#end({ kind: "resolved", resolution });
     const onError = (error: unknown) => this.#end({ kind: "threw", error });
     const useRevision: NextRevisionOf =
@@ -68,6 +68,23 @@ export class TransformRun {
   }
 }
 
+/** A larger payload is copied only if the transform reads it. One that deletes its keys does not. */
+const eagerCopyBytesMax = 64 * 1024;
+
+function copyInput(current: Current): Current {
+  if (current.payload.length <= eagerCopyBytesMax) return copyCurrent(current);
+  const { version, revision, tag } = current;
+  let copy: Uint8Array | undefined;
+  return {
+    get payload() {
+      return (copy ??= copyCurrent(current).payload);
+    },
+    version,
+    revision,
+    tag,
+  };
+}
+
 /** A transaction from its arrival until its result. It may belong to several groups before one of them commits it. */
 export class PendingTransaction {
   readonly keys: TransactionRequest["keys"];
@@ -87,6 +104,8 @@ export class PendingTransaction {
   /** How often one of its keys was locked by another transaction. */
   lockFailures = 0;
   /** How often another operation aborted its group. */
+  lostCommits = 0;
+  /** How often the timeout of its locks has doubled: once for each lost commit, and to suit its size. */
   aborts = 0;
   /** The maximum size of a group commit that this transaction may join. */
   groupSizeMax: number = Number.POSITIVE_INFINITY;

@@ -15,6 +15,7 @@ import type { Proposer } from "../proposer/proposer.ts";
 import { type CommitAttempt, inDoubtTimeoutMs, isOutcomeUnknown, outcomeUnknownError } from "./commit-attempt.ts";
 import type { Evaluation } from "./evaluation.ts";
 import type { LockResolver, LockResolverOptions, TransactionFailpoint } from "./lock-resolver.ts";
+import { type LocalSizesOptions, exceedsLocally } from "./local-sizes.ts";
 import type { PendingTransaction } from "./pending-transaction.ts";
 import { type ProposalName, checkProposal, findProposal, proposeValue } from "./proposal.ts";
 import type { Locked } from "./steps.ts";
@@ -34,7 +35,8 @@ export interface ProposalAttemptOptions
       | "observe"
       | "failpoint"
     >,
-    Pick<LockResolverOptions, "cachedRegisterOf"> {
+    Pick<LockResolverOptions, "cachedRegisterOf">,
+    LocalSizesOptions {
   readonly proposer: Pick<Proposer, "claim" | "multiKey" | "runStep" | "backOff">;
   readonly lockResolver: Pick<LockResolver, "waitForUnlock">;
   /** Returns the number of this process's next proposal (R17). */
@@ -73,6 +75,9 @@ export class ProposalAttempt implements CommitAttempt {
   /** Acquires all keys or none. If it fails, it resolves when another attempt may succeed. */
   async acquire(keys: readonly string[], transactions: readonly PendingTransaction[], deadline: number): Promise<void> {
     const { proposer, currentConfiguration, clock, failpoint, tickets, onConflict } = this.#options;
+    // Every voter would load and rewrite all the values, only to reply that they do not fit.
+    const isTooLarge = exceedsLocally(this.#options, keys, proposalBytesMax(this.#options));
+    if (isTooLarge !== false && (await isTooLarge)) return requireLocks(transactions);
     const isContended = transactions.some(({ ticket }) => ticket?.hasReservation === true) || tickets.isBlocked(keys);
     const ticket = isContended ? this.#reserve(keys, transactions) : undefined;
     if (ticket?.isBlocked === true) {

@@ -11,7 +11,7 @@ export function createLockingTransactions(
   const options = {
     proposer: { ...proposer, checkOverload: () => undefined, isContended: () => false },
     currentConfiguration: { configuration: undefined },
-    host: { records: { unfinishedKeyCount: 0 } },
+    host: { records: { unfinishedKeyCount: 0 }, loadRegister: () => Promise.resolve(undefined) },
     index: { subscribe: () => () => {}, openWindow: () => ({ close: () => {} }), count: () => 0 },
     cachedRegisterOf: () => undefined,
     registerOf: () => Promise.resolve(undefined),
@@ -24,6 +24,8 @@ export function createLockingTransactions(
     random: { uint32: () => 0 },
     process: "p",
     bounds: { payloadBytesMax: 100, hasSpace: () => true, mayTag: () => true },
+    limits: {},
+    roundMs: 100,
     frameBytesMax: 1_000_000,
     ...overrides,
   };

@@ -20,13 +20,14 @@ import { ProposalAttempt, type ProposalAttemptOptions } from "./proposal-attempt
 import { RecordSweep, type RecordSweepOptions } from "./record-sweep.ts";
 
 export interface TransactionsOptions
-  extends Omit<LockResolverOptions, "proposer">,
-    Omit<ProposalAttemptOptions, "proposer" | "lockResolver" | "nextNumber" | "onConflict" | "onBlocked">,
+  extends Omit<LockResolverOptions, "proposer" | "host" | "limits">,
+    Omit<ProposalAttemptOptions, "proposer" | "lockResolver" | "nextNumber" | "onConflict" | "onBlocked" | "host">,
     Omit<TransactionRecoveryOptions, "lockResolver">,
     Omit<RecordSweepOptions, "proposer">,
     Pick<LockFreeReaderOptions, "read" | "chosenValueOf">,
     ResolutionBounds {
   readonly proposer: ProposalAttemptOptions["proposer"] & Pick<Proposer, "cancel" | "checkOverload" | "isContended">;
+  readonly host: RecordSweepOptions["host"] & ProposalAttemptOptions["host"];
   readonly delays?: Delays | undefined;
   /** Called when a transaction has lost a ballot on a key, or encountered another node's transaction on it. */
   readonly onContention?: (key: string) => void;
