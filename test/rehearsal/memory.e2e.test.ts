@@ -11,6 +11,7 @@ import {
   type Item,
   createItems,
   keyBursts,
+  largestLeaseBursts,
   machineBursts,
   otherKeyBursts,
 } from "./support/memory/bursts.ts";
@@ -28,6 +29,7 @@ const putIntervalMs = 100;
 const groups = [
   { bursts: keyBursts, sizes: [128, 512], votersDown: [false, true] },
   { bursts: otherKeyBursts, sizes: [128], votersDown: [true] },
+  { bursts: largestLeaseBursts, sizes: [160], votersDown: [true] },
   { bursts: machineBursts, sizes: [320], votersDown: [true] },
   { bursts: machineBursts, sizes: [512], votersDown: [false, true] },
 ];

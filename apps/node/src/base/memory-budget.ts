@@ -7,6 +7,11 @@ const programBytes = 48 * mebibyte;
 /** The memory of two idle state machine processes, one of them a spare. */
 const machinesBytes = 80 * mebibyte;
 
+/** Freed memory between live blocks, which the allocator cannot return to the kernel. */
+const fragmentationBytes = 14 * mebibyte;
+/** Caches, write buffers and garbage get shares of the memory beyond this much, which a busy node needs for itself. */
+const uncachedBytes = 64 * mebibyte;
+
 /** The maximum size of the packed register cache, enough for tens of millions of small registers. */
 const packedBytesMax = 8 * 1024 * mebibyte;
 
@@ -26,6 +31,7 @@ export interface MemoryBudget {
   /** For memory that the kernel charges to the process, such as socket buffers. */
   readonly reserve: number;
   readonly program: number;
+  readonly fragmentation: number;
   readonly machines: number;
   /** One semi-space of V8's young generation, which uses three times this size. */
   readonly young: number;
@@ -47,18 +53,20 @@ export interface MemoryBudget {
 
 export function computeMemoryBudget(memory: number, hasMachines: boolean): MemoryBudget {
   const share = (part: number, bytesMax: number): number => clampedShare(memory, part, bytesMax);
+  const cacheShare = (part: number, bytesMax: number): number => clampedShare(memory - uncachedBytes, part, bytesMax);
   const parts = {
     reserve: share(1 / 10, Number.POSITIVE_INFINITY),
     program: programBytes,
+    fragmentation: fragmentationBytes,
     machines: hasMachines ? machinesBytes : 0,
     young: mebibyte * Math.min(32, 2 ** Math.floor(Math.log2(Math.max(32, memory / mebibyte) / 32))),
     operations: share(1 / 16, 64 * mebibyte),
-    cachedRegisters: share(1 / 20, 48 * mebibyte),
+    cachedRegisters: cacheShare(1 / 20, 48 * mebibyte),
     packedRegisters: Math.min(packedBytesMax, Math.max(0, Math.floor((memory - ampleMemoryBytes) / 8))),
-    cachedPromises: share(1 / 32, 32 * mebibyte),
-    writeBuffer: share(1 / 32, 32 * mebibyte),
+    cachedPromises: cacheShare(1 / 32, 32 * mebibyte),
+    writeBuffer: cacheShare(1 / 32, 32 * mebibyte),
     waiting: share(1 / 16, 64 * mebibyte),
-    unused: share(1 / 16, 64 * mebibyte),
+    unused: cacheShare(1 / 16, 64 * mebibyte),
   };
   const most = share(1 / 16, 256 * mebibyte);
   const left = memory - totalBudgetBytes({ ...parts, values: 0 });

@@ -4,7 +4,7 @@ import { withCaller } from "../auth/context.ts";
 import { type Credentials, system } from "../auth/caller.ts";
 import { anyUser } from "../auth/required-permissions.ts";
 import { denialReasonFor } from "../auth/rights.ts";
-import { smallBytes } from "../base/byte-budget.ts";
+import { type ByteBudget, smallBytes } from "../base/byte-budget.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
 import { isPriorityCall } from "../base/priority.ts";
@@ -13,9 +13,18 @@ import { toClientError } from "./failure.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 import { proxyToVoter } from "./proxied.ts";
+import { estimateRequestMemory, namesMachine } from "./request-memory.ts";
 
 /** How often the pipeline checks for overdue calls. */
 const sweepMs = 50;
+
+/** What a call takes from the memory for running requests. */
+interface Share {
+  readonly budget: ByteBudget | undefined;
+  readonly bytes: number;
+}
+
+const noShare: Share = { budget: undefined, bytes: 0 };
 
 /** A call that receives its result through methods, which saves a promise per request. Exactly one of them is called, once. */
 export interface PendingCall<Output> extends Call {
@@ -43,7 +52,8 @@ export const invalidRequestOperation: Operation<Error, never> = {
 export class Pipeline {
   readonly #services: Services;
   readonly #anonymous: RequestContext;
-  readonly #running = new ChurnMap<PendingCall<never>, true>();
+  /** The calls in flight, each with its share of the memory for running requests. */
+  readonly #running = new ChurnMap<PendingCall<never>, Share>();
   /** The calls that hold memory for a large input. */
   readonly #admitted = new WeakSet<PendingCall<never>>();
   #isSweeping = false;
@@ -69,7 +79,7 @@ export class Pipeline {
     input: Input,
     call: PendingCall<Output>,
   ): void {
-    this.#running.set(call, true);
+    this.#running.set(call, noShare);
     this.#services.inFlight.begin();
     if (!this.#isSweeping) this.#scheduleSweep();
     const { generation } = context.code;
@@ -146,36 +156,43 @@ export class Pipeline {
   ): Promise<Output> {
     let release: (() => void) | undefined;
     try {
-      // Other calls end within the request timeout, and the replica limits their number.
       if (operation.isAdministrative) release = this.#services.heap.openSession();
       else if (operation.blocks) release = this.#services.heap.openCall(isPriorityCall(call.name));
     } catch (error) {
       return Promise.reject(toClientError(context, call.name, error));
     }
+    const share =
+      release === undefined && operation.isLocal?.(input) !== true ? shareOf(this.#services, call, input) : noShare;
+    const isAdmitted = share.budget?.tryTake(share.bytes) ?? true;
+    if (isAdmitted) this.#running.set(call, share);
     const result =
-      call.bytes > smallBytes
-        ? this.#admitAndRun(context, operation, input, call)
-        : this.#runTraced(context, operation, input, call);
+      isAdmitted && call.bytes <= smallBytes
+        ? this.#runTraced(context, operation, input, call)
+        : this.#admitAndRun(call, isAdmitted ? noShare : share, () => this.#runTraced(context, operation, input, call));
     if (release !== undefined) result.then(release, release);
     return result;
   }
 
-  async #admitAndRun<Input, Output>(
-    context: RequestContext,
-    operation: Operation<Input, Output>,
-    input: Input,
-    call: PendingCall<Output>,
-  ): Promise<Output> {
-    const { arriving } = this.#services;
-    const admission = arriving.take(call.bytes, call.deadline, isPriorityCall(call.name));
-    if (admission !== undefined) {
-      call.waitsForMemory?.(admission);
-      await admission;
+  /** Takes the memory that the call still needs in order to run, and then that for a large input. Then starts it. */
+  async #admitAndRun<Output>(call: PendingCall<Output>, share: Share, run: () => Promise<Output>): Promise<Output> {
+    const { arriving, bulk, clock } = this.#services;
+    if (share.budget !== undefined) {
+      // A request that starts later would add load, and then time out with an unknown outcome.
+      const admission = share.budget.take(share.bytes, (clock.now() + call.deadline) / 2);
+      // A session's other requests must not wait for slow machine code (R30).
+      await (share.budget === bulk.requests || call.bytes > smallBytes ? reportWait(call, admission) : admission);
+      if (this.#running.has(call)) this.#running.set(call, share);
+      else share.budget.give(share.bytes);
+      this.#throwIfAbandoned(call);
     }
-    if (this.#running.has(call)) this.#admitted.add(call);
-    else arriving.give(call.bytes);
-    this.#throwIfAbandoned(call);
-    return await this.#runTraced(context, operation, input, call);
+    if (call.bytes > smallBytes) {
+      const admission = reportWait(call, arriving.take(call.bytes, call.deadline, isPriorityCall(call.name)));
+      if (admission !== undefined) await admission;
+      if (this.#running.has(call)) this.#admitted.add(call);
+      else arriving.give(call.bytes);
+      this.#throwIfAbandoned(call);
+    }
+    return await run();
   }
 
   #runTraced<Input, Output>(
@@ -224,7 +241,10 @@ export class Pipeline {
 
   /** Releases the resources of a call. Returns false if the call has already been failed as overdue. */
   #finishCall(call: PendingCall<never>): boolean {
-    if (!this.#running.delete(call)) return false;
+    const share = this.#running.get(call);
+    if (share === undefined) return false;
+    this.#running.delete(call);
+    share.budget?.give(share.bytes);
     if (call.bytes > smallBytes && this.#admitted.delete(call)) this.#services.arriving.give(call.bytes);
     this.#services.inFlight.end();
     return true;
@@ -244,6 +264,20 @@ export class Pipeline {
       this.#scheduleSweep();
     });
   }
+}
+
+function shareOf({ bulk }: Services, call: PendingCall<never>, input: unknown): Share {
+  // The replica limits the number of priority calls.
+  if (isPriorityCall(call.name)) return noShare;
+  // A stream is slowed down before the queue of small writes overflows. Its client would send the rejected ones again.
+  const valueBytes = call.waitsForMemory !== undefined && call.bytes <= smallBytes ? call.bytes : 0;
+  const budget = namesMachine(input) ? bulk.machineRequests : bulk.requests;
+  return { budget, bytes: estimateRequestMemory(input, valueBytes) };
+}
+
+function reportWait(call: PendingCall<never>, admission: Promise<void> | undefined): Promise<void> | undefined {
+  if (admission !== undefined) call.waitsForMemory?.(admission);
+  return admission;
 }
 
 /**

@@ -95,6 +95,10 @@ interface BulkCall {
 export class BulkWindows {
   /** Each page counts with its maximum size, which most pages do not reach. */
   readonly pages: BulkWindow;
+  /** The memory of running requests apart from large values. Any requests can be bulk work by their number. */
+  readonly requests: ByteBudget;
+  /** The same for requests that name a state machine, which may be slow (R30). */
+  readonly machineRequests: ByteBudget;
   readonly #smallWrites: BulkWindow;
   readonly #largeWrites: BulkWindow;
   /** Writes that run state machine code, which may be slow and must not delay other keys (R30). */
@@ -104,6 +108,14 @@ export class BulkWindows {
   constructor(clock: Clock, queuedBytesMax: number = Number.POSITIVE_INFINITY) {
     // A write in progress has several copies of its value.
     const smallBytesMax = Math.max(2 * mebibyte, Math.min(8 * mebibyte, queuedBytesMax / 4));
+    const requestLimits = {
+      bytesMax: queuedBytesMax,
+      waitingMax,
+      waitingBytesMax: queuedBytesMax,
+      subject: "running requests",
+    };
+    this.requests = new ByteBudget(clock, requestLimits);
+    this.machineRequests = new ByteBudget(clock, requestLimits);
     this.pages = new BulkWindow(clock, 32 * mebibyte);
     // Together these fit into the default send queue of a peer, which drops frames when it is full.
     this.#smallWrites = new BulkWindow(clock, smallBytesMax, queuedBytesMax);

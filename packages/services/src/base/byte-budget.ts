@@ -19,6 +19,8 @@ interface Limits {
   readonly waitingMax: number;
   /** The total size of the waiting requests, if they are in memory already. Default: unlimited. */
   readonly waitingBytesMax?: number | undefined;
+  /** What the budget is for, in errors. Default: "large values". */
+  readonly subject?: string | undefined;
 }
 
 /** Bounds the bytes that requests hold in memory. Requests over the limit wait in FIFO order. */
@@ -26,6 +28,7 @@ export class ByteBudget {
   #bytesMax: number;
   readonly #waitingMax: number;
   readonly #waitingBytesMax: number;
+  readonly #subject: string;
   readonly #clock: Clock;
   readonly #waiting = new Set<Waiter>();
   #bytes = 0;
@@ -34,6 +37,7 @@ export class ByteBudget {
 
   constructor(clock: Clock, limits: Limits) {
     this.#clock = clock;
+    this.#subject = limits.subject ?? "large values";
     this.#bytesMax = limits.bytesMax;
     this.#waitingMax = limits.waitingMax;
     this.#waitingBytesMax = limits.waitingBytesMax ?? Number.POSITIVE_INFINITY;
@@ -136,8 +140,7 @@ export class ByteBudget {
   }
 
   #overloadedError(): ServiceError {
-    const detail =
-      "the node's memory budget for large values is exhausted; retry, or send fewer large requests concurrently";
+    const detail = `the node's memory budget for ${this.#subject} is exhausted; retry, or send fewer concurrently`;
     return new ServiceError("OVERLOADED", detail, { limit: String(this.#bytesMax) });
   }
 }

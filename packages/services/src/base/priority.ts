@@ -6,6 +6,8 @@ const priorityCalls: ReadonlySet<string | undefined> = new Set([
   "/quorate.v1.Effect/Poll",
   "/quorate.v1.Standby/Heartbeat",
   "/grpc.health.v1.Health/Check",
+  "GET /readyz",
+  "GET /healthz",
   "POST /v1/leases/:name/keep-alive",
   "POST /v1/effects/:machine/poll",
   "pollEffects",

@@ -100,6 +100,14 @@ describe.each([true, false])("R47: work on large registers (cached: %s) stays wi
     expect(peak.count).toBe(requestsMax);
   });
 
+  it("when small values replace them", async () => {
+    const { call, peak } = await start(isCached);
+    await Promise.all(ids.map((key) => call(services.KV.Put, { key, value: Buffer.alloc(stateBytes) })));
+    peak.count = 0;
+    await Promise.all(ids.map((key) => call(services.KV.Put, { key, value: Buffer.alloc(1) })));
+    expect(peak.count).toBe(requestsMax);
+  });
+
   it.each(["expire", "are deleted"])("when keys %s", async (how) => {
     const { cluster, node, call, peak } = await start(isCached);
     const value = Buffer.alloc(stateBytes);

@@ -27,14 +27,14 @@ export function registerBytes(current: Current | undefined): number {
 
 /**
  * Bounds the memory of work whose cost is the size of a stored register, not that of its request: transitions,
- * deliveries and deletions (R47). A size is a hint from the local store. Small registers never wait. No task may call
+ * deliveries, overwrites and deletions (R47). A size is a hint from the local store. Small registers never wait. No task may call
  * the budget again, because it could wait for itself.
  */
 export class RegisterBudget {
   readonly #node: BaseContext;
   readonly #valueBytesMax: number;
   readonly #measured: ByteBudget;
-  /** Registers that are not cached count with the maximum size here. While there is room, they need no extra read. */
+  /** Registers that are not cached count with the largest size here. While there is room, they need no extra read. */
   readonly #unmeasured: ByteBudget;
   readonly #reads: ByteBudget;
   /** Only one background task at a time waits for the budget, so that a request does not wait for a whole backlog. */
@@ -52,32 +52,44 @@ export class RegisterBudget {
     });
   }
 
-  /** Runs a request on a register. Rejects with OVERLOADED if it cannot start in half of the time until the deadline. */
-  run<Result>(register: string, deadline: number, task: () => Promise<Result>): Promise<Result> {
+  /** Whether no request can need this budget, because the local store has only small registers. */
+  get isUnneeded(): boolean {
+    return this.#reservations.size === 0 && this.#unknownBytes <= smallBytes;
+  }
+
+  /** The size that is assumed for a register that is not cached. */
+  get #unknownBytes(): number {
+    return Math.min(this.#valueBytesMax, this.#node.replica().sizeAtMost?.() ?? Infinity);
+  }
+
+  /**
+   * Runs a request on a register. Rejects with OVERLOADED if it cannot start in half of the time until the deadline. A
+   * request with a value of `requestBytes` has waited for other budgets, which suffice unless the register is much larger.
+   */
+  run<Result>(register: string, deadline: number, task: () => Promise<Result>, requestBytes = 0): Promise<Result> {
     const bytes = this.#node.replica().sizeAtHand?.(register);
     const shared = this.#reservations.get(register);
     // Requests on one register start in the order of their arrival.
     if (shared?.admission !== undefined) return this.#runReserved(register, shared, task);
-    if (bytes !== undefined && bytes <= smallBytes) return task();
+    if ((bytes ?? this.#unknownBytes) <= Math.max(smallBytes, 2 * requestBytes)) return task();
     // A register that is always busy must give up its memory when others wait.
     const mayShare = shared !== undefined && shared.bytes >= (bytes ?? 0) && !this.#measured.hasWaiters;
     return this.#runReserved(register, mayShare ? shared : this.#reserve(register, bytes, deadline), task);
   }
 
-  /** Like {@link run}, for a transaction on several registers. Without a deadline, it is background work. */
+  /** Like {@link run}, for a transaction on several registers, which is told their size. Without a deadline, it is background work. */
   async runOnAll<Result>(
     registers: readonly string[],
     deadline: number | undefined,
-    task: () => Promise<Result>,
+    task: (bytes: number) => Promise<Result>,
   ): Promise<Result> {
-    const nameBytes = registers.reduce((sum, { length }) => sum + length, 0);
-    if (deadline === undefined) return await this.runInBackground(nameBytes + (await this.measure(registers)), task);
-    const startsBy = (this.#node.clock.now() + deadline) / 2;
-    const bytes = nameBytes + (await this.measure(registers, deadline));
-    if (bytes <= smallBytes) return await task();
-    await this.#measured.take(bytes, startsBy);
+    const startedAt = this.#node.clock.now();
+    const bytes = registers.reduce((sum, { length }) => sum + length, 0) + (await this.measure(registers, deadline));
+    if (deadline === undefined) return await this.runInBackground(bytes, () => task(bytes));
+    if (bytes <= smallBytes) return await task(bytes);
+    await this.#measured.take(bytes, (startedAt + deadline) / 2);
     try {
-      return await task();
+      return await task(bytes);
     } finally {
       this.give(bytes);
     }
@@ -117,13 +129,14 @@ export class RegisterBudget {
   async load(register: string, deadline: number = requestDeadline(this.#node)): Promise<Current | undefined> {
     const index = localIndex(this.#node);
     if (this.#node.replica().sizeAtHand?.(register) !== undefined) return (await index.load([register]))[0];
-    await this.#reads.take(this.#valueBytesMax, deadline);
-    const read = index.load([register]).finally(() => this.#reads.give(this.#valueBytesMax));
+    const bytes = Math.max(smallBytes, this.#unknownBytes);
+    await this.#reads.take(bytes, deadline);
+    const read = index.load([register]).finally(() => this.#reads.give(bytes));
     return (await awaitLocalRead(this.#node, read, deadline))[0];
   }
 
   #reserve(register: string, knownBytes: number | undefined, deadline: number): Reservation {
-    const bytes = knownBytes ?? this.#valueBytesMax;
+    const bytes = knownBytes ?? this.#unknownBytes;
     const budget = knownBytes === undefined ? this.#unmeasured : this.#measured;
     const reservation: Reservation = { users: 0, bytes, budget: undefined, admission: undefined };
     if (budget.tryTake(bytes)) reservation.budget = budget;

@@ -18,7 +18,7 @@ export interface KvContext extends BaseContext {
   readonly answering: ByteBudget;
   /** Bounds the memory of the large registers that transitions work on. */
   readonly registerBudget: RegisterBudget;
-  /** The same for deletions and expiries, which must not wait for slow machine code (R30). */
+  /** The same for overwrites, deletions and expiries, which must not wait for slow machine code (R30). */
   readonly deletionBudget: RegisterBudget;
   /** Bounds the delay that large writes and lists cause for other work. */
   readonly bulk: BulkWindows;

@@ -69,6 +69,32 @@ describe("a lease at its size limits (R24)", () => {
     },
   );
 
+  it("completes the deletion of its values although that takes longer than a request may", async () => {
+    const { cluster, node, hasKeys } = await start({ keys: 8, keyBytes: 8, valueBytes: mebibyte });
+    const replica = node.replica();
+    const transact = replica.transact.bind(replica);
+    replica.transact = async (keys, transform, deadline) => {
+      if (keys.length > 1) await cluster.sleep(6_000);
+      return await transact(keys, transform, deadline);
+    };
+    expect([await revokeLease(node, "l", deadlineOf(node)), await hasKeys()]).toEqual([true, false]);
+  });
+
+  it("is not revoked by a slow call that began before it was granted again", async () => {
+    const { node } = await start({ keys: 8, keyBytes: 8, valueBytes: mebibyte });
+    const replica = node.replica();
+    const transact = replica.transact.bind(replica);
+    replica.transact = async (keys, transform, deadline) => {
+      if (keys.length === 1) return await transact(keys, transform, deadline);
+      replica.transact = transact;
+      await transact([register], () => ({ writes: new Map([[register, undefined]]), output: 0 }), deadline);
+      await grantLease(node, { id: "l", ttlMs: 8_000 }, deadlineOf(node));
+      return await transact(keys, transform, deadline);
+    };
+    expect(await revokeLease(node, "l", deadlineOf(node))).toBe(false);
+    expect(await readLeaseStatus(node, "l", deadlineOf(node))).toMatchObject({ keys: [] });
+  });
+
   it("rejects keys beyond the value limit at format level 4, until deleted keys can be pruned", async () => {
     const options = { level: 4, optionsOf: () => ({ valueBytesMax: 4_096 }) };
     const { node, put } = await start({ keys: 3, keyBytes: 1_024, valueBytes: 4_096 }, options);

@@ -47,29 +47,34 @@ export async function endLeaseIf(
   deadline: number | undefined,
 ): Promise<Ending> {
   const stepDeadline = (): number => deadline ?? requestDeadline(node);
-  /** The lease of which this call has deleted some keys. Another node may finish it, and its id may be granted again. */
-  let partlyDeleted: Lease | undefined;
-  const isSameGrant = (current: Current): boolean =>
-    partlyDeleted === undefined || parseLease(current).grant === partlyDeleted.grant;
+  // A large deletion continues if its call times out. On a small or busy node, every repetition would fail alike.
+  const commitBy = (bytes: number): number =>
+    bytes <= partBytesMax
+      ? stepDeadline()
+      : node.clock.now() + (Math.min(bytes, atomicBytesMax) / partBytesMax) * node.requestTimeoutMs;
+  /** The lease that the first step found. Another node may end it, and its id may be granted again. */
+  let found: Lease | undefined;
+  let isPartlyDeleted = false;
+  const isSameGrant = (current: Current): boolean => found === undefined || parseLease(current).grant === found.grant;
   const isDue: Condition = (current) => isSameGrant(current) && holds(current);
   try {
     for (let batch: Batch = { registers: [], isPartial: false }; ; ) {
       const { registers, isPartial } = batch;
       const end = (contents: Contents): Resolution<Step> => resolveDeletionStep(register, isDue, isPartial, contents);
-      const commit = (): Promise<Step> => node.replica().transact([register, ...registers], end, stepDeadline());
+      const commit = (bytes = 0): Promise<Step> =>
+        node.replica().transact([register, ...registers], end, commitBy(bytes));
       const step = await (registers.length === 0
         ? commit()
         : node.deletionBudget.runOnAll(registers, deadline, commit));
       if (step.kind !== "more") {
-        return partlyDeleted === undefined || (step.kind === "renewed" && isSameGrant(step.current))
-          ? step
-          : { kind: "ended" };
+        return !isPartlyDeleted || (step.kind === "renewed" && isSameGrant(step.current)) ? step : { kind: "ended" };
       }
-      if (isPartial) partlyDeleted = step.lease;
+      found = step.lease;
+      isPartlyDeleted ||= isPartial;
       batch = await selectKeyBatch(node, step.lease.registers, stepDeadline, stepBytesMax(node, step.lease));
     }
   } catch (error) {
-    if (partlyDeleted === undefined || !(error instanceof OperationError || error instanceof ServiceError)) throw error;
+    if (!isPartlyDeleted || !(error instanceof OperationError || error instanceof ServiceError)) throw error;
     const detail = "the lease has been revoked, but its keys are still being deleted; revoke it again to wait for that";
     throw new ServiceError("OUTCOME_UNKNOWN", detail, {}, "unknown");
   }
@@ -94,8 +99,16 @@ export async function selectKeyBatch(
 ): Promise<Batch> {
   if (registers.length * valueBytesMax <= bytesMax) return { registers, isPartial: false };
   const replica = node.replica();
+  // Reads of the local store are within a budget, and bring no copies from the other voters.
+  let isLocalStoreSlow = false;
+  const load = (key: string) =>
+    node.deletionBudget
+      .load(key, node.clock.now() + node.requestTimeoutMs / 4)
+      .catch(() => void (isLocalStoreSlow = true));
+  const read = async (key: string) =>
+    (isLocalStoreSlow ? undefined : await load(key)) ?? (await replica.read(key, deadline()));
   const sizeOf = async (key: string) => ({
-    bytes: replica.sizeAtHand?.(key) ?? (await replica.read(key, deadline()))?.payload.length ?? 0,
+    bytes: replica.sizeAtHand?.(key) ?? (await read(key))?.payload.length ?? 0,
   });
   let [total, batchLength] = [0, 0];
   for await (const { bytes } of readInBatches(registers, sizeOf)) {

@@ -122,27 +122,36 @@ const overwrites: Burst = async (client, keys) => {
     void (await mapConcurrently(keys, 1_000, ({ name }) => untilAdmitted(() => client.put(name, "y"))));
 };
 
-/** Puts of the sizes up to which they pass no queue, and need no memory budget. */
+/** Puts of the sizes up to which they pass no queue, and count as small. */
 const puts: Burst = async (client, keys) => async () => {
   for (const value of [kibibyte, 15 * kibibyte].map((bytes) => largestValue.subarray(0, bytes))) {
     await Promise.all(keys.map(({ name }) => untilAdmitted(() => client.put(name, value))));
   }
 };
 
-/** The leases of the large keys have nearly the most data that is deleted in one transaction. */
-const revocations: Burst = async (client, keys) => {
-  const groups = groupItems(keys.slice(0, 1_024), { large: 15, small: 64 });
-  const leases = await mapConcurrently(groups, 1, async (group) => {
-    const lease = await client.lease({ ttlMs: 60_000 });
-    await writeAll(group, (key) => put(client, key, { lease }));
-    return lease;
-  });
-  return async () => {
-    // A revocation that takes several transactions may time out, and must then be repeated.
-    await Promise.all(leases.map(({ id }) => eventually(() => client.leases.revoke(id))));
-    await waitForNoKeys(client);
-  };
+/** More requests at once than the heap could hold. */
+const tinyRequests: Burst = async (client) => async () => {
+  const keys = Array.from({ length: 12_000 }, (_, index) => `burst-${index}`);
+  await Promise.all(keys.map((key) => untilAdmitted(() => client.put(key, "x"))));
+  await Promise.all(keys.map((key) => untilAdmitted(() => client.delete(key))));
 };
+
+/** The values of a lease are deleted in one transaction, which keeps them all in memory. */
+const revocationsOf =
+  (mebibytes: number): Burst =>
+  async (client, keys) => {
+    const groups = groupItems(keys.slice(0, 1_024), { large: mebibytes, small: 64 });
+    const leases = await mapConcurrently(groups, 1, async (group) => {
+      const lease = await client.lease({ ttlMs: 60_000 });
+      await writeAll(group, (key) => put(client, key, { lease }));
+      return lease;
+    });
+    return async () => {
+      // A revocation that takes several transactions may time out, and must then be repeated.
+      await Promise.all(leases.map(({ id }) => eventually(() => client.leases.revoke(id))));
+      await waitForNoKeys(client);
+    };
+  };
 
 const alarms: Burst = async (client, instances) => {
   const dueAt = await writeAllDue(instances, ({ name, isLarge }, alarmAt) =>
@@ -186,5 +195,13 @@ const effects: Burst = async (client, instances) => {
 };
 
 export const keyBursts: Readonly<Record<string, Burst>> = { expiries, deletions };
-export const otherKeyBursts: Readonly<Record<string, Burst>> = { revocations, overwrites, puts };
+export const otherKeyBursts: Readonly<Record<string, Burst>> = {
+  revocations: revocationsOf(6),
+  overwrites,
+  puts,
+  "tiny requests": tinyRequests,
+};
+export const largestLeaseBursts: Readonly<Record<string, Burst>> = {
+  "revocations of the largest leases": revocationsOf(15),
+};
 export const machineBursts: Readonly<Record<string, Burst>> = { alarms, messages, effects };

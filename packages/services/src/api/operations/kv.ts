@@ -1,5 +1,6 @@
 import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
+import type { RequestContext } from "../../assembly/services.ts";
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission } from "../../auth/rights.ts";
 import { type WriteResult, getKey, registerOfKey } from "../../kv/kv.ts";
@@ -7,7 +8,7 @@ import { listKeys } from "../../kv/list.ts";
 import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
 import { readKeys } from "../../txn/read-keys.ts";
 import * as writes from "../../writes/write.ts";
-import type { Operation, Service } from "../operation.ts";
+import type { Call, Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
@@ -28,10 +29,16 @@ export const put: Operation<writes.Put, OutputOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
   // This is not an `async` function, because that would cost several more allocations per put.
-  run: afterIntents((context, input, call) =>
-    context.bulk.write(input.value.length, call, () => writes.put(context, input, call.deadline)).then(toPutResponse),
-  ),
+  run: afterIntents((context, input, call) => putWithinBudgets(context, input, call).then(toPutResponse)),
 };
+
+/** A put needs memory for its own value, and for the one that it replaces. */
+function putWithinBudgets(context: RequestContext, input: writes.Put, call: Call): Promise<WriteResult> {
+  const { bulk, deletionBudget } = context;
+  const { length } = input.value;
+  const run = () => bulk.write(length, call, () => writes.put(context, input, call.deadline));
+  return deletionBudget.isUnneeded ? run() : deletionBudget.run(registerOfKey(input.key), call.deadline, run, length);
+}
 
 /** A put whose condition comes from a `WriteRequest`. */
 export const write: Operation<writes.Put & { readonly condition?: ExpectedContent | undefined }, OutputOf<"put">> = {
@@ -64,9 +71,7 @@ export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compar
     if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
       throw invalidArgument("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
     }
-    const { revision, version } = await context.bulk.write(value.length, call, () =>
-      writes.put(context, { key, value, condition: expected }, call.deadline),
-    );
+    const { revision, version } = await putWithinBudgets(context, { key, value, condition: expected }, call);
     return { kind: "compareAndSet", revision, version };
   }),
 };
