@@ -191,7 +191,13 @@ export class Nodes {
       if (!process.alive) continue;
       const { inFlight, watchers, reservations, relay } = services;
       if (relay.pending > 0) return `${process.name} is relaying ${relay.pending} calls`;
-      const callMemory = services.heap.calls.usage.bytes + services.heap.sessions.usage.bytes;
+      const budgets = [
+        services.heap.calls,
+        services.heap.sessions,
+        services.bulk.requests,
+        services.bulk.machineRequests,
+      ];
+      const callMemory = budgets.reduce((sum, { usage }) => sum + usage.bytes, 0);
       if (callMemory !== 0) return `${process.name} counts ${callMemory} bytes for calls`;
       if (reservations.size > 0) return `${process.name} has ${reservations.size} reservations`;
       if (inFlight.count > 0) return `${process.name} has ${inFlight.count} requests in flight`;

@@ -13,9 +13,12 @@ const runner = {
   platform: nodePlatform,
   renewedLeases: new Set(),
   addCloseListener: () => () => {},
-  async runUnary(name: string, _kind: string, _method: unknown, _request: unknown, { timeoutMs = 1e9 }) {
+  async runUnary(name: string) {
     calls.push(name);
-    if (name !== "renewal") return { id: "a", ttlMs: "8000" };
+    return { id: "a", ttlMs: "8000" };
+  },
+  async runOverlapping(name: string, _method: unknown, _request: unknown, { timeoutMs = 1e9 }) {
+    calls.push(name);
     const { afterMs, reason } = renewals.shift() ?? { afterMs: 1 };
     await new Promise((resolve) => setTimeout(resolve, Math.min(afterMs, timeoutMs)));
     if (afterMs <= timeoutMs && reason === undefined) return { ttlMs: "8000" };

@@ -169,7 +169,7 @@ export class RenewedLease implements Lease {
     const timeoutMs = Math.max(1, Math.floor(safeTtlFraction * this.ttlMs - this.ageMs));
     const options = { timeoutMs, signal: this.loss.signal };
     try {
-      await this.runner.runUnary("renewal", "read", services.Lease.KeepAlive, { id: this.id }, options);
+      await this.runner.runOverlapping("renewal", services.Lease.KeepAlive, { id: this.id }, options);
       this.roundMs = Math.min(this.roundMs, elapsedMs(this.runner.platform, sentAt));
       if (!this.isExpired) this.sentAt = sentAt;
     } catch (error) {

@@ -44,6 +44,10 @@ class ScriptedRunner extends Runner {
     return answer.response as never;
   }
 
+  override runOverlapping(name: string, method: unknown, request: unknown, options: CallOptions): Promise<never> {
+    return this.runUnary(name, "read", method, request, options);
+  }
+
   override async runUnary(
     name: string,
     _kind: string,

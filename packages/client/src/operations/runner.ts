@@ -27,6 +27,7 @@ import {
   recordNodeError,
   runWithFailover,
 } from "./operation.ts";
+import { type RepeatableCall, runWithOverlappingAttempts } from "./overlapping-attempts.ts";
 import { OwnerRoute } from "./owner-route.ts";
 import { EndpointPool } from "./pool.ts";
 import { SentAttempts } from "./sent-attempts.ts";
@@ -269,6 +270,23 @@ export class Runner implements DirectCallOwner, Operator {
         },
         header: (response) => decodeHeader(response.header),
       });
+    return isTracingEnabled() ? runInSpan(name, request as object, run) : run();
+  }
+
+  /** Like {@link runUnary}, for a call that must not fail because it is slow. See {@link runWithOverlappingAttempts}. */
+  runOverlapping<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
+    name: string,
+    method: Method<Request, Response>,
+    request: Request,
+    options: CallOptions,
+  ): Promise<Response> {
+    const attempt: RepeatableCall<Response>["attempt"] = (endpoint, limitMs, stop) =>
+      endpoint.unary(method, request, limitMs, stop);
+    const header = (response: Response) => decodeHeader(response.header);
+    const run = (): Promise<Response> =>
+      this.runCancellable(name, options, (timeoutMs, stop, interruption) =>
+        runWithOverlappingAttempts(this.network, { timeoutMs, attempt, header }, stop, interruption),
+      );
     return isTracingEnabled() ? runInSpan(name, request as object, run) : run();
   }
 
