@@ -133,4 +133,106 @@ export const budgets: readonly Mutant[] = [
     ],
     killer: byTest("packages/services/src/cluster/health/change-assessor.test.ts", "allows for the time to connect"),
   },
+  {
+    name: "running-requests-unlimited",
+    rule: "R28",
+    breaks: "any number of small requests may run at once",
+    rewrites: [
+      { file: "packages/services/src/api/pipeline.ts", from: "share.budget?.tryTake(share.bytes) ?? true", to: "true" },
+    ],
+    killer: byTest("packages/services/src/api/request-memory.test.ts", "the others wait"),
+  },
+  {
+    name: "renewal-waits-for-requests",
+    rule: "R28",
+    breaks: "a renewal waits for the memory of other requests",
+    rewrites: [
+      { file: "packages/services/src/api/pipeline.ts", from: "if (isPriorityCall(call.name)) return noShare;", to: "" },
+    ],
+    killer: byTest("packages/services/src/api/request-memory.test.ts", "a renewal does not wait"),
+  },
+  {
+    name: "transitions-fill-request-memory",
+    rule: "R30",
+    breaks: "slow transitions use up the memory for requests on keys",
+    rewrites: [{ file: "packages/services/src/api/pipeline.ts", from: "namesMachine(input) ?", to: "false ?" }],
+    killer: byTest("packages/services/src/api/request-memory.test.ts", "does not wait for many"),
+  },
+  {
+    name: "overwrites-unbudgeted",
+    rule: "R47",
+    breaks: "any number of puts may load the large values that they replace",
+    rewrites: [{ file: "packages/services/src/api/operations/kv.ts", from: "deletionBudget.isUnneeded", to: "true" }],
+    killer: byTest("packages/services/src/base/register-budget.test.ts", "small values replace them"),
+  },
+  {
+    name: "batch-loads-all-registers",
+    rule: "R47",
+    breaks: "a batch of small requests loads any number of large registers",
+    rewrites: [
+      { file: "packages/replica/src/acceptor/load-registers.ts", from: "bytes > bytesMax &&", to: "false &&" },
+    ],
+    killer: byTest("packages/replica/src/acceptor/load-registers.test.ts", "a few at a time"),
+  },
+  {
+    name: "locks-unpaced",
+    rule: "R47",
+    breaks: "a transaction locks all its large values at once",
+    rewrites: [{ file: "packages/replica/src/transactions/paced-steps.ts", from: "this.#bytes += bytes;", to: "" }],
+    killer: byTest("packages/replica/src/transactions/paced-steps.test.ts", "a few at a time"),
+  },
+  {
+    name: "large-values-prepared-together",
+    rule: "R47",
+    breaks: "every voter loads all values of a transaction that is too large to propose",
+    rewrites: [
+      {
+        file: "packages/replica/src/transactions/proposal-attempt.ts",
+        from: "isTooLarge !== false &&",
+        to: "false &&",
+      },
+    ],
+    killer: byTest("packages/replica/src/transactions/paced-steps.test.ts", "a few at a time"),
+  },
+  {
+    name: "lock-pace-fixed",
+    rule: "R23",
+    breaks: "a transaction that is aborted as too slow keeps its pace",
+    rewrites: [{ file: "packages/replica/src/transactions/lock-attempt.ts", from: "2 ** lostCommits", to: "1" }],
+    killer: byTest("packages/replica/src/transactions/paced-steps.test.ts", "aborted as abandoned"),
+  },
+  {
+    name: "large-lease-has-one-timeout",
+    rule: "R24",
+    breaks: "a lease whose deletion takes longer than a request never ends",
+    rewrites: [{ file: "packages/services/src/leases/ending.ts", from: "bytes <= partBytesMax", to: "true" }],
+    killer: byTest("packages/services/src/leases/ending.test.ts", "takes longer than a request"),
+  },
+  {
+    name: "largest-register-forgotten",
+    rule: "R47",
+    breaks: "a restarted store does not report its large registers",
+    rewrites: [{ file: "packages/store-level/src/level-store.ts", from: "files?.largestBlockBytes ?? 0", to: "0" }],
+    killer: byTest("packages/store-level/src/open.io.test.ts", "the largest register"),
+  },
+  {
+    name: "slow-renewal-ignored",
+    rule: "R24",
+    breaks: "a client ignores the response to a renewal after it has sent another",
+    rewrites: [
+      {
+        file: "packages/client/src/operations/overlapping-attempts.ts",
+        from: "lateResponse.resolve(result.response);",
+        to: "",
+      },
+    ],
+    killer: byTest("test/simulation/slow-renewals.test.ts", "keeps its lease"),
+  },
+  {
+    name: "slow-revocation-ends-next-grant",
+    rule: "R24",
+    breaks: "a revocation that outlasts its call deletes a later lease with the same id",
+    rewrites: [{ file: "packages/services/src/leases/ending.ts", from: "found = step.lease;", to: "" }],
+    killer: byTest("packages/services/src/leases/ending.test.ts", "before it was granted again"),
+  },
 ];
