@@ -16,8 +16,8 @@ it("R24: a client keeps its lease although each renewal takes a third of the TTL
         return call(path, timeoutMs, { ...delayed, ended: (how) => delay(() => events.ended(how)) }, metadata);
       });
     }
-    await process.spawn(async () => {
-      const lease = await process.client.lease({ ttlMs: 10_000 });
+    await process!.spawn(async () => {
+      const lease = await process!.client.lease({ ttlMs: 10_000 });
       await time.sleep(60_000);
       isLost = lease.signal.aborted;
     });
