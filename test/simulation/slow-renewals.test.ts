@@ -5,7 +5,8 @@ import { urlOf } from "./nodes.ts";
 
 it("R24: a client keeps its lease although each renewal takes a third of the TTL", async () => {
   let isLost: boolean | undefined;
-  await withHealthyCluster({ roundTripMs: 2 }, async ({ time, cluster }, [process], nodes) => {
+  await withHealthyCluster({ roundTripMs: 2 }, async ({ time, cluster }, processes, nodes) => {
+    const process = processes.at(0)!;
     for (const { name } of cluster.nodes) {
       const server = nodes.serverAt(urlOf(name))!;
       const call = server.call.bind(server);
@@ -16,8 +17,8 @@ it("R24: a client keeps its lease although each renewal takes a third of the TTL
         return call(path, timeoutMs, { ...delayed, ended: (how) => delay(() => events.ended(how)) }, metadata);
       });
     }
-    await process!.spawn(async () => {
-      const lease = await process!.client.lease({ ttlMs: 10_000 });
+    await process.spawn(async () => {
+      const lease = await process.client.lease({ ttlMs: 10_000 });
       await time.sleep(60_000);
       isLost = lease.signal.aborted;
     });
