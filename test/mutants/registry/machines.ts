@@ -32,6 +32,13 @@ export const machines: readonly Mutant[] = [
     ),
   },
   {
+    name: "slow-jobs-fill-the-process",
+    rule: "R30",
+    breaks: "the whole backlog of a slow transition is sent to the machine process, ahead of all later jobs",
+    rewrites: [{ file: "apps/node/src/sandbox/job-costs.ts", from: "const turnMs = 20;", to: "const turnMs = 1e9;" }],
+    killer: byTest("apps/node/src/sandbox/job-queue.test.ts", "lets a job pass a backlog"),
+  },
+  {
     name: "unproven-code-travels",
     rule: "R30",
     breaks: "a transition that has never finished locally is forwarded to other nodes",

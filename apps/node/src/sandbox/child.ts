@@ -91,18 +91,21 @@ async function handleLoadRequest({ files, timeoutMs, sources }: Request & { kind
 function runQueuedJobs(): void {
   if (machines === undefined || waiting.length === 0) return;
   isWorking = true;
-  const pauseAt = performance.now() + respondAfterMs;
+  let [now, lastMs] = [performance.now(), 0];
+  const pauseAt = now + respondAfterMs;
   const done: Done[] = [];
   for (const job of waiting) {
     Atomics.store(progress, 0, ++startedJobs);
     done.push(runJob(machines, job));
-    if (performance.now() > pauseAt) break;
+    lastMs = performance.now() - now;
+    now += lastMs;
+    if (now > pauseAt) break;
   }
   waiting = waiting.slice(done.length);
   Atomics.store(progress, 0, 0);
   // Respond after the jobs' pending microtasks, so that an endless chain of them is attributed to these jobs.
   realSetImmediate(() => {
-    sendResponse({ kind: "done", done: done.map(packResult) });
+    sendResponse({ kind: "done", done: done.map(packResult), lastMs });
     isWorking = false;
     runQueuedJobs();
   });

@@ -1,3 +1,4 @@
+import { type JobCost, JobCosts, takeTurns } from "./job-costs.ts";
 import type { MachineProcess } from "./machine-process.ts";
 import type { Done, Job } from "@quorate/services/runner";
 import { type JobFailure, type Limits, Watchdog } from "./watchdog.ts";
@@ -48,6 +49,7 @@ export interface JobSubmitter {
 export interface Task {
   readonly job: Job;
   readonly client: JobSubmitter;
+  readonly cost: JobCost;
   /** The job was in a batch that stopped a process, so it is sent alone to identify the cause. */
   readonly isSuspect?: true;
   /** The job has been resubmitted to another process, so its result here is discarded. */
@@ -55,9 +57,13 @@ export interface Task {
   readonly settle: (result: Done | Stopped) => void;
 }
 
-/** A queue of jobs for one process, which continues on a new process when that one is killed. */
+/**
+ * A queue of jobs for one process, which continues on a new process when that one is killed. Transitions take turns, so
+ * that the backlog of a slow one does not delay the others.
+ */
 export class JobQueue {
   readonly #options: JobQueueOptions;
+  readonly #costs = new JobCosts();
   #child: MachineProcess | undefined;
   #watchdog: Watchdog | undefined;
   #waiting: Task[] = [];
@@ -74,7 +80,7 @@ export class JobQueue {
 
   submit(job: Job, client: JobSubmitter): Promise<Done | Stopped> {
     return new Promise((settle) => {
-      this.#waiting.push({ job, client, settle });
+      this.#waiting.push({ job, client, cost: this.#costs.of(job), settle });
       // Jobs that arrive in the same tick are sent together.
       this.#scheduleFlush(0);
     });
@@ -137,7 +143,7 @@ export class JobQueue {
   #attachProcess(child: MachineProcess): void {
     this.#child = child;
     child.events = {
-      done: (done) => this.#onResults(done),
+      done: (done, lastMs) => this.#onResults(done, lastMs),
       ended: (why) => (why === "start" ? this.#failStart() : this.#fail(why)),
     };
   }
@@ -154,7 +160,7 @@ export class JobQueue {
   }
 
   #flush(): void {
-    const { jobsMax, messagesMax, cannotStart, pauseMs } = this.#options;
+    const { messagesMax, cannotStart, pauseMs } = this.#options;
     if (this.#child?.isLoaded !== true && cannotStart?.() === true) this.#failQueuedJobs("start", true, () => true);
     this.#scheduleQueueTimeout();
     while (this.#waiting.length > 0 && this.#sent.length < messagesMax) {
@@ -162,13 +168,20 @@ export class JobQueue {
       if (delayMs > 0) return this.#scheduleFlush(delayMs);
       this.ensureProcess();
       const child = this.#child as MachineProcess;
-      // Jobs suspected of stopping a process were sent first, so they are at the head of the queue. Each is resent
-      // alone.
-      const tasks = this.#waiting.splice(0, this.#waiting[0]?.isSuspect === true ? 1 : jobsMax);
+      const tasks = this.#takeBatch();
+      if (tasks.length === 0) return;
       this.#sent.push(tasks);
       child.send(tasks.map(({ job }) => job));
       if (this.#watchdog === undefined) this.#startWatchdog(child);
     }
+  }
+
+  #takeBatch(): Task[] {
+    // Jobs suspected of stopping a process were sent first, so they are at the head of the queue. Each is resent alone.
+    if (this.#waiting[0]?.isSuspect === true) return this.#waiting.splice(0, 1);
+    const [taken, rest] = takeTurns(this.#waiting, this.#sent.flat(), this.#options.jobsMax);
+    this.#waiting = rest;
+    return taken;
   }
 
   /** Fails jobs that have been queued too long, even if the process hangs. */
@@ -192,13 +205,14 @@ export class JobQueue {
     });
   }
 
-  #onResults(done: readonly Done[]): void {
+  #onResults(done: readonly Done[], lastMs: number): void {
     this.#responses++;
     this.#watchdog?.reset();
-    for (const each of done) {
+    for (const [index, each] of done.entries()) {
       const [first] = this.#sent;
       const task = first?.shift();
       if (first?.length === 0) this.#sent.shift();
+      task?.cost.record(index === done.length - 1 ? lastMs : 0);
       task?.settle(each);
     }
     if (this.#sent.length === 0) this.#stopWatchdog();

@@ -45,7 +45,8 @@ export interface Loaded {
 
 /** The callbacks of a {@link MachineProcess}. */
 export interface MachineProcessEvents {
-  readonly done: (done: readonly Done[]) => void;
+  /** `lastMs` is how long the last of the jobs took; the others took almost no time. */
+  readonly done: (done: readonly Done[], lastMs: number) => void;
   /** The process exited, or something other than the node killed it. */
   readonly ended: (why: "start" | "death" | "memory") => void;
 }
@@ -260,7 +261,7 @@ export class MachineProcess {
     if (this.#isKilled) return;
     if (response.kind === "done") {
       this.#completedJobs += response.done.length;
-      this.events?.done(response.done.map(unpackResult));
+      this.events?.done(response.done.map(unpackResult), response.lastMs);
     }
     if (response.kind === "extend") this.#recordAddition(response.addition);
     if (response.kind === "warning") this.#log.warn(`machine process: ${response.message}`);

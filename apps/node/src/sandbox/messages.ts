@@ -31,7 +31,8 @@ export type Response =
   | { readonly kind: "dependency"; readonly path: string; readonly stamp: string }
   | Extension
   | { readonly kind: "refused"; readonly message: string }
-  | { readonly kind: "done"; readonly done: readonly PackedDone[] }
+  /** `lastMs` is how long the last of the jobs took. A slow job is always the last. */
+  | { readonly kind: "done"; readonly done: readonly PackedDone[]; readonly lastMs: number }
   | { readonly kind: "warning"; readonly message: string }
   /** An uncaught error in machine code after its transition returned. */
   | { readonly kind: "stray"; readonly error: string };
