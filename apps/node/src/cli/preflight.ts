@@ -7,6 +7,7 @@ import { withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { explainListenError } from "../net/listen-error.ts";
 import { initialAddress } from "../start/joining/address.ts";
+import { hasUnexpandedHome } from "../start/other-directories.ts";
 import { createLogger } from "../base/log.ts";
 import { firstLineOf } from "../base/text.ts";
 import { openCertificates } from "../net/tls/open.ts";
@@ -93,6 +94,10 @@ function checkBootstrapFlags(findings: Findings, options: StartOptions): void {
 
 function checkDataDirectory(findings: Findings, { dataDirectory }: StartOptions): void {
   const reportOk = (what: string): void => findings.ok("directory", `${dataDirectory} ${what}`);
+  if (hasUnexpandedHome(dataDirectory)) {
+    const found = `${dataDirectory} is in a folder named "~", which only a shell expands`;
+    findings.note("directory", found, "give the absolute path, and move any existing data there");
+  }
   if (!existsSync(dataDirectory)) return reportOk("does not exist yet and will be created");
   try {
     const names = readdirSync(dataDirectory);

@@ -31,6 +31,11 @@ export function describeOtherDirectories(
  * the node without the data that an earlier release stored there, or without that of this release after a rollback.
  */
 export function describeUnexpandedHome(dataDirectory: string): string | undefined {
-  if (!dataDirectory.split(sep).includes("~")) return undefined;
+  if (!hasUnexpandedHome(dataDirectory)) return undefined;
   return `the data directory is ${dataDirectory}, in a folder named "~": only a shell expands "~" to the home directory; stop the node, move the directory, and give its absolute path`;
+}
+
+/** Whether a folder named `~` is part of a path. */
+export function hasUnexpandedHome(path: string): boolean {
+  return path.split(sep).includes("~");
 }

@@ -9,6 +9,7 @@ import {
   type Outcome,
   successOutcome,
   errorOutcome,
+  intendedErrorOf,
   timeoutOutcome,
   undeliverableOutcome,
 } from "./outcome.ts";
@@ -127,7 +128,7 @@ export class EffectRun {
       output = await (isTracingEnabled() ? this.#runTraced(handle) : handle());
     } catch (error) {
       if (signal.aborted) return undefined;
-      this.#warn(error);
+      this.#warn(intendedErrorOf(error));
       return errorOutcome(error);
     } finally {
       this.#isRunning = false;

@@ -68,14 +68,21 @@ export const claimLost: Failed = {
   code: "WORKER_LOST",
 };
 
-/** The outcome of a handler that threw. It never throws, whatever the value is. */
-export function errorOutcome(thrown: unknown): Failed {
+/** Returns the rejection that a handler meant, if `reject` threw because of limits that apply only to transitions. */
+export function intendedErrorOf(thrown: unknown): unknown {
   try {
-    const { message, code, kind, retryAfterMs, intendedRejection } = Object(thrown) as Readonly<
-      Record<string, unknown>
-    >;
-    // `reject` throws a TypeError with this property if its arguments exceed the limits for a transition.
-    if (isErrorObject(intendedRejection)) return errorOutcome(intendedRejection);
+    const { intendedRejection } = Object(thrown) as { readonly intendedRejection?: unknown };
+    return isErrorObject(intendedRejection) ? intendedRejection : thrown;
+  } catch {
+    return thrown;
+  }
+}
+
+/** The outcome of a handler that threw. It never throws, whatever the value is. */
+export function errorOutcome(error: unknown): Failed {
+  const thrown = intendedErrorOf(error);
+  try {
+    const { message, code, kind, retryAfterMs } = Object(thrown) as Readonly<Record<string, unknown>>;
     const isError = isErrorObject(thrown);
     const permanent = isError && kind === "quorate-refusal";
     const dataJson = isError ? serializeErrorFields(thrown, permanent) : toJsonOrEmpty(thrown);

@@ -116,6 +116,8 @@ describe("quorate doctor before a node's first start", () => {
     expect(stdout).toContain(`n1 directory: ${fresh} does not exist yet`);
     expect(stdout).toContain("n1 port: --listen-url http://127.0.0.1:0 is free");
     expect(stdout).toContain("n1 disk: sync latency");
+    const tilde = await runCli([...flags, "--data-dir", `${fresh}/~/q`, "--advertise-url", "http://127.0.0.1:1"]);
+    expect(tilde.stdout).toContain(`${fresh}/~/q is in a folder named "~"`);
   });
 
   it("reports a port in use, a data directory with foreign files, and flags that `start` rejects", async () => {
