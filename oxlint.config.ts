@@ -34,6 +34,14 @@ function higherLayerPattern({ layers = [] }: Folder, layer: string, depth: numbe
   };
 }
 
+/** Matches the imports, from any depth of a layer, of these folders and files under `src`. */
+function forbiddenInTestsPattern(layer: string, paths: readonly string[]): Restriction {
+  return {
+    regex: `^(\\.\\./)+(${paths.join("|")})[/.]`,
+    message: `The tests of ${layer} must not import ${paths.join(", ")}.`,
+  };
+}
+
 /** Internal modules of the services resolve only under the source export condition, which only tests use. */
 const unpublished = { regex: "^@quorate/services/.*/", message: "Import an entry point of @quorate/services." };
 
@@ -149,6 +157,12 @@ const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
     files: [`${folder.path}/**/${name}`],
     rules: importRule(folder, importsOfTests(folder), patterns),
   })),
+  ...Object.entries(folder.forbiddenInTests ?? {}).flatMap(([layer, paths]) =>
+    [{ name: "*.test-support.ts", patterns: [] }, ...tiers].map(({ name, patterns }) => ({
+      files: [`${folder.path}/src/${layer}/**/${name}`],
+      rules: importRule(folder, importsOfTests(folder), [...patterns, forbiddenInTestsPattern(layer, paths)]),
+    })),
+  ),
 ]);
 
 const config: OxlintConfig = {

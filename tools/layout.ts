@@ -19,6 +19,8 @@ export interface Folder {
    * compose the layers, and no layer imports them. The subfolders of a layer may be ordered too, as in `actors/alarms`.
    */
   readonly layers?: readonly string[];
+  /** By layer, the folders and files under `src` that its tests must not import. Other tests may import any layer. */
+  readonly forbiddenInTests?: Readonly<Record<string, readonly string[]>>;
   /** Packages that its tests may import, in addition to the above and to {@link testImports}. */
   readonly inTests?: readonly string[];
 }
@@ -119,11 +121,21 @@ const libraries: readonly Folder[] = [
     inTests: ["@quorate/simulator"],
     pure: true,
     layers: [
-      "base",
-      "auth",
-      "kv",
-      "leases",
-      "locks",
+      "store/base",
+      "store/auth",
+      "store/kv",
+      "store/leases",
+      "store/locks",
+      "store/txn",
+      "store/idempotency",
+      "store/writes",
+      "store/watch",
+      "store/restore",
+      "store",
+      "cluster/directory",
+      "cluster/standby",
+      "cluster/autopilot",
+      "cluster",
       "actors/history",
       "actors/transitions",
       "actors/failures",
@@ -132,20 +144,27 @@ const libraries: readonly Folder[] = [
       "actors/instances",
       "actors/messages",
       "actors/repair",
-      "txn",
-      "idempotency",
-      "writes",
-      "cluster/directory",
-      "cluster/standby",
-      "cluster/autopilot",
-      "cluster",
-      "deployment",
-      "restore",
-      "watch",
+      "actors/steps",
+      "actors/watches",
+      "actors/deployment",
+      "actors/restore",
+      "actors",
       "assembly",
       "api",
       "testing",
     ],
+    // These would create actors. The store's tests get their nodes from `testing/store-nodes`.
+    forbiddenInTests: {
+      store: [
+        "actors",
+        "assembly",
+        "api",
+        "testing/memory-node",
+        "testing/routed-cluster",
+        "testing/standby-cluster",
+        "testing/virtual-cluster",
+      ],
+    },
   },
   {
     path: "packages/testing",

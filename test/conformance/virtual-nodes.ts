@@ -3,7 +3,7 @@ import { type Platform, type Timer, type Transport, connectLocally, connectWith 
 import { hangMs } from "@quorate/harness/wait";
 import { RpcServer, type RequestContext, inProcessConnection, randomUuid } from "@quorate/services/internal";
 import { createLocalNode } from "../../apps/node/src/embedded/local-node.ts";
-import { ServiceError } from "../../packages/services/src/base/error.ts";
+import { ServiceError } from "../../packages/services/src/store/base/error.ts";
 import { type UnaryMethod, callUnary } from "../../packages/services/src/cluster/standby/unary.ts";
 import { cliDriver } from "./drivers/cli.ts";
 import { clientDriver, embeddedDriver } from "./drivers/client.ts";

@@ -4,7 +4,7 @@ import { streamOf } from "@quorate/simulator/services";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { FakeCluster } from "../../packages/log/src/fake-cluster.test-support.ts";
-import { restoreInMemory } from "../../packages/services/src/restore/restore.test-support.ts";
+import { restoreInMemory } from "../../packages/services/src/assembly/restore.test-support.ts";
 
 // The services repair the storage format of @quorate/log without importing it. These tests keep the two in agreement.
 

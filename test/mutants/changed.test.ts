@@ -9,7 +9,7 @@ function mutantOf(name: string, killer: Killer): Mutant {
   return { name, rule: "R1", breaks: "", rewrites: [{ file: `src/${name}.ts`, from: "a", to: "b" }], killer };
 }
 
-const router = "packages/services/src/txn/router.test.ts";
+const router = "packages/services/src/store/txn/router.test.ts";
 const examples = [
   mutantOf("by-test", byTest(router, "")),
   mutantOf("by-replicas", bySimulator()),

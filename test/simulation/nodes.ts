@@ -16,7 +16,7 @@ import { payloadLimits } from "@quorate/services/values";
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
 import type { ClientNetwork, Server } from "@quorate/testing/internal";
 import { sleep } from "@quorate/primitives";
-import { callBytes } from "../../packages/services/src/base/heap-budget.ts";
+import { callBytes } from "../../packages/services/src/store/base/heap-budget.ts";
 import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";

@@ -1,7 +1,7 @@
 import { BackupError, type BackupReason } from "../../apps/node/src/backup/format/backup-error.ts";
 import { ExitCode, exitCodeOf } from "../../apps/node/src/base/exit-code.ts";
 import { explainError } from "../../apps/node/src/cli/failure.ts";
-import { type ErrorReason, wireStatus } from "../../packages/services/src/base/error.ts";
+import { type ErrorReason, wireStatus } from "../../packages/services/src/store/base/error.ts";
 import { statusName } from "../../packages/client/src/status.ts";
 import { code, renderPage, renderTable } from "./markdown.ts";
 import { backupReasons, clientReasons, httpReasons, libraryReasons, nodeReasons, storeReasons } from "./reasons.ts";

@@ -1,7 +1,7 @@
 import type { BackupReason } from "../../apps/node/src/backup/format/backup-error.ts";
 import type { HttpError } from "../../apps/node/src/http/problem.ts";
 import type { StoreErrorCode } from "../../packages/store-level/src/index.ts";
-import type { ErrorReason } from "../../packages/services/src/base/error.ts";
+import type { ErrorReason } from "../../packages/services/src/store/base/error.ts";
 
 // The cause or remedy of each error reason, as Markdown. The types make the compiler report a reason that is missing.
 

@@ -37,8 +37,9 @@ const slowModelFiles = [
 
 /** In-memory tests that take too long for `npm test`. */
 const slowScenarioFiles = [
-  "packages/services/src/{leases/faults,locks/lock-faults,idempotency/retention,actors/messages/load,cluster/autopilot/scaling}.test.ts",
-  "packages/services/src/txn/{router,slow-coordinator}.test.ts",
+  "packages/services/src/store/{leases/faults,locks/lock-faults,idempotency/retention}.test.ts",
+  "packages/services/src/store/txn/{router,slow-coordinator}.test.ts",
+  "packages/services/src/{actors/alarms/faults,actors/messages/load,cluster/autopilot/scaling}.test.ts",
   "packages/replica/src/{soak,transfers*,forwarding/preferred-proposer,watch/atomic-transactions,proposer/faults}.test.ts",
   "packages/replica/src/membership/{long-absence,newcomer-lost,slow-return}.test.ts",
   "packages/membership/src/coordinator/coordinator.random.test.ts",

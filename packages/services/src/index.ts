@@ -1,8 +1,9 @@
 export { type RequestContext, type Services, type ServicesOptions, createServices } from "./assembly/services.ts";
-export { type Caller, type Credentials, system } from "./auth/caller.ts";
-export { withCaller } from "./auth/context.ts";
-export type { Logger } from "./base/context.ts";
-export { type ErrorReason, ServiceError } from "./base/error.ts";
+export { type Caller, type Credentials, system } from "./store/auth/caller.ts";
+export { withCaller } from "./store/auth/context.ts";
+export type { Logger } from "./store/base/context.ts";
+export { type ErrorReason, ServiceError } from "./store/base/error.ts";
 export type { HostedMachine, Machines } from "./actors/transitions/hosted-machine.ts";
 export { inlineMachines } from "./actors/transitions/inline.ts";
-export { type Put, type WriteOptions, executeTransition, put, remove, removeState, runTxn } from "./writes/write.ts";
+export { type Put, type WriteOptions, put, remove, runTxn } from "./store/writes/write.ts";
+export { executeTransition, removeState } from "./actors/instances/write.ts";

@@ -29,7 +29,7 @@ export {
   runTxn,
 } from "./index.ts";
 export * as autopilotOperations from "./api/operations/autopilot.ts";
-export { peerProtocol } from "./base/peer-protocols.ts";
+export { peerProtocol } from "./store/base/peer-protocols.ts";
 export { isSurvey } from "./cluster/health/survey.ts";
 export type { AutopilotStatus } from "./cluster/autopilot/status.ts";
 export * as clusterOperations from "./api/operations/cluster.ts";
@@ -53,18 +53,24 @@ export { Pipeline, authorize } from "./api/pipeline.ts";
 export { inProcessConnection } from "./api/rpc/in-process.ts";
 export { type Method, type RpcCall, RpcServer } from "./api/rpc/server.ts";
 export { operationsMax } from "./api/rpc/session.ts";
-export { Access } from "./auth/access.ts";
-export { hashOf, newToken, toStoredToken } from "./auth/caller.ts";
-export { type UsersChange, operator } from "./auth/change.ts";
-export type { PeerKeys } from "./auth/content.ts";
-export { encodePeerKeys, decodePeerKeys, peerKeysOfCluster, withPeerKeys, withoutPeerKeys } from "./auth/peer-keys.ts";
-export { anyUser, nothing } from "./auth/required-permissions.ts";
-export { updateUsers } from "./auth/update-users.ts";
-export { ByteBudget, smallBytes } from "./base/byte-budget.ts";
-export { deadlineOf } from "./base/deadline.ts";
-export { invalidArgument, wireStatus } from "./base/error.ts";
-export { InFlight } from "./base/in-flight.ts";
-export type { TraceHeaders, Tracing, WorkSpan } from "./base/tracing.ts";
+export { Access } from "./store/auth/access.ts";
+export { hashOf, newToken, toStoredToken } from "./store/auth/caller.ts";
+export { type UsersChange, operator } from "./store/auth/change.ts";
+export type { PeerKeys } from "./store/auth/content.ts";
+export {
+  encodePeerKeys,
+  decodePeerKeys,
+  peerKeysOfCluster,
+  withPeerKeys,
+  withoutPeerKeys,
+} from "./store/auth/peer-keys.ts";
+export { anyUser, nothing } from "./store/auth/required-permissions.ts";
+export { updateUsers } from "./store/auth/update-users.ts";
+export { ByteBudget, smallBytes } from "./store/base/byte-budget.ts";
+export { deadlineOf } from "./store/base/deadline.ts";
+export { invalidArgument, wireStatus } from "./store/base/error.ts";
+export { InFlight } from "./store/base/in-flight.ts";
+export type { TraceHeaders, Tracing, WorkSpan } from "./store/base/tracing.ts";
 export { membershipOf } from "./cluster/header.ts";
 export type { HostDiagnostics, HostReport } from "./cluster/host.ts";
 export { checkFullyHealthy, currentHealth } from "./cluster/health/checks.ts";
@@ -72,38 +78,39 @@ export { type Health, problemKinds } from "./cluster/health/model.ts";
 export { monitorHealth } from "./cluster/health/monitor.ts";
 export { checkMachinesReady } from "./cluster/health/machine-readiness.ts";
 export { checkReady, readyMsMax } from "./cluster/health/readiness.ts";
-export type { Precondition } from "./idempotency/idempotency.ts";
-export { registerOfKey, quoteForMessage } from "./kv/kv.ts";
-export { LeaseAges } from "./leases/ages.ts";
-export { leasePrefix } from "./leases/content.ts";
+export type { Precondition } from "./store/idempotency/idempotency.ts";
+export { registerOfKey, quoteForMessage } from "./store/kv/kv.ts";
+export { LeaseAges } from "./store/leases/ages.ts";
+export { leasePrefix } from "./store/leases/content.ts";
 export {
   type RestoreResult,
   type RestoreSource,
   abridgeForRepair,
   rescueRegisters,
   restoreFrom,
-} from "./restore/restore.ts";
-export { RestoredFences } from "./locks/fencing-tokens.ts";
-export { parseJson } from "./actors/instances/execute.ts";
+} from "./assembly/restore.ts";
+export { RestoredFences } from "./store/locks/fencing-tokens.ts";
+export { parseJson } from "./store/base/parse-json.ts";
 export { type Run, remoteChange } from "./actors/transitions/evaluation.ts";
 export type { TransitionHost } from "./actors/transitions/hosted-machine.ts";
 export { parseMachineVersion } from "./actors/transitions/tag.ts";
 export { FailureLog } from "./actors/transitions/failure-log.ts";
 export type { TransitionResult, RunnerRejection, RunnerResult, Start } from "./actors/transitions/transition-result.ts";
-export { decodeRequest } from "./txn/forwarding-messages.ts";
-export { startAuthorizedWatch } from "./watch/authorized-watch.ts";
-export { type Subscription, type WatchNotification, type WatchRequest, beginWatch } from "./watch/watch.ts";
-export { Watchers } from "./watch/watchers.ts";
+export { decodeRequest } from "./store/txn/forwarding-messages.ts";
+export { startAuthorizedWatch } from "./api/watch.ts";
+export type { Subscription, WatchNotification, WatchRequest } from "./store/watch/watch.ts";
+export { beginWatch } from "./api/watch.ts";
+export { Watchers } from "./store/watch/watchers.ts";
 export { type ReceivedOperation, isProxied } from "./api/proxied.ts";
-export { presentsKey } from "./auth/peer-keys.ts";
+export { presentsKey } from "./store/auth/peer-keys.ts";
 export type { ClusterView, NodeRole } from "./cluster/directory/local-role.ts";
 export type { Connect } from "./cluster/standby/port.ts";
 export type { ProxiedRequest } from "./cluster/standby/voter-proxy.ts";
 export { type Retirement, queryRetirement } from "./cluster/standby/retirement.ts";
 export { viewOf } from "./cluster/standby/view.ts";
 export { type Tag, parseActiveWork, parseTag } from "./actors/transitions/tag.ts";
-export { machinePrefix } from "./base/instance-register.ts";
-export { randomUuid } from "./base/random.ts";
+export { machinePrefix } from "./store/base/instance-register.ts";
+export { randomUuid } from "./store/base/random.ts";
 
 // The names under which earlier releases exported these symbols.
 export {
@@ -119,7 +126,7 @@ export {
 export {
   /** @deprecated Use `toStoredToken`. */
   toStoredToken as storedToken,
-} from "./auth/caller.ts";
+} from "./store/auth/caller.ts";
 export {
   /** @deprecated Use `encodePeerKeys`. */
   encodePeerKeys as credentialOf,
@@ -127,11 +134,11 @@ export {
   decodePeerKeys as keysIn,
   /** @deprecated Use `peerKeysOfCluster`. */
   peerKeysOfCluster as keysOf,
-} from "./auth/peer-keys.ts";
+} from "./store/auth/peer-keys.ts";
 export {
   /** @deprecated Use `invalidArgument`. */
   invalidArgument as invalid,
-} from "./base/error.ts";
+} from "./store/base/error.ts";
 export {
   /** @deprecated Use `checkFullyHealthy`. */
   checkFullyHealthy as checkWhole,
@@ -139,7 +146,7 @@ export {
 export {
   /** @deprecated Use `quoteForMessage`. */
   quoteForMessage as shown,
-} from "./kv/kv.ts";
+} from "./store/kv/kv.ts";
 export {
   /** @deprecated Use `parseMachineVersion`. */
   parseMachineVersion as versionIn,
@@ -151,7 +158,7 @@ export {
 export {
   /** @deprecated Use `startAuthorizedWatch`. */
   startAuthorizedWatch as watchFor,
-} from "./watch/authorized-watch.ts";
+} from "./api/watch.ts";
 export {
   /** @deprecated Use `isProxied`. */
   isProxied as isRelayed,

@@ -10,7 +10,7 @@ export const access: readonly Mutant[] = [
     breaks: "a stream stays authenticated after its user or token is deleted",
     rewrites: [
       {
-        file: "packages/services/src/auth/caller.ts",
+        file: "packages/services/src/store/auth/caller.ts",
         from: "if (userIndex === this.#seen && this.#known?.isNode !== true) return this.#known;",
         to: "if (this.#seen?.users.isEnabled === true) return this.#known;",
       },
@@ -26,7 +26,7 @@ export const access: readonly Mutant[] = [
     breaks: "a partitioned node keeps using its cached users, however stale they are",
     rewrites: [
       {
-        file: "packages/services/src/auth/access.ts",
+        file: "packages/services/src/store/auth/access.ts",
         from: "    if (this.#isFresh) return undefined;",
         to: "    if (this.#version >= 0) return undefined;",
       },
@@ -42,7 +42,7 @@ export const access: readonly Mutant[] = [
     breaks: "a change to the users is acknowledged before the other voters enforce it",
     rewrites: [
       {
-        file: "packages/services/src/auth/announce-users.ts",
+        file: "packages/services/src/store/auth/announce-users.ts",
         from: "await askOtherVoters(",
         to: "void askOtherVoters(",
       },
@@ -56,7 +56,9 @@ export const access: readonly Mutant[] = [
     name: "users-announcement-not-retried",
     rule: "R27",
     breaks: "a duplicated announcement ends the wait for a voter before it has reloaded the users",
-    rewrites: [{ file: "packages/services/src/auth/announce-users.ts", from: "retries = 2;", to: "retries = 0;" }],
+    rewrites: [
+      { file: "packages/services/src/store/auth/announce-users.ts", from: "retries = 2;", to: "retries = 0;" },
+    ],
     killer: byTest("packages/services/src/api/users-change.test.ts", "receives the announcement twice"),
   },
   {
@@ -65,7 +67,7 @@ export const access: readonly Mutant[] = [
     breaks: "a committed change to the users is reported as not applied if a later read fails",
     rewrites: [
       {
-        file: "packages/services/src/auth/update-users.ts",
+        file: "packages/services/src/store/auth/update-users.ts",
         from: "node.access.heardOf({ payload: output, version }, startedAt);",
         to: "await node.access.ask(deadline);",
       },
@@ -94,7 +96,7 @@ export const access: readonly Mutant[] = [
     breaks: "a list scans all keys, including those that its caller may not read",
     rewrites: [
       {
-        file: "packages/services/src/auth/readable-ranges.ts",
+        file: "packages/services/src/store/auth/readable-ranges.ts",
         from: "  if (coversPrefix(spans, namespace + prefix)) return await list({});",
         to: "  if (spans.length > 0) return await list({});",
       },
@@ -107,7 +109,7 @@ export const access: readonly Mutant[] = [
     breaks: "a lock waiter or a backup reader is served after its permission was revoked",
     rewrites: [
       {
-        file: "packages/services/src/auth/context.ts",
+        file: "packages/services/src/store/auth/context.ts",
         from: "if (caller !== system && !access.isOff) access.check",
         to: "if (caller !== undefined && access.isOff) access.check",
       },

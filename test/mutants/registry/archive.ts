@@ -58,7 +58,7 @@ export const archive: readonly Mutant[] = [
     breaks: "the locks of a restored cluster continue from the fencing tokens in the backup",
     rewrites: [
       {
-        file: "packages/services/src/locks/fencing-tokens.ts",
+        file: "packages/services/src/store/locks/fencing-tokens.ts",
         from: "const least = this.#tokenAbove(fence);",
         to: "const least = fence;",
       },

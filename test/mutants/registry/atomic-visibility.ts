@@ -72,7 +72,7 @@ export const atomicVisibility: readonly Mutant[] = [
     breaks: "a group never ends if the user may not read its last key",
     rewrites: [
       {
-        file: "packages/services/src/watch/authorized-watch.ts",
+        file: "packages/services/src/store/watch/authorized-watch.ts",
         from: "isHidden ? withoutMore(withheld) : withheld",
         to: "withheld",
       },

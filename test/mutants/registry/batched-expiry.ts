@@ -1,7 +1,7 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const deleter = "packages/services/src/leases/delete-expired.ts";
-const deleterTests = "packages/services/src/leases/delete-expired.test.ts";
+const deleter = "packages/services/src/store/leases/delete-expired.ts";
+const deleterTests = "packages/services/src/store/leases/delete-expired.test.ts";
 
 /** Mutants of the transaction that deletes several expired registers. */
 export const batchedExpiry: readonly Mutant[] = [

@@ -40,14 +40,14 @@ export const budgets: readonly Mutant[] = [
     name: "held-locks-unlimited",
     rule: "R28",
     breaks: "one lease may hold any number of locks",
-    rewrites: [{ file: "packages/services/src/locks/lock.ts", from: "node.heap.checkLock(register);", to: "" }],
+    rewrites: [{ file: "packages/services/src/store/locks/lock.ts", from: "node.heap.checkLock(register);", to: "" }],
     killer: byTest("packages/services/src/api/heap-budget.test.ts", "limits the held locks"),
   },
   {
     name: "heap-limits-separate",
     rule: "R28",
     breaks: "leases, locks and calls together may exceed the heap",
-    rewrites: [{ file: "packages/services/src/base/heap-budget.ts", from: " - otherBytes", to: "" }],
+    rewrites: [{ file: "packages/services/src/store/base/heap-budget.ts", from: " - otherBytes", to: "" }],
     killer: byTest("packages/services/src/api/heap-budget.test.ts", "limits leases and calls together"),
   },
   {
@@ -55,7 +55,7 @@ export const budgets: readonly Mutant[] = [
     rule: "R28",
     breaks: "an idle voter grants leases that a busy one cannot hold",
     rewrites: [
-      { file: "packages/services/src/base/heap-budget.ts", from: ", this.#stored.bytesMaxElsewhere()", to: "" },
+      { file: "packages/services/src/store/base/heap-budget.ts", from: ", this.#stored.bytesMaxElsewhere()", to: "" },
     ],
     killer: byTest("packages/services/src/api/heap-budget.test.ts", "another voter lacks the memory"),
   },
@@ -73,7 +73,11 @@ export const budgets: readonly Mutant[] = [
     rule: "R28",
     breaks: "the leases of clients keep workers from claiming effects",
     rewrites: [
-      { file: "packages/services/src/leases/countdown-limit.ts", from: "workerLeaseBytesMax", to: "leaseBytesMax" },
+      {
+        file: "packages/services/src/store/leases/countdown-limit.ts",
+        from: "workerLeaseBytesMax",
+        to: "leaseBytesMax",
+      },
     ],
     killer: byTest("packages/services/src/api/heap-budget.test.ts", "keeps a bounded reserve"),
   },
@@ -95,8 +99,8 @@ export const budgets: readonly Mutant[] = [
     name: "takeover-ignores-distance",
     rule: "R47",
     breaks: "distant voters preempt the one that is doing due work",
-    rewrites: [{ file: "packages/services/src/base/scheduler.ts", from: "taskPhases = 3", to: "taskPhases = 0" }],
-    killer: byTest("packages/services/src/base/scheduler.test.ts", "takes a task over after"),
+    rewrites: [{ file: "packages/services/src/store/base/scheduler.ts", from: "taskPhases = 3", to: "taskPhases = 0" }],
+    killer: byTest("packages/services/src/store/base/scheduler.test.ts", "takes a task over after"),
   },
   {
     name: "probes-not-shared",
@@ -163,7 +167,7 @@ export const budgets: readonly Mutant[] = [
     rule: "R47",
     breaks: "any number of puts may load the large values that they replace",
     rewrites: [{ file: "packages/services/src/api/operations/kv.ts", from: "deletionBudget.isUnneeded", to: "true" }],
-    killer: byTest("packages/services/src/base/register-budget.test.ts", "small values replace them"),
+    killer: byTest("packages/services/src/actors/instances/register-budget.test.ts", "small values replace them"),
   },
   {
     name: "batch-loads-all-registers",
@@ -205,8 +209,8 @@ export const budgets: readonly Mutant[] = [
     name: "large-lease-has-one-timeout",
     rule: "R24",
     breaks: "a lease whose deletion takes longer than a request never ends",
-    rewrites: [{ file: "packages/services/src/leases/ending.ts", from: "bytes <= partBytesMax", to: "true" }],
-    killer: byTest("packages/services/src/leases/ending.test.ts", "takes longer than a request"),
+    rewrites: [{ file: "packages/services/src/store/leases/ending.ts", from: "bytes <= partBytesMax", to: "true" }],
+    killer: byTest("packages/services/src/store/leases/ending.test.ts", "takes longer than a request"),
   },
   {
     name: "largest-register-forgotten",
@@ -232,7 +236,7 @@ export const budgets: readonly Mutant[] = [
     name: "slow-revocation-ends-next-grant",
     rule: "R24",
     breaks: "a revocation that outlasts its call deletes a later lease with the same id",
-    rewrites: [{ file: "packages/services/src/leases/ending.ts", from: "found = step.lease;", to: "" }],
-    killer: byTest("packages/services/src/leases/ending.test.ts", "before it was granted again"),
+    rewrites: [{ file: "packages/services/src/store/leases/ending.ts", from: "found = step.lease;", to: "" }],
+    killer: byTest("packages/services/src/store/leases/ending.test.ts", "before it was granted again"),
   },
 ];

@@ -38,12 +38,12 @@ export const clients: readonly Mutant[] = [
     breaks: "a rejection is not recorded under its idempotency key, so another attempt may still be applied",
     rewrites: [
       {
-        file: "packages/services/src/idempotency/record.ts",
+        file: "packages/services/src/store/idempotency/record.ts",
         from: "writes: recordWrites(contents, { rejection })",
         to: "writes: new Map()",
       },
     ],
-    killer: byTest("packages/services/src/idempotency/idempotency.test.ts", "is rejected with a recorded result"),
+    killer: byTest("packages/services/src/store/idempotency/idempotency.test.ts", "is rejected with a recorded result"),
   },
   {
     name: "sent-write-called-unreachable",
@@ -82,7 +82,7 @@ export const clients: readonly Mutant[] = [
     breaks: "the cleanup of a failed REST lock request releases the lock that its retry holds",
     rewrites: [
       {
-        file: "packages/services/src/locks/lock.ts",
+        file: "packages/services/src/store/locks/lock.ts",
         from: "await withdraw(node, claim, !ended.aborted);",
         to: "await releaseLock(node, claim).catch(() => undefined);",
       },

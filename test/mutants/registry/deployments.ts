@@ -146,7 +146,7 @@ export const deployments: readonly Mutant[] = [
     rule: "R42",
     breaks: "a voter runs its files before it has read whether they were replaced",
     rewrites: [
-      { file: "packages/services/src/deployment/follower.ts", from: "node.code.machines.size > 0", to: "false" },
+      { file: "packages/services/src/actors/deployment/follower.ts", from: "node.code.machines.size > 0", to: "false" },
     ],
     killer: byTest(selection, "never runs files that were replaced"),
   },
@@ -155,7 +155,11 @@ export const deployments: readonly Mutant[] = [
     rule: "R42",
     breaks: "a voter that has missed a deployment runs its old code while it loads",
     rewrites: [
-      { file: "packages/services/src/deployment/follower.ts", from: "if (this.#failedReads > 0)", to: "if (false)" },
+      {
+        file: "packages/services/src/actors/deployment/follower.ts",
+        from: "if (this.#failedReads > 0)",
+        to: "if (false)",
+      },
     ],
     killer: byTest(selection, "returns from a partition"),
   },

@@ -1,8 +1,8 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const record = "packages/services/src/idempotency/record.ts";
+const record = "packages/services/src/store/idempotency/record.ts";
 const recordTest = "apps/node/src/integration/idempotency.io.test.ts";
-const retentionTest = "packages/services/src/idempotency/retention.test.ts";
+const retentionTest = "packages/services/src/store/idempotency/retention.test.ts";
 
 /** Mutants of requests with an idempotency key. */
 export const idempotency: readonly Mutant[] = [
@@ -65,7 +65,9 @@ export const idempotency: readonly Mutant[] = [
     name: "embedded-key-unscoped",
     rule: "R27",
     breaks: "the idempotency keys of a program that embeds a node count for every user",
-    rewrites: [{ file: "packages/services/src/idempotency/idempotency.ts", from: "caller === system || ", to: "" }],
+    rewrites: [
+      { file: "packages/services/src/store/idempotency/idempotency.ts", from: "caller === system || ", to: "" },
+    ],
     killer: byTest(
       "apps/node/src/grpc/idempotency-client.io.test.ts",
       "have a separate scope for programs that embed a node",
@@ -77,13 +79,13 @@ export const idempotency: readonly Mutant[] = [
     breaks: "a program that embeds a node attaches a key to the lease of a user who may not write the key",
     rewrites: [
       {
-        file: "packages/services/src/leases/permissions.ts",
+        file: "packages/services/src/store/leases/permissions.ts",
         from: "!node.access.userIndex.users.isEnabled ||",
         to: "ownerFor(node) === undefined ||",
       },
     ],
     killer: byTest(
-      "packages/services/src/leases/permissions.test.ts",
+      "packages/services/src/store/leases/permissions.test.ts",
       "can attach to a user's lease only keys that the user may write, while authentication is enabled",
     ),
   },
@@ -93,13 +95,13 @@ export const idempotency: readonly Mutant[] = [
     breaks: "a put with a TTL or lease ignores its condition",
     rewrites: [
       {
-        file: "packages/services/src/leases/put.ts",
+        file: "packages/services/src/store/leases/put.ts",
         from: "condition?.holds(current?.revision) === false",
         to: "condition === null",
       },
     ],
     killer: byTest(
-      "packages/services/src/writes/write.test.ts",
+      "packages/services/src/store/writes/write.test.ts",
       "fails without affecting the other puts of its batch, and does not attach its key",
     ),
   },
@@ -107,8 +109,8 @@ export const idempotency: readonly Mutant[] = [
     name: "transaction-drops-lease",
     rule: "R24",
     breaks: "a transaction writes a key without recording it in its lease, so the key never expires",
-    rewrites: [{ file: "packages/services/src/txn/txn.ts", from: "  leases.addTo(writes);\n", to: "" }],
-    killer: byTest("packages/services/src/txn/txn-expiring-put.test.ts", "attaches several keys to one lease"),
+    rewrites: [{ file: "packages/services/src/store/txn/txn.ts", from: "  leases.addTo(writes);\n", to: "" }],
+    killer: byTest("packages/services/src/store/txn/txn-expiring-put.test.ts", "attaches several keys to one lease"),
   },
   {
     name: "last-attempt-decides",

@@ -69,7 +69,11 @@ export const lifecycle: readonly Mutant[] = [
     rule: "R33",
     breaks: "a delete in a transaction discards the undelivered messages of the instance",
     rewrites: [
-      { file: `${services}/txn/plan.ts`, from: "deletionWrite(parseTag(current.tag))", to: "deletionWrite({})" },
+      {
+        file: `${services}/actors/steps/plan-step.ts`,
+        from: "deletionWrite(parseTag(current.tag))",
+        to: "deletionWrite({})",
+      },
     ],
     killer: byTest(lifecycleTest, "keeps messages until they are delivered"),
   },
@@ -77,7 +81,13 @@ export const lifecycle: readonly Mutant[] = [
     name: "deleted-instance-compares",
     rule: "R23",
     breaks: "a comparison finds a deleted instance while its messages are undelivered",
-    rewrites: [{ file: `${services}/txn/plan.ts`, from: "holds(unlessStateless(current))", to: "holds(current)" }],
+    rewrites: [
+      {
+        file: `${services}/store/txn/planning.ts`,
+        from: "holds(node.instanceSteps.visible(register, current))",
+        to: "holds(current)",
+      },
+    ],
     killer: byTest(lifecycleTest, "is absent for comparisons"),
   },
   {
@@ -85,7 +95,11 @@ export const lifecycle: readonly Mutant[] = [
     rule: "R22",
     breaks: "a watch reports a deleted instance while its messages are undelivered",
     rewrites: [
-      { file: `${services}/watch/instance-filter.ts`, from: "isAbsent: isStateless", to: "isAbsent: () => false" },
+      {
+        file: `${services}/actors/watches/instance-filter.ts`,
+        from: "isAbsent: isStateless",
+        to: "isAbsent: () => false",
+      },
     ],
     killer: byTest(lifecycleTest, "reports a deletion once"),
   },

@@ -1,7 +1,7 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const transactions = "packages/replica/src/transactions";
-const leases = "packages/services/src/leases";
+const leases = "packages/services/src/store/leases";
 const endingTest = `${leases}/ending.test.ts`;
 
 /** Mutants of operations at the documented size limits. */

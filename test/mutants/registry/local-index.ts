@@ -93,8 +93,8 @@ export const localIndex: readonly Mutant[] = [
     name: "placeholder-never-moved",
     rule: "R47",
     breaks: "a renewed key never expires",
-    rewrites: [{ file: "packages/services/src/leases/ttl-expiry.ts", from: 'data === ""', to: "false" }],
-    killer: byTest("packages/services/src/leases/key-ttl.test.ts", "frequent renewals"),
+    rewrites: [{ file: "packages/services/src/store/leases/ttl-expiry.ts", from: 'data === ""', to: "false" }],
+    killer: byTest("packages/services/src/store/leases/key-ttl.test.ts", "frequent renewals"),
   },
   {
     name: "cached-entries-outlive-removal",

@@ -3,8 +3,8 @@ import { type Mutant, byTest } from "../mutant.ts";
 const folder = "packages/replica/src/transactions/";
 const file = `${folder}lock-free-reader.ts`;
 const tests = `${folder}lock-free-reader.test.ts`;
-const txn = "packages/services/src/txn/txn.ts";
-const comparisons = "packages/services/src/txn/failed-comparison.test.ts";
+const txn = "packages/services/src/store/txn/txn.ts";
+const comparisons = "packages/services/src/store/txn/failed-comparison.test.ts";
 
 /** Mutants of reads and failed comparisons that take no locks. */
 export const lockFreeReads: readonly Mutant[] = [

@@ -1,6 +1,6 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const folder = "packages/services/src/locks";
+const folder = "packages/services/src/store/locks";
 const queueTest = `${folder}/lock-queue.test.ts`;
 
 function lockQueueMutant(
@@ -80,7 +80,7 @@ export const locks: readonly Mutant[] = [
     rule: "R24",
     breaks: "a free lock is deleted without raising the token floor",
     rewrites: [{ file: `${folder}/lock-maintenance.ts`, from: "if (fence > this.#floor) {", to: "if (fence < 0) {" }],
-    killer: byTest("packages/services/src/locks/lock-queue.test.ts", "its fencing tokens keep increasing"),
+    killer: byTest("packages/services/src/store/locks/lock-queue.test.ts", "its fencing tokens keep increasing"),
   },
   lockQueueMutant(
     "stale-token-floor",

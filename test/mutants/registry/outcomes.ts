@@ -120,7 +120,7 @@ export const outcomes: readonly Mutant[] = [
     rule: "R16",
     breaks: "a lock request whose entry remains in the queue fails as not applied",
     rewrites: [
-      { file: "packages/services/src/base/error.ts", from: 'error.metadata, "unknown")', to: "error.metadata)" },
+      { file: "packages/services/src/store/base/error.ts", from: 'error.metadata, "unknown")', to: "error.metadata)" },
     ],
     killer: byTest("apps/node/src/integration/lock-waiters.io.test.ts", "R16: a lock request that loses the quorum"),
   },

@@ -1,8 +1,8 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
-const session = `${services}/txn/forwarding-session.ts`;
-const routerTest = `${services}/txn/router.test.ts`;
+const session = `${services}/store/txn/forwarding-session.ts`;
+const routerTest = `${services}/store/txn/router.test.ts`;
 const authTest = `${services}/api/forwarded-auth.test.ts`;
 
 /** Mutants of transaction forwarding to the coordinator, and of retries that reserve their keys. */
@@ -68,7 +68,7 @@ export const relay: readonly Mutant[] = [
     breaks: "a sender that cannot close the slot runs the transaction itself, and reports that run's outcome",
     rewrites: [
       {
-        file: `${services}/txn/router.ts`,
+        file: `${services}/store/txn/router.ts`,
         from: '.catch(() => "unknown" as const)',
         to: '.catch(() => "not-applied" as const)',
       },
@@ -79,7 +79,7 @@ export const relay: readonly Mutant[] = [
     name: "relayed-without-user",
     rule: "R27",
     breaks: "a forwarded transition schedules its alarms without a user",
-    rewrites: [{ file: `${services}/txn/txn.ts`, from: "actor: node.caller.actor,", to: "" }],
+    rewrites: [{ file: `${services}/store/txn/txn.ts`, from: "actor: node.caller.actor,", to: "" }],
     killer: byTest(authTest, "an alarm that a forwarded transition sets records the user"),
   },
   {
@@ -102,7 +102,9 @@ export const relay: readonly Mutant[] = [
     name: "reader-delays-writers",
     rule: "R39",
     breaks: "read permission on a key is enough to delay its writers on all nodes",
-    rewrites: [{ file: `${services}/txn/txn.ts`, from: 'allows("write", register)', to: 'allows("read", register)' }],
+    rewrites: [
+      { file: `${services}/store/txn/txn.ts`, from: 'allows("write", register)', to: 'allows("read", register)' },
+    ],
     killer: byTest(authTest, "a retry with read permission"),
   },
   {
@@ -120,7 +122,7 @@ export const relay: readonly Mutant[] = [
     breaks: "a coordinator that cannot check the owner of a lease runs a forwarded put",
     rewrites: [
       {
-        file: `${services}/txn/forwarding-messages.ts`,
+        file: `${services}/store/txn/forwarding-messages.ts`,
         from: "[leasesMarker, ...header.machines]",
         to: "header.machines",
       },
@@ -133,18 +135,18 @@ export const relay: readonly Mutant[] = [
     breaks: "contended transactions on one key run where they arrive, and conflict instead of committing in groups",
     rewrites: [
       {
-        file: `${services}/txn/txn.ts`,
+        file: `${services}/store/txn/txn.ts`,
         from: "return await node.router.route(",
         to: "if (registers.length === 1) return await runHere();\n  return await node.router.route(",
       },
     ],
-    killer: byTest("packages/services/src/txn/router.test.ts", "sends contended transactions on a single key"),
+    killer: byTest("packages/services/src/store/txn/router.test.ts", "sends contended transactions on a single key"),
   },
   {
     name: "removed-voter-forwards",
     rule: "R16",
     breaks: "a removed voter keeps forwarding transactions",
-    rewrites: [{ file: `${services}/txn/router.ts`, from: 'replica.role() !== "voter"', to: "false" }],
+    rewrites: [{ file: `${services}/store/txn/router.ts`, from: 'replica.role() !== "voter"', to: "false" }],
     killer: byTest(routerTest, "forwards no transaction after its removal"),
   },
   {
@@ -173,12 +175,12 @@ export const relay: readonly Mutant[] = [
     breaks: "the transactions of a register are counted together, whichever member runs them",
     rewrites: [
       {
-        file: `${services}/txn/running-transactions.ts`,
+        file: `${services}/store/txn/running-transactions.ts`,
         from: "all.find((each) => each.store === store)",
         to: "all[0] && Object.assign(all[0], { store })",
       },
     ],
-    killer: byTest(`${services}/txn/running-transactions.test.ts`, "does not wait for those at its own member"),
+    killer: byTest(`${services}/store/txn/running-transactions.test.ts`, "does not wait for those at its own member"),
   },
   {
     name: "resent-retry-keeps-first-age",

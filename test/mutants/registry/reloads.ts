@@ -40,7 +40,7 @@ export const reloads: readonly Mutant[] = [
     breaks: "a deployment replaces a higher version that was committed during its check",
     rewrites: [
       {
-        file: "packages/services/src/deployment/store.ts",
+        file: "packages/services/src/actors/deployment/store.ts",
         from: "JSON.stringify(current) === JSON.stringify(before)",
         to: "true",
       },

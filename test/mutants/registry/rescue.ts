@@ -1,11 +1,10 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const folder = "packages/services/src/restore/";
-const [restoreTests, logTests] = [`${folder}restore.test.ts`, "test/log/rescue.test.ts"];
+const folder = "packages/services/src/store/restore/";
+const restore = "packages/services/src/assembly/restore.ts";
+const [restoreTests, logTests] = ["packages/services/src/assembly/restore.test.ts", "test/log/rescue.test.ts"];
 
-const withoutRepair = (name: string): Mutant["rewrites"] => [
-  { file: `${folder}restore.ts`, from: `  ${name},\n`, to: "" },
-];
+const withoutRepair = (name: string): Mutant["rewrites"] => [{ file: restore, from: `  ${name},\n`, to: "" }];
 
 /** Mutants of the repair of rescued data. The rescue seeds of the client simulation also kill the first four. */
 export const rescue: readonly Mutant[] = [
@@ -13,7 +12,7 @@ export const rescue: readonly Mutant[] = [
     name: "restore-restarts-epochs",
     rule: "R25",
     breaks: "the revisions of a restored cluster are below those of the original",
-    rewrites: [{ file: `${folder}restore.ts`, from: "...options, firstEpoch, repair", to: "...options, repair" }],
+    rewrites: [{ file: restore, from: "...options, firstEpoch, repair", to: "...options, repair" }],
     killer: byTest(restoreTests, "starts revisions above"),
   },
   {

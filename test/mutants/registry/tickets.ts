@@ -81,12 +81,12 @@ export const tickets: readonly Mutant[] = [
     breaks: "the writes that wait for an intent start out of order",
     rewrites: [
       {
-        file: "packages/services/src/writes/delayed-writes.ts",
+        file: "packages/services/src/store/writes/delayed-writes.ts",
         from: "of queue.starts)",
         to: "of queue.starts.toReversed())",
       },
     ],
-    killer: byTest("packages/services/src/writes/delayed-writes.test.ts", "in order"),
+    killer: byTest("packages/services/src/store/writes/delayed-writes.test.ts", "in order"),
   },
   {
     name: "recovery-waits-for-younger-ticket",

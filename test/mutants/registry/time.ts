@@ -1,6 +1,6 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const keeperTest = "packages/services/src/leases/expiry.test.ts";
+const keeperTest = "packages/services/src/store/leases/expiry.test.ts";
 const handlersTest = "apps/node/src/grpc/leases.io.test.ts";
 
 /** Mutants of leases, locks, alarms and the clocks that they depend on. */
@@ -11,7 +11,7 @@ export const time: readonly Mutant[] = [
     breaks: "a renewed lease expires at the time computed from its first revision",
     rewrites: [
       {
-        file: "packages/services/src/leases/expiry.ts",
+        file: "packages/services/src/store/leases/expiry.ts",
         from: "else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#startCountdown(register, countdown);",
         to: "else if (this.ages.get(register) === undefined) this.#startCountdown(register, countdown);",
       },
@@ -27,7 +27,7 @@ export const time: readonly Mutant[] = [
     breaks: "a lease expires without a check of its revision",
     rewrites: [
       {
-        file: "packages/services/src/leases/lease.ts",
+        file: "packages/services/src/store/leases/lease.ts",
         from: "(current) => renewalOf(current) === renewal",
         to: "() => true",
       },
@@ -72,7 +72,7 @@ export const time: readonly Mutant[] = [
     breaks: "fencing tokens restart at 1 when the lock is free",
     rewrites: [
       {
-        file: "packages/services/src/locks/queue.ts",
+        file: "packages/services/src/store/locks/queue.ts",
         from: "hadPlace ? { ...lock, places }",
         to: "hadPlace ? { ...lock, fence: places.length === 0 ? 0 : lock.fence, places }",
       },
@@ -85,7 +85,7 @@ export const time: readonly Mutant[] = [
     breaks: "lease expiry deletes a key that was overwritten without the lease",
     rewrites: [
       {
-        file: "packages/services/src/leases/ending.ts",
+        file: "packages/services/src/store/leases/ending.ts",
         from: "if (contents.get(each)?.tag === id) writes.set(each, undefined);",
         to: "if (contents.get(each)?.tag !== undefined || id !== undefined) writes.set(each, undefined);",
       },
@@ -130,7 +130,7 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is set by the earlier of two differing clocks, and fires early by the other",
     rewrites: [
       {
-        file: "packages/services/src/base/cluster-time.ts",
+        file: "packages/services/src/store/base/cluster-time.ts",
         from: "replica().timeAtMost?.();",
         to: "replica().time?.();",
       },
@@ -146,12 +146,12 @@ export const time: readonly Mutant[] = [
     breaks: "a lease expires after half of its TTL",
     rewrites: [
       {
-        file: "packages/services/src/leases/expiry.ts",
+        file: "packages/services/src/store/leases/expiry.ts",
         from: "this.#tasks.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);",
         to: "this.#tasks.set(register, atMs + ttlMs / 2 - this.#clock.now(), atMs + ttlMs);",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.test.ts", "one holder at a time"),
+    killer: byTest("packages/services/src/store/leases/faults.test.ts", "one holder at a time"),
   },
   {
     name: "alarm-rung-again",
@@ -175,12 +175,12 @@ export const time: readonly Mutant[] = [
     breaks: "a failed lock request removes a queue entry that its retry has claimed",
     rewrites: [
       {
-        file: "packages/services/src/locks/queue.ts",
+        file: "packages/services/src/store/locks/queue.ts",
         from: "if (remaining.length === 0) return",
         to: "if (remaining.length >= 0) return",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.test.ts", "one holder at a time"),
+    killer: byTest("packages/services/src/store/leases/faults.test.ts", "one holder at a time"),
   },
   {
     name: "timeout-releases-holder",
@@ -188,7 +188,7 @@ export const time: readonly Mutant[] = [
     breaks: "a lock request that times out removes its queue entry although that entry has become the holder",
     rewrites: [
       {
-        file: "packages/services/src/locks/queue.ts",
+        file: "packages/services/src/store/locks/queue.ts",
         from: "isFinal && place !== lock.places[0]",
         to: "isFinal",
       },
@@ -217,12 +217,12 @@ export const time: readonly Mutant[] = [
     breaks: "a lock queue entry is valid for any lease with the same id",
     rewrites: [
       {
-        file: "packages/services/src/leases/content.ts",
+        file: "packages/services/src/store/leases/content.ts",
         from: "entry.grant === grant;",
         to: "grant !== undefined;",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.test.ts", "does not revive its lock"),
+    killer: byTest("packages/services/src/store/leases/faults.test.ts", "does not revive its lock"),
   },
   {
     name: "attach-renews",
@@ -230,7 +230,7 @@ export const time: readonly Mutant[] = [
     breaks: "attaching a key restarts the TTL of a lease",
     rewrites: [
       {
-        file: "packages/services/src/leases/content.ts",
+        file: "packages/services/src/store/leases/content.ts",
         from: "renewal?.version === current.version ?",
         to: "renewal?.version === -1 ?",
       },
@@ -243,7 +243,7 @@ export const time: readonly Mutant[] = [
     breaks: "a keep-alive after a key was attached does not count",
     rewrites: [
       {
-        file: "packages/services/src/leases/content.ts",
+        file: "packages/services/src/store/leases/content.ts",
         from: "renewal?.version === current.version ?",
         to: "renewal !== undefined ?",
       },
@@ -256,7 +256,7 @@ export const time: readonly Mutant[] = [
     breaks: "a restart counts every TTL from zero",
     rewrites: [
       {
-        file: "packages/services/src/leases/ages.ts",
+        file: "packages/services/src/store/leases/ages.ts",
         from: "atMs: nowMs - (lastMs - atMs)",
         to: "atMs: nowMs",
       },
@@ -272,7 +272,7 @@ export const time: readonly Mutant[] = [
     breaks: "a renewal inherits the age of the one before it",
     rewrites: [
       {
-        file: "packages/services/src/leases/ages.ts",
+        file: "packages/services/src/store/leases/ages.ts",
         from: "known?.renewal === renewal ?",
         to: "known !== undefined ?",
       },
@@ -293,7 +293,7 @@ export const time: readonly Mutant[] = [
         to: "const dueBy = undefined;",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.test.ts", "fire before the next transition"),
+    killer: byTest("packages/services/src/actors/alarms/faults.test.ts", "fire before the next transition"),
   },
   {
     name: "forwarded-overtakes-alarm",
@@ -319,7 +319,7 @@ export const time: readonly Mutant[] = [
         to: "if (due.size < 0) throw",
       },
     ],
-    killer: byTest("packages/services/src/leases/faults.test.ts", "fire before the next transition"),
+    killer: byTest("packages/services/src/actors/alarms/faults.test.ts", "fire before the next transition"),
   },
   {
     name: "unchosen-alarm-fires",
@@ -343,7 +343,7 @@ export const time: readonly Mutant[] = [
     breaks: "any user who knows the id of a lease may use it",
     rewrites: [
       {
-        file: "packages/services/src/leases/permissions.ts",
+        file: "packages/services/src/store/leases/permissions.ts",
         from: "return owner === undefined || !isRestricted(node) ||",
         to: 'return owner !== "" || !isRestricted(node) ||',
       },
@@ -356,7 +356,7 @@ export const time: readonly Mutant[] = [
     breaks: "a user renews a lock after losing the right to it",
     rewrites: [
       {
-        file: "packages/services/src/leases/lease.ts",
+        file: "packages/services/src/store/leases/lease.ts",
         from: "  await checkLockPermissions(node, id, lease, deadline);\n",
         to: "",
       },

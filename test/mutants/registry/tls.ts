@@ -56,7 +56,7 @@ export const tls: readonly Mutant[] = [
     breaks: "a peer key that was readable while authentication was disabled is required again",
     rewrites: [
       {
-        file: "packages/services/src/auth/peer-keys.ts",
+        file: "packages/services/src/store/auth/peer-keys.ts",
         from: "current: freshKey, previous",
         to: "current: previous[0] ?? freshKey, previous",
       },
@@ -82,7 +82,7 @@ export const tls: readonly Mutant[] = [
     breaks: "a restricted user's certificate with serverAuth may change the members",
     rewrites: [
       {
-        file: "packages/services/src/auth/caller.ts",
+        file: "packages/services/src/store/auth/caller.ts",
         from: " && userIndex.restrictedAmong(this.#unlessUser) === undefined)",
         to: ")",
       },

@@ -1,7 +1,7 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
-const keyTtlTest = `${services}/leases/key-ttl.test.ts`;
+const keyTtlTest = `${services}/store/leases/key-ttl.test.ts`;
 
 /** Mutants of keys whose TTL is stored in their own register. */
 export const ttl: readonly Mutant[] = [
@@ -11,7 +11,7 @@ export const ttl: readonly Mutant[] = [
     breaks: "an expired key is deleted without a check of its revision",
     rewrites: [
       {
-        file: `${services}/leases/delete-expired.ts`,
+        file: `${services}/store/leases/delete-expired.ts`,
         from: "current?.revision === renewal",
         to: "current !== undefined",
       },
@@ -24,41 +24,47 @@ export const ttl: readonly Mutant[] = [
     breaks: "a key expires after half of its TTL",
     rewrites: [
       {
-        file: `${services}/leases/countdown.ts`,
+        file: `${services}/store/leases/countdown.ts`,
         from: "countdownFromWrite(current, ttlMs)",
         to: "countdownFromWrite(current, ttlMs / 2)",
       },
     ],
-    killer: byTest("packages/services/src/leases/key-ttl.test.ts", "needs no lease and expires on time"),
+    killer: byTest("packages/services/src/store/leases/key-ttl.test.ts", "needs no lease and expires on time"),
   },
   {
     name: "ttl-lost-in-forwarding",
     rule: "R24",
     breaks: "a forwarded put loses its TTL",
-    rewrites: [{ file: `${services}/kv/commands.ts`, from: "change && changeWithTtl(change, ttlMs)", to: "change" }],
-    killer: byTest(`${services}/kv/commands.test.ts`, "keeps its TTL"),
+    rewrites: [
+      { file: `${services}/store/kv/commands.ts`, from: "change && changeWithTtl(change, ttlMs)", to: "change" },
+    ],
+    killer: byTest(`${services}/store/kv/commands.test.ts`, "keeps its TTL"),
   },
   {
     name: "ttl-tag-before-upgrade",
     rule: "R26",
     breaks: "a TTL is stored in a tag while a member may not expire it",
-    rewrites: [{ file: `${services}/leases/attach.ts`, from: '"ttlTags"', to: '"snapshots"' }],
+    rewrites: [{ file: `${services}/store/leases/attach.ts`, from: '"ttlTags"', to: '"snapshots"' }],
     killer: byTest(keyTtlTest, "below format level 4 a TTL is a lease"),
   },
   {
     name: "saved-ages-not-scheduled",
     rule: "R24",
     breaks: "the ages that a node saved before a restart are not scheduled",
-    rewrites: [{ file: `${services}/leases/expiry.ts`, from: "seen] of this.ages.entries())", to: "seen] of [])" }],
+    rewrites: [
+      { file: `${services}/store/leases/expiry.ts`, from: "seen] of this.ages.entries())", to: "seen] of [])" },
+    ],
     killer: byTest(keyTtlTest, "is not postponed by restarts"),
   },
   {
     name: "expiry-forgets-next-write",
     rule: "R24",
     breaks: "the response to an expiry cancels the TTL of a later write",
-    rewrites: [{ file: `${services}/leases/expiry.ts`, from: "if (this.ages.get(register) !== seen) return;", to: "" }],
+    rewrites: [
+      { file: `${services}/store/leases/expiry.ts`, from: "if (this.ages.get(register) !== seen) return;", to: "" },
+    ],
     killer: byTest(
-      `${services}/leases/expiry.test.ts`,
+      `${services}/store/leases/expiry.test.ts`,
       "R24: a key that is rewritten before its deletion is acknowledged still expires",
     ),
   },
@@ -74,8 +80,8 @@ export const ttl: readonly Mutant[] = [
     rule: "R16",
     breaks: "a written put is reported as not applied because pruning its lease failed",
     rewrites: [
-      { file: `${services}/leases/put.ts`, from: "of unsettled) reject(error)", to: "of puts) reject(error)" },
+      { file: `${services}/store/leases/put.ts`, from: "of unsettled) reject(error)", to: "of puts) reject(error)" },
     ],
-    killer: byTest(`${services}/leases/put.test.ts`, "when pruning its lease fails"),
+    killer: byTest(`${services}/store/leases/put.test.ts`, "when pruning its lease fails"),
   },
 ];

@@ -18,7 +18,7 @@ function runWithHook(declaration: string, path = "idempotency/record.js") {
 
 it("the hook shortens the TTL as the services package declares it", async () => {
   const source = readFileSync(
-    new URL("../../../../packages/services/src/idempotency/record.ts", import.meta.url),
+    new URL("../../../../packages/services/src/store/idempotency/record.ts", import.meta.url),
     "utf8",
   );
   const declaration = source.split("\n").find((line) => line.includes("const recordTtlMs")) ?? "";

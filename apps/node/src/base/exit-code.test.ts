@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { wireStatus } from "@quorate/services/base/error";
+import { wireStatus } from "@quorate/services/store/base/error";
 import { exitCodeOf } from "./exit-code.ts";
 
 const UNKNOWN = 2;

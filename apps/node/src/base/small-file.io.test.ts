@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { accessRegister, encodeUsers } from "@quorate/services/auth/content";
+import { accessRegister, encodeUsers } from "@quorate/services/store/auth/content";
 import { queueUsersChange, readQueuedChanges, removeQueuedChanges } from "../start/security/auth-recovery-file.ts";
 import { registerMemberToken } from "../start/security/member-token.ts";
 import { saveNewToken } from "../cli/token.ts";

@@ -1,4 +1,4 @@
-import { ServiceError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/store/base/error";
 import { describe, expect, it, vi } from "vitest";
 import { startTestServers, tokenOf } from "../integration/interfaces.test-support.ts";
 import { connectClient } from "../integration/client.test-support.ts";

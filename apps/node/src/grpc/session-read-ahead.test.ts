@@ -3,7 +3,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { Metadata, type Server } from "@grpc/grpc-js";
 import { WireWriter, operatePath, writeRequest } from "@quorate/protos/contract";
 import { expect, it } from "vitest";
-import { ByteBudget } from "@quorate/services/base/byte-budget";
+import { ByteBudget } from "@quorate/services/store/base/byte-budget";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { systemClock } from "@quorate/transport-grpc/system";

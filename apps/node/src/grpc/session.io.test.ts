@@ -16,7 +16,7 @@ import { MemoryReplica, initialStatus, memoryNode } from "@quorate/services/test
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
-import { ServiceError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/store/base/error";
 import { bindFreePort } from "./server.test-support.ts";
 
 const cleanups: (() => void)[] = [];

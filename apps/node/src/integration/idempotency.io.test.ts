@@ -4,7 +4,7 @@ import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, vi } from "vitest";
 import { notAppliedProblem, createRestFixture } from "../http/rest.test-support.ts";
 import { MemoryReplica, memoryNode, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
-import { runAsTransaction, transactOnce } from "@quorate/services/idempotency/idempotency";
+import { runAsTransaction, transactOnce } from "@quorate/services/store/idempotency/idempotency";
 
 const counter = defineMachine({
   name: "counter",

@@ -4,7 +4,7 @@ import { services } from "@quorate/protos/contract";
 import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
 import type { CallEvents } from "@quorate/services/cluster/standby/port";
 import { RpcServer } from "@quorate/services/api/rpc/server";
-import { readHolder } from "@quorate/services/locks/lock";
+import { readHolder } from "@quorate/services/store/locks/lock";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
 

@@ -4,11 +4,11 @@ import { createRoutes } from "../http/server.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
 import { MemoryReplica, type NodeChanges, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { hashOf } from "@quorate/services/auth/caller";
-import { type UsersChange, changeUsers, operator } from "@quorate/services/auth/change";
-import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
-import { updateUsers } from "@quorate/services/auth/update-users";
-import type { Grant } from "@quorate/services/auth/rights";
+import { hashOf } from "@quorate/services/store/auth/caller";
+import { type UsersChange, changeUsers, operator } from "@quorate/services/store/auth/change";
+import { accessRegister, decodeUsers } from "@quorate/services/store/auth/content";
+import { updateUsers } from "@quorate/services/store/auth/update-users";
+import type { Grant } from "@quorate/services/store/auth/rights";
 import { startGrpcServer } from "../grpc/server.test-support.ts";
 
 /** Returns the token of a user that {@link startTestServers} created. */

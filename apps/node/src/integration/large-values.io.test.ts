@@ -9,7 +9,7 @@ import { hangMs } from "@quorate/harness/wait";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { createHttpServer } from "../http/server.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
-import { ByteBudget } from "@quorate/services/base/byte-budget";
+import { ByteBudget } from "@quorate/services/store/base/byte-budget";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { startGrpcServer } from "../grpc/server.test-support.ts";

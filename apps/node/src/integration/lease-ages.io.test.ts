@@ -6,13 +6,13 @@ import { refuseLeftovers } from "@quorate/store-level";
 import { pino } from "pino";
 import { expect, it, onTestFinished } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { deleteKey } from "@quorate/services/kv/kv";
+import { deleteKey } from "@quorate/services/store/kv/kv";
 import { persistLeaseAges } from "../start/lease-age-file.ts";
-import { LeaseAges } from "@quorate/services/leases/ages";
-import { LeaseExpiry } from "@quorate/services/leases/expiry";
-import { endLease, grantLease, renewLease, readLeaseStatus } from "@quorate/services/leases/lease";
-import { ManualClock } from "@quorate/services/base/manual-clock.test-support";
-import { putWithLease } from "@quorate/services/leases/put";
+import { LeaseAges } from "@quorate/services/store/leases/ages";
+import { LeaseExpiry } from "@quorate/services/store/leases/expiry";
+import { endLease, grantLease, renewLease, readLeaseStatus } from "@quorate/services/store/leases/lease";
+import { ManualClock } from "@quorate/services/store/base/manual-clock.test-support";
+import { putWithLease } from "@quorate/services/store/leases/put";
 
 const noDeadline = Number.POSITIVE_INFINITY;
 

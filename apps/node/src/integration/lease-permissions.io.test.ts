@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
-import type { Grant } from "@quorate/services/auth/rights";
+import type { Grant } from "@quorate/services/store/auth/rights";
 import { connectClient } from "./client.test-support.ts";
 
 const createWriteGrant = (on: string): Grant => ({ right: "write", on: `kv/${on}`, isPrefix: on.endsWith("/") });

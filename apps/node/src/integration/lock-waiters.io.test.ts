@@ -5,10 +5,10 @@ import { services } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startTestServers } from "./interfaces.test-support.ts";
-import { encodeContent, parseLock } from "@quorate/services/leases/content";
-import { grantLease, listLeases, renewLease, revokeLease } from "@quorate/services/leases/lease";
-import { acquireLock, acquireOrLeave, readHolder, releaseLock } from "@quorate/services/locks/lock";
-import { lockChange } from "@quorate/services/locks/queue";
+import { encodeContent, parseLock } from "@quorate/services/store/leases/content";
+import { grantLease, listLeases, renewLease, revokeLease } from "@quorate/services/store/leases/lease";
+import { acquireLock, acquireOrLeave, readHolder, releaseLock } from "@quorate/services/store/locks/lock";
+import { lockChange } from "@quorate/services/store/locks/queue";
 import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 
 const name = "job";

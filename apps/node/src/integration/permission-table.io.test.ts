@@ -5,10 +5,10 @@ import { defineMachine } from "@quorate/machine";
 import type { FastifyInstance } from "fastify";
 import { hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { grantLease } from "@quorate/services/leases/lease";
+import { grantLease } from "@quorate/services/store/leases/lease";
 import { stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
 import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
-import type { Grant } from "@quorate/services/auth/rights";
+import type { Grant } from "@quorate/services/store/auth/rights";
 import { allRoutes } from "../http/routes/all.ts";
 
 const counter = defineMachine({

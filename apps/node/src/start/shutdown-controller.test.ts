@@ -2,7 +2,7 @@
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { InFlight } from "@quorate/services/base/in-flight";
+import { InFlight } from "@quorate/services/store/base/in-flight";
 import { createDaemonHost, stopOnSignals } from "./daemon.ts";
 import { ShutdownController, type ShutdownOptions } from "./shutdown-controller.ts";
 

@@ -1,9 +1,9 @@
 import type { EffectLimit } from "@quorate/machine";
-import { versionsOf } from "../actors/transitions/machine-code.ts";
-import { Rights } from "../auth/rights.ts";
-import { clusterTime } from "../base/cluster-time.ts";
-import { instanceOf, machinePrefix } from "../base/instance-register.ts";
-import { localIndex } from "../base/local-index.ts";
+import { versionsOf } from "../cluster/health/code-status.ts";
+import { Rights } from "../store/auth/rights.ts";
+import { clusterTime } from "../store/base/cluster-time.ts";
+import { instanceOf, machinePrefix } from "../store/base/instance-register.ts";
+import { localIndex } from "../store/base/local-index.ts";
 import type { Operation } from "./operation.ts";
 
 /** The due effects of one machine, type and limit key. The details are those of the one that has waited longest. */

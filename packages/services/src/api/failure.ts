@@ -1,6 +1,6 @@
 import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Services } from "../assembly/services.ts";
-import { ServiceError, toServiceError, toSessionFailure } from "../base/error.ts";
+import { ServiceError, toServiceError, toSessionFailure } from "../store/base/error.ts";
 
 type Reporter = Pick<Services, "log" | "random">;
 

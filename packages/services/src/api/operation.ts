@@ -1,7 +1,7 @@
 import type { services } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../assembly/services.ts";
-import type { RequiredPermission } from "../auth/rights.ts";
-import type { TraceHeaders } from "../base/tracing.ts";
+import type { RequiredPermission } from "../store/auth/rights.ts";
+import type { TraceHeaders } from "../store/base/tracing.ts";
 import type { ProxiedRequest } from "../cluster/standby/voter-proxy.ts";
 
 /** Declares who may call an operation. */

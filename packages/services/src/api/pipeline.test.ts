@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
-import { withCaller } from "../auth/context.ts";
-import { nothing } from "../auth/required-permissions.ts";
-import { ByteBudget } from "../base/byte-budget.ts";
+import { withCaller } from "../store/auth/context.ts";
+import { nothing } from "../store/auth/required-permissions.ts";
+import { ByteBudget } from "../store/base/byte-budget.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import type { Call, Operation } from "./operation.ts";
 import { Pipeline } from "./pipeline.ts";

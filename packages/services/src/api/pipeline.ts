@@ -1,13 +1,14 @@
 import { ChurnMap } from "@quorate/replica";
+import { isOutdated, retryAfterReload } from "../actors/deployment/retry-after-reload.ts";
 import type { RequestContext, Services } from "../assembly/services.ts";
-import { withCaller } from "../auth/context.ts";
-import { type Credentials, system } from "../auth/caller.ts";
-import { anyUser } from "../auth/required-permissions.ts";
-import { denialReasonFor } from "../auth/rights.ts";
-import { type ByteBudget, smallBytes } from "../base/byte-budget.ts";
-import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../base/deadline.ts";
-import { ServiceError } from "../base/error.ts";
-import { isPriorityCall } from "../base/priority.ts";
+import { withCaller } from "../store/auth/context.ts";
+import { type Credentials, system } from "../store/auth/caller.ts";
+import { anyUser } from "../store/auth/required-permissions.ts";
+import { denialReasonFor } from "../store/auth/rights.ts";
+import { type ByteBudget, smallBytes } from "../store/base/byte-budget.ts";
+import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../store/base/deadline.ts";
+import type { ServiceError } from "../store/base/error.ts";
+import { isPriorityCall } from "../store/base/priority.ts";
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
 import { toClientError } from "./failure.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
@@ -89,7 +90,15 @@ export class Pipeline {
       },
       (error: unknown) => {
         if (!isOutdated(error)) return this.#failCall(call, error);
-        void this.#retryAfterReload(call, error, generation, () => this.#runTraced(context, operation, input, call));
+        void retryAfterReload(this.#services, error, generation, {
+          deadline: call.deadline,
+          run: () => {
+            this.#throwIfAbandoned(call);
+            return this.#runTraced(context, operation, input, call);
+          },
+          resolve: (output) => void (this.#finishCall(call) && call.resolve(output)),
+          reject: (thrown) => this.#failCall(call, thrown),
+        });
       },
     );
   }
@@ -113,39 +122,6 @@ export class Pipeline {
   /** Fails the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
   abandon(matches: (call: Call) => boolean): void {
     for (const call of this.#running.keys()) if (matches(call)) this.#failCall(call, deadlineExceededError());
-  }
-
-  /**
-   * Repeats a call that met the state of a newer machine version, if a reload has replaced the code that it began with
-   * or is about to. It starts from the beginning, so that the new code validates its input (R30).
-   */
-  async #retryAfterReload<Output>(
-    call: PendingCall<Output>,
-    outdated: ServiceError,
-    startGeneration: number,
-    run: () => Promise<Output>,
-  ): Promise<void> {
-    const { code, deployment } = this.#services;
-    const wasUnconfirmed = code.isBrieflyWithheld;
-    try {
-      if (wasUnconfirmed) await deployment.waitForQuorum(call.deadline);
-    } catch (error) {
-      return this.#failCall(call, error);
-    }
-    if (code.generation === startGeneration)
-      await code.waitForUpgrade(outdated.metadata["machine"] ?? "", call.deadline);
-    const { generation } = code;
-    // If the read found deployed code, the repeated call reports that instead of a missing quorum.
-    const isAnswered = wasUnconfirmed && !code.isBrieflyWithheld;
-    if (generation === startGeneration && !isAnswered) return this.#failCall(call, outdated);
-    try {
-      this.#throwIfAbandoned(call);
-      const output = await run();
-      if (this.#finishCall(call)) call.resolve(output);
-    } catch (error) {
-      if (isOutdated(error)) await this.#retryAfterReload(call, error, generation, run);
-      else this.#failCall(call, error);
-    }
   }
 
   #runWithinBudgets<Input, Output>(
@@ -312,12 +288,6 @@ export function authorize<Input>(
   const refresh =
     peer === "ca" || rule.isLocal?.(input) === true ? access.refreshIfPossible() : access.refreshIfStale();
   return refresh === undefined ? check() : refresh.then(check);
-}
-
-/** Whether a call changed nothing, because the code of this node is outdated or not yet known to be current (R42). */
-function isOutdated(error: unknown): error is ServiceError {
-  if (!(error instanceof ServiceError) || error.outcome !== "not-applied") return false;
-  return error.reason === "MACHINE_OUTDATED" || "unconfirmedCode" in error.metadata;
 }
 
 function runOperation<Input, Output>(

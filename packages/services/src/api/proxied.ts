@@ -1,6 +1,6 @@
 import type { SessionOperation } from "@quorate/protos/codecs";
 import type { RequestContext } from "../assembly/services.ts";
-import { isPriorityCall } from "../base/priority.ts";
+import { isPriorityCall } from "../store/base/priority.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 import { Deployment } from "./operations/deployment.ts";
 import { Maintenance, registers, status } from "./operations/maintenance.ts";

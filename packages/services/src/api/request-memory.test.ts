@@ -1,6 +1,6 @@
 import { services } from "@quorate/protos/codecs";
 import { expect, it } from "vitest";
-import { anyUser } from "../auth/required-permissions.ts";
+import { anyUser } from "../store/auth/required-permissions.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import type { Operation } from "./operation.ts";
 import { estimateRequestMemory } from "./request-memory.ts";

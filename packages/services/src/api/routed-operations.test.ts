@@ -1,15 +1,15 @@
 import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
-import { noCredentials, toStoredToken } from "../auth/caller.ts";
-import { type UsersChange, operator } from "../auth/change.ts";
-import { withCaller } from "../auth/context.ts";
-import { updateUsers } from "../auth/update-users.ts";
-import { getKey } from "../kv/kv.ts";
-import { pageBytesMax } from "../kv/list.ts";
-import { grantLease } from "../leases/lease.ts";
+import { noCredentials, toStoredToken } from "../store/auth/caller.ts";
+import { type UsersChange, operator } from "../store/auth/change.ts";
+import { withCaller } from "../store/auth/context.ts";
+import { updateUsers } from "../store/auth/update-users.ts";
+import { getKey } from "../store/kv/kv.ts";
+import { pageBytesMax } from "../store/kv/list.ts";
+import { grantLease } from "../store/leases/lease.ts";
 import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
-import { readKeys } from "../txn/read-keys.ts";
-import { type Put, put } from "../writes/write.ts";
+import { readKeys } from "../store/txn/read-keys.ts";
+import { type Put, put } from "../store/writes/write.ts";
 
 const value = Buffer.from("v");
 const deadlineOf = ({ clock }: RequestContext) => clock.now() + 5_000;

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
-import { noCredentials, toStoredToken } from "../auth/caller.ts";
-import { type UsersChange, operator } from "../auth/change.ts";
-import { updateUsers } from "../auth/update-users.ts";
+import { noCredentials, toStoredToken } from "../store/auth/caller.ts";
+import { type UsersChange, operator } from "../store/auth/change.ts";
+import { updateUsers } from "../store/auth/update-users.ts";
 import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import type { AuthChangeRequestReceived } from "@quorate/protos/codecs";
 import type { Operation } from "./operation.ts";

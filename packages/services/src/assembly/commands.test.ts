@@ -3,8 +3,8 @@ import type { Change, Command, Current } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
 import type { HostedMachine } from "../actors/transitions/hosted-machine.ts";
-import { createCommandHandler } from "./services.ts";
-import { compareAndSetCommand, deleteCommand, putCommand } from "../kv/commands.ts";
+import { createCommandHandler } from "../testing/commands.test-support.ts";
+import { compareAndSetCommand, deleteCommand, putCommand } from "../store/kv/commands.ts";
 import { transitionCommand } from "../actors/transitions/commands.ts";
 
 const counter = defineMachine({

@@ -1,6 +1,9 @@
-import { expect, it } from "vitest";
-import { ManualClock } from "../base/manual-clock.test-support.ts";
+import { expect, expectTypeOf, it } from "vitest";
+import type { executeTransition } from "../actors/instances/write.ts";
+import { ManualClock } from "../store/base/manual-clock.test-support.ts";
 import { realRandom, silentLog } from "../testing/platform.test-support.ts";
+import type { put } from "../store/writes/write.ts";
+import type { TxnContext } from "./deprecated.ts";
 import { createServices } from "./services.ts";
 
 it("the queries of release 0.5.0 answer, or name their replacement", () => {
@@ -13,4 +16,9 @@ it("the queries of release 0.5.0 answer, or name their replacement", () => {
   expect(() => effects.waiting()).toThrow("use client.pending");
   expect(() => effects.replaced()).toThrow("use client.pending");
   expect(() => effects.hasOffer({ register: "register", topic: "topic" })).toThrow("use client.pending");
+});
+
+it("the context of release 0.6.0 serves for writes to keys and to instances", () => {
+  expectTypeOf<TxnContext>().toExtend<Parameters<typeof put>[0]>();
+  expectTypeOf<TxnContext>().toExtend<Parameters<typeof executeTransition>[0]>();
 });

@@ -1,5 +1,10 @@
 import type { Current } from "@quorate/replica";
-import { removedQueryError } from "../base/removed-query.ts";
+import { removedQueryError } from "../store/base/removed-query.ts";
+
+export type {
+  /** @deprecated Up to release 0.6.0, the writes to keys and to instances had one context, under this name. */
+  InstanceWriteContext as TxnContext,
+} from "../actors/instances/write.ts";
 
 /** The members of `Services` that remain only for programs of release 0.5.0. */
 export interface DeprecatedServices {

@@ -4,14 +4,14 @@ import { createTestClient, job } from "../actors/failures/failures.test-support.
 import { findByCondition } from "../actors/repair/condition-index.ts";
 import { listInstances } from "../actors/repair/list-instances.ts";
 import { inlineMachines } from "../actors/transitions/inline.ts";
-import { requestDeadline } from "../base/deadline.ts";
-import { localIndex } from "../base/local-index.ts";
+import { requestDeadline } from "../store/base/deadline.ts";
+import { localIndex } from "../store/base/local-index.ts";
 import { currentHealth } from "../cluster/health/checks.ts";
 import { checkReady } from "../cluster/health/readiness.ts";
-import { grantLease } from "../leases/lease.ts";
+import { grantLease } from "../store/leases/lease.ts";
 import { silentLog, virtualEpochMs } from "../testing/platform.test-support.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
-import { put } from "../writes/write.ts";
+import { put } from "../store/writes/write.ts";
 
 const names = ["n1", "n2", "n3"] as const;
 const optionsOf = () => ({ machines: inlineMachines([job]) });

@@ -1,10 +1,10 @@
 import type { ConfigurationEntry, Member, NodeId, Progress, Target } from "@quorate/membership";
 import { OperationError, type ReconfigureRequest, type Replica } from "@quorate/replica";
-import { UrlError, isSameUrl, parsePeerUrl } from "../base/url.ts";
-import { ServiceError, invalidArgument } from "../base/error.ts";
-import { checkText } from "../kv/kv.ts";
+import { UrlError, isSameUrl, parsePeerUrl } from "../store/base/url.ts";
+import { ServiceError, invalidArgument } from "../store/base/error.ts";
+import { checkText } from "../store/kv/kv.ts";
 import { type Membership, requireMembership, membershipOf } from "./header.ts";
-import type { BaseContext } from "../base/context.ts";
+import type { BaseContext } from "../store/base/context.ts";
 
 /** A node that a request names. An empty or undefined role selects the default. */
 interface RequestedMember {

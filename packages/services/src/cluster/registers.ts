@@ -1,7 +1,7 @@
 import type { StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
-import { invalidArgument } from "../base/error.ts";
-import type { BaseContext } from "../base/context.ts";
+import { invalidArgument } from "../store/base/error.ts";
+import type { BaseContext } from "../store/base/context.ts";
 
 /** The maximum page size. */
 const registersMax = 1_000;

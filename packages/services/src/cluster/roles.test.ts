@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import type { StreamOperation } from "../api/operation.ts";
 import { Cluster, listMembers } from "../api/operations/cluster.ts";
-import { rankOf } from "../leases/lease.ts";
+import { rankOf } from "../store/leases/lease.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import { checkFullyHealthy } from "./health/checks.ts";
 import { checkReady } from "./health/readiness.ts";

@@ -1,6 +1,6 @@
 import type { Configuration } from "@quorate/membership";
-import type { BaseContext } from "../base/context.ts";
-import { ServiceError } from "../base/error.ts";
+import type { BaseContext } from "../store/base/context.ts";
+import { ServiceError } from "../store/base/error.ts";
 import type { Directory } from "./directory/directory.ts";
 import { type WireMember, membershipOf } from "./header.ts";
 import type { ChangeOptions, MembershipChange } from "./membership.ts";

@@ -5,13 +5,13 @@ import { currentMembership } from "./header.ts";
 import { runningChange } from "./membership.ts";
 import { type HealthContext, currentHealth } from "./health/checks.ts";
 import type { HealthProblem } from "./health/model.ts";
-import type { AlarmScheduler } from "../actors/alarms/alarm-scheduler.ts";
 
 /** The dependencies of the node's status. */
 export interface StatusContext extends HealthContext {
   /** Whether the node listens beyond loopback without TLS. */
   readonly insecure: boolean;
-  readonly alarms: AlarmScheduler;
+  /** The instances in the local store that have a pending alarm. */
+  readonly alarms: { readonly size: number };
 }
 
 /** The status of a node, from local information only. */

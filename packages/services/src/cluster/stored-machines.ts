@@ -1,5 +1,5 @@
 import type { Replica } from "@quorate/replica";
-import { instanceOf, machinePrefix } from "../base/instance-register.ts";
+import { instanceOf, machinePrefix } from "../store/base/instance-register.ts";
 
 const pageEntries = 64;
 /** Bounds the time that a long run of deleted instances can take. */

@@ -10,20 +10,22 @@ import {
 import type { Current, Replica } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { type Mock, vi } from "vitest";
-import { Access } from "../auth/access.ts";
-import { accessRegister } from "../auth/content.ts";
-import { RegisterBudget } from "../base/register-budget.ts";
+import { Access } from "../store/auth/access.ts";
+import { accessRegister } from "../store/auth/content.ts";
+import { RegisterBudget } from "../store/base/register-budget.ts";
 import { Autopilot } from "../cluster/autopilot/autopilot.ts";
 import { Directory } from "../cluster/directory/directory.ts";
 import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
 import type { HostReport } from "../cluster/host.ts";
-import { type RequestContext, createServices } from "../assembly/services.ts";
+import { type RequestContext, type ServicesOptions, createServices } from "../assembly/services.ts";
 import { FailureIndex } from "../actors/failures/failure-index.ts";
-import { isTrackedInMemory } from "../leases/content.ts";
-import { TtlExpiry } from "../leases/ttl-expiry.ts";
-import { notifyLockFollowers } from "../locks/lock-events.ts";
+import { isTrackedInMemory } from "../store/leases/content.ts";
+import { TtlExpiry } from "../store/leases/ttl-expiry.ts";
+import { notifyLockFollowers } from "../store/locks/lock-events.ts";
+import type { StoreServices } from "../store/create-store.ts";
 import { MemoryReplica, initialStatus } from "./memory-replica.test-support.ts";
 import { realClock, realRandom, silentLog } from "./platform.test-support.ts";
+import type { WithCaller } from "./service-factory.test-support.ts";
 
 export { MemoryReplica, initialStatus } from "./memory-replica.test-support.ts";
 
@@ -83,19 +85,37 @@ export type NodeChanges = Partial<Omit<RequestContext, "machines">> & {
 /** The services around a replica, without background work, for a caller without credentials. */
 export function memoryNode(replica: Replica, { machines, ...changes }: NodeChanges = {}): RequestContext {
   const services = createServices({
-    name: "n1",
-    clock: realClock,
-    random: realRandom,
-    log: silentLog,
+    ...memoryNodeOptions,
     machines: forwardableMachines([...(machines?.values() ?? [])]),
-    requestTimeoutMs: 30_000,
-    reconfigTimeoutMs: 2_000,
-    valueBytesMax: 1024,
-    host: { host: async () => hostFacts, unreached: () => [], certificates: () => [] },
   });
+  const store = bindStore(services, replica, changes.access);
+  const { access } = store;
+  const directory = new Directory({ ...services, replica: () => replica, access: () => access, isVoter: () => true });
+  services.role.isServing = true;
+  const autopilot = new Autopilot({ ...services, replica: () => replica, directory });
+  return { ...store, failureIndex: new FailureIndex(() => replica.index), directory, autopilot, ...changes };
+}
+
+/** The settings of a {@link memoryNode}. */
+export const memoryNodeOptions: ServicesOptions = {
+  name: "n1",
+  clock: realClock,
+  random: realRandom,
+  log: silentLog,
+  requestTimeoutMs: 30_000,
+  reconfigTimeoutMs: 2_000,
+  valueBytesMax: 1024,
+  host: { host: async () => hostFacts, unreached: () => [], certificates: () => [] },
+};
+
+/** Returns the services with a store that uses this replica, although they have not been started. */
+export function bindStore<Services extends StoreServices>(
+  services: Services,
+  replica: Replica,
+  givenAccess?: Access,
+): WithCaller<Services> {
   const { leaseExpiry, log } = services;
   const ttlExpiry = new TtlExpiry(services, () => replica.index, leaseExpiry);
-  const indexed = { ttlExpiry, failureIndex: new FailureIndex(() => replica.index) };
   if (replica instanceof MemoryReplica) {
     replica.dueOf = (key, countdown) => ttlExpiry.countdowns.dueOf(key, countdown);
     const onStored = (key: string, current: Current | undefined): void => {
@@ -105,21 +125,15 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
     replica.attention = { prefix: "", stored: onStored };
   }
   const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
-  const access = changes.access ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: hangMs });
-  if (changes.access === undefined) access.heardOf(undefined, realClock.now());
-  const directory = new Directory({ ...services, replica: () => replica, access: () => access, isVoter: () => true });
-  services.role.isServing = true;
-  const autopilot = new Autopilot({ ...services, replica: () => replica, directory });
+  const access = givenAccess ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: hangMs });
+  if (givenAccess === undefined) access.heardOf(undefined, realClock.now());
   return {
     ...services,
-    ...indexed,
+    ttlExpiry,
     replica: () => replica,
     registerBudget: new RegisterBudget({ ...services, replica: () => replica }, 1024 ** 2, services.valueBytesMax),
     deletionBudget: new RegisterBudget({ ...services, replica: () => replica }, 1024 ** 2, services.valueBytesMax),
     access,
-    directory,
-    autopilot,
     caller: access.anonymous,
-    ...changes,
   };
 }

@@ -16,11 +16,16 @@ import {
 } from "@quorate/replica";
 import { type MemoryDisk, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
 import { onTestFinished } from "vitest";
-import { indexer } from "../assembly/indexer.ts";
-import type { TtlExpiry } from "../leases/ttl-expiry.ts";
+import { actorIndexer } from "../actors/indexer.ts";
+import { joinIndexers } from "../assembly/indexer.ts";
+import { clusterIndexer } from "../cluster/indexer.ts";
+import { storeIndexer } from "../store/indexer.ts";
+import type { TtlExpiry } from "../store/leases/ttl-expiry.ts";
 import { realClock, realRandom as random, throwIfFatal } from "./platform.test-support.ts";
 
 type DueOf = TtlExpiry["countdowns"]["dueOf"];
+
+const indexer = joinIndexers(storeIndexer, clusterIndexer, actorIndexer);
 
 const address = "http://127.0.0.1:4049";
 

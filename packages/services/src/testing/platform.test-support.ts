@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import type { Clock, Random, ReplicaEvent } from "@quorate/replica";
 import { realClock as monotonicClock } from "@quorate/replica/test-support/real-clock.test-support";
-import type { Logger } from "../base/context.ts";
+import type { Logger } from "../store/base/context.ts";
 
 export const realClock: Clock = { ...monotonicClock, wall: () => Date.now() };
 

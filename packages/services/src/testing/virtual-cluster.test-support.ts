@@ -15,10 +15,11 @@ import {
 } from "@quorate/replica/test-support/virtual-cluster.test-support";
 import { type Stream, streamOf } from "@quorate/simulator/services";
 import { onTestFinished } from "vitest";
-import { type RequestContext, type ServicesOptions, createServices } from "../assembly/services.ts";
-import { payloadLimits } from "../base/limits.ts";
+import { type Services, type ServicesOptions, createServices } from "../assembly/services.ts";
+import { payloadLimits } from "../store/base/limits.ts";
 import { startServices } from "./memory-cluster.test-support.ts";
 import { silentLog as log, virtualEpochMs } from "./platform.test-support.ts";
+import type { ServiceFactory, TestServices, WithCaller } from "./service-factory.test-support.ts";
 
 /** What a node keeps across restarts. */
 export interface Host {
@@ -48,27 +49,38 @@ export interface VirtualClusterOptions {
 }
 
 /** The services on real replicas in virtual time, which passes while the test waits. It is closed with the test. */
-export class VirtualCluster {
+export class VirtualCluster<Node extends TestServices = Services> {
   readonly network: MemoryNetwork;
   /** The cluster's time. A deadline belongs on the clock of its node instead, which begins when the node starts. */
   readonly clock: Pick<ReplicaCluster["clock"], "now" | "after" | "sleep">;
   readonly #replicas: ReplicaCluster;
   readonly #random: Stream = streamOf(1);
   readonly #hosts = new Map<string, Host>();
-  readonly #nodes = new Map<string, RequestContext>();
+  readonly #nodes = new Map<string, WithCaller<Node>>();
+  readonly #create: ServiceFactory<Node>;
   readonly #options: VirtualClusterOptions;
 
-  private constructor(replicas: ReplicaCluster, options: VirtualClusterOptions) {
+  private constructor(replicas: ReplicaCluster, create: ServiceFactory<Node>, options: VirtualClusterOptions) {
     this.network = replicas.network;
     this.clock = replicas.clock;
     this.#replicas = replicas;
+    this.#create = create;
     this.#options = options;
   }
 
   /** Starts the members with these names. The address of a node is its name, by default. */
-  static async of(names: readonly [string, ...string[]], options: VirtualClusterOptions = {}): Promise<VirtualCluster> {
+  static of(names: readonly [string, ...string[]], options: VirtualClusterOptions = {}): Promise<VirtualCluster> {
+    return VirtualCluster.running(createServices, names, options);
+  }
+
+  /** Like {@link of}, for nodes with other services. */
+  static async running<Node extends TestServices>(
+    create: ServiceFactory<Node>,
+    names: readonly [string, ...string[]],
+    options: VirtualClusterOptions = {},
+  ): Promise<VirtualCluster<Node>> {
     const { transport } = options;
-    const cluster = new VirtualCluster(await startVirtualCluster([], 1, transport && { transport }), options);
+    const cluster = new VirtualCluster(await startVirtualCluster([], 1, transport && { transport }), create, options);
     onTestFinished(() => cluster.close());
     const [first] = names;
     Object.assign(cluster.host(first), options.host);
@@ -96,7 +108,7 @@ export class VirtualCluster {
     return this.#replicas.pause(ms);
   }
 
-  node(name: string): RequestContext {
+  node(name: string): WithCaller<Node> {
     const node = this.#nodes.get(name);
     if (node === undefined) throw new Error(`${name} is not running`);
     return node;
@@ -116,7 +128,7 @@ export class VirtualCluster {
     const after: Clock["after"] = (ms, task) => shared.after(ms > 0 ? Math.max(ms, 1e-6) : ms, task);
     const wall = (): number => virtualEpochMs + this.now() + host.wallErrorMs;
     const clock: Clock = { now: () => this.now() - startedAt, after, defer: shared.defer, wall };
-    const services = createServices({ name, clock, random, log, ...this.#options.optionsOf?.(name) });
+    const services = this.#create({ name, clock, random, log, ...this.#options.optionsOf?.(name) });
     services.leaseExpiry.ages.resume(host.ageLog, {
       append: async (lines) => void (host.ageLog += [...lines].join("")),
       replace: async (lines) => void (host.ageLog = [...lines].join("")),

@@ -1,6 +1,6 @@
 import { hangMs } from "@quorate/harness/wait";
 import { expect, it, vi } from "vitest";
-import { accessRegister, decodeUsers, encodeUsers } from "@quorate/services/auth/content";
+import { accessRegister, decodeUsers, encodeUsers } from "@quorate/services/store/auth/content";
 import { startTestServers, tokenOf } from "../../integration/interfaces.test-support.ts";
 
 it("listing keys takes one replica call for a user with 10 or 10,000 per-key permissions, and reveals no unreadable key", async () => {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { OperationError } from "@quorate/replica";
 import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ServiceError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/store/base/error";
 import { notAppliedProblem, createRestFixture } from "../rest.test-support.ts";
 import { createHttpServer } from "../server.ts";
 

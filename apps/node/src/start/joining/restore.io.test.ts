@@ -9,7 +9,7 @@ import * as backupSet from "../../backup/backup-set.ts";
 import type { BackupMetadata } from "../../backup/format/metadata.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupWriter } from "../../backup/format/writer.ts";
-import { encodeContent, parseLock } from "@quorate/services/leases/content";
+import { encodeContent, parseLock } from "@quorate/services/store/leases/content";
 import { readOptions } from "../settings/options.ts";
 import { restoreIfRequested } from "./restore.ts";
 

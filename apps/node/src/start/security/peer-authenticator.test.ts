@@ -1,7 +1,7 @@
 import type { Current, ReplicaStatus } from "@quorate/replica";
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import { Access } from "@quorate/services/auth/access";
+import { Access } from "@quorate/services/store/auth/access";
 import {
   type PeerKeys,
   type Users,
@@ -9,9 +9,9 @@ import {
   decodeUsers,
   encodeUsers,
   emptyUsers,
-} from "@quorate/services/auth/content";
+} from "@quorate/services/store/auth/content";
 import { PeerAuthenticator } from "./peer-authenticator.ts";
-import { encodePeerKeys, decodePeerKeys, withPeerKeys, withoutPeerKeys } from "@quorate/services/auth/peer-keys";
+import { encodePeerKeys, decodePeerKeys, withPeerKeys, withoutPeerKeys } from "@quorate/services/store/auth/peer-keys";
 import { systemClock } from "@quorate/transport-grpc/system";
 
 const enabled: Users = { ...emptyUsers, isEnabled: true };

@@ -1,6 +1,6 @@
 import type { Current, IndexEntry, IndexWindowOptions } from "@quorate/replica";
 import { expect, it } from "vitest";
-import { ManualClock } from "../../base/manual-clock.test-support.ts";
+import { ManualClock } from "../../store/base/manual-clock.test-support.ts";
 import { parseTag } from "../transitions/tag.ts";
 import { AlarmScheduler, alarmEntries } from "./alarm-scheduler.ts";
 

@@ -1,9 +1,9 @@
 import { BoundedMap, fnv1a } from "@quorate/primitives";
 import type { Clock, Current, IndexItem, LocalIndex } from "@quorate/replica";
-import { DueQueue } from "../../base/due-queue.ts";
-import { instanceOf } from "../../base/instance-register.ts";
-import { registerBytes } from "../../base/register-budget.ts";
-import { type SchedulerOptions, failureRetryMs } from "../../base/scheduler.ts";
+import { DueQueue } from "../../store/base/due-queue.ts";
+import { instanceOf } from "../../store/base/instance-register.ts";
+import { registerBytes } from "../../store/base/register-budget.ts";
+import { type SchedulerOptions, failureRetryMs } from "../../store/base/scheduler.ts";
 import { type NamedAlarm, type Tag, activeWorkOf, parseActiveWork } from "../transitions/tag.ts";
 
 export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf" | "phaseMs"> {

@@ -3,12 +3,13 @@ import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/codecs";
 import { OperationError, type Replica } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
-import { runAsTransaction } from "../../idempotency/idempotency.ts";
+import { runAsTransaction } from "../../store/idempotency/idempotency.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
-import { createCommandHandler, type RequestContext } from "../../assembly/services.ts";
+import type { RequestContext } from "../../assembly/services.ts";
+import { createCommandHandler } from "../../testing/commands.test-support.ts";
 import { MemoryReplica, memoryNode } from "../../testing/memory-node.test-support.ts";
 import { execute, readState } from "../instances/execute.ts";
-import { transact } from "../../txn/txn.ts";
+import { transact } from "../../store/txn/txn.ts";
 
 const order = defineMachine({
   name: "order",

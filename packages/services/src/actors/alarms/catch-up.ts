@@ -1,9 +1,9 @@
 import { getOrInsert } from "@quorate/primitives";
 import { type Contents, OperationError, type Replica } from "@quorate/replica";
-import { ServiceError } from "../../base/error.ts";
-import { clusterTime } from "../../base/cluster-time.ts";
-import { instanceOf, machinePrefix } from "../../base/instance-register.ts";
-import { quoteForMessage } from "../../kv/kv.ts";
+import { ServiceError } from "../../store/base/error.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { instanceOf, machinePrefix } from "../../store/base/instance-register.ts";
+import { quoteForMessage } from "../../store/kv/kv.ts";
 import type { NamedAlarm } from "../transitions/tag.ts";
 import { type DueAlarm, dueAlarmOf } from "../transitions/due-alarm.ts";
 import { fireAlarm, isPostponed } from "./fire.ts";

@@ -1,10 +1,10 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import { clusterTime } from "../../base/cluster-time.ts";
-import { requestDeadline } from "../../base/deadline.ts";
-import { instanceOf } from "../../base/instance-register.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { requestDeadline } from "../../store/base/deadline.ts";
+import { instanceOf } from "../../store/base/instance-register.ts";
 import { type FailureCause, causeOfRejection } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
-import { readRegister } from "../../kv/kv.ts";
+import { readRegister } from "../../store/kv/kv.ts";
 import { supportsPendingWork } from "../transitions/commit.ts";
 import { type Ended, alarmRemoval, consumeWork, noopChange } from "../transitions/consume-work.ts";
 import type { MachineContext } from "../transitions/context.ts";

@@ -1,7 +1,7 @@
 import { placementTuning } from "@quorate/replica";
-import { decodeJson, encodeJson, encodeTagged } from "../../base/commands.ts";
-import { phaseLatencyMs } from "../../base/deadline.ts";
-import { askOtherVoters, peerProtocol } from "../../base/peer-protocols.ts";
+import { decodeJson, encodeJson, encodeTagged } from "../../store/base/commands.ts";
+import { phaseLatencyMs } from "../../store/base/deadline.ts";
+import { askOtherVoters, peerProtocol } from "../../store/base/peer-protocols.ts";
 import type { EffectContext } from "./context.ts";
 import type { WaitingEffect } from "./effect-entries.ts";
 import { readEffects } from "./store.ts";

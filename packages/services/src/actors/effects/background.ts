@@ -1,8 +1,8 @@
-import { clusterTime } from "../../base/cluster-time.ts";
-import { phaseLatencyMs } from "../../base/deadline.ts";
-import { localIndex } from "../../base/local-index.ts";
-import type { TaskErrors } from "../../base/task-errors.ts";
-import { rankOf } from "../../leases/lease.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { phaseLatencyMs } from "../../store/base/deadline.ts";
+import { localIndex } from "../../store/base/local-index.ts";
+import type { TaskErrors } from "../../store/base/task-errors.ts";
+import { rankOf } from "../../store/leases/lease.ts";
 import { remainingRolloutMs } from "../transitions/internal-call.ts";
 import { announceEffects } from "./announcements.ts";
 import type { EffectContext } from "./context.ts";

@@ -1,8 +1,8 @@
 import { BoundedMap, withTimeout } from "@quorate/primitives";
 import type { Clock, IndexEntry, LocalIndex } from "@quorate/replica";
-import type { Rights } from "../../auth/rights.ts";
-import { ServiceError } from "../../base/error.ts";
-import { instanceOf, machinePrefix } from "../../base/instance-register.ts";
+import type { Rights } from "../../store/auth/rights.ts";
+import { ServiceError } from "../../store/base/error.ts";
+import { instanceOf, machinePrefix } from "../../store/base/instance-register.ts";
 import { type WaitingEffect, decodeWaiting, effectQueues } from "./effect-entries.ts";
 
 /** The due effects of one machine, type and limit key. */

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { backlogOperation } from "../../api/backlog.ts";
-import { Rights, allRights } from "../../auth/rights.ts";
-import { localIndex } from "../../base/local-index.ts";
+import { Rights, allRights } from "../../store/auth/rights.ts";
+import { localIndex } from "../../store/base/local-index.ts";
 import { currentHealth } from "../../cluster/health/checks.ts";
 import { laneGroup, topicOf } from "./effect-entries.ts";
 import { JobCluster } from "./effects.test-support.ts";

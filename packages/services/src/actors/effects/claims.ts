@@ -1,8 +1,8 @@
 import { placementTuning } from "@quorate/replica";
-import { clusterTime } from "../../base/cluster-time.ts";
-import { phaseLatencyMs, requestDeadline } from "../../base/deadline.ts";
-import { instanceOf } from "../../base/instance-register.ts";
-import { randomId } from "../../base/random.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { phaseLatencyMs, requestDeadline } from "../../store/base/deadline.ts";
+import { instanceOf } from "../../store/base/instance-register.ts";
+import { randomId } from "../../store/base/random.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
 import {

@@ -1,4 +1,4 @@
-import type { LeaseContext } from "../../leases/permissions.ts";
+import type { LeaseContext } from "../../store/leases/permissions.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import type { EffectIndex } from "./effect-index.ts";
 

@@ -1,6 +1,6 @@
 import type { EffectLimit } from "@quorate/machine";
 import type { IndexEntry, IndexItem, LocalIndex } from "@quorate/replica";
-import { instanceOf, instancePrefix } from "../../base/instance-register.ts";
+import { instanceOf, instancePrefix } from "../../store/base/instance-register.ts";
 import { replacementsOf } from "../transitions/replacement.ts";
 import { type PendingEffect, type Tag, activeWorkOf } from "../transitions/tag.ts";
 import { claimableEffects, isCrashSuspect, startDeadline, workerKeyOf } from "./attempts.ts";

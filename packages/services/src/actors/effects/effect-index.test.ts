@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { allRights } from "../../auth/rights.ts";
-import { ManualClock } from "../../base/manual-clock.test-support.ts";
+import { allRights } from "../../store/auth/rights.ts";
+import { ManualClock } from "../../store/base/manual-clock.test-support.ts";
 import { MemoryReplica } from "../../testing/memory-replica.test-support.ts";
 import { realRandom } from "../../testing/platform.test-support.ts";
 import { EffectIndex } from "./effect-index.ts";

@@ -1,8 +1,8 @@
 import { type AnyMachine, type Effect, defineMachine, reject } from "@quorate/machine";
 import { services } from "@quorate/protos/codecs";
 import { z } from "zod";
-import { system } from "../../auth/caller.ts";
-import { withCaller } from "../../auth/context.ts";
+import { system } from "../../store/auth/caller.ts";
+import { withCaller } from "../../store/auth/context.ts";
 import { listFailures } from "../failures/list.ts";
 import { execute, readState } from "../instances/execute.ts";
 import { callUnary } from "../../cluster/standby/unary.ts";

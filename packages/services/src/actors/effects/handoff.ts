@@ -1,7 +1,7 @@
 import { type Applied, type Change, type Command, PendingDecision } from "@quorate/replica";
-import { clusterTime } from "../../base/cluster-time.ts";
-import { instanceOf } from "../../base/instance-register.ts";
-import { randomId } from "../../base/random.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { instanceOf } from "../../store/base/instance-register.ts";
+import { randomId } from "../../store/base/random.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import { type PendingEffect, activeWorkOf, encodeTag, parseTag } from "../transitions/tag.ts";
 import { claimableEffects, formatClaim, startDeadline, withClaim } from "./attempts.ts";

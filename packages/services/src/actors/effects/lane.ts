@@ -1,5 +1,5 @@
 import { type IndexEntry, compareKeys } from "@quorate/replica";
-import { Heap, type HeapItem } from "../../base/heap.ts";
+import { Heap, type HeapItem } from "../../store/base/heap.ts";
 import type { WaitingEffect } from "./effect-entries.ts";
 
 /** An entry of the ready queues. */

@@ -8,9 +8,9 @@ import {
   encodeJson,
   encodeTagged,
   withEncodedOutput,
-} from "../../base/commands.ts";
-import { type Lease, leasePrefix } from "../../leases/content.ts";
-import { ttlLeasePrefix } from "../../leases/lease.ts";
+} from "../../store/base/commands.ts";
+import { type Lease, leasePrefix } from "../../store/leases/content.ts";
+import { ttlLeasePrefix } from "../../store/leases/lease.ts";
 
 // A limiter is the register that counts the attempts of one machine, effect type and key (R36). It is stored as a
 // lease, so that it expires when it is no longer used. Pure.

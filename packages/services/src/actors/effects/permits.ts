@@ -1,6 +1,6 @@
 import { messageOf } from "@quorate/primitives";
-import { clusterTime, latestClusterTime } from "../../base/cluster-time.ts";
-import { checkCountdownLimit } from "../../leases/countdown-limit.ts";
+import { clusterTime, latestClusterTime } from "../../store/base/cluster-time.ts";
+import { checkCountdownLimit } from "../../store/leases/countdown-limit.ts";
 import { workerKeyOf } from "./attempts.ts";
 import type { EffectContext } from "./context.ts";
 import { type LimiterEvents, type PermitRequest, freePermits, limiterChange, limiterCommand } from "./limiter.ts";

@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import { JobCluster } from "./effects.test-support.ts";
 
 it.each(["a", "s"])(

@@ -1,9 +1,9 @@
 import { getOrInsert } from "@quorate/primitives";
-import { requirePermission } from "../../auth/context.ts";
-import { type RequiredPermission, type Rights, allRights } from "../../auth/rights.ts";
-import { phaseLatencyMs, requestDeadline } from "../../base/deadline.ts";
-import { withUnknownOutcome } from "../../base/error.ts";
-import { instancePrefix } from "../../base/instance-register.ts";
+import { requirePermission } from "../../store/auth/context.ts";
+import { type RequiredPermission, type Rights, allRights } from "../../store/auth/rights.ts";
+import { phaseLatencyMs, requestDeadline } from "../../store/base/deadline.ts";
+import { withUnknownOutcome } from "../../store/base/error.ts";
+import { instancePrefix } from "../../store/base/instance-register.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
 import { type ClaimedEffect, suspectSuffix, workerKeyOf } from "./attempts.ts";

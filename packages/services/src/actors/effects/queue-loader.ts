@@ -1,6 +1,6 @@
 import { getOrInsert } from "@quorate/primitives";
 import type { Clock, IndexEntry, LocalIndex } from "@quorate/replica";
-import { take } from "../../base/take.ts";
+import { take } from "../../store/base/take.ts";
 import { type GroupHead, groupHeads } from "./group-heads.ts";
 import { type WaitingEffect, decodeWaiting, effectQueues, laneGroup } from "./effect-entries.ts";
 import type { Lane, Offer } from "./lane.ts";

@@ -1,9 +1,9 @@
 import { MultiMap } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
-import type { Rights } from "../../auth/rights.ts";
-import { ServiceError } from "../../base/error.ts";
-import { Heap } from "../../base/heap.ts";
-import { instancePrefix } from "../../base/instance-register.ts";
+import type { Rights } from "../../store/auth/rights.ts";
+import { ServiceError } from "../../store/base/error.ts";
+import { Heap } from "../../store/base/heap.ts";
+import { instancePrefix } from "../../store/base/instance-register.ts";
 import { topicOf } from "./effect-entries.ts";
 import { type Item, Lane, type Offer, isSameOffer } from "./lane.ts";
 import type { LimiterIndex } from "./limiter-index.ts";

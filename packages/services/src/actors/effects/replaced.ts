@@ -1,6 +1,6 @@
-import { clusterTime } from "../../base/cluster-time.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
 import { groupHeads } from "./group-heads.ts";
-import { instanceOf } from "../../base/instance-register.ts";
+import { instanceOf } from "../../store/base/instance-register.ts";
 import { replacementsOf } from "../transitions/replacement.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
 import type { EffectContext } from "./context.ts";

@@ -1,10 +1,10 @@
 import { type EffectError, effectError } from "@quorate/machine";
 import type { Change } from "@quorate/replica";
-import { requestDeadline } from "../../base/deadline.ts";
+import { requestDeadline } from "../../store/base/deadline.ts";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
-import { clusterTime, latestClusterTime } from "../../base/cluster-time.ts";
-import { ServiceError } from "../../base/error.ts";
-import { instanceOf } from "../../base/instance-register.ts";
+import { clusterTime, latestClusterTime } from "../../store/base/cluster-time.ts";
+import { ServiceError } from "../../store/base/error.ts";
+import { instanceOf } from "../../store/base/instance-register.ts";
 import type { FailureCause } from "../failures/content.ts";
 import { recordFailure } from "../failures/record.ts";
 import { markWork } from "../history/copies.ts";
@@ -41,7 +41,7 @@ import { releasePermit } from "./permits.ts";
 import { type Output, invalidOutputCode } from "./output.ts";
 import { readEffects, updateEffects } from "./store.ts";
 import { isWorkerAlive } from "./worker-lease.ts";
-import { clusterSupports } from "../../base/features.ts";
+import { clusterSupports } from "../../store/base/features.ts";
 
 /** Why an attempt failed. */
 export interface AttemptError extends Omit<EffectError, "attempts"> {

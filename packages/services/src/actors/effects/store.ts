@@ -1,5 +1,5 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import { readRegister } from "../../kv/kv.ts";
+import { readRegister } from "../../store/kv/kv.ts";
 import { type PendingEffect, activeWorkOf, parseActiveWork, parseTag, writeWithTag } from "../transitions/tag.ts";
 import { describeLimitExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";

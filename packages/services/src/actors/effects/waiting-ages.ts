@@ -1,6 +1,6 @@
 import type { IndexQuery, LocalIndex } from "@quorate/replica";
 import { groupHeads } from "./group-heads.ts";
-import { instanceOf } from "../../base/instance-register.ts";
+import { instanceOf } from "../../store/base/instance-register.ts";
 import { afterTopic, decodeWaiting, effectQueues, laneGroup } from "./effect-entries.ts";
 import type { EffectIndex } from "./effect-index.ts";
 

@@ -1,5 +1,5 @@
 import { MultiMap } from "@quorate/primitives";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError } from "../../store/base/error.ts";
 
 /** A poll in progress. */
 export interface WaitingPoll {

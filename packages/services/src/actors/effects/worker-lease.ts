@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { encodeContent } from "../../leases/content.ts";
-import { checkWorkerLeaseLimit } from "../../leases/countdown-limit.ts";
+import { encodeContent } from "../../store/leases/content.ts";
+import { checkWorkerLeaseLimit } from "../../store/leases/countdown-limit.ts";
 import type { EffectContext } from "./context.ts";
 import type { WorkerLease } from "./local-workers.ts";
 import { workerPrefix } from "./worker-prefix.ts";

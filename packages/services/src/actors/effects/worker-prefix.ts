@@ -1,5 +1,5 @@
-import { leasePrefix } from "../../leases/content.ts";
-import { ttlLeasePrefix } from "../../leases/lease.ts";
+import { leasePrefix } from "../../store/leases/content.ts";
+import { ttlLeasePrefix } from "../../store/leases/lease.ts";
 
 /** The register prefix of worker leases. It is in the range that users can neither name nor list. */
 export const workerPrefix: string = `${leasePrefix}${ttlLeasePrefix}worker.`;

@@ -1,5 +1,5 @@
-import { instanceRegister, machinePrefix } from "../../base/instance-register.ts";
-import { type WorkKind, workKinds } from "../../base/work-counters.ts";
+import { instanceRegister, machinePrefix } from "../../store/base/instance-register.ts";
+import { type WorkKind, workKinds } from "../transitions/work-counters.ts";
 
 // A failure is stored in the register `failure/MACHINE/ID/KIND-SLOT`. Its id is `MACHINE/ID/KIND-SLOT.NONCE`, so that a
 // request can be authorized without a read, and a repeated request cannot affect a later failure in the same register.

@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from "vitest";
 import { fireAlarm } from "../alarms/fire.ts";
-import { noCredentials, toStoredToken } from "../../auth/caller.ts";
-import { type UsersChange, operator } from "../../auth/change.ts";
-import { withCaller } from "../../auth/context.ts";
-import type { Grant } from "../../auth/rights.ts";
-import { updateUsers } from "../../auth/update-users.ts";
+import { noCredentials, toStoredToken } from "../../store/auth/caller.ts";
+import { type UsersChange, operator } from "../../store/auth/change.ts";
+import { withCaller } from "../../store/auth/context.ts";
+import type { Grant } from "../../store/auth/rights.ts";
+import { updateUsers } from "../../store/auth/update-users.ts";
 import { deleteState } from "../instances/delete-state.ts";
 import { MemoryReplica, memoryNode, stableConfigurationOf } from "../../testing/memory-node.test-support.ts";
 import { createTestClient, dueAlarm, job } from "./failures.test-support.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { system } from "../../auth/caller.ts";
-import { withCaller } from "../../auth/context.ts";
+import { system } from "../../store/auth/caller.ts";
+import { withCaller } from "../../store/auth/context.ts";
 import { poll } from "../effects/poll.ts";
 import { failEffect } from "../effects/results.ts";
 import { deleteState } from "../instances/delete-state.ts";

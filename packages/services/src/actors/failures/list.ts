@@ -1,11 +1,18 @@
 import { compareKeys, keyAfter, withPrefix } from "@quorate/replica";
-import type { Rights } from "../../auth/rights.ts";
-import { keyBytesMax } from "../../base/context.ts";
-import { ServiceError, invalidArgument } from "../../base/error.ts";
-import { instancePrefix, machinePrefix } from "../../base/instance-register.ts";
-import { workKinds } from "../../base/work-counters.ts";
-import { checkText, quoteForMessage } from "../../kv/kv.ts";
-import { type Page, checkPageLimit, defaultEntries, maxKey, pageBytesMax, withPageMemory } from "../../kv/list.ts";
+import type { Rights } from "../../store/auth/rights.ts";
+import { keyBytesMax } from "../../store/base/context.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
+import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
+import { workKinds } from "../transitions/work-counters.ts";
+import { checkText, quoteForMessage } from "../../store/kv/kv.ts";
+import {
+  type Page,
+  checkPageLimit,
+  defaultEntries,
+  maxKey,
+  pageBytesMax,
+  withPageMemory,
+} from "../../store/kv/list.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { type StoredFailure, decodeFailure } from "./content.ts";
 import {

@@ -1,10 +1,10 @@
 import { type Change, type Contents, type Current, type Resolution, PendingDecision } from "@quorate/replica";
-import { requirePermission } from "../../auth/context.ts";
-import { machinePermission } from "../../auth/required-permissions.ts";
-import { clusterTime } from "../../base/cluster-time.ts";
-import { ServiceError, invalidArgument } from "../../base/error.ts";
-import { randomId } from "../../base/random.ts";
-import { checkText, readRegister, quoteForMessage } from "../../kv/kv.ts";
+import { requirePermission } from "../../store/auth/context.ts";
+import { machinePermission } from "../../store/auth/required-permissions.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
+import { randomId } from "../../store/base/random.ts";
+import { checkText, readRegister, quoteForMessage } from "../../store/kv/kv.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import {

@@ -4,7 +4,7 @@ import type { RequestContext } from "../../assembly/services.ts";
 import { farDeadline } from "../../testing/memory-cluster.test-support.ts";
 import { MemoryReplica, type NodeChanges, memoryNode } from "../../testing/memory-node.test-support.ts";
 import { type Tag, parseTag, writeWithTag } from "../transitions/tag.ts";
-import { type TxnResult, transact } from "../../txn/txn.ts";
+import { type TxnResult, transact } from "../../store/txn/txn.ts";
 import { type ExecutionResult, execute } from "./execute.ts";
 
 const anyObject = {

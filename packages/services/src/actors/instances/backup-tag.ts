@@ -1,7 +1,8 @@
-import { invalidArgument } from "../../base/error.ts";
-import { keyBytesMax } from "../../base/context.ts";
+import { invalidArgument } from "../../store/base/error.ts";
+import { keyBytesMax } from "../../store/base/context.ts";
 import { marksMax } from "../history/copies.ts";
-import { type Tag, isObject } from "../transitions/tag.ts";
+import type { Tag } from "../transitions/tag.ts";
+import { isObject } from "../../store/base/is-object.ts";
 
 // Pure functions that validate the instance metadata (tag) of a backup entry that a client supplies. Readers of stored
 // metadata check only its top-level structure.

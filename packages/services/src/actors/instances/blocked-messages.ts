@@ -1,7 +1,7 @@
 import type { Current } from "@quorate/replica";
-import { clusterTime } from "../../base/cluster-time.ts";
-import { instanceRegister } from "../../base/instance-register.ts";
-import { readRegister } from "../../kv/kv.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { instanceRegister } from "../../store/base/instance-register.ts";
+import { readRegister } from "../../store/kv/kv.ts";
 import { heldAlarmError } from "../alarms/catch-up.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";

@@ -1,8 +1,8 @@
 import type { DeleteResult } from "@quorate/machine";
 import type { Change, Current } from "@quorate/replica";
-import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput } from "../../base/commands.ts";
-import { deleteCommand } from "../../kv/commands.ts";
-import { type Condition, type DeleteCondition, conditionFailedError, quoteForMessage } from "../../kv/kv.ts";
+import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput } from "../../store/base/commands.ts";
+import { deleteCommand } from "../../store/kv/commands.ts";
+import { type Condition, type DeleteCondition, conditionFailedError, quoteForMessage } from "../../store/kv/kv.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { finalResultOf } from "../transitions/final-result.ts";
 import { deletionWrite, parseTag, unlessStateless } from "../transitions/tag.ts";

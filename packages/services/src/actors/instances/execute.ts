@@ -1,7 +1,6 @@
-import { type Moment, decodeState, inexactNumber } from "@quorate/machine";
+import { type Moment, decodeState } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
-import { cutText } from "@quorate/protos/codecs";
-import { instanceRegister } from "../../base/instance-register.ts";
+import { instanceRegister } from "../../store/base/instance-register.ts";
 import { describeInvalidCall } from "../transitions/internal-call.ts";
 import { parseMachineVersion, unlessStateless } from "../transitions/tag.ts";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
@@ -15,11 +14,11 @@ import { runnerBusyError, toTransitionError } from "../transitions/transition-er
 import { withTrace } from "../transitions/traced-step.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { transitionCommand } from "../transitions/commands.ts";
-import { ServiceError, invalidArgument } from "../../base/error.ts";
-import { findLossyJson } from "../../base/json-text.ts";
-import { checkSize, checkText, readRegister } from "../../kv/kv.ts";
-import { sampleTimeAndSeed } from "../../base/cluster-time.ts";
-import { keyBytesMax } from "../../base/context.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
+import { parseJson } from "../../store/base/parse-json.ts";
+import { checkSize, checkText, readRegister } from "../../store/kv/kv.ts";
+import { sampleTimeAndSeed } from "../../store/base/cluster-time.ts";
+import { keyBytesMax } from "../../store/base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
 
 const nameBytesMax = 512;
@@ -144,24 +143,6 @@ export function parseInput(node: MachineContext, text: string): unknown {
   if (text === "") return undefined;
   checkSize("input", Buffer.byteLength(text), node.valueBytesMax);
   return parseJson("input", text);
-}
-
-/** Throws INVALID_ARGUMENT if the text is not JSON, or if parsing would lose or alter part of it (R28). */
-export function parseJson(what: string, text: string): unknown {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    throw invalidArgument(what, `the ${what} is not valid JSON: ${(error as SyntaxError).message}`);
-  }
-  const lossy = findLossyJson(text);
-  if (lossy !== undefined) {
-    throw invalidArgument(what, `the ${what} ${cutText(lossy, 200)}`);
-  }
-  const inexact = inexactNumber(text);
-  if (inexact === undefined) return value;
-  const problem = `the ${what} contains the number ${cutText(inexact, 100)}, which would be rounded to ${Number(inexact)}`;
-  throw invalidArgument(what, `${problem}; send it as a string`);
 }
 
 /** Looks up a machine. Throws UNKNOWN_MACHINE with the names of the available ones. */

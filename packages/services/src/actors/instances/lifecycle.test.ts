@@ -1,9 +1,9 @@
 import type { TxnComparison, TxnStep } from "@quorate/protos/codecs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createCommandHandler } from "../../assembly/services.ts";
+import { createCommandHandler } from "../../testing/commands.test-support.ts";
 import { farDeadline } from "../../testing/memory-cluster.test-support.ts";
-import { beginWatch } from "../../watch/watch.ts";
-import { executeTransition, removeState } from "../../writes/write.ts";
+import { beginWatch } from "../../api/watch.ts";
+import { executeTransition, removeState } from "./write.ts";
 import { type ActorNode, createActorNode, executeStep, messageTo } from "./actor.test-support.ts";
 import { readState } from "./execute.ts";
 import { listStates } from "./list-states.ts";

@@ -1,7 +1,7 @@
 import { decodeState } from "@quorate/machine";
 import type { ListedEntry } from "@quorate/replica";
-import { instancePrefix } from "../../base/instance-register.ts";
-import { type Page, type PageQuery, listPage } from "../../kv/list.ts";
+import { instancePrefix } from "../../store/base/instance-register.ts";
+import { type Page, type PageQuery, listPage } from "../../store/kv/list.ts";
 import { requireMachine, migratedPayload } from "./execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { isStateless } from "../transitions/tag.ts";

@@ -1,5 +1,5 @@
-import { clusterTime } from "../../base/cluster-time.ts";
-import { readRegister } from "../../kv/kv.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { readRegister } from "../../store/kv/kv.ts";
 import { redactInput } from "../failures/redact.ts";
 import { redactText, redactionOf, redactionOfWork } from "../history/redact.ts";
 import { listedNamesOf } from "../history/xstate.ts";

@@ -1,11 +1,11 @@
 import type { PutStateRequestReceived } from "@quorate/protos/codecs";
 import type { Change } from "@quorate/replica";
-import { requirePermission } from "../../auth/context.ts";
-import { keyBytesMax } from "../../base/context.ts";
-import { ServiceError, invalidArgument } from "../../base/error.ts";
-import { clusterSupports } from "../../base/features.ts";
-import { instanceRegister } from "../../base/instance-register.ts";
-import { checkText, validateAndCopyValue } from "../../kv/kv.ts";
+import { requirePermission } from "../../store/auth/context.ts";
+import { keyBytesMax } from "../../store/base/context.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
+import { clusterSupports } from "../../store/base/features.ts";
+import { instanceRegister } from "../../store/base/instance-register.ts";
+import { checkText, validateAndCopyValue } from "../../store/kv/kv.ts";
 import { inheritedTag, supportsPendingWork } from "../transitions/commit.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { planRun, schedulesUnsupported } from "../transitions/recurrence.ts";
@@ -22,8 +22,8 @@ import {
   describeWorkExcess,
 } from "../transitions/work-limits.ts";
 import { parseBackupTag } from "./backup-tag.ts";
-import { parseJson } from "./execute.ts";
-import { clusterTime } from "../../base/cluster-time.ts";
+import { parseJson } from "../../store/base/parse-json.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
 import { repairStepOf } from "../transitions/job.ts";
 import { tagWithHistory } from "../transitions/record-history.ts";
 

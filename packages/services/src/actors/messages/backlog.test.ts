@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { localIndex } from "../../base/local-index.ts";
+import { localIndex } from "../../store/base/local-index.ts";
 import { ActorCluster, type Script, sandboxedActor } from "./cluster.test-support.ts";
 
 const names = ["a", "b", "c"] as const;

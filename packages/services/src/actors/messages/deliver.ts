@@ -1,9 +1,9 @@
 import { type Change, type Clock, type Contents, OperationError, type Transform } from "@quorate/replica";
-import { requestDeadline } from "../../base/deadline.ts";
-import { clusterSupports } from "../../base/features.ts";
+import { requestDeadline } from "../../store/base/deadline.ts";
+import { clusterSupports } from "../../store/base/features.ts";
 import { AlarmsDue, type DueBy, runAfterDueAlarms } from "../alarms/catch-up.ts";
-import { clusterTime } from "../../base/cluster-time.ts";
-import { instanceOf } from "../../base/instance-register.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { instanceOf } from "../../store/base/instance-register.ts";
 import { type FailureCause, causeOfRejection } from "../failures/content.ts";
 import { recordFailedMessages } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
-import { system } from "../../auth/caller.ts";
-import { withCaller } from "../../auth/context.ts";
+import { system } from "../../store/auth/caller.ts";
+import { withCaller } from "../../store/auth/context.ts";
 import { execute } from "../instances/execute.ts";
 import { ActorCluster, type Script, sandboxedActor } from "./cluster.test-support.ts";
 

@@ -1,9 +1,9 @@
 import { BoundedMap } from "@quorate/primitives";
 import { placementTuning } from "@quorate/replica";
-import { encodeCommand } from "../../base/commands.ts";
-import { contentionWindowMs } from "../../base/contention-window.ts";
-import type { BaseContext } from "../../base/context.ts";
-import { peerProtocol } from "../../base/peer-protocols.ts";
+import { encodeCommand } from "../../store/base/commands.ts";
+import { contentionWindowMs } from "../../store/base/contention-window.ts";
+import type { BaseContext } from "../../store/base/context.ts";
+import { peerProtocol } from "../../store/base/peer-protocols.ts";
 import type { Route, Routes } from "./routes.ts";
 
 const { keysMax, refreshMs, waitFraction } = placementTuning;

@@ -1,8 +1,8 @@
 import { placementTuning } from "@quorate/replica";
-import { decodeJson, encodeTagged } from "../../base/commands.ts";
-import type { BaseContext } from "../../base/context.ts";
-import { phaseLatencyMs } from "../../base/deadline.ts";
-import { askOtherVoters, peerProtocol } from "../../base/peer-protocols.ts";
+import { decodeJson, encodeTagged } from "../../store/base/commands.ts";
+import type { BaseContext } from "../../store/base/context.ts";
+import { phaseLatencyMs } from "../../store/base/deadline.ts";
+import { askOtherVoters, peerProtocol } from "../../store/base/peer-protocols.ts";
 
 /** The maximum number of routes (sender and receiver pairs) in one request. Their names must fit into a frame. */
 const namesMax = 128;

@@ -1,7 +1,7 @@
 import { BoundedMap, Timer, WeightedMap, getOrInsert } from "@quorate/primitives";
 import type { Clock, IndexEntry, IndexQuery, LocalIndex } from "@quorate/replica";
-import { registerBytes } from "../../base/register-budget.ts";
-import type { TaskErrors } from "../../base/task-errors.ts";
+import { registerBytes } from "../../store/base/register-budget.ts";
+import type { TaskErrors } from "../../store/base/task-errors.ts";
 import { type PendingMessage, parseActiveWork } from "../transitions/tag.ts";
 import { type Route, type Routes, routeName, routeQueueOf, routeQueuePrefix } from "./routes.ts";
 

@@ -1,5 +1,5 @@
 import { MultiMap, WeightedMap, fnv1a } from "@quorate/primitives";
-import { instanceRegister } from "../../base/instance-register.ts";
+import { instanceRegister } from "../../store/base/instance-register.ts";
 import type { PendingMessage } from "../transitions/tag.ts";
 
 // The undelivered messages that this node knows of, by sender and receiver. They are hints only. This module performs

@@ -1,5 +1,5 @@
 import { type IndexItem, type LocalIndex, compareKeys } from "@quorate/replica";
-import { type Span, covers } from "../../auth/rights.ts";
+import { type Span, covers } from "../../store/auth/rights.ts";
 import { type PendingEffect, type Tag, heldSince } from "../transitions/tag.ts";
 
 /** The conditions that an instance's own register shows. */

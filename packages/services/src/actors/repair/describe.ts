@@ -1,7 +1,7 @@
 import type { InstanceHistory } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
-import { ServiceError } from "../../base/error.ts";
-import { readRegister } from "../../kv/kv.ts";
+import { ServiceError } from "../../store/base/error.ts";
+import { readRegister } from "../../store/kv/kv.ts";
 import { decodeCrashes } from "../history/crash-record.ts";
 import { decodeHistory, incarnationOf } from "../history/format.ts";
 import { redactionOf } from "../history/redact.ts";

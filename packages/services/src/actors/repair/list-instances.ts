@@ -1,10 +1,10 @@
 import { mapConcurrently } from "@quorate/primitives";
-import { invalidArgument } from "../../base/error.ts";
-import { instanceOf, instancePrefix, machinePrefix } from "../../base/instance-register.ts";
-import { awaitLocalRead, localIndex } from "../../base/local-index.ts";
-import { checkText, quoteForMessage, readRegister } from "../../kv/kv.ts";
+import { invalidArgument } from "../../store/base/error.ts";
+import { instanceOf, instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
+import { awaitLocalRead, localIndex } from "../../store/base/local-index.ts";
+import { checkText, quoteForMessage, readRegister } from "../../store/kv/kv.ts";
 import { rootCauseOf } from "../effects/stacks.ts";
-import { type Page, checkPageLimit } from "../../kv/list.ts";
+import { type Page, checkPageLimit } from "../../store/kv/list.ts";
 import { failureIdBytesMax, failurePrefix, parseFailureRegister } from "../failures/failure-id.ts";
 import { listFailures } from "../failures/list.ts";
 import { requireMachine } from "../instances/execute.ts";

@@ -1,7 +1,7 @@
 import { services } from "@quorate/protos/codecs";
 import { beforeEach, expect, it, vi } from "vitest";
-import { system } from "../../auth/caller.ts";
-import { withCaller } from "../../auth/context.ts";
+import { system } from "../../store/auth/caller.ts";
+import { withCaller } from "../../store/auth/context.ts";
 import { alarmEntries } from "../alarms/alarm-scheduler.ts";
 import { fireAlarm } from "../alarms/fire.ts";
 import { JobCluster } from "../effects/effects.test-support.ts";

@@ -1,5 +1,5 @@
-import { clusterTime } from "../../base/cluster-time.ts";
-import { quoteForMessage, readRegister } from "../../kv/kv.ts";
+import { clusterTime } from "../../store/base/cluster-time.ts";
+import { quoteForMessage, readRegister } from "../../store/kv/kv.ts";
 import { registerOfInstance, requireMachine } from "../instances/execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import type { StoredCheck } from "../transitions/stored-check.ts";

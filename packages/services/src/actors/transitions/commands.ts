@@ -1,5 +1,11 @@
 import type { Change, Command } from "@quorate/replica";
-import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput, encodeTagged } from "../../base/commands.ts";
+import {
+  type CommandHandlers,
+  commandKind,
+  decodeJson,
+  withEncodedOutput,
+  encodeTagged,
+} from "../../store/base/commands.ts";
 import { type AlarmDue, unlessAlarmDue } from "./due-alarm.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
 import type { Step } from "./job.ts";

@@ -1,6 +1,6 @@
 import { runTransition } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
-import { createCommandHandler } from "../../assembly/services.ts";
+import { createCommandHandler } from "../../testing/commands.test-support.ts";
 import { actor, createActorNode, executeStep, messageTo } from "../instances/actor.test-support.ts";
 import { farDeadline } from "../../testing/memory-cluster.test-support.ts";
 import { initialStatus } from "../../testing/memory-node.test-support.ts";

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import type { AlarmChanges, Rejection, SentMessage, TransitionRun } from "@quorate/machine";
 import type { Current, Decision } from "@quorate/replica";
-import { keyBytesMax } from "../../base/context.ts";
-import { clusterSupports } from "../../base/features.ts";
-import { randomId } from "../../base/random.ts";
+import { keyBytesMax } from "../../store/base/context.ts";
+import { clusterSupports } from "../../store/base/features.ts";
+import { randomId } from "../../store/base/random.ts";
 import { markWork } from "../history/copies.ts";
 import { type LoadedCode, encodeStamp } from "./code-stamp.ts";
 import { withCrash } from "./crash-log.ts";

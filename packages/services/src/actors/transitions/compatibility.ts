@@ -1,5 +1,5 @@
 import { mapConcurrently } from "@quorate/primitives";
-import { instanceOf, machinePrefix } from "../../base/instance-register.ts";
+import { instanceOf, machinePrefix } from "../../store/base/instance-register.ts";
 import { decodeStamp } from "./code-stamp.ts";
 import { finalResultOf } from "./final-result.ts";
 import type { HostedMachine, Machines } from "./hosted-machine.ts";

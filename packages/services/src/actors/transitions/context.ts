@@ -1,7 +1,7 @@
-import type { Tracing } from "../../base/tracing.ts";
-import type { WorkCounters } from "../../base/work-counters.ts";
-import type { KvContext } from "../../kv/kv.ts";
-import type { AuthContext } from "../../auth/context.ts";
+import type { Tracing } from "../../store/base/tracing.ts";
+import type { WorkCounters } from "./work-counters.ts";
+import type { KvContext } from "../../store/kv/kv.ts";
+import type { AuthContext } from "../../store/auth/context.ts";
 import type { Machines } from "./hosted-machine.ts";
 import type { MachineCode } from "./machine-code.ts";
 import type { CrashLog } from "./crash-log.ts";

@@ -1,7 +1,7 @@
 import type { Rejection } from "@quorate/machine";
 import { BoundedMap } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
-import type { Logger } from "../../base/context.ts";
+import type { Logger } from "../../store/base/context.ts";
 
 /** The minimum interval between two log entries for the same failure. */
 const repeatIntervalMs = 60_000;

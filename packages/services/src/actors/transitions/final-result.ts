@@ -1,7 +1,7 @@
 import type { Rejection } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
-import { clusterSupports } from "../../base/features.ts";
-import { type Countdown, countdownFromWrite } from "../../leases/countdown.ts";
+import { clusterSupports } from "../../store/base/features.ts";
+import { type Countdown, countdownFromWrite } from "../../store/leases/countdown.ts";
 import type { TransitionHost } from "./hosted-machine.ts";
 import { type FinalResult, type Tag, isStateless, parseTag } from "./tag.ts";
 import { type TransitionResult, levelTooLow } from "./transition-result.ts";

@@ -1,5 +1,5 @@
 import type { Change } from "@quorate/replica";
-import type { KvContext } from "../../kv/kv.ts";
+import type { KvContext } from "../../store/kv/kv.ts";
 import type { CheckedText, MachineFacts, Step } from "./job.ts";
 import type { StoredCheck } from "./stored-check.ts";
 import type { RunnerRejection, TransitionResult, RunnerResult, Start } from "./transition-result.ts";

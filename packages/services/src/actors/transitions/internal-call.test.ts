@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ServicesOptions } from "../../assembly/services.ts";
-import { system } from "../../auth/caller.ts";
-import { withCaller } from "../../auth/context.ts";
+import { system } from "../../store/auth/caller.ts";
+import { withCaller } from "../../store/auth/context.ts";
 import { poll } from "../effects/poll.ts";
 import { createTestClient, dueAlarm, job } from "../failures/failures.test-support.ts";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";

@@ -1,8 +1,8 @@
 import type { AlarmRun } from "@quorate/machine";
 import { type Change, PendingDecision } from "@quorate/replica";
-import { clusterTime, sampleTimeAndSeed } from "../../base/cluster-time.ts";
-import { ServiceError, type ErrorReason } from "../../base/error.ts";
-import { instanceRegister } from "../../base/instance-register.ts";
+import { clusterTime, sampleTimeAndSeed } from "../../store/base/cluster-time.ts";
+import { ServiceError, type ErrorReason } from "../../store/base/error.ts";
+import { instanceRegister } from "../../store/base/instance-register.ts";
 import { type MarkedWork, markedValuesOf } from "../history/copies.ts";
 import { type CodeStamp, decodeStamp } from "./code-stamp.ts";
 import { supportsPendingWork } from "./commit.ts";

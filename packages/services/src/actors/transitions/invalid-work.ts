@@ -1,4 +1,5 @@
-import { type PendingMessage, isObject } from "./tag.ts";
+import type { PendingMessage } from "./tag.ts";
+import { isObject } from "../../store/base/is-object.ts";
 
 /** An object that a transition returned as work, but that cannot run. See `reportInvalidWork` in `@quorate/machine`. */
 export interface InvalidWork {

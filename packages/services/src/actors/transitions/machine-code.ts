@@ -1,10 +1,11 @@
 import { messageOf, waitForCallback } from "@quorate/primitives";
 import type { Change } from "@quorate/replica";
-import type { BaseContext } from "../../base/context.ts";
-import { ServiceError } from "../../base/error.ts";
-import { formatDurationMs } from "../../base/units.ts";
+import type { BaseContext } from "../../store/base/context.ts";
+import { ServiceError } from "../../store/base/error.ts";
+import { formatDurationMs } from "../../store/base/units.ts";
+import { type CodeStatus, type MachineVersion, versionsOf } from "../../cluster/health/code-status.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
-import type { MachineFacts, Step } from "./job.ts";
+import type { Step } from "./job.ts";
 import type { TransitionResult } from "./transition-result.ts";
 
 /** The time limit for staging code on one node. */
@@ -24,9 +25,6 @@ export interface MachineSource {
   release?(machines: Machines, isUnused?: boolean): void;
 }
 
-/** Identifies the code of one machine. */
-export type MachineVersion = Pick<MachineFacts, "name" | "version" | "fingerprint">;
-
 interface StageOptions {
   /** Accepts code that removes a machine or lowers its version. */
   readonly force?: boolean;
@@ -44,7 +42,7 @@ interface Staged {
  * The state machine code of a node. It is replaced in two steps, so that a caller can verify the new code on every node
  * before any node runs it. An operation finishes with the code that validated its input (R30).
  */
-export class MachineCode {
+export class MachineCode implements CodeStatus {
   /** The active machines. An activation updates this map in place. */
   readonly machines: Machines;
   /** The number of activations so far. */
@@ -324,13 +322,6 @@ function bindToLoad(machine: HostedMachine, machines: Machines, isActive: () => 
       return change && bind(change, id, step, host);
     },
   };
-}
-
-/** The versions and fingerprints of machines, sorted by name. */
-export function versionsOf(machines: Machines): readonly MachineVersion[] {
-  return [...machines.values()]
-    .map(({ name, version, fingerprint }) => ({ name, version, fingerprint }))
-    .toSorted((one, other) => (one.name < other.name ? -1 : 1));
 }
 
 function isSameCode(one: Machines, other: Machines): boolean {

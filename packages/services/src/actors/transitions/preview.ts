@@ -1,5 +1,5 @@
 import { type Change, type Decision, PendingDecision, type Current } from "@quorate/replica";
-import type { BaseContext } from "../../base/context.ts";
+import type { BaseContext } from "../../store/base/context.ts";
 
 /**
  * Returns the decision that a change would make now, using a linearizable read. Blocked work is retried this way,

@@ -1,6 +1,6 @@
 import type { HistoryEntry, HistoryOptions, HistoryWork, TransitionRun } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
-import { clusterSupports } from "../../base/features.ts";
+import { clusterSupports } from "../../store/base/features.ts";
 import { type StoredCall, redactCall } from "../history/call.ts";
 import { type Marks, copiesIn, markValues, markedValues } from "../history/copies.ts";
 import { computeDelta } from "../history/delta.ts";

@@ -1,6 +1,7 @@
 import type { AlarmRun, Moment, SentMessage, SetAlarm, StartedEffect } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
-import { machinePrefix } from "../../base/instance-register.ts";
+import { machinePrefix } from "../../store/base/instance-register.ts";
+import { isObject } from "../../store/base/is-object.ts";
 import type { Marks } from "../history/copies.ts";
 import { historyOf, withHistory, withStacks } from "./tag-text.ts";
 
@@ -185,11 +186,6 @@ const isEffect = hasWorkFields("name", "id", "type");
 function hasWorkFields(...fields: readonly string[]): (value: unknown) => boolean {
   return (value) =>
     isObject(value) && typeof value["at"] === "number" && fields.every((field) => typeof value[field] === "string");
-}
-
-/** Whether a JSON value is an object. */
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Encodes the metadata of an instance without its empty fields; undefined if nothing remains. */

@@ -1,5 +1,5 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import type { WorkSpan } from "../../base/tracing.ts";
+import type { WorkSpan } from "../../store/base/tracing.ts";
 import type { Step } from "./job.ts";
 import type { TransitionResult } from "./transition-result.ts";
 

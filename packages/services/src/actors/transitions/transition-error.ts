@@ -1,6 +1,6 @@
 import type { Rejection } from "@quorate/machine";
-import { ServiceError } from "../../base/error.ts";
-import { quoteForMessage } from "../../kv/kv.ts";
+import { ServiceError } from "../../store/base/error.ts";
+import { quoteForMessage } from "../../store/kv/kv.ts";
 import type { MachineContext } from "./context.ts";
 import { redactedRejection } from "./crash-log.ts";
 import { type TransitionSite, formatTransitionFailure } from "./failure-log.ts";

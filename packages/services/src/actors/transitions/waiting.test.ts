@@ -2,8 +2,8 @@ import { describe, expect, it, vi } from "vitest";
 import { completeEffect } from "../effects/results.ts";
 import { createTestClient, dueAlarm, job } from "../failures/failures.test-support.ts";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
-import { withCaller } from "../../auth/context.ts";
-import { system } from "../../auth/caller.ts";
+import { withCaller } from "../../store/auth/context.ts";
+import { system } from "../../store/auth/caller.ts";
 import { inlineMachines } from "./inline.ts";
 
 const names = ["n1", "n2", "n3"] as const;

@@ -1,14 +1,14 @@
 import type { AuthChangeRequestReceived, Permission, PermissionReceived } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { announceUsersChange } from "../../auth/announce-users.ts";
-import { newToken, toStoredToken, system } from "../../auth/caller.ts";
-import { type UsersChange, operator } from "../../auth/change.ts";
-import { accessRegister, adminRole, decodeUsers } from "../../auth/content.ts";
-import { administrator, anyUser, nothing } from "../../auth/required-permissions.ts";
-import type { Grant, Right } from "../../auth/rights.ts";
-import { updateUsers } from "../../auth/update-users.ts";
-import { ServiceError, invalidArgument } from "../../base/error.ts";
-import { randomUuid } from "../../base/random.ts";
+import { announceUsersChange } from "../../store/auth/announce-users.ts";
+import { newToken, toStoredToken, system } from "../../store/auth/caller.ts";
+import { type UsersChange, operator } from "../../store/auth/change.ts";
+import { accessRegister, adminRole, decodeUsers } from "../../store/auth/content.ts";
+import { administrator, anyUser, nothing } from "../../store/auth/required-permissions.ts";
+import type { Grant, Right } from "../../store/auth/rights.ts";
+import { updateUsers } from "../../store/auth/update-users.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
+import { randomUuid } from "../../store/base/random.ts";
 import type { Service } from "../operation.ts";
 
 export const Auth: Service<"Auth"> = {

@@ -6,9 +6,9 @@ import type {
   MemberReceived,
 } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { administrator, anyUser } from "../../auth/required-permissions.ts";
-import { deadlineOf } from "../../base/deadline.ts";
-import { invalidArgument } from "../../base/error.ts";
+import { administrator, anyUser } from "../../store/auth/required-permissions.ts";
+import { deadlineOf } from "../../store/base/deadline.ts";
+import { invalidArgument } from "../../store/base/error.ts";
 import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
 import { type WireMember, headerOf, toWireMembers, describeMembers, membershipOf } from "../../cluster/header.ts";
 import { rejectForbiddenPromotion, unregisterStandby, listWireStandbys } from "../../cluster/standbys.ts";

@@ -1,9 +1,10 @@
-import { type MachineVersion, stageMsMax, versionsOf } from "../../actors/transitions/machine-code.ts";
+import { stageMsMax } from "../../actors/transitions/machine-code.ts";
+import { type MachineVersion, versionsOf } from "../../cluster/health/code-status.ts";
 import type { RequestContext } from "../../assembly/services.ts";
-import { administrator, anyUser, everything } from "../../auth/required-permissions.ts";
-import { deploy, rollBack, type DeployResult } from "../../deployment/deploy.ts";
-import { type Deployments, hashOfBundle, readStored } from "../../deployment/store.ts";
-import { checkText } from "../../kv/kv.ts";
+import { administrator, anyUser, everything } from "../../store/auth/required-permissions.ts";
+import { deploy, rollBack, type DeployResult } from "../../actors/deployment/deploy.ts";
+import { type Deployments, hashOfBundle, readStored } from "../../actors/deployment/store.ts";
+import { checkText } from "../../store/kv/kv.ts";
 import type { Operation, Service } from "../operation.ts";
 
 const idBytesMax = 128;

@@ -1,7 +1,7 @@
-import { anyUser, machinePermission } from "../../auth/required-permissions.ts";
-import type { Right } from "../../auth/rights.ts";
-import { instancePrefix, machinePrefix } from "../../base/instance-register.ts";
-import type { WorkKind } from "../../base/work-counters.ts";
+import { anyUser, machinePermission } from "../../store/auth/required-permissions.ts";
+import type { Right } from "../../store/auth/rights.ts";
+import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
+import type { WorkKind } from "../../actors/transitions/work-counters.ts";
 import type { FailedWork } from "../../actors/failures/content.ts";
 import { parseFailureId } from "../../actors/failures/failure-id.ts";
 import { type FailureQuery, type ListedFailure, listFailures as list } from "../../actors/failures/list.ts";

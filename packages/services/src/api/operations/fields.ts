@@ -1,6 +1,6 @@
 import { type SessionAnswer, type SessionOperation, safeInteger } from "@quorate/protos/codecs";
-import type { Put, WriteOptions } from "../../writes/write.ts";
-import { invalidArgument } from "../../base/error.ts";
+import type { Put, WriteOptions } from "../../store/writes/write.ts";
+import { invalidArgument } from "../../store/base/error.ts";
 
 /** The input of an operation that is also available over sessions. */
 export type InputOf<Kind extends SessionOperation["kind"]> = Omit<Extract<SessionOperation, { kind: Kind }>, "kind">;

@@ -2,8 +2,8 @@ import { type InstanceDescription, describeInstance, readHistory } from "../../a
 import { type InstanceQuery, type ListedInstance, listInstances } from "../../actors/repair/list-instances.ts";
 import * as repairs from "../../actors/repair/repair.ts";
 import type { RequestContext } from "../../assembly/services.ts";
-import { machinePermission } from "../../auth/required-permissions.ts";
-import { instancePrefix, machinePrefix } from "../../base/instance-register.ts";
+import { machinePermission } from "../../store/auth/required-permissions.ts";
+import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type WireWork, toWireWork } from "./machines.ts";
 

@@ -1,19 +1,19 @@
 import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import type { RequestContext } from "../../assembly/services.ts";
-import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
-import type { RequiredPermission } from "../../auth/rights.ts";
-import { type WriteResult, getKey, registerOfKey } from "../../kv/kv.ts";
-import { listKeys } from "../../kv/list.ts";
-import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
-import { readKeys } from "../../txn/read-keys.ts";
-import * as writes from "../../writes/write.ts";
+import { anyUser, keyPermission, machinePermission, rangePermission } from "../../store/auth/required-permissions.ts";
+import type { RequiredPermission } from "../../store/auth/rights.ts";
+import { type WriteResult, getKey, registerOfKey } from "../../store/kv/kv.ts";
+import { listKeys } from "../../store/kv/list.ts";
+import { listKeysWithTtl } from "../../store/leases/list-with-ttl.ts";
+import { readKeys } from "../../store/txn/read-keys.ts";
+import * as writes from "../../store/writes/write.ts";
 import type { Call, Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
 import { requestSizeOf, runsMachineCode } from "./request-size.ts";
-import { invalidArgument } from "../../base/error.ts";
+import { invalidArgument } from "../../store/base/error.ts";
 
 export const get: Operation<InputOf<"get">, OutputOf<"get">> = {
   permission: ({ key }) => keyPermission("read", key),

@@ -1,5 +1,5 @@
 import type { LeasePutRequestReceived } from "@quorate/protos/codecs";
-import { administrator, anyUser, anyWriter } from "../../auth/required-permissions.ts";
+import { administrator, anyUser, anyWriter } from "../../store/auth/required-permissions.ts";
 import {
   type LeaseStatus,
   grantLease,
@@ -7,12 +7,12 @@ import {
   renewLease,
   revokeLease,
   readLeaseStatus,
-} from "../../leases/lease.ts";
-import type { Put } from "../../writes/write.ts";
+} from "../../store/leases/lease.ts";
+import type { Put } from "../../store/writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { expiryOf, type Uint64, parseUint64 } from "./fields.ts";
 import { put } from "./kv.ts";
-import { invalidArgument } from "../../base/error.ts";
+import { invalidArgument } from "../../store/base/error.ts";
 
 export const grant: Operation<{ id: string; ttlMs: Uint64 }, { id: string; ttlMs: number }> = {
   permission: () => anyWriter,

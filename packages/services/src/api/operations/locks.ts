@@ -1,8 +1,8 @@
 import type { RequestContext, Services } from "../../assembly/services.ts";
-import { requirePermission } from "../../auth/context.ts";
-import { keyPermission } from "../../auth/required-permissions.ts";
-import { requestDeadline } from "../../base/deadline.ts";
-import { grantLease, revokeLease } from "../../leases/lease.ts";
+import { requirePermission } from "../../store/auth/context.ts";
+import { keyPermission } from "../../store/auth/required-permissions.ts";
+import { requestDeadline } from "../../store/base/deadline.ts";
+import { grantLease, revokeLease } from "../../store/leases/lease.ts";
 import {
   type Holder,
   acquireLock,
@@ -11,8 +11,8 @@ import {
   readHolder,
   releaseLock,
   resumeLock,
-} from "../../locks/lock.ts";
-import { isRestricted } from "../../leases/permissions.ts";
+} from "../../store/locks/lock.ts";
+import { isRestricted } from "../../store/leases/permissions.ts";
 import { warnAboutIgnoredInput } from "../ignored-input.ts";
 import type { AccessRule, Operation, Service } from "../operation.ts";
 import { type Uint64, parseUint64 } from "./fields.ts";

@@ -1,12 +1,13 @@
 import { replacementsOf } from "../../actors/transitions/replacement.ts";
 import { type NamedAlarm, parseTag } from "../../actors/transitions/tag.ts";
-import { machinePermission, rangePermission } from "../../auth/required-permissions.ts";
+import { machinePermission, rangePermission } from "../../store/auth/required-permissions.ts";
 import * as machines from "../../actors/instances/execute.ts";
 import { type StateEntry, listStates as listInstances } from "../../actors/instances/list-states.ts";
 import { readPendingWork, type PendingWork } from "../../actors/instances/pending-work.ts";
-import { instanceRegister } from "../../base/instance-register.ts";
-import { type MatchedState, type WaitRequest, waitForState, waitMsMax } from "../../watch/wait.ts";
-import * as writes from "../../writes/write.ts";
+import { executeTransition, removeState } from "../../actors/instances/write.ts";
+import { instanceRegister } from "../../store/base/instance-register.ts";
+import { type MatchedState, type WaitRequest, waitForState, waitMsMax } from "../../actors/watches/wait.ts";
+import type { WriteOptions } from "../../store/writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
@@ -28,13 +29,13 @@ export type WireWork = { alarms: readonly Alarm[]; messages: readonly Message[];
 type WireState = Omit<StateEntry, "state" | "tag"> & { stateJson: string };
 type Counts = Record<"alarms" | "messages" | "effects", number>;
 
-export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, OutputOf<"execute">> = {
+export const execute: Operation<InputOf<"execute"> & WriteOptions, OutputOf<"execute">> = {
   permission: ({ machine, id }) => machinePermission("execute", machine, id),
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, { machine, id, transition, inputJson, condition, idempotencyKey }, call) => {
     const input = machines.parseInput(context, inputJson);
     const request = { machine, id, transition, input, condition, idempotencyKey };
-    const run = () => writes.executeTransition(context, request, call.deadline);
+    const run = () => executeTransition(context, request, call.deadline);
     const write = () => context.bulk.write(inputJson.length, call, run, true);
     const register = instanceRegister(machine, id);
     const { output, revision, version } = await context.registerBudget.run(register, call.deadline, write);
@@ -63,7 +64,7 @@ export const deleteState: Operation<Instance & DeleteOptions, OutputOf<"deleteSt
   permission: ({ machine, id }) => machinePermission("write", machine, id),
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, input, { deadline }) => {
-    const run = () => writes.removeState(context, withCondition(input), deadline);
+    const run = () => removeState(context, withCondition(input), deadline);
     const register = instanceRegister(input.machine, input.id);
     return { kind: "deleteState", deleted: await context.registerBudget.run(register, deadline, run) };
   }),

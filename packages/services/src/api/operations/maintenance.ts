@@ -1,10 +1,10 @@
 import { withTimeout } from "@quorate/primitives";
 import { OperationError } from "@quorate/replica";
-import { administrator, anyUser, keyPermission, machinePermission } from "../../auth/required-permissions.ts";
-import { ServiceError } from "../../base/error.ts";
+import { administrator, anyUser, keyPermission, machinePermission } from "../../store/auth/required-permissions.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import { checkHealth } from "../../cluster/health/checks.ts";
 import { readyMsMax } from "../../cluster/health/readiness.ts";
-import { inspectLocalRegister } from "../../cluster/inspect.ts";
+import { inspectLocalRegister } from "../inspect.ts";
 import { requireMembership, describeMembers } from "../../cluster/header.ts";
 import { type RegistersRequest, type RegistersPage, listRegisters } from "../../cluster/registers.ts";
 import { type NodeStatus, buildNodeStatus } from "../../cluster/status.ts";

@@ -1,11 +1,11 @@
 import type { RegisterRequestReceived } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { hashOf } from "../../auth/caller.ts";
-import { accessRegister } from "../../auth/content.ts";
-import { requirePermission } from "../../auth/context.ts";
-import { peerKeysOfCluster, presentsKey } from "../../auth/peer-keys.ts";
-import { administrator, anyUser, everything, nothing } from "../../auth/required-permissions.ts";
-import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { hashOf } from "../../store/auth/caller.ts";
+import { accessRegister } from "../../store/auth/content.ts";
+import { requirePermission } from "../../store/auth/context.ts";
+import { peerKeysOfCluster, presentsKey } from "../../store/auth/peer-keys.ts";
+import { administrator, anyUser, everything, nothing } from "../../store/auth/required-permissions.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { membershipOf } from "../../cluster/header.ts";
 import { type Registration, encodeDirectory } from "../../cluster/directory/content.ts";
 import type { ClusterView } from "../../cluster/directory/local-role.ts";

@@ -1,5 +1,5 @@
 import type { Services } from "../../assembly/services.ts";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import { type Header, headerOf } from "../../cluster/header.ts";
 
 /** The response header, or undefined while the node is starting and sends only errors. */

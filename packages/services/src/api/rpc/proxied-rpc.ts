@@ -1,7 +1,7 @@
 import { isMalformed, services as definitions } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { smallBytes } from "../../base/byte-budget.ts";
-import { ServiceError } from "../../base/error.ts";
+import { smallBytes } from "../../store/base/byte-budget.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import type { ProxiedRequest } from "../../cluster/standby/voter-proxy.ts";
 import type { Downstream } from "../../cluster/standby/stream.ts";
 import { malformedError } from "../failure.ts";

@@ -6,10 +6,10 @@ import {
   services as definitions,
 } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../../assembly/services.ts";
-import type { Credentials } from "../../auth/caller.ts";
-import { withCaller } from "../../auth/context.ts";
-import { anyUser } from "../../auth/required-permissions.ts";
-import { deadlineOf } from "../../base/deadline.ts";
+import type { Credentials } from "../../store/auth/caller.ts";
+import { withCaller } from "../../store/auth/context.ts";
+import { anyUser } from "../../store/auth/required-permissions.ts";
+import { deadlineOf } from "../../store/base/deadline.ts";
 import { headerOf } from "../../cluster/header.ts";
 import { malformedError } from "../failure.ts";
 import { warnAboutIgnoredInput } from "../ignored-input.ts";
@@ -32,7 +32,7 @@ import { type ReceivedOperation, isProxied } from "../proxied.ts";
 import { decodeProxiedRpc, proxyStream, encodeProxiedRpc } from "./proxied-rpc.ts";
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
-import { ServiceError, invalidArgument } from "../../base/error.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { ProxiedClient, proxiedForKey } from "../../cluster/standby/identity.ts";
 
 /** An RPC: its definition in the form that grpc-js uses, and its operation. */

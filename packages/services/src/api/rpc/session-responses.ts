@@ -8,9 +8,9 @@ import {
   writeResponse,
 } from "@quorate/protos/codecs";
 import type { Services } from "../../assembly/services.ts";
-import { smallBytes } from "../../base/byte-budget.ts";
-import { ServiceError, toSessionFailure } from "../../base/error.ts";
-import { resultSizeOf } from "../../txn/txn.ts";
+import { smallBytes } from "../../store/base/byte-budget.ts";
+import { ServiceError, toSessionFailure } from "../../store/base/error.ts";
+import { resultSizeOf } from "../../store/txn/txn.ts";
 import type { Stream } from "../operation.ts";
 import { headerIfReady } from "./header.ts";
 

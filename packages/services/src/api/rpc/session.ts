@@ -6,8 +6,8 @@ import {
   readRequests,
 } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { timeoutOf } from "../../base/deadline.ts";
-import { ServiceError } from "../../base/error.ts";
+import { timeoutOf } from "../../store/base/deadline.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import { toWireError, malformedError } from "../failure.ts";
 import type { Stream } from "../operation.ts";
 import { requestSizeOf, operationFor } from "../operations/session.ts";

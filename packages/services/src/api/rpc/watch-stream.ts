@@ -7,10 +7,10 @@ import {
   isMalformed,
 } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { smallBytes } from "../../base/byte-budget.ts";
-import { ServiceError, invalidArgument } from "../../base/error.ts";
-import { startAuthorizedWatch } from "../../watch/authorized-watch.ts";
-import type { Subscription, WatchNotification } from "../../watch/watch.ts";
+import { smallBytes } from "../../store/base/byte-budget.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
+import { startAuthorizedWatch } from "../watch.ts";
+import type { Subscription, WatchNotification } from "../../store/watch/watch.ts";
 import { toWireError, malformedError } from "../failure.ts";
 import type { Stream } from "../operation.ts";
 import { headerIfReady } from "./header.ts";

@@ -21,13 +21,12 @@ import {
 import { BoundedMap, sleep } from "@quorate/primitives";
 import { type Current, OperationError } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { ServiceError } from "../../base/error.ts";
-import { randomUuid } from "../../base/random.ts";
+import { ServiceError } from "../../store/base/error.ts";
+import { randomUuid } from "../../store/base/random.ts";
 import type { Directory } from "../directory/directory.ts";
 import type { LocalRole } from "../directory/local-role.ts";
 import type { ConditionContext } from "../health/condition.ts";
 import { findSlowStandbys, runSurvey } from "../health/survey.ts";
-import type { Machines } from "../../actors/transitions/hosted-machine.ts";
 import {
   type AutopilotState,
   type StoredAttempt,
@@ -46,7 +45,6 @@ import { selectStandbysToProbe } from "./probed-standbys.ts";
 
 /** The dependencies of autopilot. */
 export interface AutopilotContext extends ConditionContext {
-  readonly machines: Machines;
   readonly role: Pick<LocalRole, "refresh">;
   readonly directory: Pick<Directory, "refresh" | "standbys" | "zoneOf" | "invite">;
 }
@@ -258,7 +256,7 @@ export class Autopilot {
   #buildView(state: AutopilotState, configuration: Configuration): AutopilotView {
     const { settings, attempts } = state;
     const observations = this.#latestObservations();
-    const { clock, directory, machines } = this.#node;
+    const { clock, directory, code } = this.#node;
     const stores = decidersOf(configuration)
       .map(({ store }) => store)
       .toSorted()
@@ -276,7 +274,7 @@ export class Autopilot {
       slow: this.#slowStandbys,
       zones: new Map(zones),
       candidates: this.#listCandidates(),
-      machines: [...machines.keys()],
+      machines: [...code.machines.keys()],
       observations,
       attempts: attempts.map((attempt) => ({ ...attempt, ageMs: this.#attemptAgeMs(attempt) })),
       settledMs: clock.now() - this.#stableMembership.sinceMs,

@@ -10,7 +10,7 @@ import {
   voterCountOf,
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import { decodeJson } from "../../base/commands.ts";
+import { decodeJson } from "../../store/base/commands.ts";
 
 // The stored form of autopilot, and its changes. Settings and attempts share one register, so that a voter starts a
 // change only under the settings that it decided with, and only one voter does. Pure.

@@ -3,7 +3,7 @@ import { membersOf } from "@quorate/membership";
 import { withPrefix } from "@quorate/replica";
 import { type Stream, streamOf } from "@quorate/simulator/services";
 import { expect, it } from "vitest";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";
 
 const firstSeed = Number(process.env["SEED"]);

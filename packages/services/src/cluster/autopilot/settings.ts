@@ -1,10 +1,10 @@
 import { type AutopilotSettings, type Configuration, hasWitness, voterCountOf, votersOf } from "@quorate/membership";
 import type { Change } from "@quorate/replica";
-import { encodeJson } from "../../base/commands.ts";
-import type { BaseContext } from "../../base/context.ts";
-import { ServiceError, invalidArgument } from "../../base/error.ts";
-import { requireRoles } from "../../base/features.ts";
-import { formatDurationMs } from "../../base/units.ts";
+import { encodeJson } from "../../store/base/commands.ts";
+import type { BaseContext } from "../../store/base/context.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
+import { requireRoles } from "../../store/base/features.ts";
+import { formatDurationMs } from "../../store/base/units.ts";
 import { type AutopilotState, autopilotRegister, decodeState } from "./content.ts";
 
 /** A change of the settings. An undefined setting keeps its value. */

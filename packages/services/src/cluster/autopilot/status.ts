@@ -13,7 +13,7 @@ import {
   type Role,
 } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-import { formatDurationMs } from "../../base/units.ts";
+import { formatDurationMs } from "../../store/base/units.ts";
 import type { AutopilotState } from "./content.ts";
 
 interface ActionStatus {

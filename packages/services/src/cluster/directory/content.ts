@@ -1,5 +1,5 @@
 import { type Configuration, type Member, findMember, membersOf } from "@quorate/membership";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError } from "../../store/base/error.ts";
 
 // The stored form of the directory, and its changes (G1). All entries share one register, so each change is one
 // compare-and-set, and concurrent registrations cannot take the same name. Pure.

@@ -1,9 +1,9 @@
 import { type Configuration, type Member, findMember, supports } from "@quorate/membership";
 import type { Change } from "@quorate/replica";
-import type { Access } from "../../auth/access.ts";
-import type { BaseContext } from "../../base/context.ts";
-import { ServiceError, withErrorAsOutput } from "../../base/error.ts";
-import { requireRoles } from "../../base/features.ts";
+import type { Access } from "../../store/auth/access.ts";
+import type { BaseContext } from "../../store/base/context.ts";
+import { ServiceError, withErrorAsOutput } from "../../store/base/error.ts";
+import { requireRoles } from "../../store/base/features.ts";
 import {
   type Claim,
   type DirectoryEntry,

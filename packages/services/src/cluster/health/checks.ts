@@ -1,6 +1,6 @@
-import { ServiceError } from "../../base/error.ts";
-import type { HeapBudget } from "../../base/heap-budget.ts";
-import type { TaskErrors } from "../../base/task-errors.ts";
+import { ServiceError } from "../../store/base/error.ts";
+import type { HeapBudget } from "../../store/base/heap-budget.ts";
+import type { TaskErrors } from "../../store/base/task-errors.ts";
 import { type ClusterContext, currentMembership } from "../header.ts";
 import { type ConditionContext, conditionOf } from "./condition.ts";
 import { findMemoryProblems } from "./memory-problems.ts";

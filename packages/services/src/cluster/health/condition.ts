@@ -1,6 +1,6 @@
-import { type MachineCode, type MachineVersion, versionsOf } from "../../actors/transitions/machine-code.ts";
-import type { BaseContext } from "../../base/context.ts";
+import type { BaseContext } from "../../store/base/context.ts";
 import type { HostDiagnostics } from "../host.ts";
+import { type CodeStatus, type MachineVersion, versionsOf } from "./code-status.ts";
 import type { DiskCheck, DiskFault } from "./disk-check.ts";
 import type { SharedProbes } from "./shared-probes.ts";
 
@@ -37,7 +37,7 @@ export interface ConditionContext extends BaseContext {
   readonly version: string;
   readonly diskCheck: DiskCheck;
   readonly probes: SharedProbes;
-  readonly code: MachineCode;
+  readonly code: CodeStatus;
   readonly deployment?: { condition(): DeploymentCondition };
   readonly host: Pick<HostDiagnostics, "unreached">;
   readonly heap?: { readonly storedBytesMax: number };

@@ -1,5 +1,5 @@
 import type { IndexStatus } from "@quorate/replica";
-import type { BaseContext } from "../../base/context.ts";
+import type { BaseContext } from "../../store/base/context.ts";
 
 const logIntervalMs = 5_000;
 

@@ -1,8 +1,8 @@
 import { defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { inlineMachines } from "../../actors/transitions/inline.ts";
-import { decodeJson, encodeJson } from "../../base/commands.ts";
-import { instanceRegister } from "../../base/instance-register.ts";
+import { decodeJson, encodeJson } from "../../store/base/commands.ts";
+import { instanceRegister } from "../../store/base/instance-register.ts";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
 import { currentMembership } from "../header.ts";
 import { listStoredMachines } from "../stored-machines.ts";

@@ -1,5 +1,5 @@
 import { membersOf, roleIn } from "@quorate/membership";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import type { ClusterContext } from "../header.ts";
 import type { ConditionContext, NodeCondition } from "./condition.ts";
 import type { MemberReport } from "./survey.ts";
@@ -40,16 +40,15 @@ export async function checkMachinesReady(node: MachineReadinessContext, deadline
 
 /** Wraps the listener of the readiness monitor, so that gRPC health agrees with `/readyz`. */
 export function withMachineReadiness(
-  code: MachineReadinessContext["code"],
-  node: () => MachineReadinessContext,
+  node: MachineReadinessContext,
   onHealth: ((isServing: boolean) => void) | undefined,
 ): (isServing: boolean) => void {
   let servesKeys = false;
   const report = (isServing: boolean): void => {
     servesKeys = isServing;
-    onHealth?.(isServing && findMachineUnreadiness(node()) === undefined);
+    onHealth?.(isServing && findMachineUnreadiness(node) === undefined);
   };
-  code.subscribe(() => report(servesKeys));
+  node.code.subscribe(() => report(servesKeys));
   return report;
 }
 

@@ -1,5 +1,5 @@
 import type { ReplicaStatus } from "@quorate/replica";
-import type { HeapUsage } from "../../base/heap-budget.ts";
+import type { HeapUsage } from "../../store/base/heap-budget.ts";
 import type { HealthProblem } from "./model.ts";
 
 const warningShare = 0.8;

@@ -1,7 +1,7 @@
 import { type Configuration, type Member, failuresTolerated, membersOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import { type StoreId, majority } from "@quorate/synod";
-import { formatDurationMs } from "../../base/units.ts";
+import { formatDurationMs } from "../../store/base/units.ts";
 import type { NodeCondition } from "./condition.ts";
 import type { DiskFault } from "./disk-check.ts";
 import { describeIndexing } from "./indexing.ts";

@@ -1,7 +1,7 @@
 import { votersOf } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
-import type { AuthContext } from "../../auth/context.ts";
-import { ServiceError } from "../../base/error.ts";
+import type { AuthContext } from "../../store/auth/context.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import type { ClusterContext } from "../header.ts";
 import type { ConditionContext } from "./condition.ts";
 import { createIndexingLog, describeIndexing } from "./indexing.ts";

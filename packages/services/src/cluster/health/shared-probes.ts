@@ -1,7 +1,7 @@
 import { BoundedMap } from "@quorate/primitives";
 import type { Replica } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import type { BaseContext } from "../../base/context.ts";
+import type { BaseContext } from "../../store/base/context.ts";
 
 /** The outcome of a probe. After a stall of this process, a timeout says nothing about the target. */
 export type ProbeResult = Awaited<ReturnType<NonNullable<Replica["probe"]>>> | "stalled";

@@ -1,7 +1,7 @@
-import type { Access } from "../../auth/access.ts";
-import { Caller, type Credentials, system } from "../../auth/caller.ts";
-import type { Identity } from "../../auth/user-index.ts";
-import { invalidArgument } from "../../base/error.ts";
+import type { Access } from "../../store/auth/access.ts";
+import { Caller, type Credentials, system } from "../../store/auth/caller.ts";
+import type { Identity } from "../../store/auth/user-index.ts";
+import { invalidArgument } from "../../store/base/error.ts";
 import type { Metadata } from "./port.ts";
 
 // Carries the identity of a client from the node that proxies its call to the voter that authorizes it (G2, R27).

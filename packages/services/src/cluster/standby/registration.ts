@@ -1,8 +1,8 @@
 import { findMember } from "@quorate/membership";
 import { backoffMs } from "@quorate/primitives";
 import { type RegisterRequest, services } from "@quorate/protos/codecs";
-import { hashOf } from "../../auth/caller.ts";
-import { ServiceError } from "../../base/error.ts";
+import { hashOf } from "../../store/auth/caller.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import type { DirectoryEntry } from "../directory/content.ts";
 import { ownMetadata } from "./identity.ts";
 import { type UnaryMethod, callUnary, connectWithin, type Callee } from "./unary.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hashOf } from "../../auth/caller.ts";
+import { hashOf } from "../../store/auth/caller.ts";
 import type { ClusterView } from "../directory/local-role.ts";
 import { memberNamed } from "../../testing/memory-node.test-support.ts";
 import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";

@@ -1,6 +1,6 @@
 import { services } from "@quorate/protos/codecs";
 import { majority } from "@quorate/synod";
-import type { ServiceError } from "../../base/error.ts";
+import type { ServiceError } from "../../store/base/error.ts";
 import type { ClusterView } from "../directory/local-role.ts";
 import type { Registration } from "./registration.ts";
 import { fromWireView } from "./view.ts";

@@ -6,7 +6,7 @@ import {
   readResponses,
   writeRequest,
 } from "@quorate/protos/codecs";
-import type { ServiceError } from "../../base/error.ts";
+import type { ServiceError } from "../../store/base/error.ts";
 import type { ClientCall, Ending, Metadata } from "./port.ts";
 import {
   type Callee,

@@ -1,4 +1,4 @@
-import type { ServiceError } from "../../base/error.ts";
+import type { ServiceError } from "../../store/base/error.ts";
 import type { ClientCall, Metadata } from "./port.ts";
 import { type Callee, toCallError } from "./unary.ts";
 

@@ -1,5 +1,5 @@
 import type { Clock } from "@quorate/replica";
-import { type ErrorReason, ServiceError, wireStatus } from "../../base/error.ts";
+import { type ErrorReason, ServiceError, wireStatus } from "../../store/base/error.ts";
 import type { ClientCall, Connect, Ending, Metadata, NodeConnection } from "./port.ts";
 
 /** How long past its timeout a call waits for the server's own error, which is more informative than a timeout. */

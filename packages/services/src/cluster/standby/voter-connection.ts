@@ -1,7 +1,7 @@
 import type { Member } from "@quorate/membership";
 import { type HeartbeatResponseReceived, type HeartbeatRequest, services } from "@quorate/protos/codecs";
-import type { BaseContext } from "../../base/context.ts";
-import type { ServiceError } from "../../base/error.ts";
+import type { BaseContext } from "../../store/base/context.ts";
+import type { ServiceError } from "../../store/base/error.ts";
 import type { Connect, Metadata, NodeConnection } from "./port.ts";
 import { type Callee, callUnary, connectWithin } from "./unary.ts";
 

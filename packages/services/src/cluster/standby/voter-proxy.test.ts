@@ -1,6 +1,6 @@
 import { services } from "@quorate/protos/codecs";
 import { describe, expect, it } from "vitest";
-import { noCredentials, system } from "../../auth/caller.ts";
+import { noCredentials, system } from "../../store/auth/caller.ts";
 import { StandbyCluster, connectionDropped } from "../../testing/standby-cluster.test-support.ts";
 import { proxyMetadata, proxiedForKey } from "./identity.ts";
 import { callUnary } from "./unary.ts";

@@ -1,9 +1,9 @@
 import { type SessionAnswer, type SessionOperation, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
-import type { Caller } from "../../auth/caller.ts";
-import { ServiceError, withUnknownOutcome } from "../../base/error.ts";
-import { isPriorityCall } from "../../base/priority.ts";
-import type { TraceHeaders } from "../../base/tracing.ts";
+import type { Caller } from "../../store/auth/caller.ts";
+import { ServiceError, withUnknownOutcome } from "../../store/base/error.ts";
+import { isPriorityCall } from "../../store/base/priority.ts";
+import type { TraceHeaders } from "../../store/base/tracing.ts";
 import { ProxiedClient, proxyMetadata } from "./identity.ts";
 import type { Metadata } from "./port.ts";
 import { Registration, type RegistrationContext } from "./registration.ts";

@@ -1,0 +1,173 @@
+import type { Current } from "@quorate/replica";
+import type { ClusterServices } from "../cluster/create-cluster.ts";
+import { system } from "../store/auth/caller.ts";
+import { type AuthContext, withCaller } from "../store/auth/context.ts";
+import type { CommandHandlers } from "../store/base/commands.ts";
+import { phaseLatencyMs } from "../store/base/deadline.ts";
+import { machinePrefix } from "../store/base/instance-register.ts";
+import type { Layer } from "../store/base/layer.ts";
+import { localIndex } from "../store/base/local-index.ts";
+import type { LocalNode } from "../store/base/local-node.ts";
+import type { Logger } from "../store/base/context.ts";
+import { peerProtocol } from "../store/base/peer-protocols.ts";
+import { WorkCounters } from "./transitions/work-counters.ts";
+import type { StoreServices } from "../store/create-store.ts";
+import { isTrackedInMemory } from "../store/leases/content.ts";
+import { rankOf } from "../store/leases/lease.ts";
+import { AlarmScheduler } from "./alarms/alarm-scheduler.ts";
+import { fireAlarm } from "./alarms/fire.ts";
+import { DeploymentFollower, type DeploymentOptions } from "./deployment/follower.ts";
+import { deploymentsRegister } from "./deployment/store.ts";
+import { serveAnnouncement } from "./effects/announcements.ts";
+import { createEffectTasks } from "./effects/background.ts";
+import { EffectIndex } from "./effects/effect-index.ts";
+import { limiterCommands } from "./effects/limiter.ts";
+import { FailureIndex } from "./failures/failure-index.ts";
+import { actorIndexer } from "./indexer.ts";
+import { deleteStateCommands } from "./instances/delete-state.ts";
+import { MessageDispatcher } from "./messages/dispatcher.ts";
+import { transitionCommands } from "./transitions/commands.ts";
+import { CrashLog } from "./transitions/crash-log.ts";
+import { FailureLog } from "./transitions/failure-log.ts";
+import type { Machines, TransitionHost } from "./transitions/hosted-machine.ts";
+import type { MachineCode, MachineSource } from "./transitions/machine-code.ts";
+
+/** The settings of the actors. */
+export interface ActorOptions {
+  /** The state machines that this node runs. Default: none. */
+  readonly machines?: Machines;
+  /** Supplies the code that replaces `machines` in a reload. If it is omitted, the code is fixed. */
+  readonly machineSource?: MachineSource | undefined;
+  /** Lets the node run code that is stored in the cluster. Default: it refuses to. */
+  readonly deployment?: DeploymentOptions;
+  /** Set if no other node can have different machine code, so that nothing waits for a rollout. */
+  readonly isSoleCode?: boolean | undefined;
+  /** Whether machines without the option `history` keep one. Default: false. */
+  readonly recordsHistory?: boolean | undefined;
+  /** The log of failed transitions. Pass it if the machine runner reports to the same log. */
+  readonly failureLog?: FailureLog;
+}
+
+/** The services that run state machines and their pending work. */
+export interface ActorServices extends Pick<ActorOptions, "isSoleCode" | "recordsHistory"> {
+  readonly machines: Machines;
+  /** Replaces `machines` in a reload. */
+  readonly code: MachineCode;
+  readonly deployment: DeploymentFollower;
+  readonly alarms: AlarmScheduler;
+  readonly messages: MessageDispatcher;
+  readonly effects: EffectIndex;
+  readonly failureIndex: FailureIndex;
+  readonly failureLog: FailureLog;
+  readonly crashLog: CrashLog;
+  readonly workCounters: WorkCounters;
+}
+
+type ActorContext = StoreServices & ClusterServices & ActorServices;
+
+/** The highest layer of a node. */
+export type ActorLayer = Layer<ActorServices, ActorContext>;
+
+/** Assembles the actors: instances of state machines, their alarms, messages and effects, and deployments. */
+export function createActors(
+  { base, attached }: LocalNode,
+  { access, leaseExpiry, valueBytesMax, role, relay }: StoreServices & ClusterServices,
+  options: ActorOptions,
+  code: MachineCode,
+): ActorLayer {
+  const { clock, random, log } = base;
+  const { isSoleCode, recordsHistory } = options;
+  const { machines } = code;
+  const workCounters = new WorkCounters();
+  const services: ActorServices = {
+    machines,
+    code,
+    isSoleCode,
+    recordsHistory,
+    deployment: new DeploymentFollower({ ...base, code, role, relay, access }, options.deployment),
+    alarms: new AlarmScheduler(clock),
+    messages: new MessageDispatcher(clock),
+    effects: new EffectIndex({ clock, random, machines, workCounters, leaseExpiry }),
+    failureIndex: new FailureIndex(() => attached()?.index),
+    failureLog: options.failureLog ?? new FailureLog(clock, log),
+    crashLog: new CrashLog(),
+    workCounters,
+  };
+  const { deployment, alarms, messages, effects } = services;
+  return {
+    services,
+    commands: actorCommands(machines, { ...base, machines, recordsHistory, valueBytesMax }),
+    peerHandlers: {
+      [peerProtocol.announcement]: (node, request) => serveAnnouncement(withCaller(node, system), request),
+      [peerProtocol.handover]: (_, request) => messages.serve(request),
+      [peerProtocol.inquiry]: (_, request) => messages.serve(request),
+    },
+    indexer: actorIndexer,
+    tracks: (key) => key === deploymentsRegister,
+    stored(key, current, isOwn) {
+      if (key === deploymentsRegister) deployment.stored();
+      else if (key.startsWith(machinePrefix)) notifyOfInstance(services, log, key, current, isOwn);
+      else if (isTrackedInMemory(key)) effects.storedLease(key, current);
+    },
+    start: (node) => startSchedulers(withCaller(node, system)),
+    stop() {
+      for (const service of [deployment, code, alarms, messages, effects]) service.stop();
+    },
+  };
+}
+
+/** The commands on instances and limiters that other nodes forward. */
+export function actorCommands(machines: Machines, host?: TransitionHost): CommandHandlers {
+  return { ...limiterCommands, ...deleteStateCommands, ...transitionCommands(machines, host) };
+}
+
+function notifyOfInstance(
+  { messages, effects }: ActorServices,
+  log: Logger,
+  key: string,
+  current: Current | undefined,
+  isOwn: boolean,
+): void {
+  try {
+    messages.stored(key, current, isOwn);
+    effects.stored(key, current, isOwn);
+  } catch (error) {
+    // Release 0.2.0 stored restored instance metadata without validating it. Throwing would stop every voter, at every
+    // start.
+    log.error({ err: error, register: key }, "ignored the pending work of an instance with malformed metadata");
+  }
+}
+
+/** Starts the schedulers that fire alarms, deliver messages and time out effects while this node is a member. */
+function startSchedulers(node: ActorContext & AuthContext): void {
+  node.code.onActivated = () => resumeAfterReload(node);
+  node.messages.begin(node, () => rankOf(node, "messages"), node.taskErrors);
+  node.effects.begin(createEffectTasks(node, node.taskErrors));
+  node.alarms.begin({
+    index: localIndex(node),
+    // Without code, as just after a start, the node could only postpone the overdue alarms, which loses their order.
+    rankOf: (register) => (node.machines.size === 0 ? undefined : rankOf(node, register)),
+    time: () => node.replica().time?.(),
+    phaseMs: () => phaseLatencyMs(node),
+    hasSeveralMachines: () => node.machines.size > 1,
+    load: (register) => node.registerBudget.load(register),
+    fire: (register, alarm, bytes) =>
+      node.registerBudget.runInBackground(bytes, () => fireAlarm(node, register, alarm)),
+  });
+}
+
+/** Announces the new machines, and retries the work that was waiting for them instead of leaving it to its timers. */
+function resumeAfterReload(node: ActorContext): () => void {
+  const { alarms, messages, effects, clock, requestTimeoutMs } = node;
+  node.failureLog.reset();
+  if (node.role.current === "standby") node.relay.registration.update();
+  const retry = (): void => {
+    if (!node.health.stopped) for (const work of [alarms, messages, effects]) work.retryNow();
+  };
+  retry();
+  // An attempt that is still running with the previous code may yet be postponed.
+  const timers = [requestTimeoutMs / 10, requestTimeoutMs].map((delayMs) => clock.after(delayMs, retry));
+  return () => {
+    for (const cancel of timers) cancel();
+  };
+}

@@ -1,0 +1,99 @@
+import {
+  type BackupEntry,
+  BackupResolver,
+  type RestoreClusterOptions,
+  type RestoredCluster,
+  type StagedRegisters,
+  type SurvivingStore,
+  mergeStoreRegisters,
+  restoreCluster,
+} from "@quorate/replica";
+import { withoutPeerKeys } from "../store/auth/peer-keys.ts";
+import { machinePrefix } from "../store/base/instance-register.ts";
+import { keyPrefix } from "../store/restore/key-prefix.ts";
+import { RestoredFences } from "../store/locks/fencing-tokens.ts";
+import { repairFailures, repairInstances } from "../actors/restore/pending-work.ts";
+import { repairDeployments } from "../actors/restore/deployments.ts";
+import { repairLeasedKeys, repairLocks } from "../store/restore/leases.ts";
+import { logPrefix, ringHeaderBytes } from "../store/restore/log-format.ts";
+import { repairLogs } from "../store/restore/logs.ts";
+import { RepairReport } from "../store/restore/report.ts";
+import { repairRings } from "../store/restore/rings.ts";
+
+/** The data from which a cluster is restored. */
+export interface RestoreSource {
+  /** The newest known epoch of the original cluster. */
+  readonly epoch: number;
+  /** Whether writes may be missing, so that each register may be of a different age (R45). */
+  readonly isPartial: boolean;
+  /** The registers in key order. */
+  readonly pages: AsyncIterable<readonly BackupEntry[]> | Iterable<readonly BackupEntry[]>;
+}
+
+export interface RestoreResult extends RestoredCluster {
+  /** What was changed to make partial data consistent. */
+  readonly repairs: readonly string[];
+  /** Whether the clock was behind that of an earlier restore. */
+  readonly isClockBehind: boolean;
+}
+
+/** Each reads one page of registers at a time, and looks up the others that it needs. */
+const repairs = [
+  repairDeployments,
+  repairLeasedKeys,
+  repairLocks,
+  repairFailures,
+  repairInstances,
+  repairLogs,
+  repairRings,
+];
+
+/**
+ * A revision starts with its epoch, and the original cluster may have reached epochs that the source does not know. A
+ * restored cluster therefore starts at the number of milliseconds since 2020, or this far above the source if that is
+ * higher. The clock passes this gap within a second, so a later restore of an older backup still starts above it.
+ */
+const epochGap = 1_000;
+const epochOriginMs = 1_577_836_800_000;
+
+/**
+ * Creates a single-member cluster whose revisions and fencing tokens exceed those of the original (R25), and repairs
+ * partial data (R45). `open` is called once the store is known to be blank. Rejects like `restoreCluster`.
+ */
+export async function restoreFrom(
+  open: () => Promise<RestoreSource>,
+  options: Omit<RestoreClusterOptions, "firstEpoch" | "repair">,
+  wallMs: number,
+): Promise<RestoreResult> {
+  const [fences, report] = [new RestoredFences(wallMs), new RepairReport()];
+  let opened: Promise<RestoreSource> | undefined;
+  const source = (): Promise<RestoreSource> => (opened ??= open());
+  const firstEpoch = async (): Promise<number> =>
+    Math.max((await source()).epoch + epochGap, Math.floor(wallMs - epochOriginMs));
+  async function* pages(): AsyncGenerator<readonly BackupEntry[], void, void> {
+    for await (const page of (await source()).pages) yield page.map((entry) => fences.restoreRegister(entry));
+    yield fences.additionalRegisters();
+  }
+  const repair = async (registers: StagedRegisters): Promise<void> => {
+    if ((await source()).isPartial) for (const each of repairs) await each(registers, report);
+  };
+  const restored = await restoreCluster({ ...options, firstEpoch, repair }, pages());
+  return { ...restored, repairs: report.lines, isClockBehind: fences.isClockBehind };
+}
+
+/** Yields the newest value of each register in the stores of stopped voters, with their transactions resolved. */
+export async function* rescueRegisters(
+  stores: readonly SurvivingStore[],
+  resolver: BackupResolver = new BackupResolver(),
+): AsyncGenerator<readonly BackupEntry[], void, void> {
+  for await (const page of mergeStoreRegisters(stores)) {
+    yield page.flatMap(({ key, content }) => resolver.settle(key, content) ?? []).map(withoutPeerKeys);
+  }
+}
+
+/** Omits the bytes that no repair reads, so that a trial restore needs little space. */
+export function abridgeForRepair(entry: BackupEntry): BackupEntry {
+  const { key, payload } = entry;
+  const isOpaque = key.startsWith(machinePrefix) || (key.startsWith(keyPrefix) && !key.startsWith(logPrefix));
+  return isOpaque ? { ...entry, payload: payload.subarray(0, ringHeaderBytes + 1) } : entry;
+}

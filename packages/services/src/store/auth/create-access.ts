@@ -1,0 +1,28 @@
+import { findMember, supports } from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+import type { LocalNode } from "../base/local-node.ts";
+import { Access, type AccessOptions } from "./access.ts";
+
+/** Where a node learns of users and of the tokens of other nodes. That depends on its role, which the cluster knows. */
+export type UserSource = Required<Pick<AccessOptions, "read" | "storeOfToken" | "lacksUsers">>;
+
+/** Creates the authorization of a node. `hasPeerCa` is whether the transport authenticates peers by certificate. */
+export function createAccess({ base, attached }: LocalNode, users: () => UserSource, hasPeerCa: boolean): Access {
+  const { clock, log, replica, requestTimeoutMs } = base;
+  return new Access({
+    clock,
+    log,
+    askMs: requestTimeoutMs,
+    read: (deadline) => users().read(deadline),
+    storeOfToken: (hash) => users().storeOfToken(hash),
+    lacksUsers: () => users().lacksUsers(),
+    isMember: (store) => {
+      const { configuration } = replica().status();
+      return configuration !== undefined && findMember(configuration, store as StoreId) !== undefined;
+    },
+    arePeersUnchecked: () => {
+      const configuration = hasPeerCa ? undefined : attached()?.status().configuration;
+      return configuration !== undefined && !supports(configuration, "peerKeys");
+    },
+  });
+}

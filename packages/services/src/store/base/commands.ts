@@ -1,0 +1,71 @@
+import { type Change, type Commands, PendingDecision } from "@quorate/replica";
+
+/**
+ * The first byte of a command, which a node forwards to have another node make a change. 4 and 5 are retired: they were
+ * transitions without a code fingerprint (release 0.1.0) and without a time and random seed (R30).
+ */
+export const commandKind = {
+  put: 1,
+  delete: 2,
+  compareAndSet: 3,
+  lock: 6,
+  transition: 7,
+  /**
+   * The lock queue operations that release 0.2.0 would misread as kind 6. That release returns this kind to the sender
+   * unapplied.
+   */
+  lockQueue: 8,
+  /**
+   * A transition that runs only after the due alarms of its instance. Release 0.2.0 would not wait for them, and
+   * returns this kind to the sender unapplied.
+   */
+  transitionAfterAlarms: 9,
+  /** A put or compare-and-set with a TTL. It is sent only from format level 4. */
+  withTtl: 10,
+  /** Deletes an instance but keeps its undelivered messages, which kind 2 would drop. */
+  deleteState: 11,
+  /** Updates the limiter of an effect type. It is sent only from format level 5. */
+  limiter: 12,
+} as const;
+
+/**
+ * The handler of each command kind. It converts the content of a received command into a change, or returns undefined
+ * to decline it.
+ */
+export type CommandHandlers = Readonly<Record<number, (content: Uint8Array) => Change<Uint8Array> | undefined>>;
+
+/** Returns the handler for the commands that other nodes forward. It declines unknown kinds. */
+export function dispatchCommands(handlers: CommandHandlers): Commands {
+  return (command) => handlers[command[0] ?? 0]?.(command.subarray(1));
+}
+
+/** The same change with its output encoded for the node that sent the command. */
+export function withEncodedOutput<Output>(
+  change: Change<Output>,
+  encode: (output: Output) => Uint8Array = encodeJson,
+): Change<Uint8Array> {
+  return (current) => {
+    const decision = change(current);
+    if (decision instanceof PendingDecision) return decision as PendingDecision<never>;
+    return { ...decision, output: encode(decision.output) };
+  };
+}
+
+export function encodeCommand(kind: number, ...parts: readonly Uint8Array[]): Uint8Array {
+  return Buffer.concat([Uint8Array.of(kind), ...parts]);
+}
+
+/** Encodes a command or peer request whose first byte is followed by JSON. */
+export function encodeTagged(kind: number, content: unknown): Uint8Array {
+  return encodeCommand(kind, encodeJson(content));
+}
+
+export function encodeJson(content: unknown): Uint8Array {
+  return Buffer.from(JSON.stringify(content));
+}
+
+const decoder = new TextDecoder();
+
+export function decodeJson<Content>(bytes: Uint8Array): Content {
+  return JSON.parse(decoder.decode(bytes)) as Content;
+}

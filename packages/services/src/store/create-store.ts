@@ -1,0 +1,174 @@
+import type { Current } from "@quorate/replica";
+import { serveUsersChange } from "./auth/announce-users.ts";
+import { system } from "./auth/caller.ts";
+import { accessRegister } from "./auth/content.ts";
+import { withCaller } from "./auth/context.ts";
+import { type UserSource, createAccess } from "./auth/create-access.ts";
+import { BulkWindows } from "./base/bulk-window.ts";
+import { ByteBudget } from "./base/byte-budget.ts";
+import type { CommandHandlers } from "./base/commands.ts";
+import type { BaseContext } from "./base/context.ts";
+import { phaseLatencyMs } from "./base/deadline.ts";
+import { HeapBudget } from "./base/heap-budget.ts";
+import { InFlight } from "./base/in-flight.ts";
+import type { Layer } from "./base/layer.ts";
+import { localIndex } from "./base/local-index.ts";
+import type { LocalNode } from "./base/local-node.ts";
+import { peerProtocol } from "./base/peer-protocols.ts";
+import { RegisterBudget } from "./base/register-budget.ts";
+import { TaskErrors } from "./base/task-errors.ts";
+import type { Tracing } from "./base/tracing.ts";
+import { runForwardedTxn } from "./idempotency/coordinator.ts";
+import { storeIndexer } from "./indexer.ts";
+import { kvCommands } from "./kv/commands.ts";
+import { isTrackedInMemory, leasePrefix } from "./leases/content.ts";
+import { createExpiredDeleter } from "./leases/delete-expired.ts";
+import { createExpiryRanker } from "./leases/expiry-rank.ts";
+import { LeaseExpiry } from "./leases/expiry.ts";
+import type { LeaseContext } from "./leases/permissions.ts";
+import { TtlExpiry } from "./leases/ttl-expiry.ts";
+import { lockCommands } from "./locks/commands.ts";
+import { listLocksOfLease } from "./locks/list.ts";
+import { type LockFollowers, notifyLockFollowers } from "./locks/lock-events.ts";
+import { LockMaintenance } from "./locks/lock-maintenance.ts";
+import { LockWaiters } from "./locks/lock-waiters.ts";
+import type { TxnContext } from "./txn/context.ts";
+import type { InstanceSteps } from "./txn/instance-steps.ts";
+import { RetryReservations } from "./txn/reservations.ts";
+import { Router } from "./txn/router.ts";
+import type { WatchContext } from "./watch/watch.ts";
+import { Watchers } from "./watch/watchers.ts";
+import { DelayedWrites } from "./writes/delayed-writes.ts";
+
+/** The settings of the store. */
+export interface StoreOptions {
+  /** Whether the transport authenticates peers by certificate. */
+  readonly hasPeerCa?: boolean;
+  /** The maximum size of a value. Default: 1 MiB. */
+  readonly valueBytesMax?: number;
+  /** The memory for leases, from which the limits on watches, waiting calls and locks follow. Default: 1 GiB. */
+  readonly ttlBytesMax?: number;
+  /** The memory for large values in requests and in responses. Default: 64 MiB and 1,000 waiting requests each. */
+  readonly budgets?: Readonly<Record<"arriving" | "answering", ConstructorParameters<typeof ByteBudget>[1]>> & {
+    /** The memory for running requests, for queued writes of up to 16 KiB, and for queued transitions. Default: unlimited. */
+    readonly queuedBytesMax?: number;
+    /** The memory for work on large instances, and the same again for large keys. Default: the same as for `arriving`. */
+    readonly registerBytesMax?: number;
+  };
+  readonly tracing?: Tracing | undefined;
+}
+
+/** What the store needs from the layers above it. It calls none of these while it is being created. */
+export interface StoreDependencies {
+  readonly instanceSteps: InstanceSteps;
+  readonly users: () => UserSource;
+  /** The least memory for leases and held locks that the other voters last reported. */
+  readonly storedBytesMaxElsewhere: () => number;
+}
+
+/** The services of the store. */
+export interface StoreServices extends Omit<TxnContext & WatchContext, "caller">, LockFollowers {
+  readonly inFlight: InFlight;
+  readonly taskErrors: TaskErrors;
+  readonly delayedWrites: DelayedWrites;
+  /** Bounds the memory of large values between their arrival and the response. */
+  readonly arriving: ByteBudget;
+  readonly tracing: Tracing | undefined;
+}
+
+/** The lowest layer of a node. */
+export type StoreLayer = Layer<StoreServices, StoreServices>;
+
+/** The commands on keys and locks that other nodes forward. */
+export const storeCommands: CommandHandlers = { ...kvCommands, ...lockCommands };
+
+/** Assembles the store: users, keys, leases, locks, transactions and watches. */
+export function createStore(node: LocalNode, options: StoreOptions, above: StoreDependencies): StoreLayer {
+  const services = createStoreServices(node, options, above);
+  return {
+    services,
+    commands: storeCommands,
+    peerHandlers: {
+      [peerProtocol.transaction]: runForwardedTxn,
+      [peerProtocol.usersChanged]: (context, _request, _origin, deadline) => serveUsersChange(context, deadline),
+    },
+    indexer: storeIndexer,
+    tracks: (key) => key === accessRegister,
+    stored: (key, current) => notifyOfWrite(services, key, current),
+    start: (context) => startExpiry(withCaller(context, system)),
+    stop() {
+      services.leaseExpiry.stop();
+      services.ttlExpiry.stop();
+      services.lockWaiters.stop();
+      services.lockMaintenance.stop();
+      services.reservations.stop();
+    },
+  };
+}
+
+function createStoreServices(node: LocalNode, options: StoreOptions, above: StoreDependencies): StoreServices {
+  const { base, attached } = node;
+  const { clock } = base;
+  const { valueBytesMax = 1024 * 1024, ttlBytesMax = 1024 ** 3 } = options;
+  const leaseExpiry = new LeaseExpiry(clock);
+  const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
+  const lockMaintenance = new LockMaintenance(clock, hasLease, undefined, ttlBytesMax / 4);
+  return {
+    ...base,
+    valueBytesMax,
+    ttlBytesMax,
+    ...createBudgets(base, options.budgets, valueBytesMax),
+    heap: new HeapBudget(base, ttlBytesMax, {
+      leaseBytes: () => leaseExpiry.ages.bytes,
+      heldLocks: lockMaintenance.held,
+      bytesMaxElsewhere: above.storedBytesMaxElsewhere,
+    }),
+    inFlight: new InFlight(),
+    taskErrors: new TaskErrors(base),
+    tracing: options.tracing,
+    access: createAccess(node, above.users, options.hasPeerCa === true),
+    leaseExpiry,
+    ttlExpiry: new TtlExpiry(base, () => attached()?.index, leaseExpiry),
+    lockWaiters: new LockWaiters(clock, hasLease),
+    lockMaintenance,
+    listLocks: listLocksOfLease,
+    router: new Router(),
+    reservations: new RetryReservations(clock, () => attached()?.intents),
+    instanceSteps: above.instanceSteps,
+    delayedWrites: new DelayedWrites(clock, () => attached()?.intents),
+    watchers: new Watchers(),
+  };
+}
+
+const defaultBudget = { bytesMax: 64 * 1024 * 1024, waitingMax: 1_000 };
+
+/** Creates the budgets for large values. */
+function createBudgets(base: BaseContext, budgets: StoreOptions["budgets"], valueBytesMax: number) {
+  const { arriving = defaultBudget, answering = defaultBudget, registerBytesMax = arriving.bytesMax } = budgets ?? {};
+  return {
+    bulk: new BulkWindows(base.clock, budgets?.queuedBytesMax),
+    arriving: new ByteBudget(base.clock, arriving),
+    answering: new ByteBudget(base.clock, answering),
+    registerBudget: new RegisterBudget(base, registerBytesMax, valueBytesMax),
+    deletionBudget: new RegisterBudget(base, registerBytesMax, valueBytesMax),
+  };
+}
+
+function notifyOfWrite(services: StoreServices, key: string, current: Current | undefined): void {
+  if (key === accessRegister) {
+    services.access.stored(current);
+  } else if (isTrackedInMemory(key)) {
+    services.leaseExpiry.stored(key, current);
+    notifyLockFollowers(services, key, current);
+  }
+}
+
+/** Starts the schedulers that expire leases, keys and locks while this node is a member. */
+function startExpiry(node: LeaseContext & LockFollowers): void {
+  const index = localIndex(node);
+  const phaseMs = (): number => phaseLatencyMs(node);
+  const expiry = { rankOf: createExpiryRanker(node), phaseMs, end: createExpiredDeleter(node) };
+  node.leaseExpiry.begin(expiry);
+  node.ttlExpiry.begin(index, expiry);
+  node.lockMaintenance.begin(node);
+}

@@ -1,0 +1,169 @@
+import { getOrInsert } from "@quorate/primitives";
+import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
+import type { Current } from "@quorate/replica";
+import { unreachable } from "@quorate/synod";
+import { invalidArgument } from "../base/error.ts";
+import { checkText, validateAndCopyValue, registerOfKey } from "../kv/kv.ts";
+import { type Expiry, pruneLease, resolveExpiry, leaseFullError } from "../leases/attach.ts";
+import type { TxnContext } from "./context.ts";
+import { type InstanceStep, isInstanceStep } from "./instance-steps.ts";
+import { type Comparison, type Operation, type Plan, type StepOutcome, revisionAndVersionOf } from "./plan.ts";
+
+/** The maximum number of comparisons, and of operations in each list. */
+const partsMax = 128;
+
+const retryIdBytesMax = 64;
+
+/** Validates a transaction, and frees space in the leases that it attaches keys to. Throws a ServiceError. */
+export async function planTransaction(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
+  const plan = await validateTransaction(node, txn, deadline);
+  await Promise.all([plan.success, plan.failure].map((operations) => pruneLeases(node, operations, deadline)));
+  return plan;
+}
+
+/** Validates everything that does not depend on stored values. Throws a ServiceError. */
+export async function validateTransaction(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
+  const lists = [["compare", txn.compare] as const, ["then", txn.success] as const, ["else", txn.failure] as const];
+  for (const [name, parts] of lists) {
+    if (parts.length <= partsMax) continue;
+    const metadata = { limit: String(partsMax), actual: String(parts.length) };
+    const hint =
+      name === "compare" ? "; a transaction function needs one for each key and machine instance that it reads" : "";
+    throw invalidArgument(
+      name,
+      `"${name}" must have at most ${partsMax} entries, got ${parts.length}${hint}`,
+      metadata,
+    );
+  }
+  if (txn.retry !== undefined) checkText("retry.id", txn.retry.id, retryIdBytesMax);
+  const compare = txn.compare.map((comparison) => planComparison(node, comparison));
+  const planStep = (step: TxnStep | undefined): Promise<Operation> =>
+    isInstanceStep(step) ? node.instanceSteps.plan(node, step, txn.preview, deadline) : planKeyStep(node, step);
+  const planOperations = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
+    Promise.all(steps.map(planStep));
+  const [success, failure] = await Promise.all([planOperations(txn.success), planOperations(txn.failure)]);
+  return { txn, compare, success, failure, needsRevisions: isRetriedPut(txn) };
+}
+
+/** Whether a transaction takes the place of a compare-and-set, whose caller expects the new revision. */
+function isRetriedPut({ retry, preview, success }: Txn<TxnStep>): boolean {
+  const kind = success.length === 1 ? success[0]?.kind : undefined;
+  return retry !== undefined && !preview && (kind === "put" || kind === "expiringPut");
+}
+
+/** Frees space in each shared lease for the keys that these operations attach to it. */
+async function pruneLeases(node: TxnContext, operations: readonly Operation[], deadline: number): Promise<void> {
+  const wanted = new Map<string, string[]>();
+  for (const { lease, register } of operations) {
+    if (lease === undefined || lease.ttlMs !== undefined) continue;
+    getOrInsert(wanted, lease.id, () => []).push(register);
+  }
+  await Promise.all([...wanted].map(([id, registers]) => pruneLease(node, id, registers, deadline)));
+}
+
+function planComparison(node: TxnContext, comparison: TxnComparison): Comparison {
+  const { register, holds } = compareRegister(node, comparison);
+  if (comparison.key !== "") return { register, holds };
+  return { register, holds: (current) => holds(node.instanceSteps.visible(register, current)) };
+}
+
+function compareRegister(node: TxnContext, { key, machine, id, result, target }: TxnComparison): Comparison {
+  if ((key === "") === (machine === "" && id === "")) {
+    throw invalidArgument("compare", "a comparison must name either a key, or a state machine and an instance id");
+  }
+  const register = key === "" ? node.instanceSteps.registerOf(node, machine, id) : registerOfKey(key);
+  if (result === undefined || target === undefined) {
+    throw invalidArgument(
+      "compare",
+      "a comparison must set what to compare (such as the value or version) and an operator (`result`); one is missing or unknown to this release",
+    );
+  }
+  const { kind } = target;
+  if (kind === "revision" || kind === "absent") {
+    if (result !== "EQUAL" && result !== "NOT_EQUAL") {
+      throw invalidArgument("compare", `${kind} can only be compared with EQUAL or NOT_EQUAL, got ${result}`);
+    }
+    const matches = (current: Current | undefined): boolean =>
+      kind === "absent" ? current === undefined : current?.revision === target.revision;
+    return { register, holds: (current) => matches(current) === (result === "EQUAL") };
+  }
+  if (kind === "value" && key === "") {
+    throw invalidArgument(
+      "compare",
+      "a state machine instance cannot be compared by value; compare its revision or version",
+    );
+  }
+  const satisfiesOperator = operators[result];
+  if (kind === "version")
+    return { register, holds: (current) => satisfiesOperator((current?.version ?? 0) - target.version) };
+  const value = validateAndCopyValue(node, target.value);
+  return {
+    register,
+    holds: (current) => current !== undefined && satisfiesOperator(Buffer.compare(current.payload, value)),
+  };
+}
+
+/** The comparison operators. Each takes the difference between the current value and the target. */
+const operators = {
+  EQUAL: (difference: number) => difference === 0,
+  NOT_EQUAL: (difference: number) => difference !== 0,
+  GREATER: (difference: number) => difference > 0,
+  LESS: (difference: number) => difference < 0,
+};
+
+/** It is async so that an invalid step rejects. Throwing would leave the promises of the earlier steps unhandled. */
+async function planKeyStep(node: TxnContext, step: Exclude<TxnStep, InstanceStep> | undefined): Promise<Operation> {
+  switch (step?.kind) {
+    case undefined:
+      throw invalidArgument(
+        "operation",
+        "the transaction has an operation that is empty or that this node does not support",
+      );
+    case "get":
+      return { register: registerOfKey(step.key), mayChange: false, evaluate: evaluateGet };
+    case "put":
+      return planPut(node, step.key, step.value, undefined);
+    case "expiringPut":
+      if (step.expiry === undefined) throw invalidArgument("expiry", "`expiring_put` must set `lease` or `ttl_ms`");
+      return planPut(node, step.key, step.value, step.expiry);
+    case "delete":
+      checkUnconditional(step);
+      return { register: registerOfKey(step.key), mayChange: true, evaluate: evaluateDelete };
+    default:
+      return unreachable(step);
+  }
+}
+
+/** Throws INVALID_ARGUMENT if a delete in a transaction has a condition of its own. */
+export function checkUnconditional({ ifRevision }: { readonly ifRevision: string | undefined }): void {
+  if (ifRevision === undefined) return;
+  throw invalidArgument(
+    "ifRevision",
+    "a delete in a transaction cannot have `if_revision`; add a comparison of the revision instead",
+  );
+}
+
+function planPut(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry | undefined): Operation {
+  const [register, payload] = [registerOfKey(key), validateAndCopyValue(node, value)];
+  const { lease, tag } = expiry === undefined ? {} : resolveExpiry(node, key, expiry);
+  return {
+    register,
+    mayChange: true,
+    lease,
+    evaluate: (current, leases) => {
+      const rejection = lease && leases.attach(node, lease, register);
+      if (lease !== undefined && rejection !== undefined)
+        return () => (rejection === "full" ? leaseFullError(node, lease.id) : rejection);
+      const answer = { kind: "put", revision: "", version: 0, created: current === undefined } as const;
+      return { answer, write: { payload, tag } };
+    },
+  };
+}
+
+function evaluateGet(current: Current | undefined): StepOutcome {
+  return { answer: { kind: "get", value: current?.payload, ...revisionAndVersionOf(current) } };
+}
+
+function evaluateDelete(current: Current | undefined): StepOutcome {
+  return { answer: { kind: "delete", deleted: current === undefined ? 0 : 1 }, write: { payload: undefined } };
+}
