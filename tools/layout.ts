@@ -46,7 +46,9 @@ const libraries: readonly Folder[] = [
       "acceptor", // The Paxos acceptor and its disk writes
       "peers", // Sending requests and counting responses
       "indexing", // The index of pending work
-      "membership", // The current configuration and its changes
+      "configuration", // The configuration in force, and its quorums
+      "dependencies", // What the components above share
+      "membership", // Changes of the configuration
       "placement", // Which node does a piece of work
       "forwarding", // Forwarding writes to a key's current proposer
       "proposer", // Client operations

@@ -2,7 +2,7 @@ import { votersOf } from "@quorate/membership";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { stageOf } from "./encoding/durable-state.ts";
 import { type OperationError, notAppliedError } from "./api/error.ts";
-import type { CurrentConfiguration } from "./membership/current-configuration.ts";
+import type { CurrentConfiguration } from "./configuration/current-configuration.ts";
 
 /** Returns the error of a node that is not serving yet, or has stopped. The operation was not applied. */
 export function notReadyError(detail: string): OperationError {

@@ -3,7 +3,7 @@ import { type Ballot, compareBallots, sameBallot, zeroBallot } from "./ballot.ts
 import type { StoreId } from "./ids.ts";
 import { conflictOf } from "./multi-acceptor.ts";
 import type { Quorum } from "./quorum.ts";
-import type { Report } from "./recovery.ts";
+import type { Report } from "./round.ts";
 
 // A conditional accept: the proposer has only its own store's promise, and the receiver supplies the second (R50).
 

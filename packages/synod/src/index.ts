@@ -51,7 +51,7 @@ export {
   commitAll,
   prepareAll,
 } from "./multi-acceptor.ts";
-export { type Recovery, type Report, planRecovery, selectReport } from "./recovery.ts";
+export { type Recovery, planRecovery } from "./recovery.ts";
 export { type Quorum, type Tally, isQuorum, majority, quorumOf, storesOf, tally, unanimityOf } from "./quorum.ts";
 export {
   type AcceptVerdict,
@@ -64,10 +64,12 @@ export {
   type PromisedAll,
   type ReadVerdict,
   type Refused,
+  type Report,
   acceptVerdict,
   commitVerdict,
   prepareAllVerdict,
   prepareVerdict,
   readVerdict,
+  selectReport,
 } from "./round.ts";
 export { blockingTicket } from "./ticket.ts";

@@ -1,39 +1,6 @@
-import type { RecordSummary } from "./acceptor.ts";
-import { type Ballot, compareBallots, sameBallot, zeroBallot } from "./ballot.ts";
+import type { Report } from "./round.ts";
 
 // What a proposer, a backup or a rescue concludes from the transaction records of a quorum (M5, M6, M11).
-
-/** One store's accepted value for a key, with its transaction record. */
-export interface Report {
-  /** The accepted ballot, or the zero ballot if there is none. */
-  readonly accepted: Ballot;
-  /** The accepted value. Undefined if there is none, or if the request did not ask for it. */
-  readonly value: Uint8Array | undefined;
-  /** The record of the transaction that wrote the value, if the store has one. */
-  readonly record?: RecordSummary | undefined;
-  /** The value that the transaction replaced. Reported only to its recovery, and only until it is marked committed. */
-  readonly previous?: Uint8Array | undefined;
-}
-
-const noReport: Report = { accepted: zeroBallot, value: undefined };
-
-/**
- * Returns the report with the highest ballot (M5). Among equal ballots it prefers the one that shows most progress: no
- * record, then a committed record, then an unmarked one.
- */
-export function selectReport(reports: readonly Report[]): Report {
-  let selected = noReport;
-  for (const report of reports) {
-    const order = compareBallots(report.accepted, selected.accepted) || progressOf(report) - progressOf(selected);
-    if (order > 0) selected = report;
-  }
-  return selected;
-}
-
-/** Whether a report shows the value of `ballot` with a committed record. A quorum of such reports finishes it (M4). */
-export function showsCommitted({ accepted, record }: Report, ballot: Ballot): boolean {
-  return record?.isCommitted === true && sameBallot(accepted, ballot);
-}
 
 /** What to write to the keys of a transaction in order to resolve it (M6). Each array has one entry per key. */
 export type Recovery =
@@ -70,9 +37,4 @@ export function planRecovery(id: string, selected: readonly Report[]): Recovery 
     return record.isCommitted ? value : previous;
   };
   return { kind: "release", values: selected.map(valueOf) };
-}
-
-function progressOf({ record }: Report): number {
-  if (record === undefined) return 2;
-  return record.isCommitted ? 1 : 0;
 }

@@ -3,7 +3,6 @@ import { type Ballot, compareBallots, isZeroBallot, maxBallot, sameBallot, zeroB
 import type { StoreId } from "./ids.ts";
 import type { Committed } from "./multi-acceptor.ts";
 import { type Quorum, type Tally, tallyOf } from "./quorum.ts";
-import { type Report, selectReport, showsCommitted } from "./recovery.ts";
 
 /** One store's reply in one attempt of a round. The caller must discard duplicates and replies to other attempts. */
 export interface Answer<Reply> {
@@ -19,6 +18,18 @@ export interface Answer<Reply> {
  */
 export interface Refused {
   readonly kind: "refused";
+}
+
+/** One store's accepted value for a key, with its transaction record. */
+export interface Report {
+  /** The accepted ballot, or the zero ballot if there is none. */
+  readonly accepted: Ballot;
+  /** The accepted value. Undefined if there is none, or if the request did not ask for it. */
+  readonly value: Uint8Array | undefined;
+  /** The record of the transaction that wrote the value, if the store has one. */
+  readonly record?: RecordSummary | undefined;
+  /** The value that the transaction replaced. Reported only to its recovery, and only until it is marked committed. */
+  readonly previous?: Uint8Array | undefined;
 }
 
 /** The register state that a successful prepare phase found. */
@@ -93,6 +104,28 @@ export type ReadVerdict =
   /** The replies are inconclusive. The reader must run a full round that rewrites the current value. */
   | { readonly kind: "unsettled" };
 
+const noReport: Report = { accepted: zeroBallot, value: undefined };
+
+/**
+ * Returns the report with the highest accepted ballot. A proposer must build on its value: this is the rule that makes
+ * Paxos safe.
+ *
+ * Any two quorums share a store. If a value is chosen, one of the stores that promise a later ballot has therefore
+ * accepted it, and did so before it promised. Every value with a higher ballot was built on it by this same rule, so the
+ * highest includes every write that was ever chosen.
+ *
+ * Equal ballots have equal values. Among them, the report that shows most progress of a transaction is preferred (M5):
+ * no record, then a committed record, then an unmarked one.
+ */
+export function selectReport(reports: readonly Report[]): Report {
+  let selected = noReport;
+  for (const report of reports) {
+    const order = compareBallots(report.accepted, selected.accepted) || progressOf(report) - progressOf(selected);
+    if (order > 0) selected = report;
+  }
+  return selected;
+}
+
 /**
  * Evaluates the replies to a prepare. With a quorum of promises, it returns the value with the highest accepted ballot.
  */
@@ -143,6 +176,16 @@ function foundOf(quorum: Quorum, reports: readonly Answer<Report>[], selected: R
   const { accepted, value, record } = selected;
   const isFinished = record === undefined || isAgreed(quorum, reports, (report) => showsCommitted(report, accepted));
   return isFinished ? { accepted, value, floor } : { accepted, value, floor, unfinished: record };
+}
+
+/** Whether a report shows the value of `ballot` with a committed record. A quorum of such reports finishes it (M4). */
+function showsCommitted({ accepted, record }: Report, ballot: Ballot): boolean {
+  return record?.isCommitted === true && sameBallot(accepted, ballot);
+}
+
+function progressOf({ record }: Report): number {
+  if (record === undefined) return 2;
+  return record.isCommitted ? 1 : 0;
 }
 
 function highestFloor(promises: readonly Answer<{ readonly floor: Ballot }>[]): Ballot {

@@ -122,7 +122,7 @@ export const collection: readonly Mutant[] = [
     breaks: "keys are garbage collected in a joint configuration",
     rewrites: [
       {
-        file: "packages/replica/src/membership/current-configuration.ts",
+        file: "packages/replica/src/configuration/current-configuration.ts",
         from: '    if (configuration?.kind !== "stable") return undefined;\n    if (suspendedIn(',
         to: "    if (configuration === undefined) return undefined;\n    if (suspendedIn(",
       },
@@ -210,9 +210,7 @@ export const collection: readonly Mutant[] = [
     breaks: "an identity round that finds a tombstone writes nothing",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    if (base.envelope === undefined && !round.changed &&",
-        to: "    if (base.envelope?.payload === undefined && !round.changed &&",
+        file: "packages/replica/src/proposer/round-work.ts", from: "    if (base.envelope === undefined && !batch.changed &&", to: "    if (base.envelope?.payload === undefined && !batch.changed &&",
       },
     ],
     killer: bySimulator(),

@@ -3,7 +3,7 @@ import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 const condition = "packages/synod/src/condition.ts";
 const replica = "packages/replica/src";
 const [rule, delivery] = [`${replica}/peers/conditional-accepts.ts`, `${replica}/peers/conditional-delivery.ts`];
-const [keyRounds, multiKeyRounds] = [`${replica}/proposer/key-rounds.ts`, `${replica}/proposer/multi-key-rounds.ts`];
+const multiKeyRounds = `${replica}/proposer/multi-key-rounds.ts`;
 const tests = `${replica}/peers/conditional-accepts.test.ts`;
 
 /** Mutants of conditional accepts, and of the release of keys before a commit is acknowledged. */
@@ -62,7 +62,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     name: "local-promise-is-recovered",
     rule: "R50",
     breaks: "a later round takes the promise of the local store for that of a quorum",
-    rewrites: [{ file: keyRounds, from: "    promises.drop(key);\n    const [base]", to: "    const [base]" }],
+    rewrites: [{ file: "packages/replica/src/proposer/promises.ts", from: "    cache.drop(key);\n    const [base]", to: "    const [base]" }],
     killer: byTest(tests, "does not reuse the local promise"),
   },
   {
@@ -71,9 +71,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     breaks: "a key is reported as absent because the local store lacks it",
     rewrites: [
       {
-        file: keyRounds,
-        from: "return this.#acquirePromise(queue, quorumContext, true);",
-        to: "arrived = new Set(operations);",
+        file: "packages/replica/src/proposer/round-work.ts", from: "return { kind: \"needs-prepare\" };", to: "base = { ...base, arrived: new Set(operations) };",
       },
     ],
     killer: byTest(tests, "does not report a key as absent"),

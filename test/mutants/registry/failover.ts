@@ -3,7 +3,7 @@ import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 const configuration = "packages/membership/src/configuration.ts";
 const policy = "packages/membership/src/failover.ts";
 const fence = "packages/replica/src/acceptor/fence.ts";
-const currentConfiguration = "packages/replica/src/membership/current-configuration.ts";
+const currentConfiguration = "packages/replica/src/configuration/current-configuration.ts";
 const monitor = "packages/replica/src/membership/failover-monitor.ts";
 const nonVoters = "packages/replica/src/non-voters.test.ts";
 

@@ -43,7 +43,7 @@ export const forwarding: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/forward-receiver.test.ts",
+      "packages/replica/src/forwarding/forward-receiver.test.ts",
       "are recorded for deduplication even if they change nothing",
     ),
   },
@@ -59,7 +59,7 @@ export const forwarding: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/forward-receiver.test.ts",
+      "packages/replica/src/forwarding/forward-receiver.test.ts",
       "are proposed only at a ballot above the lower bound given in the request",
     ),
   },
@@ -87,13 +87,13 @@ export const forwarding: readonly Mutant[] = [
     breaks: "a forwarded batch is split: a round applies its first half",
     rewrites: [
       {
-        file: "packages/replica/src/forward-receiver.ts",
+        file: "packages/replica/src/forwarding/forward-receiver.ts",
         from: "operations: decoded, configuration",
         to: "operations: decoded.slice(0, Math.ceil(decoded.length / 2)), configuration",
       },
     ],
     killer: byTest(
-      "packages/replica/src/forward-receiver.test.ts",
+      "packages/replica/src/forwarding/forward-receiver.test.ts",
       "are applied in one round, and their sender is notified of the attempt and then of the result",
     ),
   },
@@ -109,7 +109,7 @@ export const forwarding: readonly Mutant[] = [
       },
     ],
     killer: byTest(
-      "packages/replica/src/forward-receiver.test.ts",
+      "packages/replica/src/forwarding/forward-receiver.test.ts",
       "are all declined if only some of them were already applied",
     ),
   },
@@ -134,7 +134,7 @@ export const forwarding: readonly Mutant[] = [
       {
         file: "packages/replica/src/proposer/proposer.ts",
         from: "    if (queue !== undefined) {\n      queue.operations.push(operation);",
-        to: "    if (queue !== undefined && !queue.isForwarding) {\n      queue.operations.push(operation);",
+        to: "    if (queue !== undefined && !queue.forwarding.isForwarding) {\n      queue.operations.push(operation);",
       },
     ],
     killer: byTest(
@@ -190,18 +190,16 @@ export const forwarding: readonly Mutant[] = [
     breaks: "operations forwarded in another configuration are accepted",
     rewrites: [
       {
-        file: "packages/replica/src/forward-receiver.ts",
+        file: "packages/replica/src/forwarding/forward-receiver.ts",
         from: "if (!isOurs || epoch !== context.epoch || configuration !== context.configuration) return false;",
         to: "if (!isOurs) return false;",
       },
       {
-        file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    this.#options.settlement.decline(\n      queue,\n      ({ configuration }) => configuration !== quorumContext.context.configuration,\n    );\n",
-        to: "",
+        file: "packages/replica/src/proposer/key-loop.ts", from: "    received.decline(queue, ({ configuration }) => configuration !== quorum.context.configuration);\n", to: "",
       },
     ],
     killer: byTest(
-      "packages/replica/src/forward-receiver.test.ts",
+      "packages/replica/src/forwarding/forward-receiver.test.ts",
       "are declined if the frame is for another cluster, configuration or store",
     ),
   },

@@ -8,9 +8,7 @@ export const rounds: readonly Mutant[] = [
     breaks: "a round uses the first value among the promises instead of the one with the highest ballot",
     rewrites: [
       {
-        file: "packages/synod/src/recovery.ts",
-        from: "if (order > 0) selected = report;",
-        to: "if (order > 0 && selected === noReport) selected = report;",
+        file: "packages/synod/src/round.ts", from: "if (order > 0) selected = report;", to: "if (order > 0 && selected === noReport) selected = report;",
       },
     ],
     killer: bySimulator(),
@@ -21,9 +19,7 @@ export const rounds: readonly Mutant[] = [
     breaks: "a round uses the value with the lowest ballot among the promises",
     rewrites: [
       {
-        file: "packages/synod/src/recovery.ts",
-        from: "if (order > 0) selected = report;",
-        to: "if (order < 0 || selected === noReport) selected = report;",
+        file: "packages/synod/src/round.ts", from: "if (order > 0) selected = report;", to: "if (order < 0 || selected === noReport) selected = report;",
       },
     ],
     killer: bySimulator(),
@@ -34,9 +30,12 @@ export const rounds: readonly Mutant[] = [
     breaks: "the ballot of a failed accept is used again, for another value",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    // The ballot must not be reused (R15). The round's operations remain in doubt.\n    promises.drop(key);\n",
-        to: '    if (verdict.kind === "late") {\n      const configuration = quorumContext.context.configuration as ConfigurationId;\n      promises.put(key, { configuration, ballot: base.ballot, value: proposal.value }, true);\n      for (const operation of round.operations) operation.doubt = undefined;\n    }\n',
+        file: "packages/replica/src/proposer/promises.ts", from: "    if (verdict.kind !== \"won\") return cache.drop(key);\n", to: "    if (verdict.kind === \"late\") cache.put(key, { ...proposal, configuration: context.configuration }, true);\n    if (verdict.kind !== \"won\") return;\n",
+      },
+      {
+        file: "packages/replica/src/proposer/round-work.ts",
+        from: "    moveInDoubtToFront(queue);\n",
+        to: '    if (verdict.kind === "late") for (const operation of batch.operations) operation.doubt = undefined;\n    moveInDoubtToFront(queue);\n',
       },
     ],
     killer: bySimulator(),
@@ -47,9 +46,7 @@ export const rounds: readonly Mutant[] = [
     breaks: "a failed round keeps its promise and continues from the value it proposed",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    // The ballot must not be reused (R15). The round's operations remain in doubt.\n    promises.drop(key);\n",
-        to: "    const configuration = quorumContext.context.configuration as ConfigurationId;\n    promises.put(key, { configuration, ballot: proposal.next, value: proposal.value }, true);\n",
+        file: "packages/replica/src/proposer/promises.ts", from: "    if (verdict.kind !== \"won\") return cache.drop(key);\n", to: "    if (verdict.kind !== \"won\")\n      return cache.put(key, { configuration: context.configuration, ballot: proposal.next, value: proposal.value }, true);\n",
       },
     ],
     killer: bySimulator(),
@@ -94,9 +91,7 @@ export const rounds: readonly Mutant[] = [
         to: "",
       },
       {
-        file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    const ballot = ballots.draw(epoch, countersToSkip(queue.losses));\n    promises.drop(queue.key);\n",
-        to: "    promises.drop(queue.key);\n    const ballot = ballots.draw(epoch, countersToSkip(queue.losses));\n",
+        file: "packages/replica/src/proposer/promises.ts", from: "    const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));\n    cache.drop(queue.key);\n", to: "    cache.drop(queue.key);\n    const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));\n",
       },
     ],
     killer: byTest(
@@ -149,9 +144,7 @@ export const rounds: readonly Mutant[] = [
     breaks: "operations that change nothing are acknowledged before their round has a quorum",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    if (base.envelope === undefined && !round.changed &&",
-        to: "    if (!round.changed &&",
+        file: "packages/replica/src/proposer/round-work.ts", from: "    if (base.envelope === undefined && !batch.changed &&", to: "    if (!batch.changed &&",
       },
     ],
     killer: bySimulator(),
@@ -162,9 +155,7 @@ export const rounds: readonly Mutant[] = [
     breaks: "promises are used to complete operations that arrived after the prepare was sent",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "arrived?.has(waiting) === true;",
-        to: "arrived?.has(waiting) === true || !batches.includes(waiting as ReceivedBatch);",
+        file: "packages/replica/src/proposer/round-work.ts", from: "arrived?.has(waiting) === true;", to: "arrived?.has(waiting) === true || !batches.includes(waiting as ReceivedBatch);",
       },
     ],
     killer: byTest(

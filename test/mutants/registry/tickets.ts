@@ -1,7 +1,6 @@
 import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const holder = "packages/replica/src/peers/tickets.ts";
-const keyRounds = "packages/replica/src/proposer/key-rounds.ts";
 const tests = "packages/replica/src/peers/tickets.test.ts";
 
 /** Mutants that let one operation delay another indefinitely (R39, R29). */
@@ -59,7 +58,7 @@ export const tickets: readonly Mutant[] = [
     name: "overtaken-change-takes-no-ticket",
     rule: "R39",
     breaks: "a slow change starts again whenever another node has written its key",
-    rewrites: [{ file: keyRounds, from: '? "chosen" : "conflict"', to: '? "chosen" : "chosen"' }],
+    rewrites: [{ file: "packages/replica/src/proposer/slow-changes.ts", from: "? \"restart\" : \"conflict\"", to: "? \"restart\" : \"restart\"" }],
     killer: byTest(tests, "a slow change finishes"),
   },
   {
@@ -101,12 +100,10 @@ export const tickets: readonly Mutant[] = [
     breaks: "a ticket's holder waits for a write that it has forwarded to a node that waits for the ticket",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/proposer.ts",
-        from: "!this.#options.tickets.isBlocked(queue.key, origin)",
-        to: "origin === undefined",
+        file: "packages/replica/src/proposer/key-loop.ts", from: "!tickets.isBlocked(queue.key, origin)", to: "origin === undefined",
       },
     ],
-    killer: byTest("packages/replica/src/forward-receiver.test.ts", "are declined at once"),
+    killer: byTest("packages/replica/src/forwarding/forward-receiver.test.ts", "are declined at once"),
   },
   {
     name: "blocked-recovery-keeps-priority",
@@ -125,7 +122,7 @@ export const tickets: readonly Mutant[] = [
     name: "repair-lends-its-quorum",
     rule: "R29",
     breaks: "a write that shares a round with repair waits for all members",
-    rewrites: [{ file: keyRounds, from: "!operations.every(", to: "!operations.some(" }],
+    rewrites: [{ file: "packages/replica/src/proposer/promises.ts", from: "!operations.every(", to: "!operations.some(" }],
     killer: byTest("packages/replica/src/repair/client-quorum.test.ts", "while repair fetches"),
   },
 ];

@@ -129,7 +129,7 @@ export const truncation: readonly Mutant[] = [
     breaks: "below level 4 a new member receives only 256 configuration entries, too few for a member that was down",
     rewrites: [
       {
-        file: "packages/replica/src/membership/current-configuration.ts",
+        file: "packages/replica/src/configuration/current-configuration.ts",
         from: "before.slice(lastOmitted + 1)",
         to: "before.slice(-256)",
       },

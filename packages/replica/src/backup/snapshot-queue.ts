@@ -1,7 +1,7 @@
 import { backoffMs, withJitter, sleep, createDeferred } from "@quorate/primitives";
 import type { BackupSnapshot } from "../api/backup-snapshot.ts";
 import { type Reason, notAppliedError } from "../api/error.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 /** A snapshot attempt failed for a transient reason, without affecting client data. */
 export class SnapshotAttemptError extends Error {

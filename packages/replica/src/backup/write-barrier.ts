@@ -1,7 +1,7 @@
 import { type ConfigurationEntry, membersOf, votersOf, withSnapshot, type Stable } from "@quorate/membership";
 import type { Exchange } from "../peers/exchange.ts";
 import type { ConfigurationRegister } from "../membership/register.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface WriteBarrierOptions
   extends Pick<

@@ -9,7 +9,7 @@ import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/
 import { withAttempt } from "../operations/operation.ts";
 import type { NodePlacement, WriteOwner } from "../placement/placement.ts";
 import { type ForwardTimeouts, forwardTimeoutsFor } from "./timeouts.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 /** The node that should apply a key's operations, and the highest known promise for the key. */
 export interface Owner extends WriteOwner {
@@ -83,8 +83,8 @@ export class Forwarder {
     });
   }
 
-  /** Returns the owner of a queue's key, or undefined if this node should propose itself. */
-  selectOwner({ key, competingBallot, staysWithOwner }: KeyQueue): Owner | undefined {
+  /** Returns the owner of a key, or undefined if this node should propose itself. */
+  selectOwner(key: string, competingBallot: Ballot | undefined, staysWithOwner: boolean): Owner | undefined {
     const { host, placement, isEnabled } = this.#options;
     if (!isEnabled) return undefined;
     const cachedPromise = host.cachedPromiseOf(key);

@@ -2,7 +2,7 @@ import type { ProposerId } from "@quorate/synod";
 import type { ChangeAssessor } from "../api/change-assessor.ts";
 import type { Frame, RelayBody, RelayReply } from "../api/frame.ts";
 import type { PeerChannelHandler } from "../api/peer-channel.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { Distances } from "../placement/distances.ts";
 
 export interface PeerChannelReceiverOptions extends Pick<Dependencies, "process" | "currentConfiguration" | "clock"> {

@@ -6,7 +6,7 @@ import type { Placement } from "../api/placement.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
 import { peersMax } from "../peers/peers.ts";
 import type { NodePlacement } from "../placement/placement.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface PeerChannelSenderOptions extends Dependencies {
   readonly placement: NodePlacement;

@@ -2,7 +2,7 @@ import { findMember } from "@quorate/membership";
 import { waitForCallback } from "@quorate/primitives";
 import { type Ballot, sameBallot } from "@quorate/synod";
 import { forwardTimeoutsFor } from "./timeouts.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export type ReplyBarrierOptions = Pick<
   Dependencies,

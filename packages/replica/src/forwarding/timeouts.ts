@@ -1,6 +1,6 @@
 import type { StoreId } from "@quorate/synod";
 import { placementTuning } from "../api/placement-tuning.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 const { timeoutMsMin, timeoutMsMax, timeoutFactor, slowFactor, bytesPerMs, transferMsMax } = placementTuning;
 

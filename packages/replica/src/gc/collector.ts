@@ -4,7 +4,7 @@ import type { StoreId } from "@quorate/synod";
 import { type AcceptedTombstone, type TombstoneOutcome, acceptTombstoneOnAll } from "./tombstone-round.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { Tombstone, Tombstones } from "./tombstones.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface TombstoneCollectorOptions
   extends Pick<Dependencies, "currentConfiguration" | "rounds" | "ballots" | "clock" | "onFatal"> {

@@ -7,7 +7,7 @@ import { PromiseSweep } from "./promise-sweep.ts";
 import type { Placement } from "../api/placement.ts";
 import type { CollectionStatus, ReplicaLimits } from "../api/replica.ts";
 import { Tombstones } from "./tombstones.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface GarbageCollectorOptions
   extends Omit<TombstoneCollectorOptions, "tombstones" | "settleMs" | "onSkipped">,

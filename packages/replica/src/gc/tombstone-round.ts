@@ -2,7 +2,7 @@ import type { Member } from "@quorate/membership";
 import type { Ballot, StoreId } from "@quorate/synod";
 import { isTombstone } from "../encoding/envelope.ts";
 import type { QuorumContext, PhaseOptions, FailedVerdict } from "../peers/phase.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 /** A tombstone that every member of a stable configuration accepted at one ballot (R14). */
 export interface AcceptedTombstone {

@@ -8,7 +8,7 @@ import { addToChecksum, emptySum, hashKeyAndBallot, joinChecksums } from "../enc
 import { isTombstone } from "../encoding/envelope.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { cursorBefore, keyAfter } from "../encoding/ranges.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 import type { PageRequestOptions } from "./page-requests.ts";
 import type { ScannedKey } from "./pass.ts";
 

@@ -4,7 +4,7 @@ import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import { keyAfter } from "../encoding/ranges.ts";
 import type { Exchange } from "../peers/exchange.ts";
 import type { QuorumContext } from "../peers/phase.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 /** The range of one quorum scan: a limited number of registers above `after` and below `end`. */
 export interface PassRequest {

@@ -6,7 +6,7 @@ import type { Clock } from "../api/ports.ts";
 import { cursorBefore } from "../encoding/ranges.ts";
 import type { Peers } from "../peers/peers.ts";
 import { type EndTransfer, TransferWindow, type WindowLimits } from "../peers/transfer-window.ts";
-import type { Dependencies } from "./dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface CopyTrafficOptions extends Pick<Dependencies, "self" | "pageBytesMax">, WindowLimits {
   readonly clock: Pick<Clock, "now">;

@@ -23,7 +23,7 @@ import type { Exchange, OpenAttempt } from "../peers/exchange.ts";
 import { describeChangeResult } from "./reconfiguration-failures.ts";
 import type { Reconfigurations } from "./reconfigurations.ts";
 import type { ConfigurationRegister } from "./register.ts";
-import type { Dependencies } from "./dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface FailoverMonitorOptions extends Omit<Dependencies, "limits"> {
   readonly register: Pick<ConfigurationRegister, "decide">;

@@ -11,8 +11,8 @@ import { describeChangeResult } from "./reconfiguration-failures.ts";
 import { formatVersion } from "../acceptor/fence.ts";
 import type { ReconfigureRequest } from "../api/replica.ts";
 import { stageOf } from "../encoding/durable-state.ts";
-import type { Dependencies } from "./dependencies.ts";
-import type { CurrentConfiguration } from "./current-configuration.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
+import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 import { type ReconfigurationsOptions, RunningReconfiguration } from "./running-reconfiguration.ts";
 
 interface Options extends ReconfigurationsOptions, Pick<Dependencies, "host"> {

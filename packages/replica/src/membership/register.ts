@@ -4,7 +4,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import { reservationMsMax } from "../acceptor/reservations.ts";
 import type { Clock } from "../api/ports.ts";
 import { decodeConfiguration, encodeConfiguration } from "../encoding/configuration-codec.ts";
-import type { CurrentConfiguration } from "./current-configuration.ts";
+import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 import { configurationKey } from "../encoding/keys.ts";
 import { type FailedVerdict, lacksQuorum } from "../peers/phase.ts";
 import type { Rounds } from "../peers/rounds.ts";

@@ -4,8 +4,8 @@ import type { StoreId } from "@quorate/synod";
 import type { ControlBody, FencedBody, ResponseBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Exchange } from "../peers/exchange.ts";
-import type { CurrentConfiguration } from "./current-configuration.ts";
-import type { Dependencies } from "./dependencies.ts";
+import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 /** The components with which {@link sendToMembers} sends a request. */
 export interface Requester {

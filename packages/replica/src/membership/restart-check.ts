@@ -9,7 +9,7 @@ import {
 import { type StoreId, isQuorum } from "@quorate/synod";
 import type { Context } from "../peers/exchange.ts";
 import { configurationKey } from "../encoding/keys.ts";
-import type { Dependencies } from "./dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 /** The retry interval for members that have not answered. */
 const retryIntervalMs = 100;

@@ -2,7 +2,7 @@ import { dataQuorum, votersOf } from "@quorate/membership";
 import { type StoreId, majority } from "@quorate/synod";
 import { placementTuning } from "../api/placement-tuning.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 const { nearMs, slowFactor, windowMsMin } = placementTuning;
 

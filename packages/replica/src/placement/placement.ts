@@ -4,7 +4,7 @@ import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import type { KeySharing, Placement } from "../api/placement.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
 import { stageOf } from "../encoding/durable-state.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import { peersMax } from "../peers/peers.ts";
 import { Distances, type DistancesOptions } from "./distances.ts";
 import { KeyTable, type Timing } from "./key-table.ts";

@@ -1,14 +1,8 @@
-import { backoffMs } from "@quorate/primitives";
-import type { Random } from "../api/ports.ts";
-import type { ReplicaLimits } from "../api/replica.ts";
+import { backoffMs, sleep } from "@quorate/primitives";
+import type { Dependencies } from "../dependencies/dependencies.ts";
+import { type RoundEnd, mayHaveCompetitor } from "./round-end.ts";
 
-/**
- * How a round ended: chosen, preempted by a higher ballot, without enough valid replies, or at an unfinished transaction
- * that must be recovered first (M5).
- */
-export type RoundEnd = "chosen" | "conflict" | "refused" | "unfinished";
-
-export type BackoffLimits = Pick<ReplicaLimits, "backoffMinMs" | "backoffMaxMs">;
+export type BackoffOptions = Pick<Dependencies, "clock" | "random" | "limits" | "rounds" | "tickets">;
 
 /**
  * The maximum number of ballot counters to skip: enough to overtake a busy competing proposer, and far below the jump
@@ -30,18 +24,16 @@ export const conditionalSkip = 1;
 /** On a slow network, the maximum backoff grows to this many phase latencies: a competitor's round, and a margin. */
 const phasesMax = 4;
 
-/** Returns the backoff delay after this many consecutive failed rounds. */
-export function backoffDelayMs(
-  limits: BackoffLimits,
-  random: Random,
-  failures: number,
-  end: RoundEnd,
-  phaseMs: number,
-): number {
+/** Waits before the next attempt, after this many consecutive failed rounds. */
+export function backOff(options: BackoffOptions, failures: number, end: RoundEnd): Promise<void> {
+  const { clock, random, limits, rounds, tickets } = options;
   const { backoffMinMs } = limits;
+  // Tickets order the competitors, so they need not make way for each other.
+  if (mayHaveCompetitor(end) && tickets.isAvailable) return sleep(clock, backoffMinMs);
+  const phaseMs = rounds.latencyMs;
   const backoffMaxMs = Math.max(limits.backoffMaxMs, phasesMax * phaseMs);
   const unitMs = Math.max(backoffMinMs, phaseMs / 2);
   // An epoch mismatch clears as soon as the configuration arrives, but a competing proposer needs time to finish.
-  const bound = end === "refused" ? backoffMinMs * 4 : backoffMs(unitMs, Math.min(failures, 16));
-  return (Math.min(backoffMaxMs, bound) * random.uint32()) / 2 ** 32;
+  const bound = mayHaveCompetitor(end) ? backoffMs(unitMs, Math.min(failures, 16)) : backoffMinMs * 4;
+  return sleep(clock, (Math.min(backoffMaxMs, bound) * random.uint32()) / 2 ** 32);
 }

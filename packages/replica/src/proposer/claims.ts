@@ -1,5 +1,6 @@
 import type { ChurnMap } from "../encoding/churn-map.ts";
-import { type KeyQueue, type WaitingClaim, createKeyQueue, hasWork, isClaimed } from "../operations/key-queue.ts";
+import { hasWork } from "../operations/key-queue.ts";
+import { type ActiveKey, type WaitingClaim, createActiveKey, isClaimed } from "./active-key.ts";
 
 /** Exclusive use of some keys within this process (R15, M1). */
 export interface Claim {
@@ -16,14 +17,14 @@ export interface Claim {
  * It resolves with undefined if a slow change blocks one of the keys, because the others would be blocked with it.
  */
 export function claimKeys(
-  queues: ChurnMap<string, KeyQueue>,
+  queues: ChurnMap<string, ActiveKey>,
   keys: readonly string[],
-  resume: (queue: KeyQueue) => void,
+  resume: (queue: ActiveKey) => void,
 ): Promise<Claim | undefined> {
   if (keys.some((key) => queues.get(key)?.isBlocked === true)) return Promise.resolve(undefined);
   return new Promise((resolve) => {
-    const held: KeyQueue[] = [];
-    const busy: KeyQueue[] = [];
+    const held: ActiveKey[] = [];
+    const busy: ActiveKey[] = [];
     const claim: Claim = {
       isAwaited: () => held.some((queue) => hasWork(queue) || isClaimed(queue)),
       release: () => held.splice(0).forEach(resume),
@@ -41,7 +42,7 @@ export function claimKeys(
     for (const key of keys) {
       const queue = queues.get(key);
       if (queue === undefined) {
-        const created = createKeyQueue(key, [], []);
+        const created = createActiveKey(key, [], []);
         queues.set(key, created);
         waiting.onTurn(created);
       } else {

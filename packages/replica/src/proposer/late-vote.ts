@@ -1,6 +1,6 @@
 import { isQuorum } from "@quorate/synod";
 import { adoptedConfiguration } from "../encoding/durable-state.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { HighestBallot, QuorumContext } from "../peers/phase.ts";
 
 export interface LateVoteOptions extends Pick<Dependencies, "self" | "clock" | "latencyMs"> {

@@ -12,13 +12,14 @@ import {
   sameBallot,
 } from "@quorate/synod";
 import { absentEnvelope, encodeEnvelope, hasTransactionState } from "../encoding/envelope.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
-import { type FailedVerdict, type QuorumContext, competitorOf } from "../peers/phase.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
+import type { QuorumContext } from "../peers/phase.ts";
 import type { NodePlacement } from "../placement/placement.ts";
 import type { Ticket } from "../operations/ticket.ts";
-import { type RoundEnd, conditionalSkip, countersToSkip } from "./backoff.ts";
+import { conditionalSkip, countersToSkip } from "./backoff.ts";
 import type { Claim } from "./claims.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
+import { type RoundEnd, reportFailure } from "./round-end.ts";
 
 export interface MultiKeyRoundsOptions extends Dependencies {
   readonly promises: PromiseCache;
@@ -40,7 +41,7 @@ export type Promises =
   /** These transactions must be recovered first. `keys` are the requested keys that have their records. */
   | { readonly kind: "unfinished"; readonly records: readonly RecordSummary[]; readonly keys: readonly string[] }
   /** `keys` are those that needed the prepare phase. */
-  | { readonly kind: "conflict" | "refused"; readonly keys: readonly string[] }
+  | { readonly kind: "conflict" | "no-quorum"; readonly keys: readonly string[] }
   | { readonly kind: "too-large" };
 
 /** How long the ids of finished transactions are collected, so that one notice carries many. */
@@ -100,7 +101,7 @@ export class MultiKeyRounds {
     const ballot = this.#drawPrepareBallot(epoch, missing, countersToSkip(losses));
     const verdict = await rounds.prepareAll(quorumContext, missing, ballot);
     if (verdict.kind === "too-large") return verdict;
-    if (verdict.kind !== "won") return { kind: this.#recordFailure("prepare", verdict), keys: missing };
+    if (verdict.kind !== "won") return { kind: reportFailure(this.#options.observe, "prepare", verdict), keys: missing };
     const { found } = verdict;
     const records = found.flatMap(({ unfinished }) => unfinished ?? []);
     if (records.length > 0)
@@ -117,7 +118,7 @@ export class MultiKeyRounds {
     if (verdict.kind === "won") return "chosen";
     // The ballots must not be reused (R15).
     this.#dropPromises(proposal.keys);
-    return this.#recordFailure("accept", verdict);
+    return reportFailure(this.#options.observe, "accept", verdict);
   }
 
   /**
@@ -143,7 +144,7 @@ export class MultiKeyRounds {
     });
     if (verdict.kind !== "won") {
       if (!isReleased) this.#dropPromises(keys);
-      return this.#recordFailure("accept", verdict);
+      return reportFailure(this.#options.observe, "accept", verdict);
     }
     this.#forget(id);
     return "chosen";
@@ -164,7 +165,7 @@ export class MultiKeyRounds {
       // A slow change blocks one of the keys here, but another node may be able to recover the transaction.
       if (claim === undefined) ticket?.requeue();
       try {
-        return claim === undefined ? "refused" : await this.#recover(record, losses);
+        return claim === undefined ? "no-quorum" : await this.#recover(record, losses);
       } finally {
         this.#recoveries.delete(record.id);
         claim?.release();
@@ -191,8 +192,8 @@ export class MultiKeyRounds {
     // All keys are prepared in one step. A cached promise says nothing about what a minority has accepted.
     const ballot = this.#drawPrepareBallot(epoch, keys, countersToSkip(losses));
     const verdict = await rounds.prepareAll(quorumContext, keys, ballot, id);
-    if (verdict.kind === "too-large") return "refused";
-    if (verdict.kind !== "won") return this.#recordFailure("prepare", verdict);
+    if (verdict.kind === "too-large") return "no-quorum";
+    if (verdict.kind !== "won") return reportFailure(this.#options.observe, "prepare", verdict);
     const plan = planRecovery(id, verdict.selected);
     const next = ballots.draw(epoch);
     if (plan.kind === "complete") {
@@ -224,7 +225,7 @@ export class MultiKeyRounds {
     if (verdict.kind === "won" && verdict.nextPromised)
       this.#cachePromise(quorumContext, key, proposal.next, proposal.value);
     else this.#dropPromises([key]);
-    return verdict.kind === "won" ? "chosen" : this.#recordFailure("accept", verdict);
+    return verdict.kind === "won" ? "chosen" : reportFailure(this.#options.observe, "accept", verdict);
   }
 
   /** A refused accept leaves its transaction in doubt, and so costs far more than a refused prepare (M7). */
@@ -261,13 +262,6 @@ export class MultiKeyRounds {
 
   #dropPromises(keys: readonly string[]): void {
     for (const key of keys) this.#options.promises.drop(key);
-  }
-
-  #recordFailure(phase: "prepare" | "accept", verdict: FailedVerdict): "conflict" | "refused" {
-    const highest = competitorOf(verdict);
-    if (highest === undefined) return "refused";
-    this.#options.observe({ kind: "conflict", phase, highest });
-    return "conflict";
   }
 
   #forget(id: string): void {

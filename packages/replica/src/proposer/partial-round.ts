@@ -1,5 +1,5 @@
 import type { Ballot } from "@quorate/synod";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import { type QuorumContext, competitorOf } from "../peers/phase.ts";
 import type { Claim } from "./claims.ts";
 import type { PromiseCache } from "./promise-cache.ts";

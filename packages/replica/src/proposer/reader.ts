@@ -5,7 +5,7 @@ import type { Current } from "../api/change.ts";
 import { type Delays, reportSlowOperation } from "../api/delays.ts";
 import { type Content, currentOf, decodeContent, copyCurrent } from "../encoding/envelope.ts";
 import { notAppliedError } from "../api/error.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 import type { Proposer } from "./proposer.ts";
 import type { ConditionalAccepts } from "../peers/conditional-accepts.ts";

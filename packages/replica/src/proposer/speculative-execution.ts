@@ -2,13 +2,13 @@ import type { Clock } from "../api/ports.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
 import { currentOf } from "../encoding/envelope.ts";
 import type { Batch } from "../operations/round-batch.ts";
-import type { KeyQueue } from "../operations/key-queue.ts";
+import type { ActiveKey } from "./active-key.ts";
 
 /**
  * While a round's accepts are in flight, runs the queued changes speculatively on the content that the round proposes,
  * so that slow changes start computing early. New changes are included until `onArrival` is cleared.
  */
-export function runSpeculatively(queue: KeyQueue, { operations, envelope }: Batch, clock: Pick<Clock, "defer">): void {
+export function runSpeculatively(queue: ActiveKey, { operations, envelope }: Batch, clock: Pick<Clock, "defer">): void {
   // The key is locked, so later changes will not run (R23).
   if (envelope.transactionState?.lock !== undefined) return;
   let last = operations.at(-1);

@@ -21,7 +21,7 @@ import {
   rangeOfPage,
   createUrgentPass,
 } from "./anti-entropy-pass.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface RepairOptions extends Dependencies {
   /** Whether a member supports digest comparison and reports its lag. Release 0.1.0 does not. */

@@ -1,5 +1,5 @@
 import { OperationError } from "../api/error.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import { abandonedError, contentionMetadata, timeoutError } from "../operations/errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 import type { OnKey } from "./lock-resolver.ts";

@@ -1,5 +1,5 @@
 import { createDeferred } from "@quorate/primitives";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { type CommitAttempt, isOutcomeUnknown, asNotApplied, notifyKey } from "./commit-attempt.ts";
 import type { Draft } from "./draft.ts";

@@ -1,6 +1,6 @@
 import { withTimeout } from "@quorate/primitives";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface LocalSizesOptions extends Pick<Dependencies, "clock" | "roundMs"> {
   readonly host: Pick<AcceptorHost, "cachedValueSize" | "loadRegister" | "keysPerRead">;

@@ -1,6 +1,6 @@
 import { compareKeys } from "../encoding/keys.ts";
 import type { Lock, SecondaryUpdate, Write } from "../encoding/transaction-state.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { type CommitAttempt, asNotApplied, inDoubtTimeoutMs, isOutcomeUnknown, notifyKey } from "./commit-attempt.ts";

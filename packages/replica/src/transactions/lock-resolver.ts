@@ -8,7 +8,7 @@ import type { Proposer } from "../proposer/proposer.ts";
 import { type LocalSizesOptions, loadSizes } from "./local-sizes.ts";
 import { PacedSteps } from "./paced-steps.ts";
 import { removeCommitRecord, abortUnlessCommitted, unlockStep } from "./steps.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 /** Receives a key's revision and version after a committed transaction, or undefined if they are unknown. */
 export type OnKey = (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void;

@@ -5,10 +5,10 @@ import { notAppliedError } from "../api/error.ts";
 import { type Envelope, currentOf, decodeEnvelope } from "../encoding/envelope.ts";
 import { transactionBytes } from "../encoding/transaction-record.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { QuorumContext } from "../peers/phase.ts";
 import type { Ticket } from "../operations/ticket.ts";
-import type { RoundEnd } from "../proposer/backoff.ts";
+import type { RoundEnd } from "../proposer/round-end.ts";
 import type { Claim } from "../proposer/claims.ts";
 import type { Base, Promises } from "../proposer/multi-key-rounds.ts";
 import type { Proposer } from "../proposer/proposer.ts";
@@ -226,7 +226,7 @@ export class ProposalAttempt implements CommitAttempt {
     transactions: readonly PendingTransaction[],
   ): Promise<void> {
     const { proposer, onConflict } = this.#options;
-    if (end !== "refused") {
+    if (end !== "no-quorum") {
       for (const transaction of transactions) transaction.lostBallots++;
       onConflict(keys);
       // Beside an older member, only locks let a slow transaction finish (M14).

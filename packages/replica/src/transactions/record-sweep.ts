@@ -2,7 +2,7 @@ import { Timer, mapConcurrently, sleep } from "@quorate/primitives";
 import type { TransactionRecord } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import { unsizedReadsMax } from "../api/unsized-reads.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { TransactionStep } from "../operations/operation.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { cleanupTimeoutMs } from "./lock-resolver.ts";
@@ -66,7 +66,7 @@ export class RecordSweep {
 
   async #remove(record: TransactionRecord): Promise<void> {
     const { host, proposer, clock } = this.#options;
-    if ((await proposer.multiKey.recover(record, 0, undefined)) === "refused") return;
+    if ((await proposer.multiKey.recover(record, 0, undefined)) === "no-quorum") return;
     // The record stays if the recovery was preempted, if its quorum did not include this store, or if others have already
     // deleted theirs. Otherwise the notice to forget it is on its way. The rounds below take tickets if they need them.
     await sleep(clock, checkIntervalMs);

@@ -5,7 +5,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import type { Clock } from "../api/ports.ts";
 import { type ReadLimits, unsizedReadsMax } from "../api/unsized-reads.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 import type { ReadOptions, Rounds } from "../peers/rounds.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { tryDecodeContent, lockOwnerOf, isLocked, undefinedIfBlank } from "./contents.ts";

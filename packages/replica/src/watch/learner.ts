@@ -17,7 +17,7 @@ import { Streams, type StreamsOptions } from "./streams.ts";
 import { type Chosen, type KeyState, isSameContent } from "./view.ts";
 import { type RangeUsage, WatchBudget } from "./watch-budget.ts";
 import { Watcher } from "./watcher.ts";
-import type { Dependencies } from "../membership/dependencies.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface LearnerOptions
   extends Pick<

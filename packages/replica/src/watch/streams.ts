@@ -4,7 +4,7 @@ import { type Ballot, type StoreId, isQuorum } from "@quorate/synod";
 import type { ResponseBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
-import type { CurrentConfiguration } from "../membership/current-configuration.ts";
+import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 import type { Exchange, OpenAttempt } from "../peers/exchange.ts";
 import type { Peers } from "../peers/peers.ts";
 import { GapDetector } from "./gap-detector.ts";

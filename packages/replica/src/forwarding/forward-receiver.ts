@@ -1,17 +1,22 @@
 import type { ConfigurationId } from "@quorate/membership";
 import type { ProposerId } from "@quorate/synod";
-import { type ReceivedBatch, type BatchOperation, batchMax } from "./operations/received-batch.ts";
-import { type Bounded, type Bounds, enforceLimits, valueLimitOf } from "./operations/bounded-change.ts";
-import type { Change } from "./api/change.ts";
-import type { Commands } from "./api/command.ts";
-import { stageOf } from "./encoding/durable-state.ts";
-import type { ForwardBody, ForwardedOperation, ForwardReply, FrameHeader } from "./api/frame.ts";
-import { checkKey } from "./encoding/keys.ts";
-import type { Proposer } from "./proposer/proposer.ts";
-import type { Dependencies } from "./membership/dependencies.ts";
+import { type ReceivedBatch, type BatchOperation, batchMax } from "../operations/received-batch.ts";
+import { type Bounded, type Bounds, enforceLimits, valueLimitOf } from "../operations/bounded-change.ts";
+import type { Change } from "../api/change.ts";
+import type { Commands } from "../api/command.ts";
+import { stageOf } from "../encoding/durable-state.ts";
+import type { ForwardBody, ForwardedOperation, ForwardReply, FrameHeader } from "../api/frame.ts";
+import { checkKey } from "../encoding/keys.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
+
+/** What the receiver needs of the proposer. */
+interface BatchQueues {
+  canAcceptBatch(key: string, size: number): boolean;
+  enqueueBatch(key: string, batch: ReceivedBatch): boolean;
+}
 
 export interface ForwardReceiverOptions extends Dependencies {
-  readonly proposer: Pick<Proposer, "enqueueBatch" | "canAcceptBatch">;
+  readonly proposer: BatchQueues;
   /** Decodes forwarded changes. Without it, every batch is declined. */
   readonly commands: Commands | undefined;
   readonly bounds: Bounds;

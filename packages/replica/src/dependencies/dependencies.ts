@@ -10,7 +10,7 @@ import type { Exchange } from "../peers/exchange.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { Rounds } from "../peers/rounds.ts";
 import type { Tickets } from "../peers/tickets.ts";
-import type { CurrentConfiguration } from "./current-configuration.ts";
+import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 
 /** What the components of a replica share. The options of each component pick the fields that it uses. */
 export interface Dependencies

@@ -1,19 +1,19 @@
 import { type Ballot, compareBallots } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { hashKeys } from "./acceptor/reservations.ts";
-import { Tickets } from "./peers/tickets.ts";
-import type { ForwardReply } from "./api/frame.ts";
+import { hashKeys } from "../acceptor/reservations.ts";
+import { Tickets } from "../peers/tickets.ts";
+import type { ForwardReply } from "../api/frame.ts";
 import {
   type Forwarding,
   processOf,
   forwardRepliesOf,
   startForwardingNode,
-} from "./forwarding/forwarding.test-support.ts";
-import { acceptedReply, append, proposalOf, rivalEnvelope } from "./proposer/proposer.test-support.ts";
-import type { Sent } from "./test-support/scripted.test-support.ts";
-import { increment, incrementCommand, incrementCommands } from "./test-support/increment.test-support.ts";
-import { startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
-import { encodeText } from "./encoding/text.ts";
+} from "./forwarding.test-support.ts";
+import { acceptedReply, append, proposalOf, rivalEnvelope } from "../proposer/proposer.test-support.ts";
+import type { Sent } from "../test-support/scripted.test-support.ts";
+import { increment, incrementCommand, incrementCommands } from "../test-support/increment.test-support.ts";
+import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+import { encodeText } from "../encoding/text.ts";
 
 let node: Forwarding;
 beforeEach(async () => {

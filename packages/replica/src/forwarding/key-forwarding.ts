@@ -1,0 +1,174 @@
+import type { Member } from "@quorate/membership";
+import { type Ballot, sameBallot } from "@quorate/synod";
+import { reportSlowStep } from "../api/delays.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
+import { type KeyQueue, type OperationCounter, removeRoundOperations } from "../operations/key-queue.ts";
+import type { Batch } from "../operations/round-batch.ts";
+import type { Settlement } from "../operations/settlement.ts";
+import { DominantOwner } from "../placement/dominant-owner.ts";
+import type { NodePlacement } from "../placement/placement.ts";
+import type { ForwardedBatch, Forwarder, Owner } from "./forwarder.ts";
+
+export interface KeyForwardingOptions extends Pick<Dependencies, "clock" | "observe" | "delays" | "process"> {
+  readonly forwarder: Forwarder;
+  readonly placement: Pick<NodePlacement, "recordWrite">;
+  readonly settlement: Settlement;
+  readonly numbers: OperationCounter;
+}
+
+/** What this process knows about the forwarded operations of one key. Only {@link KeyForwarding} changes it. */
+export interface ForwardingState {
+  /** Whether forwarded operations are outstanding. Newer operations must wait for them (R17). */
+  isForwarding: boolean;
+  /**
+   * Whether the preferred proposer declined to take over this key, so that it stays with the node that holds its
+   * promise.
+   */
+  staysWithOwner: boolean;
+  /** The functions that stop listening for replies to earlier forwarded requests, oldest first. */
+  openForwards: (() => void)[];
+  /**
+   * The ballot of another node's round whose results this queue waits for, or has waited for. It waits only once,
+   * because that node may never have sent them.
+   */
+  awaitedBallot: Ballot | undefined;
+}
+
+/** A queue whose operations may be forwarded. */
+export interface ForwardingQueue extends KeyQueue {
+  readonly forwarding: ForwardingState;
+}
+
+/** Operations to forward, and the node to forward them to. */
+export interface ForwardPlan {
+  readonly owner: Owner;
+  readonly forwardedBatch: ForwardedBatch;
+}
+
+/** The maximum number of earlier forwarded requests per key whose late replies are still accepted. */
+const openForwardsMax = 4;
+
+/** Returns the state of a key that has forwarded nothing. */
+export function createForwardingState(): ForwardingState {
+  return { isForwarding: false, staysWithOwner: false, openForwards: [], awaitedBallot: undefined };
+}
+
+/** Decides whether a key's queued operations go to another node, and completes those that it applies. */
+export class KeyForwarding {
+  readonly #options: KeyForwardingOptions;
+  readonly #dominantOwner: DominantOwner;
+
+  constructor(options: KeyForwardingOptions) {
+    this.#options = options;
+    this.#dominantOwner = new DominantOwner(options.clock);
+  }
+
+  /** The member to which this node forwards most of its writes, if any. */
+  get dominantOwner(): Member | undefined {
+    return this.#dominantOwner.member;
+  }
+
+  /**
+   * Selects the operations to forward and their destination. Undefined if there are none, or if other nodes have
+   * forwarded batches to this one. `competingBallot` is the one that preempted this node's last round.
+   */
+  plan(queue: ForwardingQueue, competingBallot: Ballot | undefined): ForwardPlan | undefined {
+    if (queue.operations.length === 0 || queue.batches.length > 0) return undefined;
+    const { forwarder } = this.#options;
+    const owner = forwarder.selectOwner(queue.key, competingBallot, queue.forwarding.staysWithOwner);
+    if (owner === undefined) return undefined;
+    const forwardedBatch = forwarder.selectBatch(queue, owner);
+    return forwardedBatch.operations.length === 0 ? undefined : { owner, forwardedBatch };
+  }
+
+  /** Resolves with true if the operations are chosen. Otherwise the caller must retry them (R17). */
+  async forward(queue: ForwardingQueue, { owner, forwardedBatch }: ForwardPlan): Promise<boolean> {
+    const { forwarder, settlement, clock, observe, delays } = this.#options;
+    const { key, forwarding } = queue;
+    const { operations } = forwardedBatch;
+    const startedAt = clock.now();
+    this.#markInDoubt(forwardedBatch);
+    const forwarded = forwarder.forward(owner, key, forwardedBatch);
+    if (forwarding.openForwards.push(forwarded.forget) > openForwardsMax) forwarding.openForwards.shift()?.();
+    forwarding.isForwarding = true;
+    const end = await forwarded.end;
+    forwarding.isForwarding = false;
+    const durationMs = clock.now() - startedAt;
+    observe({ kind: "forwarded", end: end.kind, operations: operations.length, durationMs });
+    reportSlowStep(delays, { key, step: "forward", tookMs: durationMs, last: owner.member.store });
+    if (end.kind !== "chosen") return false;
+    if (operations.some(({ kind }) => kind === "change")) this.#dominantOwner.recordForwardedRound(owner.member);
+    const { results } = end;
+    const answered = operations.filter((_, index) => results[index] !== undefined);
+    removeRoundOperations(queue, answered);
+    operations.forEach((operation, index) => {
+      const result = results[index];
+      if (result !== undefined) settlement.settle(operation, result);
+    });
+    return true;
+  }
+
+  /**
+   * Returns whether a plan that has failed should be followed by another. If the preferred proposer did not apply the
+   * operations, the node that holds the promise still may. A local round would only invalidate that promise.
+   */
+  fallBackToOwner({ forwarding }: ForwardingQueue, { owner }: ForwardPlan): boolean {
+    if (!owner.isNew || forwarding.staysWithOwner) return false;
+    forwarding.staysWithOwner = true;
+    return true;
+  }
+
+  /**
+   * Returns true if a local round has found that another node applied a forwarded operation, and the result may still
+   * arrive. The caller must then end the round, and call {@link awaitResult}.
+   */
+  expectResult({ forwarding }: ForwardingQueue, batch: Batch): boolean {
+    const ballot = ballotOfMissingResult(batch);
+    if (ballot === undefined || (forwarding.awaitedBallot && sameBallot(forwarding.awaitedBallot, ballot))) return false;
+    forwarding.awaitedBallot = ballot;
+    return true;
+  }
+
+  /** Waits for the expected result. Its node sent it before its accepts, but it may be read after the stores' replies. */
+  async awaitResult({ key, forwarding }: ForwardingQueue): Promise<void> {
+    forwarding.isForwarding = true;
+    await this.#options.forwarder.awaitReplies(key, forwarding.awaitedBallot as Ballot);
+    forwarding.isForwarding = false;
+  }
+
+  /** Records that this node has applied its own writes, which counts towards its owning the key. */
+  recordLocalWrite(key: string): void {
+    this.#dominantOwner.recordLocalRound();
+    this.#options.placement.recordWrite(key, this.#options.process);
+  }
+
+  /** Forgets the failed attempts, once the operations that made them are complete. */
+  reset({ forwarding }: ForwardingQueue): void {
+    forwarding.staysWithOwner = false;
+    forwarding.awaitedBallot = undefined;
+  }
+
+  /** Stops listening for replies to all earlier forwarded requests. */
+  close({ forwarding }: ForwardingQueue): void {
+    for (const stopListening of forwarding.openForwards.splice(0)) stopListening();
+  }
+
+  /** From here on, another node may apply the operations at any time (R16). */
+  #markInDoubt({ operations, lowerBound }: ForwardedBatch): void {
+    for (const operation of operations) {
+      operation.rounds++;
+      if (operation.kind === "read") continue;
+      const before = operation.doubt ?? { number: ++this.#options.numbers.last, attempts: [] };
+      operation.doubt = { ...before, lowerBound, wasForwarded: true };
+    }
+  }
+}
+
+/** Returns the ballot at which another node applied a forwarded operation whose result has not arrived yet. */
+function ballotOfMissingResult({ operations, own }: Batch): Ballot | undefined {
+  for (let index = 0; index < own.steps.length; index++) {
+    const step = own.steps[index];
+    if (step?.kind === "unknown" && operations[index]?.doubt?.wasForwarded === true) return step.appliedAt;
+  }
+  return undefined;
+}

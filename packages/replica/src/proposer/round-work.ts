@@ -1,0 +1,170 @@
+import type { AcceptVerdict } from "@quorate/synod";
+import type { Dependencies } from "../dependencies/dependencies.ts";
+import type { KeyForwarding } from "../forwarding/key-forwarding.ts";
+import type { ReceivedBatches } from "../forwarding/received-batches.ts";
+import {
+  type Operation,
+  type OperationCounter,
+  hasUnknownOutcome,
+  moveInDoubtToFront,
+  removeOperations,
+  removeRoundOperations,
+} from "../operations/key-queue.ts";
+import { type ReceivedBatch, selectBatches } from "../operations/received-batch.ts";
+import { type BaseState, type Batch, buildBatch, isBlocked, needsRound } from "../operations/round-batch.ts";
+import type { Settlement } from "../operations/settlement.ts";
+import type { InTime } from "../peers/phase.ts";
+import type { ActiveKey } from "./active-key.ts";
+import type { Promised } from "./promises.ts";
+import { type RoundEnd, reportFailure } from "./round-end.ts";
+import { type SlowChangeOptions, endLateRound, waitUntilReady } from "./slow-changes.ts";
+import { runSpeculatively } from "./speculative-execution.ts";
+
+export interface RoundWorkOptions extends SlowChangeOptions, Pick<Dependencies, "observe"> {
+  readonly settlement: Settlement;
+  readonly received: ReceivedBatches;
+  readonly forwarding: Pick<KeyForwarding, "expectResult" | "recordLocalWrite">;
+  readonly numbers: OperationCounter;
+  /** The size limit for the results of one forwarded batch. */
+  readonly resultsBytesMax: number;
+}
+
+/** Local operations, and batches that other nodes have forwarded. */
+interface Selection {
+  readonly operations: readonly Operation[];
+  readonly batches: readonly ReceivedBatch[];
+}
+
+/** A change is still computing its result. `fixed` is the work to apply afterwards, if newer work must not join it. */
+interface Waiting {
+  readonly kind: "waiting";
+  readonly isReadyInTime: Promise<boolean>;
+  readonly fixed: Selection | undefined;
+}
+
+/** What a round does after it has applied the queued work. */
+export type Plan =
+  | { readonly kind: "propose"; readonly batch: Batch }
+  | Waiting
+  /** The result depends on the key being absent, which a conditional promise does not prove (R50). */
+  | { readonly kind: "needs-prepare" }
+  | { readonly kind: "ended"; readonly end: RoundEnd };
+
+/** The maximum number of operations in one round. The rest wait for the next. */
+const roundOperationsMax = 1024;
+
+/** The steps of a round that concern the queued operations: applying them to a value, and completing them. */
+export class RoundWork {
+  readonly #options: RoundWorkOptions;
+
+  constructor(options: RoundWorkOptions) {
+    this.#options = options;
+  }
+
+  /** Applies the work at the front of the queue to the promised value. */
+  apply(queue: ActiveKey, base: Promised): Plan {
+    const operations = queue.operations.slice(0, roundOperationsMax);
+    return this.#plan(queue, base, { operations, batches: selectBatches(base.ballot, queue.batches) });
+  }
+
+  /** Applies the work again when the wait for a slow change has ended. */
+  resume(queue: ActiveKey, base: Promised, { fixed }: Waiting, isReadyInTime: boolean): Plan {
+    if (!isReadyInTime) return { kind: "ended", end: endLateRound(this.#options, queue.key) };
+    if (fixed === undefined) return this.apply(queue, base);
+    const operations = fixed.operations.filter(({ settled }) => !settled);
+    const batches = fixed.batches.filter((batch) => queue.batches.includes(batch));
+    return this.#plan(queue, base, { operations, batches });
+  }
+
+  /** Records that the operations of a batch may be applied from now on, even if the round fails (R16, R17). */
+  markInDoubt({ ballot }: BaseState, batch: Batch): void {
+    const { operations, own } = batch;
+    for (let index = 0; index < operations.length; index++) {
+      const operation = operations[index];
+      const step = own.steps[index];
+      if (operation !== undefined && step?.kind === "answer") operation.doubt = step.doubt;
+    }
+    this.#options.received.reportAttempt(ballot, batch);
+  }
+
+  /** Lets the slow changes of the next round compute while the accepts of `batch` are in flight. */
+  startNextChanges(queue: ActiveKey, batch: Batch): void {
+    if (queue.isSlow) runSpeculatively(queue, batch, this.#options.clock);
+  }
+
+  /** Completes the operations of a chosen batch. Those of any other remain in doubt, for the next round (R16). */
+  settle(queue: ActiveKey, base: BaseState, batch: Batch, verdict: InTime<AcceptVerdict>): RoundEnd {
+    queue.onArrival = undefined;
+    if (verdict.kind === "won") {
+      this.#deliverResults(queue, base, batch);
+      return "chosen";
+    }
+    moveInDoubtToFront(queue);
+    queue.contention.recordCompetitor(verdict);
+    return reportFailure(this.#options.observe, "accept", verdict);
+  }
+
+  #plan(queue: ActiveKey, base: Promised, work: Selection): Plan {
+    const { forwarding, received, numbers } = this.#options;
+    const batch = this.#buildBatch(base, work);
+    const { operations, pending } = batch;
+    if (pending !== undefined) queue.isSlow = true;
+    if (pending !== undefined && (isBlocked(batch) || work.batches.length > 0)) {
+      // Forwarded batches run on the content that the local operations produce. Keep the same operations for the next
+      // try: new ones would change that content each time, and the batches would never become ready.
+      const fixed = work.batches.length > 0 ? work : undefined;
+      return { kind: "waiting", isReadyInTime: waitUntilReady(this.#options, queue, pending), fixed };
+    }
+    if (base.envelope === undefined && !batch.changed && !operations.some(hasUnknownOutcome))
+      return this.#answerAbsent(queue, base, { operations, batches: work.batches });
+    for (const operation of operations) operation.rounds++;
+    if (forwarding.expectResult(queue, batch)) return { kind: "ended", end: "result-missing" };
+    numbers.last = batch.own.lastNumber;
+    this.#failAmbiguous(queue, batch);
+    received.declineUnapplied(queue, batch);
+    return needsRound(batch) ? { kind: "propose", batch } : { kind: "ended", end: "answered" };
+  }
+
+  /** If the register is absent, nothing is written and nothing is in doubt, the promises suffice without an accept. */
+  #answerAbsent(queue: ActiveKey, base: Promised, { operations, batches }: Selection): Plan {
+    const { received } = this.#options;
+    if (base.condition !== undefined) return { kind: "needs-prepare" };
+    // The promises prove nothing about the time after the prepare, so later operations need another round (R16).
+    const precedesPrepare = (waiting: Operation | ReceivedBatch): boolean => base.arrived?.has(waiting) === true;
+    const early = { operations: operations.filter(precedesPrepare), batches: batches.filter(precedesPrepare) };
+    const batch = this.#buildBatch(base, early);
+    received.declineUnapplied(queue, batch);
+    received.reportAttempt(base.ballot, batch);
+    this.#deliverResults(queue, base, batch);
+    return { kind: "ended", end: "answered" };
+  }
+
+  #buildBatch(base: BaseState, work: Selection): Batch {
+    const { numbers, resultsBytesMax } = this.#options;
+    return buildBatch(base, work, { lastNumber: numbers.last, resultsBytesMax });
+  }
+
+  #deliverResults(queue: ActiveKey, base: BaseState, batch: Batch): void {
+    const { settlement, forwarding, received } = this.#options;
+    const { operations, own } = batch;
+    removeRoundOperations(queue, operations);
+    operations.forEach((operation, index) => {
+      const step = own.steps[index];
+      if (step?.kind === "answer") settlement.settle(operation, step.answer);
+    });
+    if (operations.some(({ kind }) => kind === "change")) forwarding.recordLocalWrite(queue.key);
+    received.reportChosen(queue, base, batch);
+  }
+
+  /**
+   * Fails the operations for which duplicate detection was inconclusive (R17). They are never retried, and their
+   * numbers are never reused.
+   */
+  #failAmbiguous(queue: ActiveKey, { operations, own }: Batch): void {
+    if (!own.steps.some(({ kind }) => kind === "unknown")) return;
+    const unknown = new Set(operations.filter((_, index) => own.steps[index]?.kind === "unknown"));
+    const why = "later writes removed the record of this operation, so its outcome is unknown";
+    for (const each of removeOperations(queue, (operation) => unknown.has(operation)))
+      this.#options.settlement.abandon(each, why);
+  }
+}
