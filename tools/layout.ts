@@ -119,7 +119,7 @@ const libraries: readonly Folder[] = [
       "@quorate/protos/calls",
       "croner",
     ],
-    importsOnly: { "node:crypto": ["createHash"], "node:zlib": ["crc32"] },
+    importsOnly: { "node:crypto": ["createHash", "hash"], "node:zlib": ["crc32"] },
     inTests: ["@quorate/simulator"],
     pure: true,
     layers: [

@@ -61,7 +61,9 @@ export const ballots: readonly Mutant[] = [
         to: "    if (ballot.epoch > epoch) {",
       },
       {
-        file: "packages/replica/src/proposer/round.ts", from: "rounds.accept(quorum, queue.key, proposal,", to: "rounds.accept(options.currentConfiguration.dataQuorumContext(), queue.key, proposal,",
+        file: "packages/replica/src/proposer/round.ts",
+        from: "rounds.accept(quorum, queue.key, proposal,",
+        to: "rounds.accept(options.currentConfiguration.dataQuorumContext(), queue.key, proposal,",
       },
     ],
     killer: byTest(
@@ -159,7 +161,9 @@ export const ballots: readonly Mutant[] = [
     breaks: "a proposer caches a promise that no quorum confirmed",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/promises.ts", from: "    if (!verdict.nextPromised) return cache.drop(key);\n", to: "",
+        file: "packages/replica/src/proposer/promises.ts",
+        from: "    if (!verdict.nextPromised) return cache.drop(key);\n",
+        to: "",
       },
     ],
     killer: byTest(

@@ -210,7 +210,9 @@ export const collection: readonly Mutant[] = [
     breaks: "an identity round that finds a tombstone writes nothing",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/round-work.ts", from: "    if (base.envelope === undefined && !batch.changed &&", to: "    if (base.envelope?.payload === undefined && !batch.changed &&",
+        file: "packages/replica/src/proposer/round-work.ts",
+        from: "    if (base.envelope === undefined && !batch.changed &&",
+        to: "    if (base.envelope?.payload === undefined && !batch.changed &&",
       },
     ],
     killer: bySimulator(),

@@ -62,7 +62,13 @@ export const conditionalAccepts: readonly Mutant[] = [
     name: "local-promise-is-recovered",
     rule: "R50",
     breaks: "a later round takes the promise of the local store for that of a quorum",
-    rewrites: [{ file: "packages/replica/src/proposer/promises.ts", from: "    cache.drop(key);\n    const [base]", to: "    const [base]" }],
+    rewrites: [
+      {
+        file: "packages/replica/src/proposer/promises.ts",
+        from: "    cache.drop(key);\n    const [base]",
+        to: "    const [base]",
+      },
+    ],
     killer: byTest(tests, "does not reuse the local promise"),
   },
   {
@@ -71,7 +77,9 @@ export const conditionalAccepts: readonly Mutant[] = [
     breaks: "a key is reported as absent because the local store lacks it",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/round-work.ts", from: "return { kind: \"needs-prepare\" };", to: "base = { ...base, arrived: new Set(operations) };",
+        file: "packages/replica/src/proposer/round-work.ts",
+        from: 'return { kind: "needs-prepare" };',
+        to: "base = { ...base, arrived: new Set(operations) };",
       },
     ],
     killer: byTest(tests, "does not report a key as absent"),

@@ -195,7 +195,9 @@ export const forwarding: readonly Mutant[] = [
         to: "if (!isOurs) return false;",
       },
       {
-        file: "packages/replica/src/proposer/key-loop.ts", from: "    received.decline(queue, ({ configuration }) => configuration !== quorum.context.configuration);\n", to: "",
+        file: "packages/replica/src/proposer/key-loop.ts",
+        from: "    received.decline(queue, ({ configuration }) => configuration !== quorum.context.configuration);\n",
+        to: "",
       },
     ],
     killer: byTest(

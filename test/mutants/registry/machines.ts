@@ -99,7 +99,9 @@ export const machines: readonly Mutant[] = [
     breaks: "a round that waited long for a transition reuses its old promises",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/slow-changes.ts", from: "resolve(!isLate);", to: "resolve(true);",
+        file: "packages/replica/src/proposer/slow-changes.ts",
+        from: "resolve(!isLate);",
+        to: "resolve(true);",
       },
     ],
     killer: byTest(

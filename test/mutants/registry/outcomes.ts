@@ -21,7 +21,9 @@ export const outcomes: readonly Mutant[] = [
     breaks: "an accept that got a conflict is assumed to have had no effect",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/round-work.ts", from: "    moveInDoubtToFront(queue);\n", to: "    if (verdict.kind === \"lost\") for (const operation of batch.operations) operation.doubt = undefined;\n    moveInDoubtToFront(queue);\n",
+        file: "packages/replica/src/proposer/round-work.ts",
+        from: "    moveInDoubtToFront(queue);\n",
+        to: '    if (verdict.kind === "lost") for (const operation of batch.operations) operation.doubt = undefined;\n    moveInDoubtToFront(queue);\n',
       },
     ],
     killer: bySimulator(),

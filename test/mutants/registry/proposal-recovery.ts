@@ -14,7 +14,9 @@ export const proposalRecovery: readonly Mutant[] = [
     breaks: "a single-key round builds on the value of an unfinished transaction",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/promises.ts", from: "if (unfinished !== undefined) {", to: "if (false) {",
+        file: "packages/replica/src/proposer/promises.ts",
+        from: "if (unfinished !== undefined) {",
+        to: "if (false) {",
       },
     ],
     killer: bySimulator(),
@@ -45,7 +47,9 @@ export const proposalRecovery: readonly Mutant[] = [
     breaks: "among equal ballots, an unmarked record outranks a committed or deleted one",
     rewrites: [
       {
-        file: "packages/synod/src/round.ts", from: "progressOf(report) - progressOf(selected)", to: "progressOf(selected) - progressOf(report)",
+        file: "packages/synod/src/round.ts",
+        from: "progressOf(report) - progressOf(selected)",
+        to: "progressOf(selected) - progressOf(report)",
       },
     ],
     killer: byTest("packages/replica/src/backup/rollbacks.test.ts", "keeps a partly overwritten transaction"),

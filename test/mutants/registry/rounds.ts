@@ -8,7 +8,9 @@ export const rounds: readonly Mutant[] = [
     breaks: "a round uses the first value among the promises instead of the one with the highest ballot",
     rewrites: [
       {
-        file: "packages/synod/src/round.ts", from: "if (order > 0) selected = report;", to: "if (order > 0 && selected === noReport) selected = report;",
+        file: "packages/synod/src/round.ts",
+        from: "if (order > 0) selected = report;",
+        to: "if (order > 0 && selected === noReport) selected = report;",
       },
     ],
     killer: bySimulator(),
@@ -19,7 +21,9 @@ export const rounds: readonly Mutant[] = [
     breaks: "a round uses the value with the lowest ballot among the promises",
     rewrites: [
       {
-        file: "packages/synod/src/round.ts", from: "if (order > 0) selected = report;", to: "if (order < 0 || selected === noReport) selected = report;",
+        file: "packages/synod/src/round.ts",
+        from: "if (order > 0) selected = report;",
+        to: "if (order < 0 || selected === noReport) selected = report;",
       },
     ],
     killer: bySimulator(),
@@ -30,7 +34,9 @@ export const rounds: readonly Mutant[] = [
     breaks: "the ballot of a failed accept is used again, for another value",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/promises.ts", from: "    if (verdict.kind !== \"won\") return cache.drop(key);\n", to: "    if (verdict.kind === \"late\") cache.put(key, { ...proposal, configuration: context.configuration }, true);\n    if (verdict.kind !== \"won\") return;\n",
+        file: "packages/replica/src/proposer/promises.ts",
+        from: '    if (verdict.kind !== "won") return cache.drop(key);\n',
+        to: '    if (verdict.kind === "late") cache.put(key, { ...proposal, configuration: context.configuration }, true);\n    if (verdict.kind !== "won") return;\n',
       },
       {
         file: "packages/replica/src/proposer/round-work.ts",
@@ -46,7 +52,9 @@ export const rounds: readonly Mutant[] = [
     breaks: "a failed round keeps its promise and continues from the value it proposed",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/promises.ts", from: "    if (verdict.kind !== \"won\") return cache.drop(key);\n", to: "    if (verdict.kind !== \"won\")\n      return cache.put(key, { configuration: context.configuration, ballot: proposal.next, value: proposal.value }, true);\n",
+        file: "packages/replica/src/proposer/promises.ts",
+        from: '    if (verdict.kind !== "won") return cache.drop(key);\n',
+        to: '    if (verdict.kind !== "won")\n      return cache.put(key, { configuration: context.configuration, ballot: proposal.next, value: proposal.value }, true);\n',
       },
     ],
     killer: bySimulator(),
@@ -91,7 +99,9 @@ export const rounds: readonly Mutant[] = [
         to: "",
       },
       {
-        file: "packages/replica/src/proposer/promises.ts", from: "    const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));\n    cache.drop(queue.key);\n", to: "    cache.drop(queue.key);\n    const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));\n",
+        file: "packages/replica/src/proposer/promises.ts",
+        from: "    const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));\n    cache.drop(queue.key);\n",
+        to: "    cache.drop(queue.key);\n    const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));\n",
       },
     ],
     killer: byTest(
@@ -144,7 +154,9 @@ export const rounds: readonly Mutant[] = [
     breaks: "operations that change nothing are acknowledged before their round has a quorum",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/round-work.ts", from: "    if (base.envelope === undefined && !batch.changed &&", to: "    if (!batch.changed &&",
+        file: "packages/replica/src/proposer/round-work.ts",
+        from: "    if (base.envelope === undefined && !batch.changed &&",
+        to: "    if (!batch.changed &&",
       },
     ],
     killer: bySimulator(),
@@ -155,7 +167,9 @@ export const rounds: readonly Mutant[] = [
     breaks: "promises are used to complete operations that arrived after the prepare was sent",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/round-work.ts", from: "arrived?.has(waiting) === true;", to: "arrived?.has(waiting) === true || !batches.includes(waiting as ReceivedBatch);",
+        file: "packages/replica/src/proposer/round-work.ts",
+        from: "arrived?.has(waiting) === true;",
+        to: "arrived?.has(waiting) === true || !batches.includes(waiting as ReceivedBatch);",
       },
     ],
     killer: byTest(

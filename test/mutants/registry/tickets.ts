@@ -58,7 +58,13 @@ export const tickets: readonly Mutant[] = [
     name: "overtaken-change-takes-no-ticket",
     rule: "R39",
     breaks: "a slow change starts again whenever another node has written its key",
-    rewrites: [{ file: "packages/replica/src/proposer/slow-changes.ts", from: "? \"restart\" : \"conflict\"", to: "? \"restart\" : \"restart\"" }],
+    rewrites: [
+      {
+        file: "packages/replica/src/proposer/slow-changes.ts",
+        from: '? "restart" : "conflict"',
+        to: '? "restart" : "restart"',
+      },
+    ],
     killer: byTest(tests, "a slow change finishes"),
   },
   {
@@ -100,7 +106,9 @@ export const tickets: readonly Mutant[] = [
     breaks: "a ticket's holder waits for a write that it has forwarded to a node that waits for the ticket",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/key-loop.ts", from: "!tickets.isBlocked(queue.key, origin)", to: "origin === undefined",
+        file: "packages/replica/src/proposer/key-loop.ts",
+        from: "!tickets.isBlocked(queue.key, origin)",
+        to: "origin === undefined",
       },
     ],
     killer: byTest("packages/replica/src/forwarding/forward-receiver.test.ts", "are declined at once"),
@@ -122,7 +130,9 @@ export const tickets: readonly Mutant[] = [
     name: "repair-lends-its-quorum",
     rule: "R29",
     breaks: "a write that shares a round with repair waits for all members",
-    rewrites: [{ file: "packages/replica/src/proposer/promises.ts", from: "!operations.every(", to: "!operations.some(" }],
+    rewrites: [
+      { file: "packages/replica/src/proposer/promises.ts", from: "!operations.every(", to: "!operations.some(" },
+    ],
     killer: byTest("packages/replica/src/repair/client-quorum.test.ts", "while repair fetches"),
   },
 ];

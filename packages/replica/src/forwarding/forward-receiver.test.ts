@@ -3,12 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { hashKeys } from "../acceptor/reservations.ts";
 import { Tickets } from "../peers/tickets.ts";
 import type { ForwardReply } from "../api/frame.ts";
-import {
-  type Forwarding,
-  processOf,
-  forwardRepliesOf,
-  startForwardingNode,
-} from "./forwarding.test-support.ts";
+import { type Forwarding, processOf, forwardRepliesOf, startForwardingNode } from "./forwarding.test-support.ts";
 import { acceptedReply, append, proposalOf, rivalEnvelope } from "../proposer/proposer.test-support.ts";
 import type { Sent } from "../test-support/scripted.test-support.ts";
 import { increment, incrementCommand, incrementCommands } from "../test-support/increment.test-support.ts";

@@ -124,7 +124,8 @@ export class KeyForwarding {
    */
   expectResult({ forwarding }: ForwardingQueue, batch: Batch): boolean {
     const ballot = ballotOfMissingResult(batch);
-    if (ballot === undefined || (forwarding.awaitedBallot && sameBallot(forwarding.awaitedBallot, ballot))) return false;
+    if (ballot === undefined || (forwarding.awaitedBallot && sameBallot(forwarding.awaitedBallot, ballot)))
+      return false;
     forwarding.awaitedBallot = ballot;
     return true;
   }

@@ -101,7 +101,8 @@ export class MultiKeyRounds {
     const ballot = this.#drawPrepareBallot(epoch, missing, countersToSkip(losses));
     const verdict = await rounds.prepareAll(quorumContext, missing, ballot);
     if (verdict.kind === "too-large") return verdict;
-    if (verdict.kind !== "won") return { kind: reportFailure(this.#options.observe, "prepare", verdict), keys: missing };
+    if (verdict.kind !== "won")
+      return { kind: reportFailure(this.#options.observe, "prepare", verdict), keys: missing };
     const { found } = verdict;
     const records = found.flatMap(({ unfinished }) => unfinished ?? []);
     if (records.length > 0)

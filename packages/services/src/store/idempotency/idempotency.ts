@@ -2,6 +2,7 @@ import type { Expected } from "@quorate/machine";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/codecs";
 import { type Current, OperationError } from "@quorate/replica";
+import { clusterOf } from "../base/features.ts";
 import { system } from "../auth/caller.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { type Condition, checkText, quoteForMessage, describeKey, conditionFailedError } from "../kv/kv.ts";
@@ -108,7 +109,7 @@ function withPrecondition({ instanceSteps }: TxnContext, { success }: Plan, cond
 
 function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, deadline: number): Promise<TxnResult> {
   const runRecorded = (run: (recorder: Recorder) => Promise<TxnResult>): Promise<TxnResult> => {
-    const { level = 1 } = node.replica().status().configuration ?? {};
+    const { level = 1 } = clusterOf(node.replica()).configuration ?? {};
     return withRecorder(record, { level }, run);
   };
   const reject = (error: unknown) => runRecorded((recorder) => recordRejection(node, recorder, error, deadline));

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { supports } from "@quorate/membership";
 import { txnAnswerOf } from "@quorate/protos/calls";
 import { services, txnResponseOf } from "@quorate/protos/codecs";
@@ -187,5 +187,5 @@ function serializeResult(answer: TxnResult): string {
 
 /** The digest by which a record names its key, request and user. */
 export function digestOf(text: string | Uint8Array): string {
-  return createHash("sha256").update(text).digest("base64url").slice(0, 32);
+  return hash("sha256", text, "base64url").slice(0, 32);
 }

@@ -2,6 +2,7 @@ import { crc32 } from "node:zlib";
 import type { Configuration } from "@quorate/membership";
 import { getOrInsert } from "@quorate/primitives";
 import { placementTuning } from "@quorate/replica";
+import { clusterOf } from "../base/features.ts";
 import { leasePrefix } from "./content.ts";
 import { rankOf } from "./lease.ts";
 import type { LeaseContext } from "./permissions.ts";
@@ -16,7 +17,7 @@ export function createExpiryRanker(node: LeaseContext): (register: string) => nu
   let cachedUntilMs = 0;
   return (register) => {
     if (register.startsWith(leasePrefix)) return rankOf(node, register);
-    const { configuration } = node.replica().status();
+    const { configuration } = clusterOf(node.replica());
     // The ranks also change when a voter falls silent or returns.
     if (configuration !== cachedConfiguration || node.clock.now() >= cachedUntilMs) {
       ranks.clear();
