@@ -63,11 +63,11 @@ function createSteppedQueue(costsMs: Readonly<Record<string, number>>) {
   const client = { isOwn: true, submittedAt: performance.now(), blame: () => {}, isSuspect: () => false };
   return {
     received,
-    async submit(machine: string, count: number): Promise<void> {
+    submit: async (machine: string, count: number): Promise<void> => {
       for (let index = 0; index < count; index++) void queue.submit({ kind: "check", machine, steps: [] }, client);
       await Promise.resolve();
     },
-    runNext(): string | undefined {
+    runNext: (): string | undefined => {
       const machine = received.shift()?.machine;
       if (machine !== undefined) child.events?.done([{ kind: "checked", results: [] }], costsMs[machine] as number);
       return machine;
