@@ -59,21 +59,27 @@ describe("a change that computes its result asynchronously", () => {
     const [a] = cluster.nodes;
     if (a === undefined) throw new Error("no node");
     const decide = slowAppend("x");
+    const pendingAtCalls: number[] = [];
+    const changeLater = (letter: string): Promise<unknown> => {
+      const change = slowAppend(letter);
+      return cluster.change(a, "k", (current) => {
+        pendingAtCalls.push(a.replica.status().pendingOperations);
+        return change(current);
+      });
+    };
     let others: Promise<unknown> | undefined;
     const first = cluster.change(a, "k", (current) => {
       const decision = decide(current);
       if (!(decision instanceof PendingDecision)) {
         // The accepts are sent in this same tick.
-        others ??= Promise.resolve().then(() =>
-          Promise.all(["y", "z"].map((letter) => cluster.change(a, "k", slowAppend(letter)))),
-        );
+        others ??= Promise.resolve().then(() => Promise.all(["y", "z"].map(changeLater)));
       }
       return decision;
     });
-    void first.then(() => calls.push("x is answered"));
     await expect(first).resolves.toMatchObject({ output: "x" });
     await expect(others).resolves.toMatchObject([{ output: "xy" }, { output: "xyz" }]);
-    expect(calls.slice(0, 5)).toEqual(["x on ", "x on ", "y on x", "z on ahead", "x is answered"]);
+    expect(calls.slice(0, 4)).toEqual(["x on ", "x on ", "y on x", "z on ahead"]);
+    expect(pendingAtCalls.slice(0, 3), "x is pending during the first two calls").toEqual([3, 3, 2]);
   });
 
   it("blocks only its own key", async () => {
