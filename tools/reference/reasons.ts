@@ -97,7 +97,7 @@ export const backupReasons: Readonly<Record<BackupReason, string>> = {
 /** Reasons for which a node cannot open or use its store. */
 export const storeReasons: Readonly<Record<StoreErrorCode, string>> = {
   LOCKED: "Another process has the data directory open",
-  FOREIGN: "The directory contains files that are not a quorate store",
+  FOREIGN: "The directory contains files that are neither hidden nor part of a quorate store",
   CORRUPT: "The [store is damaged](../operations/troubleshooting.md#damaged-store)",
   INCOMPLETE: "Files of the store are missing",
   UNSUPPORTED: "A newer release wrote the store",

@@ -13,10 +13,10 @@ const payment = defineMachine({
 });
 
 /** Runs an effect until it has failed, and returns the input of `onError`. */
-async function errorOf(charge: () => unknown): Promise<unknown> {
+async function errorOf(charge: () => unknown, onError: (error: unknown) => void = () => {}): Promise<unknown> {
   const { client, settle, close } = await testCluster({ machines: [payment] });
   onTestFinished(close);
-  client.work("payment", { charge }, { onError: () => {} });
+  client.work("payment", { charge }, { onError });
   await client.machine(payment, "a").execute("start");
   await settle();
   return (await client.machine(payment, "a").execute("read")).output;
@@ -36,7 +36,9 @@ it.each<[string, string | number, unknown, unknown]>([
   ["a numeric code", 402, 1, 1],
 ])("a handler that rejects with %s runs once, and onError gets the code", async (_, code, given, details) => {
   const charge = vi.fn<() => never>(() => reject(code as string, given, "no funds"));
-  const error = await errorOf(charge);
+  const reported: unknown[] = [];
+  const error = await errorOf(charge, (each) => reported.push(each));
+  expect(reported).toMatchObject([{ code: String(code), message: "no funds" }]);
   expect(error).toMatchObject({ code: String(code), message: "no funds", attempts: 1 });
   expect((error as { data?: { details?: unknown } }).data?.details).toEqual(details);
   expect(charge).toHaveBeenCalledOnce();

@@ -69,7 +69,7 @@ function createSteppedQueue(costsMs: Readonly<Record<string, number>>) {
     },
     runNext: (): string | undefined => {
       const machine = received.shift()?.machine;
-      if (machine !== undefined) child.events?.done([{ kind: "checked", results: [] }], costsMs[machine] as number);
+      if (machine !== undefined) child.events?.done([{ kind: "checked", results: [] }], costsMs[machine] ?? 0);
       return machine;
     },
   };
