@@ -147,6 +147,19 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/request-memory.test.ts", "the others wait"),
   },
   {
+    name: "budgets-taken-in-reverse",
+    rule: "R28",
+    breaks: "a large request holds the memory for running while it waits for that of its input",
+    rewrites: [
+      {
+        file: "packages/services/src/api/pipeline.ts",
+        from: "const { arriving, bulk, clock } = this.#services;",
+        to: "const { arriving, bulk, clock } = this.#services; if (share.budget?.tryTake(share.bytes)) { this.#running.set(call, share); share = noShare; }",
+      },
+    ],
+    killer: byTest("packages/services/src/api/request-memory.test.ts", "do not keep the upload from running"),
+  },
+  {
     name: "renewal-waits-for-requests",
     rule: "R28",
     breaks: "a renewal waits for the memory of other requests",

@@ -139,33 +139,37 @@ export class Pipeline {
     }
     const share =
       release === undefined && operation.isLocal?.(input) !== true ? shareOf(this.#services, call, input) : noShare;
-    const isAdmitted = share.budget?.tryTake(share.bytes) ?? true;
+    const isAdmitted = call.bytes <= smallBytes && (share.budget?.tryTake(share.bytes) ?? true);
     if (isAdmitted) this.#running.set(call, share);
-    const result =
-      isAdmitted && call.bytes <= smallBytes
-        ? this.#runTraced(context, operation, input, call)
-        : this.#admitAndRun(call, isAdmitted ? noShare : share, () => this.#runTraced(context, operation, input, call));
+    const result = isAdmitted
+      ? this.#runTraced(context, operation, input, call)
+      : this.#admitAndRun(call, share, () => this.#runTraced(context, operation, input, call));
     if (release !== undefined) result.then(release, release);
     return result;
   }
 
-  /** Takes the memory that the call still needs in order to run, and then that for a large input. Then starts it. */
+  /**
+   * Takes the memory for a large input, and then that for running the call. Then starts it. REST and unary gRPC must
+   * take the former before they read a request, so the opposite order here would deadlock with them.
+   */
   async #admitAndRun<Output>(call: PendingCall<Output>, share: Share, run: () => Promise<Output>): Promise<Output> {
     const { arriving, bulk, clock } = this.#services;
-    if (share.budget !== undefined) {
-      // A request that starts later would add load, and then time out with an unknown outcome.
-      const admission = share.budget.take(share.bytes, (clock.now() + call.deadline) / 2);
-      // A session's other requests must not wait for slow machine code (R30).
-      await (share.budget === bulk.requests || call.bytes > smallBytes ? reportWait(call, admission) : admission);
-      if (this.#running.has(call)) this.#running.set(call, share);
-      else share.budget.give(share.bytes);
-      this.#throwIfAbandoned(call);
-    }
     if (call.bytes > smallBytes) {
       const admission = reportWait(call, arriving.take(call.bytes, call.deadline, isPriorityCall(call.name)));
       if (admission !== undefined) await admission;
       if (this.#running.has(call)) this.#admitted.add(call);
       else arriving.give(call.bytes);
+      this.#throwIfAbandoned(call);
+    }
+    if (share.budget !== undefined) {
+      // A request that starts later would add load, and then time out with an unknown outcome.
+      const admission = share.budget.take(share.bytes, (clock.now() + call.deadline) / 2);
+      // A session's other requests must not wait for slow machine code (R30).
+      const blocksSession = share.budget === bulk.requests || call.bytes > smallBytes;
+      // A needless await would let the next request of the session start first.
+      if (admission !== undefined) await (blocksSession ? reportWait(call, admission) : admission);
+      if (this.#running.has(call)) this.#running.set(call, share);
+      else share.budget.give(share.bytes);
       this.#throwIfAbandoned(call);
     }
     return await run();

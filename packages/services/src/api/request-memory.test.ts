@@ -25,8 +25,8 @@ async function start() {
       running.now--;
     },
   };
-  const call = (input: object, timeoutMs = 5_000, name = "get") =>
-    pipeline.invoke(node, slow, input, { name, deadline: node.clock.now() + timeoutMs, isClosed: () => false });
+  const call = (input: object, timeoutMs = 5_000, name = "get", bytes = 0) =>
+    pipeline.invoke(node, slow, input, { name, deadline: node.clock.now() + timeoutMs, isClosed: () => false }, bytes);
   return { node, call, running };
 }
 
@@ -53,6 +53,26 @@ it("a renewal does not wait for memory, and a request that has waited for half i
   await expect(call({ key: shortKey }, 150)).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
   await Promise.all(calls);
   expect([running.peak, node.bulk.requests.usage.bytes]).toEqual([11, 0]);
+});
+
+it("R28: large requests that wait for an upload's memory do not keep the upload from running", async () => {
+  const { node, call } = await start();
+  const { bytesMax } = node.arriving.usage;
+  // REST and unary gRPC reserve the memory for a request before they read it.
+  expect(node.arriving.tryTake(bytesMax)).toBe(true);
+  const large = Array.from({ length: 10 }, () => call({ key: shortKey }, 5_000, "put", 20_000));
+  await call({ key: shortKey });
+  node.arriving.give(bytesMax);
+  await Promise.all(large);
+  expect([node.arriving.usage.bytes, node.bulk.requests.usage.bytes]).toEqual([0, 0]);
+});
+
+it("returns the memory for a large input if the request is then rejected", async () => {
+  const { node, call } = await start();
+  const calls = Array.from({ length: 10 }, () => call({ key: shortKey }));
+  await expect(call({ key: shortKey }, 150, "put", 20_000)).rejects.toMatchObject({ reason: "OVERLOADED" });
+  expect(node.arriving.usage.bytes).toBe(0);
+  await Promise.all(calls);
 });
 
 it.each([
