@@ -246,6 +246,19 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("test/simulation/slow-renewals.test.ts", "keeps its lease"),
   },
   {
+    name: "short-renewal-never-fails-over",
+    rule: "R24",
+    breaks: "a renewal with little time spends all of it on a hung endpoint",
+    rewrites: [
+      {
+        file: "packages/client/src/operations/overlapping-attempts.ts",
+        from: "Math.min(patienceShare * limitMs, remainingShareMax * leftMs)",
+        to: "limitMs",
+      },
+    ],
+    killer: byTest("test/simulation/slow-renewals.test.ts", "endpoints hang"),
+  },
+  {
     name: "slow-revocation-ends-next-grant",
     rule: "R24",
     breaks: "a revocation that outlasts its call deletes a later lease with the same id",
