@@ -1,14 +1,11 @@
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { IncomingMessage } from "node:http";
 import type { FastifyRequest } from "fastify";
 import { type Services, smallBytes } from "@quorate/services/internal";
 import { isPriorityCall } from "@quorate/services/values";
-import { type Connection, connectionOf } from "./connection.ts";
+import { StallTimer, longStallMsMax, stallMsMax } from "../net/stall-timer.ts";
+import { type Exchange, connectionOf } from "./connection.ts";
 import { HttpError } from "./problem.ts";
-
-/** How long a body with a Content-Length may stall. A stall usually means that the length is wrong. */
-const stallMsMax = 30_000;
-/** How long a chunked body may stall. It may be the output of a program that is still running. */
-const chunkStallMsMax = 5 * 60_000;
+import { onceResponseClosed } from "../net/response-close.ts";
 
 /** Reads the whole body. Rejects with an {@link HttpError} if it is too large, incomplete or stalled. */
 export async function readBody(node: Services, request: FastifyRequest, payload: IncomingMessage): Promise<Buffer> {
@@ -16,27 +13,29 @@ export async function readBody(node: Services, request: FastifyRequest, payload:
   const contentLength = request.headers["content-length"];
   if (Number(contentLength ?? 0) > limit) throw bodyTooLargeError(contentLength ?? "", limit);
   const connection = connectionOf(payload.socket);
-  const response = connection.responseTo(request.raw);
+  // The client may have left while the request waited for its predecessor or for authorization.
+  const earlierError = payload.destroyed ? disconnectedError() : connection.bodyErrorOf(request.raw);
+  if (earlierError !== undefined) throw earlierError;
+  const exchange = connection.exchangeOf(request.raw);
   const admit = (bytes: number): Promise<void> | undefined =>
-    reserveMemory(node, bytes, response, isPriorityCall(`${request.method} ${request.routeOptions.url}`));
-  if (Number(contentLength ?? 0) > smallBytes) await admit(Number(contentLength));
-  return await collectBody(payload, connection, { limit, contentLength, admit });
+    reserveMemory(node, bytes, exchange, isPriorityCall(`${request.method} ${request.routeOptions.url}`));
+  return await collectBody(node, payload, exchange, { limit, contentLength, admit });
 }
 
 /**
- * Reserves memory for a request body until the response ends. Returns undefined if the memory is available now; rejects
- * with OVERLOADED on timeout.
+ * Reserves memory for a request body until the response ends or the connection closes. Returns undefined if the memory
+ * is available now; rejects with OVERLOADED on timeout.
  */
 function reserveMemory(
   { arriving, clock, requestTimeoutMs }: Services,
   bytes: number,
-  response: ServerResponse | undefined,
+  exchange: Exchange | undefined,
   hasPriority: boolean,
 ): Promise<void> | undefined {
   const release = (): void => arriving.give(bytes);
   const releaseOnClose = (): void => {
-    if (response === undefined || response.destroyed) release();
-    else response.once("close", release);
+    if (exchange === undefined) release();
+    else onceResponseClosed(exchange.request.socket, exchange.response, release);
   };
   const admission = arriving.take(bytes, clock.now() + requestTimeoutMs, hasPriority);
   if (admission !== undefined) return admission.then(releaseOnClose);
@@ -51,8 +50,9 @@ interface BodyLimits {
 }
 
 function collectBody(
+  { clock }: Services,
   payload: IncomingMessage,
-  connection: Connection,
+  exchange: Exchange | undefined,
   { limit, contentLength, admit }: BodyLimits,
 ): Promise<Buffer> {
   const chunks: Buffer[] = [];
@@ -62,43 +62,62 @@ function collectBody(
       cleanUp();
       reject(error);
     };
-    const stallMs = contentLength === undefined ? chunkStallMsMax : stallMsMax;
+    // A chunked body may be the output of a program that is still running.
+    const stallMs = contentLength === undefined ? longStallMsMax : stallMsMax;
     const onStall = (): void => {
       const progress = `${bytes}${contentLength === undefined ? "" : ` of ${contentLength}`} bytes`;
       const problem = `the request body stalled for ${stallMs / 1_000} s after ${progress}; check Content-Length and retry`;
       fail(new HttpError(408, "INVALID_ARGUMENT", problem));
     };
     // Most bodies arrive with their headers and need no timer.
-    const stallTimer = payload.complete ? undefined : setTimeout(onStall, stallMs);
+    const stallTimer = payload.complete ? undefined : new StallTimer(clock, stallMs, onStall);
     const onData = (chunk: Buffer): void => {
       // The length of a chunked body is unknown, so the maximum is reserved, but only once it has become large.
       const isLarge = contentLength === undefined && bytes <= smallBytes && bytes + chunk.length > smallBytes;
       bytes += chunk.length;
       stallTimer?.refresh();
-      if (bytes > limit) fail(bodyTooLargeError(`more than ${limit}`, limit));
-      else chunks.push(chunk);
-      const admission = isLarge ? admit(limit) : undefined;
-      if (admission === undefined) return;
-      payload.pause();
-      admission.then(() => payload.resume(), fail);
+      if (bytes > limit) return fail(bodyTooLargeError(`more than ${limit}`, limit));
+      chunks.push(chunk);
+      if (isLarge) pauseUntil(admit(limit), payload, stallTimer)?.catch(fail);
     };
     const onEnd = (): void => {
       cleanUp();
       resolve(Buffer.concat(chunks, bytes));
     };
-    // The client has disconnected, so it never receives this error.
-    const onClose = (): void =>
-      fail(new HttpError(400, "INVALID_ARGUMENT", "the connection closed before the request body was complete"));
+    const onClose = (): void => fail(disconnectedError());
     const cleanUp = (): void => {
-      clearTimeout(stallTimer);
-      connection.onBroken = undefined;
+      stallTimer?.stop();
+      if (exchange !== undefined) exchange.onBroken = undefined;
       payload.off("data", onData).off("end", onEnd).off("close", onClose);
       // Discard the rest of the body: closing with unread data would reset the connection and lose the response.
       payload.resume();
     };
-    connection.onBroken = fail;
+    // The listeners come before the wait for memory, during which the client may disconnect.
+    if (exchange !== undefined) exchange.onBroken = fail;
     payload.on("error", onClose).on("close", onClose).on("end", onEnd).on("data", onData);
+    if (Number(contentLength ?? 0) > smallBytes)
+      pauseUntil(admit(Number(contentLength)), payload, stallTimer)?.catch(fail);
   });
+}
+
+/** Stops reading while a body waits for memory. That time is not a stall of the client. */
+function pauseUntil(
+  admission: Promise<void> | undefined,
+  payload: IncomingMessage,
+  stallTimer: StallTimer | undefined,
+): Promise<void> | undefined {
+  if (admission === undefined) return undefined;
+  payload.pause();
+  stallTimer?.suspend();
+  return admission.then(() => {
+    stallTimer?.refresh();
+    payload.resume();
+  });
+}
+
+/** The client has disconnected, so it never receives this error. */
+function disconnectedError(): HttpError {
+  return new HttpError(400, "INVALID_ARGUMENT", "the connection closed before the request body was complete");
 }
 
 function bodyTooLargeError(actual: string, limit: number): HttpError {

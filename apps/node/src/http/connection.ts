@@ -3,6 +3,7 @@ import type { Socket } from "node:net";
 import { waitForCallback } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { HttpError } from "./problem.ts";
+import { onceResponseClosed } from "../net/response-close.ts";
 import { splitTarget } from "./target.ts";
 import { tryOrUndefined } from "../base/try.ts";
 
@@ -14,7 +15,9 @@ export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   /** Resolves when the response closes. Created by the first request that waits for it. */
-  closed?: Promise<unknown>;
+  closed?: Promise<void>;
+  /** Called if the parser fails before the body of the request is complete. */
+  onBroken?: ((error: HttpError) => void) | undefined;
 }
 
 /** The last request and the last write for one resource on a connection. */
@@ -28,8 +31,6 @@ interface LatestExchanges {
  * Content-Length was too small, and reordering pipelined requests for the same resource.
  */
 export class Connection {
-  /** Called if the parser fails while a body is being read. */
-  onBroken: ((error: HttpError) => void) | undefined;
   /** The pending exchanges in request order, which is also response order. */
   #open: Exchange[] = [];
   /** Indexes the first {@link #indexed} open requests by resource. It is unused without pipelining. */
@@ -60,8 +61,13 @@ export class Connection {
     return request === undefined || request.complete || request.destroyed ? undefined : request;
   }
 
-  responseTo(request: IncomingMessage): ServerResponse | undefined {
-    return this.#open.find((exchange) => exchange.request === request)?.response;
+  exchangeOf(request: IncomingMessage): Exchange | undefined {
+    return this.#open.find((exchange) => exchange.request === request);
+  }
+
+  /** The error of the parser, if it has already failed within the body of the request. */
+  bodyErrorOf(request: IncomingMessage): HttpError | undefined {
+    return request.complete ? undefined : this.#broken;
   }
 
   /** Registers a request. Returns the earlier request that it must wait for, if any. */
@@ -76,7 +82,8 @@ export class Connection {
   /** Records that the last bytes received are not valid HTTP. */
   markBroken(error: HttpError): void {
     this.#broken = error;
-    if (this.last?.request.complete === false) this.onBroken?.(error);
+    const { last } = this;
+    if (last?.request.complete === false) last.onBroken?.(error);
     this.#onNext?.();
   }
 
@@ -168,7 +175,7 @@ function resourceOf({ url = "" }: IncomingMessage): string {
 /** Resolves when the response to a request has been sent. */
 export async function waitForResponseSent(exchange: Exchange): Promise<void> {
   const { request, response } = exchange;
-  exchange.closed ??= new Promise((resolve) => response.once("close", resolve));
+  exchange.closed ??= new Promise((resolve) => onceResponseClosed(request.socket, response, resolve));
   await exchange.closed;
   // A pipelined request must not run if the client cannot learn the result of the previous one.
   if (!response.writableFinished || request.socket.destroyed) {

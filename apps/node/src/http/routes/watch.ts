@@ -15,6 +15,7 @@ import {
 } from "@quorate/services/internal";
 import { sendErrorResponse } from "../adapter.ts";
 import { booleanParameter, stringParameter } from "../query.ts";
+import { onceResponseClosed } from "../../net/response-close.ts";
 import { type Route, defineRoute } from "../route.ts";
 
 /** An idle stream sends a comment at this interval. */
@@ -62,7 +63,7 @@ export const watchRoute: Route = defineRoute({
     let watch: Subscription | undefined;
     try {
       const request = parseWatchTarget(query);
-      onceClosed(reply, context.heap.openCall());
+      onceResponseClosed(reply.request.raw.socket, reply.raw, context.heap.openCall());
       // A browser that reconnects sends its last position, which is newer than the one in the URL.
       const after = (headers["last-event-id"] as string | undefined) || (query.after ?? "");
       watch = startAuthorizedWatch(context, { ...request, keysOnly: query["keys-only"] ?? false, after });
@@ -104,24 +105,10 @@ function sendEvents(
     unregister();
     watch.close();
   };
-  onceClosed(reply, end);
+  onceResponseClosed(reply.request.raw.socket, reply.raw, end);
   // Stops nginx from buffering the events.
   reply.header("x-accel-buffering", "no").type(eventStream);
   void reply.send(Readable.from(streamEvents(node, watch, first, nameField)));
-}
-
-/** A pipelined response that has not started emits no close event, so the socket is observed too. */
-function onceClosed({ raw, request }: FastifyReply, listener: () => void): void {
-  const { socket } = request.raw;
-  if (raw.destroyed || socket.destroyed) return listener();
-  let isOpen = true;
-  const close = (): void => {
-    socket.off("close", close);
-    if (isOpen) listener();
-    isOpen = false;
-  };
-  raw.once("close", close);
-  socket.once("close", close);
 }
 
 /** Yields the text of the event stream. The watch is polled only as fast as the client reads. */

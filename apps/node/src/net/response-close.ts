@@ -1,0 +1,30 @@
+import type { ServerResponse } from "node:http";
+import type { Socket } from "node:net";
+
+/** The callbacks of a socket share one listener, because a client can pipeline thousands of requests. */
+const callbacksBySocket = new WeakMap<Socket, Set<() => void>>();
+
+/**
+ * Calls the listener once, when the response or its socket closes, or immediately if one is closed already. On Node.js
+ * 22, a pipelined response that has not started emits no event when its connection closes.
+ */
+export function onceResponseClosed(socket: Socket, response: ServerResponse, listener: () => void): void {
+  if (response.destroyed || socket.destroyed) return listener();
+  const callbacks = callbacksOf(socket);
+  const close = (): void => {
+    if (callbacks.delete(close)) listener();
+  };
+  callbacks.add(close);
+  response.once("close", close);
+}
+
+function callbacksOf(socket: Socket): Set<() => void> {
+  const known = callbacksBySocket.get(socket);
+  if (known !== undefined) return known;
+  const callbacks = new Set<() => void>();
+  callbacksBySocket.set(socket, callbacks);
+  socket.once("close", () => {
+    for (const close of callbacks) close();
+  });
+  return callbacks;
+}
