@@ -3,6 +3,7 @@
 export { createLogger, flushLog } from "./base/log.ts";
 export { resolveToken } from "./cli/token.ts";
 export { type GatewayProblem, encodeGatewayReport } from "./diagnostics/gateway-report.ts";
+export { onceResponseClosed } from "./net/response-close.ts";
 export { streamResetLimits } from "./net/stream-resets.ts";
 export { withTrustedIssuers } from "./net/tls/chain.ts";
 export { type RevocationList, nextUpdateOf, parseRevocationList, revocationIdOf } from "./net/tls/revocation-list.ts";

@@ -6,7 +6,7 @@ import type { Readable, Writable } from "node:stream";
 import tls from "node:tls";
 import { Listener as Ports } from "@quorate/client/listen";
 import { trustIntermediates } from "@quorate/client/tls";
-import { presentedChainOf, recordChains, streamResetLimits } from "@quorate/node/internal";
+import { onceResponseClosed, presentedChainOf, recordChains, streamResetLimits } from "@quorate/node/internal";
 import { messageOf } from "@quorate/primitives";
 import type { Logger } from "pino";
 import { AcceptQueue } from "./accept-queue.ts";
@@ -32,6 +32,13 @@ export function respond(
 ): void {
   exchange.writeHead(status, { "content-type": type, "content-length": Buffer.byteLength(body) });
   exchange.output.end(body);
+}
+
+/** Node.js 22 does not close a queued response with its connection, so its call would count against the limit forever. */
+function closeWithConnection(queued: http.ServerResponse, socket: net.Socket): void {
+  onceResponseClosed(socket, queued, () => {
+    if (queued.socket === null && !queued.closed) queued.destroy().emit("close");
+  });
 }
 
 export interface Handlers {
@@ -79,6 +86,7 @@ export class Listener {
     this.#log = log;
     this.#http1.on("request", (input, output) => {
       const { method = "", url = "", headers } = input;
+      if (output.socket === null) closeWithConnection(output, input.socket);
       handlers.http({ method, url, headers, input, output, writeHead: (...head) => output.writeHead(...head) });
     });
     if (handlers.tunnel !== undefined) this.#http1.on("connect", handlers.tunnel);

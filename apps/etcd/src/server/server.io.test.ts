@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import http from "node:http";
 import http2 from "node:http2";
-import type { Socket } from "node:net";
+import { type Socket, connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { buffer, text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
@@ -240,6 +240,20 @@ describe("gRPC", () => {
     expect(server.buffers.isCongested).toBe(false);
     waiting.close(http2.constants.NGHTTP2_CANCEL);
     await eventually(() => expect(signal.aborted).toBe(true));
+  });
+
+  it("ends pipelined calls when their connection closes, although Node.js 22 does not report it", async () => {
+    const { url, put } = await start();
+    // Node.js 22 never closes a response that has no socket yet.
+    const destroy = vi.spyOn(http.ServerResponse.prototype, "destroy").mockReturnThis();
+    onTestFinished(() => destroy.mockRestore());
+    put.mockReturnValue(new Promise(() => {}));
+    const socket = connect(Number(new URL(url).port), "127.0.0.1");
+    socket.write("POST /v3/kv/put HTTP/1.1\r\nhost: localhost\r\ncontent-length: 2\r\n\r\n{}".repeat(3));
+    await eventually(() => expect(put).toHaveBeenCalledTimes(3));
+    socket.resetAndDestroy();
+    const areAborted = () => put.mock.calls.map(([, context]) => context?.signal?.aborted);
+    await eventually(() => expect(areAborted()).toEqual([true, true, true]));
   });
 
   it("admits a keepalive when other calls have reached the limit", async () => {
