@@ -1,8 +1,9 @@
 import type { ServerHttp2Stream } from "node:http2";
 import { Duplex } from "node:stream";
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
-import { type Services, deadlineOf, smallBytes } from "@quorate/services/internal";
+import { ServiceError, type Services, deadlineOf, smallBytes } from "@quorate/services/internal";
 import { isPriorityCall } from "@quorate/services/values";
+import { StallTimer, longStallMsMax, stallMsMax } from "../net/stall-timer.ts";
 import { toErrorResponse } from "./adapter.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 
@@ -30,23 +31,25 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
     const { arriving, answering, clock, requestTimeoutMs } = node;
     stream.once("data", (first: Buffer) => {
       const bytes = parseMessageLength(first, node.valueBytesMax);
-      if (bytes <= smallBytes) return;
+      // grpc-js discards the input of a call that it has ended, for example because the message is too large.
+      if (bytes <= smallBytes || stream.writableEnded) return;
       const admission = arriving.take(
         bytes,
         deadlineOf(clock, requestTimeoutMs, Number(call.getDeadline()) - Date.now()),
         isPriorityCall(path),
       );
+      const fail = (error: unknown): void => {
+        const { code, details, metadata } = toErrorResponse(node, path, error);
+        call.sendStatus({ code: code ?? status.INTERNAL, details: details ?? "", metadata: metadata ?? null });
+      };
       const onAdmitted = (): void => {
-        if (stream.closed || stream.destroyed) return arriving.give(bytes);
-        stream.once("close", () => arriving.give(bytes));
+        if (stream.closed || stream.destroyed || stream.writableEnded) arriving.give(bytes);
+        else holdReservation(node, stream, bytes, fail);
         stream.resume();
       };
       if (admission === undefined) return onAdmitted();
       stream.pause();
-      admission.then(onAdmitted, (error: unknown) => {
-        const { code, details, metadata } = toErrorResponse(node, path, error);
-        call.sendStatus({ code: code ?? status.INTERNAL, details: details ?? "", metadata: metadata ?? null });
-      });
+      admission.then(onAdmitted, fail);
     });
     const send = call.sendMessage.bind(call);
     const sendAndCount: typeof send = (message, callback) => {
@@ -58,6 +61,46 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
     call.sendMessage = sendAndCount;
     return call as ServerInterceptingCall;
   };
+}
+
+/** Keeps the memory of an admitted request until its stream closes, and ensures that an incomplete one does close. */
+function holdReservation(node: Services, stream: ServerHttp2Stream, bytes: number, fail: (error: Error) => void): void {
+  stream.once("close", () => node.arriving.give(bytes));
+  if (stream.readableEnded) return;
+  const stopTimer = watchForStall(node, stream, (stalledMs) =>
+    fail(new ServiceError("INVALID_ARGUMENT", `the request stalled for ${stalledMs / 1_000} s before its end; retry`)),
+  );
+  // After an early status, as at the deadline, grpc-js keeps the partial message until the client ends the stream.
+  const close = (): void => stream.close();
+  stream.once("finish", close).once("close", stopTimer);
+  stream.once("end", () => {
+    stopTimer();
+    stream.off("finish", close);
+  });
+}
+
+/**
+ * Calls `onStall` if a stream receives nothing for too long. Returns a function that stops watching. The limit is
+ * higher while other data arrives on the connection, because on a slow link a stream can wait behind the others.
+ */
+function watchForStall({ clock }: Services, stream: ServerHttp2Stream, onStall: (ms: number) => void): () => void {
+  const readConnectionBytes = (): number => stream.session?.socket.bytesRead ?? 0;
+  let connectionBytes = readConnectionBytes();
+  let stalledMs = 0;
+  const check = (): void => {
+    stalledMs += stallMsMax;
+    const before = connectionBytes;
+    connectionBytes = readConnectionBytes();
+    if (connectionBytes - before <= smallBytes || stalledMs >= longStallMsMax) onStall(stalledMs);
+    else timer = new StallTimer(clock, stallMsMax, check);
+  };
+  let timer = new StallTimer(clock, stallMsMax, check);
+  stream.on("data", () => {
+    connectionBytes = readConnectionBytes();
+    stalledMs = 0;
+    timer.refresh();
+  });
+  return () => timer.stop();
 }
 
 /**
