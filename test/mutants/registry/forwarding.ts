@@ -166,7 +166,7 @@ export const forwarding: readonly Mutant[] = [
         to: 'export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {\n  return doubt === undefined || doubt.attempts.length === 0 ?',
       },
     ],
-    killer: bySimulator(),
+    killer: byTest("packages/replica/src/forwarding/forwarding.test.ts", "their deadline passes after forwarding"),
   },
   {
     name: "wrong-attempt-result-returned",
