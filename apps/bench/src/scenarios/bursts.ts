@@ -14,8 +14,8 @@ export const burstSuite: Suite<Workload> = {
     .filter(({ id }) => ["stock/put", "stock/get", "stock/get-1"].includes(id))
     .map((cell) => ({ ...cell, id: cell.id.replace("stock/", "burst/"), title: `like ${cell.id}, in bursts` })),
   supports: stockSuite.supports,
-  reusesClusters: true,
-  timing: () => ({ warmUpMs: 0, measureMs: burstMs }),
+  // A single pair of clusters is not enough: the one that starts first idles longest before its first burst.
+  timing: () => ({ slices: 3, warmUpMs: 0, measureMs: burstMs }),
   async deploy(context) {
     const store = await deployStore(context);
     let idleSinceMs = 0;
