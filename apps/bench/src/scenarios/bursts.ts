@@ -14,7 +14,7 @@ export const burstSuite: Suite<Workload> = {
     .filter(({ id }) => ["stock/put", "stock/get", "stock/get-1"].includes(id))
     .map((cell) => ({ ...cell, id: cell.id.replace("stock/", "burst/"), title: `like ${cell.id}, in bursts` })),
   supports: stockSuite.supports,
-  // A single pair of clusters is not enough: the one that starts first idles longest before its first burst.
+  // The result varies by several percent from one cluster to the next, so the repetitions must not share one.
   timing: () => ({ slices: 3, warmUpMs: 0, measureMs: burstMs }),
   async deploy(context) {
     const store = await deployStore(context);

@@ -43,5 +43,7 @@ it.each([
 
 it("sizes the value cache for a lowered heap limit", () => {
   const cache = `${importOf("../start/settings/limits.ts")}.nodeMemoryBudget({ machineFiles: [] }).cachedRegisters`;
-  expect(evaluateMebibytes(cache, ["--max-old-space-size=64", "--max-semi-space-size=32"])).toBe(10);
+  const flags = ["--max-old-space-size=64", "--max-semi-space-size=32"];
+  // This heap corresponds to 200 MiB of memory, and the cache gets 1/20 of what exceeds 64 MiB.
+  expect(evaluateMebibytes(cache, flags)).toBeCloseTo(6.8, 5);
 });
