@@ -13,7 +13,7 @@ export interface RoundOptions extends Pick<Dependencies, "ballots" | "rounds"> {
 
 /**
  * Runs one CASPaxos round for the operations that are queued on a key. Both phases use the same `quorum`: a majority of
- * the members, or during a membership change, a majority of the old and one of the new members (R2).
+ * the members, or during a membership change, a majority of the old members and a majority of the new ones.
  */
 export async function runRound(
   options: RoundOptions,
@@ -23,15 +23,17 @@ export async function runRound(
 ): Promise<RoundEnd> {
   const { promises, work, ballots, rounds } = options;
 
-  // 1. Obtain a promise. It comes with the value that has the highest accepted ballot, which includes every write that
-  // was ever chosen (`selectReport` in the package synod).
+  // 1. Obtain a promise, or fail with a reason. It comes with the value that has the highest accepted ballot in a quorum,
+  // which includes every chosen write (`selectReport` in the package synod). A conditional promise is the exception: it
+  // comes with the local value, and the other acceptors check in step 3 that they have no newer one (R50).
   const base = promises.take(queue.key, quorum) ?? (await promises.obtain(queue, quorum, needsPrepare));
   if (typeof base === "string") return base;
 
-  // 2. Apply the operations to that value. Nothing may be awaited from the final plan until the accepts are sent, or an
-  // operation could be reported as not applied in between (R16).
+  // 2. Apply the operations to that value. Nothing may be awaited between the final plan and `markInDoubt`, or an
+  // operation could be reported as not applied, and then be proposed (R16).
   let plan = work.apply(queue, base);
   while (plan.kind === "waiting") plan = work.resume(queue, base, plan, await plan.isReadyInTime);
+  // Only a quorum can prove that a key is absent.
   if (plan.kind === "needs-prepare") return await runRound(options, queue, quorum, true);
   if (plan.kind === "ended") return plan.end;
   const { batch } = plan;
@@ -45,7 +47,7 @@ export async function runRound(
   work.startNextChanges(queue, batch);
   const verdict = await accepting;
 
-  // 4. Settle. The value is chosen if a quorum has it on disk (R18). Otherwise the operations stay queued.
+  // 4. Settle. The value is chosen if a quorum has it on disk (R18). Otherwise the caller retries the local operations.
   promises.record(queue.key, quorum, proposal, verdict);
   return work.settle(queue, base, batch, verdict);
 }
