@@ -1,4 +1,4 @@
-import type { Http2Server, Http2Session, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
+import type { Http2Server, ServerHttp2Session } from "node:http2";
 import type { Server } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/calls";
 import type { Services } from "@quorate/services/internal";
@@ -24,23 +24,10 @@ export function adjustHttp2Servers(node: Services, server: Server, onCreated: (c
   Object.assign(internals.commonServerOptions ?? {}, streamResetLimits);
   internals.createHttp2Server = (...args) => {
     const created = create(...args);
-    created.prependListener("stream", (stream, headers) => {
-      dropDistantTimeout(headers);
-      if (headers[":path"] === services.Maintenance.Backup.path) countBackup(stream);
-    });
+    created.prependListener("stream", (_, headers) => dropDistantTimeout(headers));
     onCreated(created.on("session", skipUnanswerablePings));
     return created;
   };
-}
-
-const backupsBySession = new WeakMap<Http2Session, number>();
-
-function countBackup(stream: ServerHttp2Stream): void {
-  const { session } = stream;
-  if (session === undefined) return;
-  const add = (count: number): void => void backupsBySession.set(session, (backupsBySession.get(session) ?? 0) + count);
-  add(1);
-  stream.once("close", () => add(-1));
 }
 
 /**
@@ -49,9 +36,15 @@ function countBackup(stream: ServerHttp2Stream): void {
  * that a slow client has not received. TCP detects a dead host in these cases.
  */
 function skipUnanswerablePings(session: ServerHttp2Session): void {
+  let backups = 0;
+  session.on("stream", (stream, headers) => {
+    if (headers[":path"] !== services.Maintenance.Backup.path) return;
+    backups++;
+    stream.once("close", () => backups--);
+  });
   const ping = session.ping.bind(session);
   const pingIfAnswerable = (onReply: (error: Error | null) => void): boolean => {
-    if (!session.closed && (backupsBySession.get(session) ?? 0) === 0) return ping(onReply);
+    if (!session.closed && backups === 0) return ping(onReply);
     process.nextTick(onReply, null);
     return true;
   };

@@ -3,33 +3,23 @@ import type { Socket } from "node:net";
 import { Stream } from "node:stream";
 import type { Logger } from "../base/log.ts";
 
-type ErrorHandler = (error: unknown, args: readonly unknown[]) => void;
-
-const unguardedEmit = Symbol("unguardedEmit");
-const errorHandler = Symbol("errorHandler");
-
-interface GuardedEmitter extends EventEmitter {
-  [unguardedEmit]: EventEmitter["emit"];
-  [errorHandler]: ErrorHandler;
-}
-
 /** Passes the exceptions of an emitter's listeners, including those that libraries add, to `onError`. */
-export function catchListenerErrors(emitter: EventEmitter, onError: ErrorHandler): void {
-  const guarded = emitter as GuardedEmitter;
-  if (!(errorHandler in emitter)) guarded[unguardedEmit] = Reflect.get(guarded, "emit");
-  // A second call changes nothing, because the first handler receives every exception.
-  guarded[errorHandler] ??= onError;
-  guarded.emit = emitSafely;
-}
-
-/** All emitters share this function. A closure for each request would cost allocations, and prevent inlining. */
-function emitSafely(this: GuardedEmitter, ...args: Parameters<EventEmitter["emit"]>): boolean {
-  try {
-    return this[unguardedEmit](...args);
-  } catch (error) {
-    this[errorHandler](error, args.slice(1));
-    return true;
-  }
+export function catchListenerErrors(
+  emitter: EventEmitter,
+  onError: (error: unknown, args: readonly unknown[]) => void,
+): void {
+  const emit = emitter.emit.bind(emitter);
+  const emitSafely = (...args: Parameters<typeof emit>): boolean => {
+    try {
+      return emit(...args);
+    } catch (error) {
+      onError(error, args.slice(1));
+      return true;
+    }
+  };
+  // V8 allocates a function literal in the old generation if it is assigned directly to a property. It would keep the
+  // whole request in memory until the next full garbage collection.
+  emitter.emit = emitSafely;
 }
 
 /** A socket, an HTTP request or response, or an HTTP/2 stream. */
