@@ -29,7 +29,7 @@ it.each([
   expect(diagrams).toContainEqual(
     expect.stringContaining("A1 had tea, milk highest accepted 200 A2 had tea, jam accepted 101"),
   );
-  expect(diagrams).toContainEqual(expect.stringMatching(/Lee's majority ?: A0, A1 Ross's majority ?: A2, A3/));
+  expect(diagrams).toContainEqual(expect.stringMatching(/Lee's old majority ?: A0, A1 Ross's new majority ?: A2, A3/));
   expect(diagrams).toContainEqual(expect.stringMatching(/milk lost .* A0 removed/));
   expect(diagrams).toContainEqual(expect.stringMatching(/Saved tea ?milk ?oil .* A3 acceptor tea, milk, oil, jam/));
   await expectText(page, "Lesson", "One proposer");

@@ -125,9 +125,20 @@ describe("the first course", () => {
 
   it("finds the same write through an old majority with joint consensus, and copies it to the new members", () => {
     expect(disksOf(slideAt("join/2"))).toEqual(["tea milk", "tea milk", "tea", ""]);
-    expect(groupsOf("join/3")).toEqual(["A0 A1", "A1 A2 A3"]);
+    expect(groupsOf("join/3")).toEqual(["A0 A1", "A1 A2"]);
     expect(sceneOf(slideAt("join/3")).clients[1]?.replies[0]).toMatchObject({ server: "A1", list: ["tea", "milk"] });
     expect(disksOf(slideAt("join/4")).slice(2)).toEqual(["tea milk", "tea milk"]);
+  });
+
+  it.each([
+    ["switch/3", "Ross's new majority"],
+    ["join/3", "Ross's old majority"],
+  ])("names the members of which each bracket in %s is a majority", (id, label) => {
+    expect(sceneOf(slideAt(id)).groups).toMatchObject([{ label: "Lee's old majority" }, { label }]);
+  });
+
+  it("keeps the replies of a client that waits for both majorities", () => {
+    expect(sceneOf(slideAt("join/2")).clients[1]?.replies).toMatchObject([{ server: "A2" }, { server: "A3" }]);
   });
 
   it("acknowledges a write during the joint configuration, and keeps it on the new members", () => {

@@ -53,6 +53,8 @@ export const labels = {
   choices: "Your answer",
   choice: (items: readonly string[]): string => `Take “${items.join(", ")}”`,
   majorityOf: (client: string): string => `${client}'s majority`,
+  oldMajorityOf: (client: string): string => `${client}'s old majority`,
+  newMajorityOf: (client: string): string => `${client}'s new majority`,
   members: "members",
   oldMembers: "old members",
   newMembers: "new members",

@@ -75,7 +75,8 @@ export function sceneOf(slide: Slide, frame = Infinity): Scene {
   const showsMajorities = slide.step.showsMajorities === true && playing === undefined;
   const clients = state.world.generals.map(({ name, open }, index) => {
     const view = clientView(state, name, index, terms);
-    const isIdle = open === undefined && messages.every(({ client }) => client !== index);
+    const isWaiting = open !== undefined || view.status === labels.waitingForBoth;
+    const isIdle = !isWaiting && messages.every(({ client }) => client !== index);
     return isIdle
       ? { ...view, status: view.status ?? labels.idle, ballot: undefined, replies: [], proposal: undefined }
       : view;
@@ -185,14 +186,20 @@ function messageView({ world, compiled }: RunState, { message, fate }: Flight, t
 
 function majorityGroups({ world, events }: RunState): readonly Group[] {
   const quorums = events.filter((event) => event.kind === "decided").filter(({ as }) => as === "quorum");
-  return world.generals.flatMap(({ name }, client) => {
-    const quorum = quorums.findLast(({ general }) => general === client);
-    return quorum === undefined ? [] : [{ label: labels.majorityOf(name), client, servers: quorum.names }];
+  return world.generals.flatMap((general, client) => {
+    const quorum = quorums.findLast((event) => event.general === client);
+    if (quorum === undefined) return [];
+    const { isFirst, sets } = newestMembers({ generals: [general] });
+    const [members] = sets;
+    if (members === undefined) return [{ label: labels.majorityOf(general.name), client, servers: quorum.names }];
+    // Of a joint quorum, only the old majority is marked: it is the part that overlaps earlier writes.
+    const label = isFirst || sets.length > 1 ? labels.oldMajorityOf : labels.newMajorityOf;
+    return [{ label: label(general.name), client, servers: quorum.names.filter((name) => members.includes(name)) }];
   });
 }
 
-/** The newest epoch that a client knows. It has no sets if the engine has fixed members. */
-function newestMembers({ generals }: World): {
+/** The newest epoch that one of the clients knows. It has no sets if the engine has fixed members. */
+function newestMembers({ generals }: Pick<World, "generals">): {
   readonly isFirst: boolean;
   readonly sets: readonly (readonly string[])[];
 } {

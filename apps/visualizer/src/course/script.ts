@@ -268,7 +268,7 @@ const join: Chapter = {
       moves: roundTrip("Ross", "A2", "A3"),
     },
     {
-      caption: "Lee adds oil. A1 and A2 refuse and report the change, so he asks both majorities.",
+      caption: "Lee adds oil. Refused at first, he learns of the change and retries. Both majorities accept.",
       moves: [...roundTrip("Lee", "A1", "A2"), ...update("Lee", "A1", "A2", "A3")],
     },
     {
