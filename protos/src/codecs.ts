@@ -9,7 +9,7 @@ export * from "./calls.ts";
 export { exchangeMethod, operateMethod, overBytes } from "./byte-streams.ts";
 export { type ErrorDetails, encodeErrorDetails, errorDomain } from "./error-details.ts";
 export { type Malformed, isMalformed, lenient } from "./lenient.ts";
-export { type ReceivedRequest, readRequests } from "./session/request.ts";
+export { type ReceivedRequest, readRequests, splitRequests } from "./session/request.ts";
 export { type SessionResult, writeDraining, writeHeader, writeOwnerUrl, writeResponse } from "./session/response.ts";
 export { statusText } from "./status-text.ts";
 export { txnOf, txnResponseOf } from "./txn/txn.ts";

@@ -127,6 +127,40 @@ export function readRequests(
   });
 }
 
+/** A part ends with the request at which it reaches either size. */
+const partRequests = 64;
+const partBytes = 16 * 1024;
+
+/**
+ * Splits a `SessionRequests` message into smaller ones, which are views of it. If there are several, it has checked that
+ * {@link readRequests} with `onMalformed` accepts the whole message, without ever holding more than one part decoded.
+ */
+export function splitRequests(message: Buffer): readonly Buffer[] {
+  const reader = new WireReader(message);
+  const parts: Buffer[] = [];
+  let [start, requests, elements] = [0, 0, 0];
+  const addPart = (): void => {
+    const part = message.subarray(start, reader.position);
+    for (const { operation } of readRequests(part, () => elements++)) elements += elementsOf(operation);
+    checkElements(elements);
+    parts.push(part);
+    [start, requests] = [reader.position, 0];
+  };
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    reader.skip();
+    if (field === requestsField) requests++;
+    const isFull = requests >= partRequests || reader.position - start >= partBytes;
+    if (isFull && reader.position < message.length) addPart();
+  }
+  if (parts.length === 0) return [message];
+  addPart();
+  return parts;
+}
+
+function checkElements(count: number): void {
+  if (count > elementsMax) throw new DecodeError(`a session message must have at most ${elementsMax} requests`);
+}
+
 function collectRequests(
   message: Buffer,
   read: (reader: WireReader) => codec.SessionRequest | undefined,
@@ -143,7 +177,7 @@ function collectRequests(
     const request = wire && toReceivedRequest(wire);
     if (request !== undefined) requests.push(request);
     count += elementsOf(request?.operation);
-    if (count > elementsMax) throw new DecodeError(`a session message must have at most ${elementsMax} requests`);
+    checkElements(count);
   }
   return requests;
 }

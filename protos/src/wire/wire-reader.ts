@@ -45,6 +45,11 @@ export class WireReader {
     this.#end = buffer.length;
   }
 
+  /** The offset of the next unread byte. */
+  get position(): number {
+    return this.#position;
+  }
+
   /** Advances to the next field and returns its number, or 0 at the end of the message. */
   next(): number {
     if (this.#position >= this.#end) return 0;

@@ -147,6 +147,20 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/request-memory.test.ts", "the others wait"),
   },
   {
+    name: "timed-out-request-frees-memory",
+    rule: "R28",
+    breaks: "new requests replace those that have timed out, whose rounds are still in memory",
+    rewrites: [{ file: "packages/services/src/api/pipeline.ts", from: "share?.budget?.lend(share.bytes);", to: ";" }],
+    killer: byTest("packages/services/src/api/request-memory.test.ts", "keeps its memory for a second"),
+  },
+  {
+    name: "late-backlog-started",
+    rule: "R28",
+    breaks: "a session starts requests that have no time left, and their outcomes become unknown",
+    rewrites: [{ file: "packages/services/src/api/rpc/session.ts", from: "clock.now() > call.startBy", to: "false" }],
+    killer: byTest("packages/services/src/api/rpc/session.test.ts", "half of its time"),
+  },
+  {
     name: "budgets-taken-in-reverse",
     rule: "R28",
     breaks: "a large request holds the memory for running while it waits for that of its input",

@@ -2,15 +2,15 @@ const mebibyte = 1024 * 1024;
 /** With at least this much memory, all budgets fit simultaneously, so large values get their full share. */
 export const ampleMemoryBytes: number = 1024 * mebibyte;
 
-/** The baseline of a node: its code, loaded modules and native libraries. */
-const programBytes = 48 * mebibyte;
-/** The memory of two idle state machine processes, one of them a spare. */
-const machinesBytes = 80 * mebibyte;
+/** The baseline of a node: its source and compiled code, loaded modules and native libraries. */
+const programBytes = 52 * mebibyte;
+/** Two state machine processes, one of them a spare, and the copies of states that the node exchanges with them. */
+const machinesBytes = 136 * mebibyte;
 
 /** Freed memory between live blocks, which the allocator cannot return to the kernel. */
 const fragmentationBytes = 14 * mebibyte;
-/** Caches, write buffers and garbage get shares of the memory beyond this much, which a busy node needs for itself. */
-const uncachedBytes = 64 * mebibyte;
+/** Most parts are shares of the memory beyond this much, which a busy node needs for itself. */
+const baseBytes = 64 * mebibyte;
 
 /** The maximum size of the packed register cache, enough for tens of millions of small registers. */
 const packedBytesMax = 8 * 1024 * mebibyte;
@@ -52,23 +52,24 @@ export interface MemoryBudget {
 }
 
 export function computeMemoryBudget(memory: number, hasMachines: boolean): MemoryBudget {
-  const share = (part: number, bytesMax: number): number => clampedShare(memory, part, bytesMax);
-  const cacheShare = (part: number, bytesMax: number): number => clampedShare(memory - uncachedBytes, part, bytesMax);
+  const machines = hasMachines ? machinesBytes : 0;
+  const own = memory >= ampleMemoryBytes ? memory : memory - machines;
+  const spareShare = (part: number, bytesMax: number): number => clampedShare(own - baseBytes, part, bytesMax);
   const parts = {
-    reserve: share(1 / 10, Number.POSITIVE_INFINITY),
+    reserve: clampedShare(memory, 1 / 10, Number.POSITIVE_INFINITY),
     program: programBytes,
     fragmentation: fragmentationBytes,
-    machines: hasMachines ? machinesBytes : 0,
+    machines,
     young: mebibyte * Math.min(32, 2 ** Math.floor(Math.log2(Math.max(32, memory / mebibyte) / 32))),
-    operations: share(1 / 16, 64 * mebibyte),
-    cachedRegisters: cacheShare(1 / 20, 48 * mebibyte),
+    operations: spareShare(1 / 16, 64 * mebibyte),
+    cachedRegisters: spareShare(1 / 20, 48 * mebibyte),
     packedRegisters: Math.min(packedBytesMax, Math.max(0, Math.floor((memory - ampleMemoryBytes) / 8))),
-    cachedPromises: cacheShare(1 / 32, 32 * mebibyte),
-    writeBuffer: cacheShare(1 / 32, 32 * mebibyte),
-    waiting: share(1 / 16, 64 * mebibyte),
-    unused: cacheShare(1 / 16, 64 * mebibyte),
+    cachedPromises: spareShare(1 / 32, 32 * mebibyte),
+    writeBuffer: spareShare(1 / 32, 32 * mebibyte),
+    waiting: clampedShare(own, 1 / 16, 64 * mebibyte),
+    unused: spareShare(1 / 16, 64 * mebibyte),
   };
-  const most = share(1 / 16, 256 * mebibyte);
+  const most = clampedShare(own, 1 / 16, 256 * mebibyte);
   const left = memory - totalBudgetBytes({ ...parts, values: 0 });
   const values = memory >= ampleMemoryBytes ? most : Math.min(most, left / (copiesPerWrite + copiesPerRead));
   return { ...parts, values: Math.max(mebibyte, Math.floor(values)) };

@@ -6,6 +6,8 @@ import { fileURLToPath } from "node:url";
 import { waitForCallback } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
+import { computeMemoryBudget } from "../base/memory-budget.ts";
+import { memoryLimitBytes } from "../base/memory-limit.ts";
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
 import type { CodeImage } from "./code-image.ts";
@@ -20,6 +22,11 @@ export const memoryBytesMax: number = 256 * 1024 * 1024;
 // The heap limit is above the memory limit, so that the node kills the process before V8 aborts it with a long crash
 // report.
 const heapMebibytes = 384;
+
+/** A quarter of the node's own: 8 MiB from 1 GiB of memory on. Each process uses three times this size. */
+function semiSpaceMebibytes(): number {
+  return Math.ceil(computeMemoryBudget(memoryLimitBytes(), true).young / 4 / 2 ** 20);
+}
 
 /**
  * The child's output goes to the node's stderr. The last descriptor is a pipe whose closing signals that the node has
@@ -115,7 +122,12 @@ export class MachineProcess {
   constructor(options: LoadOptions, additions: Partial<CodeImage>[] = []) {
     this.#additions = additions;
     const flags = inheritableFlags(process.execArgv);
-    const args = [...flags, `--max-old-space-size=${heapMebibytes}`, "--max-semi-space-size=8", program];
+    const args = [
+      ...flags,
+      `--max-old-space-size=${heapMebibytes}`,
+      `--max-semi-space-size=${semiSpaceMebibytes()}`,
+      program,
+    ];
     this.#process = startProcess(args);
     this.#log = options.log;
     this.loaded = this.#load(options);

@@ -38,11 +38,16 @@ import { createRequestDecoder } from "../http/proxied-requests.ts";
 import { allRoutes } from "../http/routes/all.ts";
 import { announceDeparture } from "./standby/depart.ts";
 import { ShutdownController } from "./shutdown-controller.ts";
-import { usableHeapBytes } from "../base/heap-limit.ts";
-import { memoryLimitBytes } from "../base/memory-limit.ts";
 import type { Host } from "./host.ts";
 import { listDamagedStores } from "./recovery/recovery.ts";
-import { needsSandbox, nodeMemoryBudget, byteBudgets, connectionLimits, transportLimits } from "./settings/limits.ts";
+import {
+  needsSandbox,
+  nodeMemoryBudget,
+  byteBudgets,
+  connectionLimits,
+  heapBudgetBytes,
+  transportLimits,
+} from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { systemRandom } from "@quorate/transport-grpc/system";
 
@@ -153,7 +158,7 @@ function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" 
     requestTimeoutMs,
     reconfigTimeoutMs,
     valueBytesMax,
-    ttlBytesMax: Math.floor(Math.min(usableHeapBytes(), memoryLimitBytes()) / 2),
+    ttlBytesMax: heapBudgetBytes(),
     version: packageVersion(),
     random: systemRandom,
     budgets: byteBudgets(nodeMemoryBudget(options)),

@@ -31,6 +31,11 @@ const noShare: Share = { budget: undefined, bytes: 0 };
 export interface PendingCall<Output> extends Call {
   /** The size of the input, unless the adapter has already reserved memory for it. */
   readonly bytes: number;
+  /**
+   * The end of its wait for memory. A request that starts later would add load, and then time out with an unknown
+   * outcome. Default: halfway to the deadline.
+   */
+  readonly startBy?: number;
   resolve(output: Output): void;
   reject(error: ServiceError): void;
   /** Notifies the adapter that the call is waiting for memory, so that it can stop reading. */
@@ -162,8 +167,7 @@ export class Pipeline {
       this.#throwIfAbandoned(call);
     }
     if (share.budget !== undefined) {
-      // A request that starts later would add load, and then time out with an unknown outcome.
-      const admission = share.budget.take(share.bytes, (clock.now() + call.deadline) / 2);
+      const admission = share.budget.take(share.bytes, call.startBy ?? (clock.now() + call.deadline) / 2);
       // A session's other requests must not wait for slow machine code (R30).
       const blocksSession = share.budget === bulk.requests || call.bytes > smallBytes;
       // A needless await would let the next request of the session start first.
@@ -216,6 +220,9 @@ export class Pipeline {
   }
 
   #failCall(call: PendingCall<never>, thrown: unknown): void {
+    const share = this.#running.get(call);
+    // The round of a request that has timed out is still in memory.
+    if (call.deadline <= this.#services.clock.now()) share?.budget?.lend(share.bytes);
     if (this.#finishCall(call)) call.reject(toClientError(this.#services, call.name, thrown));
   }
 

@@ -1,6 +1,7 @@
 import { services } from "@quorate/protos/codecs";
 import { expect, it } from "vitest";
 import { anyUser } from "../store/auth/required-permissions.ts";
+import { deadlineExceededError } from "../store/base/deadline.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import type { Operation } from "./operation.ts";
 import { estimateRequestMemory } from "./request-memory.ts";
@@ -27,7 +28,7 @@ async function start() {
   };
   const call = (input: object, timeoutMs = 5_000, name = "get", bytes = 0) =>
     pipeline.invoke(node, slow, input, { name, deadline: node.clock.now() + timeoutMs, isClosed: () => false }, bytes);
-  return { node, call, running };
+  return { cluster, node, pipeline, call, running };
 }
 
 it.each([
@@ -53,6 +54,19 @@ it("a renewal does not wait for memory, and a request that has waited for half i
   await expect(call({ key: shortKey }, 150)).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
   await Promise.all(calls);
   expect([running.peak, node.bulk.requests.usage.bytes]).toEqual([11, 0]);
+});
+
+it("R28: a request that has timed out keeps its memory for a second, because its round continues", async () => {
+  const { cluster, node, pipeline } = await start();
+  const timesOut: Operation<object, void> = {
+    permission: () => anyUser,
+    run: () => cluster.sleep(20).then(() => Promise.reject(deadlineExceededError())),
+  };
+  const call = { name: "put", deadline: node.clock.now() + 20, isClosed: () => false };
+  await expect(pipeline.invoke(node, timesOut, { key: shortKey }, call)).rejects.toMatchObject({ outcome: "unknown" });
+  expect(node.bulk.requests.usage.bytes).toBe(queuedBytesMax / 10);
+  await cluster.sleep(1_000);
+  expect(node.bulk.requests.usage.bytes).toBe(0);
 });
 
 it("R28: large requests that wait for an upload's memory do not keep the upload from running", async () => {

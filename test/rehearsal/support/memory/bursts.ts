@@ -54,12 +54,15 @@ async function writeAll(items: readonly Item[], write: (item: Item) => Promise<u
   await mapConcurrently(small, 64, write);
 }
 
-/** Writes items that are all due at the returned time, which is estimated by writing a sample first. */
+/**
+ * Writes items that are all due at the returned time, which is estimated by writing a sample first. The estimate allows
+ * for the compactions that only the full amount causes.
+ */
 async function writeAllDue(items: readonly Item[], write: (item: Item, dueAt: number) => Promise<unknown>) {
-  const [sampleFactor, startMs] = [8, Date.now()];
+  const [sampleFactor, slowdown, startMs] = [8, 1.5, Date.now()];
   const sample = items.filter((_, index) => index % sampleFactor === 0);
   await writeAll(sample, (item) => write(item, startMs + 3_600_000));
-  const dueAt = Date.now() + sampleFactor * (Date.now() - startMs);
+  const dueAt = Date.now() + slowdown * sampleFactor * (Date.now() - startMs);
   let late = 0;
   await writeAll(items, (item) => {
     if (Date.now() > dueAt && item.isLarge) late++;

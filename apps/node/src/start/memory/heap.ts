@@ -7,6 +7,8 @@ import { hasInheritedDescriptors } from "./inherited-descriptors.ts";
 import { canReplaceProcess, replaceProcess } from "./replace-process.ts";
 
 const mebibyte = 1024 * 1024;
+/** The smallest busy node keeps about 45 MiB, and V8 may abort when collections leave more than 80% of its limit. */
+const busyOldMebibytes = 64;
 /** With less total memory than this, memory outside the heap takes a larger share. */
 const smallMebibytes = 1024;
 /** With at least this much memory, a node's heap may grow to `oldMebibytesMin` between full collections. */
@@ -41,9 +43,9 @@ type ProfileOf = (memoryBytes: number) => HeapProfile;
 /** The profile of `quorate start`, whose heap is small and mostly short-lived. */
 export function nodeHeapProfile(memory: number): HeapProfile {
   const mebibytes = Math.floor(memory / mebibyte);
+  const oldShare = Math.floor(mebibytes * (mebibytes < smallMebibytes ? 0.4 : 0.5));
   return {
-    oldMebibytesMax:
-      mebibytes < largeMebibytes ? Math.floor(mebibytes * (mebibytes < smallMebibytes ? 0.4 : 0.5)) : undefined,
+    oldMebibytesMax: mebibytes < largeMebibytes ? Math.max(busyOldMebibytes, oldShare) : undefined,
     semiSpaceMebibytes: computeMemoryBudget(memory, false).young / mebibyte,
     // New buffers count toward the old generation's limit. By default that is so close to a node's small heap that
     // every value of 1 MB causes a full collection, which doubles its CPU time.

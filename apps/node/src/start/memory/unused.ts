@@ -15,11 +15,12 @@ const youngBytesMax = 16 * 1024 * 1024;
  */
 export function collectUnusedBuffers(
   memory: number,
+  hasMachines = false,
   collect: Collect = exposeGc(),
   bufferBytes: () => number = () => getHeapStatistics().external_memory,
 ): void {
   const isSmall = memory < ampleMemoryBytes;
-  const bytesMax = isSmall ? computeMemoryBudget(memory, false).unused : youngBytesMax;
+  const bytesMax = isSmall ? computeMemoryBudget(memory, hasMachines).unused : youngBytesMax;
   let baseline = bufferBytes();
   let needsMajor = false;
   const poll = (): void => {

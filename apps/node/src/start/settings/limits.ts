@@ -6,7 +6,7 @@ import { type TransportLimits, defaultTransportLimits } from "@quorate/transport
 import type { ConnectionLimits } from "../../net/connection-limiter.ts";
 import { fileDescriptorLimit } from "../../net/descriptors.ts";
 import { usableHeapBytes } from "../../base/heap-limit.ts";
-import { type MemoryBudget, computeMemoryBudget } from "../../base/memory-budget.ts";
+import { type MemoryBudget, ampleMemoryBytes, computeMemoryBudget } from "../../base/memory-budget.ts";
 import { memoryLimitBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "./options.ts";
 
@@ -30,6 +30,12 @@ export function nodeMemoryBudget(options: CodeOptions): MemoryBudget {
   const memoryForHeap = Math.min(memory, memoryPerHeapByte * usableHeapBytes());
   const { cachedRegisters, cachedPromises, operations, waiting } = computeMemoryBudget(memoryForHeap, hasMachines);
   return { ...computeMemoryBudget(memory, hasMachines), cachedRegisters, cachedPromises, operations, waiting };
+}
+
+/** The heap for leases, locks, watches and waiting calls. A small node keeps a margin below its heap limit. */
+export function heapBudgetBytes(): number {
+  const memory = memoryLimitBytes();
+  return Math.floor(Math.min(usableHeapBytes(), memory < ampleMemoryBytes ? memory / 2 : memory) / 2);
 }
 
 /** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */
@@ -56,10 +62,10 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
 
 /**
  * The size of the windows over the index of pending work: 4,096 entries from about 1 GiB of memory on. All windows
- * together hold about 20 times this number. A small heap gets less than its share, because the program fills most of it.
+ * together hold about 20 times this number.
  */
 function windowEntriesMax(operationsBytes: number): number {
-  return Math.max(128, Math.min(4_096, Math.floor((operationsBytes - 4 * mebibyte) / (14 * 1024))));
+  return Math.max(128, Math.min(4_096, Math.floor(operationsBytes / (15 * 1024))));
 }
 
 /** The memory budgets for requests and responses. */

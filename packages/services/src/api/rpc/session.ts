@@ -1,10 +1,4 @@
-import {
-  type ReceivedRequest,
-  type SessionAnswer,
-  type SessionOperation,
-  type SessionResult,
-  readRequests,
-} from "@quorate/protos/codecs";
+import type { SessionAnswer, SessionResult } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { timeoutOf } from "../../store/base/deadline.ts";
 import { ServiceError } from "../../store/base/error.ts";
@@ -12,6 +6,7 @@ import { toWireError, malformedError } from "../failure.ts";
 import type { Stream } from "../operation.ts";
 import { requestSizeOf, operationFor } from "../operations/session.ts";
 import { type PendingCall, type Pipeline, invalidRequestOperation } from "../pipeline.ts";
+import { type Request, SessionRequests } from "./session-requests.ts";
 import { SessionResponses } from "./session-responses.ts";
 
 /** How many operations of one session run concurrently. At the limit, the session stops reading. */
@@ -20,36 +15,29 @@ export const operationsMax = 4_096;
 /** The session also stops reading while the client leaves this many bytes of responses unread. */
 const unreadBytesMax = 4 * 1024 * 1024;
 
-interface Request extends Omit<ReceivedRequest, "id"> {
-  readonly id: number | string;
-  readonly malformed?: Error;
-}
-
-/** One request of a session. */
+/** One request of a session. It omits the operation, so that a stale reference to the call does not retain a value. */
 class SessionCall implements PendingCall<SessionAnswer> {
   readonly session: Session;
   readonly id: number | string;
-  /** Why the request could not be decoded. */
-  readonly malformed: Error | undefined;
-  /**
-   * Undefined if this node does not know the operation. It is cleared when the call starts, so that a stale reference
-   * to the call does not retain the value.
-   */
-  operation: SessionOperation | undefined;
   readonly name: string;
   readonly bytes: number;
   readonly deadline: number;
+  readonly startBy: number;
   readonly traceparent: string | undefined;
   readonly tracestate: string | undefined;
 
-  constructor(session: Session, { id, malformed, operation, traceparent, tracestate }: Request, deadline: number) {
+  constructor(
+    session: Session,
+    { id, operation, traceparent, tracestate }: Request,
+    receivedAt: number,
+    timeoutMs: number,
+  ) {
     this.session = session;
     this.id = id;
-    this.malformed = malformed;
-    this.operation = operation;
     this.name = operation?.kind ?? "unknown";
     this.bytes = operation === undefined ? 0 : requestSizeOf(operation);
-    this.deadline = deadline;
+    this.deadline = receivedAt + timeoutMs;
+    this.startBy = receivedAt + timeoutMs / 2;
     this.traceparent = traceparent;
     this.tracestate = tracestate;
   }
@@ -79,11 +67,9 @@ export class Session {
   isEnded = false;
   readonly #pipeline: Pipeline;
   readonly #stream: Stream<Buffer, Buffer>;
+  readonly #requests = new SessionRequests();
   readonly #responses: SessionResponses;
   readonly #ending = Promise.withResolvers<void>();
-  /** The requests from index {@link #next} on have not started. */
-  #queue: readonly SessionCall[] = [];
-  #next = 0;
   #running = 0;
   /** Whether a request waits for memory. No later request starts before it. */
   #isBlocked = false;
@@ -117,7 +103,7 @@ export class Session {
 
   /** Answers every running request and ends the stream, so a request without a response was not started. */
   close(): void {
-    this.#queue = [];
+    this.#requests.clear();
     this.#pipeline.abandon((call) => call instanceof SessionCall && call.session === this);
     this.#end();
   }
@@ -145,20 +131,8 @@ export class Session {
 
   #receive(message: Buffer): void {
     if (this.isEnded || this.#input !== "open") return;
-    const { clock, requestTimeoutMs } = this.context;
-    const now = clock.now();
     try {
-      const rejected: Request[] = [];
-      const requests: readonly Request[] = readRequests(message, (id, malformed) => {
-        rejected.push({ id, malformed, timeoutMs: 0, operation: undefined });
-      });
-      const calls = (rejected.length === 0 ? requests : [...requests, ...rejected]).map((request) => {
-        const clientMs = request.timeoutMs === 0 ? Number.POSITIVE_INFINITY : request.timeoutMs;
-        return new SessionCall(this, request, now + timeoutOf(requestTimeoutMs, clientMs));
-      });
-      // A message that was in flight can still arrive after a pause.
-      this.#queue = this.#next < this.#queue.length ? [...this.#queue.slice(this.#next), ...calls] : calls;
-      this.#next = 0;
+      this.#requests.add(message, this.context.clock.now());
     } catch (error) {
       // No request of this message has started; earlier ones are still answered.
       this.#input = error as Error;
@@ -169,12 +143,9 @@ export class Session {
   /** Starts queued requests, applies backpressure, and ends the stream after the last response. */
   #processQueue(): void {
     if (this.isEnded) return;
-    while (this.#next < this.#queue.length && !this.#isFull())
-      this.#startCall(this.#queue[this.#next++] as SessionCall);
+    while (!this.#isFull() && this.#requests.take(this.#start));
     this.#isPaused = this.#isFull();
     if (this.#isPaused) return this.#stream.pause();
-    this.#queue = [];
-    this.#next = 0;
     if (this.#input === "open") this.#stream.resume();
     else if (this.#running === 0) this.#end(this.#input === "ended" ? undefined : malformedError(this.#input));
   }
@@ -183,24 +154,30 @@ export class Session {
     return this.#isBlocked || this.#running >= operationsMax || this.#responses.unreadBytes >= unreadBytesMax;
   }
 
-  #startCall(call: SessionCall): void {
-    const { operation } = call;
-    call.operation = undefined;
+  readonly #start = (request: Request, receivedAt: number): void => {
+    const { operation, malformed, timeoutMs } = request;
+    const clientMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs;
+    const { clock, requestTimeoutMs } = this.context;
+    const call = new SessionCall(this, request, receivedAt, timeoutOf(requestTimeoutMs, clientMs));
+    if (this.#isPaused && clock.now() > call.startBy) {
+      const detail = "too many requests of this session are queued; retry, or send fewer concurrently";
+      return this.#responses.add(call.id, toWireError(this.context, call.name, new ServiceError("OVERLOADED", detail)));
+    }
     this.#running++;
     if (operation !== undefined) return this.#pipeline.start(this.context, operationFor(operation), operation, call);
     const error =
-      call.malformed === undefined
+      malformed === undefined
         ? new ServiceError("INVALID_ARGUMENT", "the request has no operation that this node supports")
-        : malformedError(call.malformed);
+        : malformedError(malformed);
     this.#pipeline.start(this.context, invalidRequestOperation, error, call);
-  }
+  };
 
   /** Ends the session. Requests that are still running complete without a response. */
   #end(error?: Error): void {
     if (this.isEnded) return;
     this.isEnded = true;
     this.#responses.end();
-    this.#queue = [];
+    this.#requests.clear();
     if (error === undefined) this.#ending.resolve();
     else this.#ending.reject(error);
   }

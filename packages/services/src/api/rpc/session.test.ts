@@ -1,0 +1,58 @@
+import { readResponses } from "@quorate/protos/calls";
+import { WireWriter, writeRequest } from "@quorate/protos/codecs";
+import { expect, it } from "vitest";
+import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
+import type { Stream } from "../operation.ts";
+import { Pipeline } from "../pipeline.ts";
+import { estimateRequestMemory } from "../request-memory.ts";
+import { Session } from "./session.ts";
+
+/** Sends puts in one message to a node that has memory for one of them, and that is busy for `busyMs`. */
+async function putWhileBusy(timeoutsMs: readonly number[], busyMs: number) {
+  const budget = { bytesMax: 2 ** 20, waitingMax: 1_000 };
+  const queuedBytesMax = estimateRequestMemory({ key: "k" }, 0);
+  const budgets = { arriving: budget, answering: budget, queuedBytesMax };
+  const cluster = await VirtualCluster.of(["a"], { optionsOf: () => ({ budgets }) });
+  const node = cluster.node("a");
+  const writer = new WireWriter();
+  for (const [id, timeoutMs] of timeoutsMs.entries())
+    writeRequest(writer, id, timeoutMs, { kind: "put", key: "k", value: Buffer.of(1) });
+  const results: unknown[] = [];
+  let receive = (): void => {};
+  const stream: Stream<Buffer, Buffer> = {
+    timeoutMs: Number.POSITIVE_INFINITY,
+    unsent: 0,
+    isClosed: () => false,
+    onClose: () => () => {},
+    read(onRequest, onEnd) {
+      receive = () => {
+        onRequest(writer.finish());
+        onEnd();
+      };
+    },
+    pause() {},
+    resume() {},
+    write(message, onSent) {
+      for (const { id, result } of readResponses(message).responses) results[id] = result;
+      node.clock.defer(() => onSent?.());
+    },
+  };
+  const session = new Session(new Pipeline(node), node, stream);
+  node.bulk.requests.tryTake(queuedBytesMax);
+  receive();
+  await cluster.sleep(busyMs);
+  node.bulk.requests.give(queuedBytesMax);
+  await session.ended;
+  return results;
+}
+
+it("runs a backlog of requests in their order", async () => {
+  const timeoutsMs = Array.from({ length: 150 }, () => 0);
+  expect(await putWhileBusy(timeoutsMs, 10)).toMatchObject(timeoutsMs.map((_, id) => ({ version: id + 1 })));
+});
+
+it("R28: does not start a request that has spent half of its time in the session's backlog", async () => {
+  const rejected = { reason: "OVERLOADED", outcome: "not-applied" };
+  const results = await putWhileBusy([5_000, 1_000, 300, 5_000], 600);
+  expect(results).toMatchObject([{ version: 1 }, rejected, rejected, { version: 2 }]);
+});
