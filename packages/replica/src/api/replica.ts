@@ -392,6 +392,9 @@ export interface Replica {
    * `shouldYield` is called when the transaction conflicts with another node while it waits for its locks. If it
    * returns true, the transaction rejects with OVERLOADED and is not applied, so that the caller can forward it over
    * the {@link PeerChannel}.
+   *
+   * `newKeys` are the keys that probably do not exist yet. Their prepare phase starts without first searching the local
+   * store for a promise. A wrong hint costs at most that phase.
    */
   transact<Output>(
     keys: readonly string[],
@@ -400,6 +403,7 @@ export interface Replica {
     onPrimary?: (home: Omit<Applied<unknown>, "output">) => void,
     onKey?: (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void,
     shouldYield?: () => boolean,
+    newKeys?: readonly string[],
   ): Promise<Output>;
   /** Sends requests to the member that coordinates conflicting transactions. */
   readonly relay?: PeerChannel;

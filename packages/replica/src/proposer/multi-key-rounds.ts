@@ -84,14 +84,23 @@ export class MultiKeyRounds {
 
   /**
    * Obtains a promise for each key: from the cache or the local store if possible, and all others with one prepare phase
-   * (M1). `losses` is the number of ballots that the caller has lost so far.
+   * (M1). `losses` is the number of ballots that the caller has lost so far. The local store is not searched for
+   * `newKeys`, because that read would only delay their prepare phase.
    */
-  async obtainPromises(quorumContext: QuorumContext, keys: readonly string[], losses: number): Promise<Promises> {
+  async obtainPromises(
+    quorumContext: QuorumContext,
+    keys: readonly string[],
+    losses: number,
+    newKeys: ReadonlySet<string>,
+  ): Promise<Promises> {
     const { promises, rounds } = this.#options;
     const { epoch, configuration } = quorumContext.context;
     let bases: (Base | undefined)[] = keys.map((key) => promises.take(key, configuration as ConfigurationId));
-    if (bases.includes(undefined))
-      bases = await Promise.all(bases.map(async (base, at) => base ?? this.#recoverPromise(keys[at] as string, epoch)));
+    const mayRecover = (key: string, at: number) => bases[at] === undefined && !newKeys.has(key);
+    if (keys.some(mayRecover))
+      bases = await Promise.all(
+        keys.map(async (key, at) => (mayRecover(key, at) ? this.#recoverPromise(key, epoch) : bases[at])),
+      );
     const missing = keys.filter((_, at) => bases[at] === undefined);
     if (missing.length === 0) return { kind: "promised", bases: bases as Base[] };
     if (losses === 0 && this.#prefersConditionalAccept(quorumContext, keys)) {

@@ -24,6 +24,7 @@ export interface TransactionRequest {
   readonly deadline: number;
   readonly onKey: OnKey;
   readonly shouldYield?: (() => boolean) | undefined;
+  readonly newKeys?: readonly string[] | undefined;
   readonly resolve: (output: unknown) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -92,6 +93,7 @@ export class PendingTransaction {
   readonly arrival: number;
   readonly onKey: OnKey;
   readonly shouldYield: TransactionRequest["shouldYield"];
+  readonly newKeys: readonly string[];
   stage: TransactionStage = "queued";
   /** How often another node has preempted its proposal. */
   lostBallots = 0;
@@ -126,6 +128,7 @@ export class PendingTransaction {
     this.deadline = request.deadline;
     this.onKey = request.onKey;
     this.shouldYield = request.shouldYield;
+    this.newKeys = request.newKeys ?? [];
     this.arrival = arrival;
     this.#request = request;
     this.#onDone = onDone;

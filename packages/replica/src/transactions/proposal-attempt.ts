@@ -88,7 +88,8 @@ export class ProposalAttempt implements CommitAttempt {
     if (this.#claim === undefined) return requireLocks(transactions);
     await failpoint("txn-home-held" satisfies TransactionFailpoint);
     const quorumContext = currentConfiguration.dataQuorumContext();
-    const promises = await proposer.multiKey.obtainPromises(quorumContext, keys, lostBallotsOf(transactions));
+    const newKeys = new Set(transactions.flatMap((transaction) => transaction.newKeys));
+    const promises = await proposer.multiKey.obtainPromises(quorumContext, keys, lostBallotsOf(transactions), newKeys);
     if (promises.kind !== "promised") return await this.#handleFailedPrepare(promises, transactions);
     const { bases } = promises;
     const envelopes = bases.map(decodeBase);

@@ -115,13 +115,14 @@ export class Transactions {
     deadline: number,
     onKey: OnKey = () => {},
     shouldYield?: () => boolean,
+    newKeys?: readonly string[],
   ): Promise<Output> {
     const [primaryKey, ...others] = keys;
     if (primaryKey === undefined) return validateResolution(await transform(new Map()), keys, this.#options).output;
     this.#checkCanStart();
     const sorted = [primaryKey, ...others] as const;
     const output = new Promise((resolve, reject) => {
-      const request = { keys: sorted, transform, deadline, onKey, shouldYield, resolve, reject };
+      const request = { keys: sorted, transform, deadline, onKey, shouldYield, newKeys, resolve, reject };
       const transaction = new PendingTransaction(request, ++this.#arrivalCounter, this.#onDone);
       this.#setTimer(transaction, deadline);
       this.#enqueue(transaction);

@@ -6,6 +6,7 @@ import { phaseLatencyMs } from "../base/deadline.ts";
 import { ServiceError } from "../base/error.ts";
 import { machinePrefix } from "../base/instance-register.ts";
 import { LeaseChanges } from "../leases/attach.ts";
+import { recordPrefix } from "../leases/content.ts";
 import { isRestricted } from "../leases/permissions.ts";
 import type { TxnContext } from "./context.ts";
 import type { RecordName, ForwardingHeader } from "./forwarding-messages.ts";
@@ -177,12 +178,14 @@ async function runAttempt(
       return { ...resolution, output: withRevisions(plan, resolution.output, nextRevisionOf) };
     };
     const keys = recorder === undefined ? registers : [...registers, ...recorder.registers];
+    // An idempotency record exists only if the request is a retry.
+    const newKeys = recorder?.registers.filter((register) => register.startsWith(recordPrefix));
     const recorded = recorder?.around(transform) ?? transform;
     // A transaction on one register learns its revision only from the commit.
     let revision = "";
     const onPrimary = (applied: { readonly revision: string | undefined }) => void (revision = applied.revision ?? "");
     const commit = (each: Transform<TxnOutcome>) =>
-      replica.transact(keys, each, deadline, onPrimary, undefined, plan.shouldYield);
+      replica.transact(keys, each, deadline, onPrimary, undefined, plan.shouldYield, newKeys);
     const hasInstances = namedRegisters.some((register) => register.startsWith(machinePrefix));
     const outcome = await (hasInstances ? node.instanceSteps.commit(recorded, commit) : commit(recorded));
     return plan.needsRevisions === true && keys.length === 1 ? withRevisions(plan, outcome, () => revision) : outcome;
