@@ -107,3 +107,9 @@ describe("while messages are lost", () => {
     }
   });
 });
+
+it("does not let an empty store take the name of a failed one", () => {
+  const network = new Network(() => false);
+  network.disconnect(startNode(network, "a").local.member.store);
+  expect(() => startNode(network, "a")).toThrow('a new store needs an unused id, got "a"');
+});

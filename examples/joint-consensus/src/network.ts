@@ -4,6 +4,7 @@ import type { Acceptor } from "./acceptor.ts";
 /** A network that delivers each message at once, or loses it. */
 export class Network {
   readonly #acceptors = new Map<StoreId, Acceptor>();
+  readonly #everConnected = new Map<StoreId, Acceptor>();
   readonly #isLost: () => boolean;
 
   /** `isLost` decides the fate of each request and of each reply. */
@@ -11,8 +12,13 @@ export class Network {
     this.#isLost = isLost;
   }
 
+  /** A new store must not take the id of an earlier one, whose votes it does not have (R12). */
   connect(acceptor: Acceptor): void {
-    this.#acceptors.set(acceptor.member.store, acceptor);
+    const { store } = acceptor.member;
+    if ((this.#everConnected.get(store) ?? acceptor) !== acceptor)
+      throw new Error(`a new store needs an unused id, got "${store}"`);
+    this.#everConnected.set(store, acceptor);
+    this.#acceptors.set(store, acceptor);
   }
 
   /** Makes an acceptor unreachable, as if its host had failed. */
