@@ -34,16 +34,26 @@ it.each([
 });
 
 it.each([
-  [128, 63],
+  [128, 76],
   [512, 252],
   [1_024, 608],
 ])("counts the whole default heap at %i MiB of memory", (memory, heap) => {
   expect(evaluateMebibytes(usable, heapFlags(memory * mebibyte, ""))).toBe(heap);
 });
 
-it("sizes the value cache for a lowered heap limit", () => {
-  const cache = `${importOf("../start/settings/limits.ts")}.nodeMemoryBudget({ machineFiles: [] }).cachedRegisters`;
+it.each([false, true])("sizes the value cache for a lowered heap limit (machines: %s)", (allowsDeploy) => {
+  const cache = `${importOf("../start/settings/limits.ts")}.nodeMemoryBudget({ machineFiles: [], allowsDeploy: ${allowsDeploy} }).cachedRegisters`;
   const flags = ["--max-old-space-size=64", "--max-semi-space-size=32"];
   // This heap corresponds to 200 MiB of memory, and the cache gets 1/20 of what exceeds 64 MiB.
   expect(evaluateMebibytes(cache, flags)).toBeCloseTo(6.8, 5);
+});
+
+it.each([
+  [128, "", 32],
+  [512, "", 126],
+  [512, "--max-old-space-size=400", 224],
+])("at %i MiB with NODE_OPTIONS=%s, gives leases and watches %i MiB", (memory, nodeOptions, budget) => {
+  const limit = `process.constrainedMemory = () => ${memory * mebibyte}`;
+  const expression = `(${limit}, ${importOf("../start/settings/limits.ts")}.heapBudgetBytes())`;
+  expect(evaluateMebibytes(expression, heapFlags(memory * mebibyte, nodeOptions), nodeOptions)).toBe(budget);
 });

@@ -6,7 +6,7 @@ import { type TransportLimits, defaultTransportLimits } from "@quorate/transport
 import type { ConnectionLimits } from "../../net/connection-limiter.ts";
 import { fileDescriptorLimit } from "../../net/descriptors.ts";
 import { usableHeapBytes } from "../../base/heap-limit.ts";
-import { type MemoryBudget, ampleMemoryBytes, computeMemoryBudget } from "../../base/memory-budget.ts";
+import { type MemoryBudget, computeMemoryBudget } from "../../base/memory-budget.ts";
 import { memoryLimitBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "./options.ts";
 
@@ -15,6 +15,8 @@ const { change, frameBytesMax, pendingOperationsMax, roundMs } = defaultReplicaL
 
 /** By default, the heap is at least 40% of the memory, or large enough for the largest caches. */
 const memoryPerHeapByte = 2.5;
+/** The heap of the smallest nodes. Its part above half of their memory is a margin for garbage. */
+const smallestHeapBytes = 80 * mebibyte;
 
 type CodeOptions = Pick<StartOptions, "machineFiles" | "allowsDeploy">;
 
@@ -26,16 +28,23 @@ export function needsSandbox({ machineFiles, allowsDeploy }: CodeOptions): boole
 /** How this node divides its memory. A lowered heap limit shrinks the caches and queues that are on the heap. */
 export function nodeMemoryBudget(options: CodeOptions): MemoryBudget {
   const memory = memoryLimitBytes();
-  const hasMachines = needsSandbox(options);
-  const memoryForHeap = Math.min(memory, memoryPerHeapByte * usableHeapBytes());
-  const { cachedRegisters, cachedPromises, operations, waiting } = computeMemoryBudget(memoryForHeap, hasMachines);
-  return { ...computeMemoryBudget(memory, hasMachines), cachedRegisters, cachedPromises, operations, waiting };
+  const budget = computeMemoryBudget(memory, needsSandbox(options));
+  // The processes for state machines use none of this heap.
+  const forHeap = computeMemoryBudget(memoryPerHeapByte * usableHeapBytes(), false);
+  const onHeap = (part: keyof MemoryBudget): number => Math.min(budget[part], forHeap[part]);
+  return {
+    ...budget,
+    cachedRegisters: onHeap("cachedRegisters"),
+    cachedPromises: onHeap("cachedPromises"),
+    operations: onHeap("operations"),
+    waiting: onHeap("waiting"),
+  };
 }
 
-/** The heap for leases, locks, watches and waiting calls. A small node keeps a margin below its heap limit. */
+/** The heap for leases, locks, watches and waiting calls. */
 export function heapBudgetBytes(): number {
-  const memory = memoryLimitBytes();
-  return Math.floor(Math.min(usableHeapBytes(), memory < ampleMemoryBytes ? memory / 2 : memory) / 2);
+  const [heap, memory] = [usableHeapBytes(), memoryLimitBytes()];
+  return Math.floor(Math.min(heap, heap <= smallestHeapBytes ? memory / 2 : memory) / 2);
 }
 
 /** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */

@@ -2,6 +2,7 @@ import type { SessionAnswer, SessionResult } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { timeoutOf } from "../../store/base/deadline.ts";
 import { ServiceError } from "../../store/base/error.ts";
+import { isPriorityCall } from "../../store/base/priority.ts";
 import { toWireError, malformedError } from "../failure.ts";
 import type { Stream } from "../operation.ts";
 import { requestSizeOf, operationFor } from "../operations/session.ts";
@@ -159,7 +160,7 @@ export class Session {
     const clientMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs;
     const { clock, requestTimeoutMs } = this.context;
     const call = new SessionCall(this, request, receivedAt, timeoutOf(requestTimeoutMs, clientMs));
-    if (this.#isPaused && clock.now() > call.startBy) {
+    if (this.#isPaused && clock.now() > call.startBy && !isPriorityCall(call.name)) {
       const detail = "too many requests of this session are queued; retry, or send fewer concurrently";
       return this.#responses.add(call.id, toWireError(this.context, call.name, new ServiceError("OVERLOADED", detail)));
     }
