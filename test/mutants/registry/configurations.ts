@@ -285,6 +285,24 @@ export const configurations: readonly Mutant[] = [
     killer: byTest("packages/replica/src/membership/superseded-members.test.ts", "a node that missed a change"),
   },
   {
+    name: "replaced-member-awaited",
+    rule: "R11",
+    breaks: "a coordinator waits forever for a member that a further change has replaced",
+    rewrites: [
+      { file: "packages/membership/src/coordinator/leave-joint.ts", from: "awaitsMajority(stage) &&", to: "false &&" },
+    ],
+    killer: byTest("packages/replica/src/membership/superseded-members.test.ts", "it awaits is replaced"),
+  },
+  {
+    name: "responding-member-not-asked-again",
+    rule: "R11",
+    breaks: "a removed coordinator never learns that the member it waits for has been replaced",
+    rewrites: [
+      { file: "packages/membership/src/coordinator/leave-joint.ts", from: "awaitsMajority(stage) ?", to: "false ?" },
+    ],
+    killer: byTest("packages/replica/src/membership/superseded-members.test.ts", "whose adopted it awaits"),
+  },
+  {
     name: "misaddressed-request-served",
     rule: "R12",
     breaks: "a store serves requests addressed to another store",

@@ -185,7 +185,7 @@ function applyEvent(state: ChangeState, event: ChangeEvent | AssessedEvent): Cha
     case "joint":
       return handleJointEvent(state, stage, event);
     case "leaving":
-      return handleLeavingEvent(stage, event);
+      return handleLeavingEvent(state, stage, event);
     case "upgrading":
       return handleUpgradeEvent(state, stage, event);
     case "finished":

@@ -2,7 +2,7 @@ import type { ProposerId } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { enterJoint, leaveJoint } from "../index.ts";
 import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "../roles.test-support.ts";
-import type { ChangeState } from "./change-state.ts";
+import type { ChangeState, Leaving } from "./change-state.ts";
 import { FakeCluster, createStableEntry, limits, members } from "./fake-cluster.test-support.ts";
 import { Scenario } from "./scenario.test-support.ts";
 import { advanceLeaving, beginLeaving, handleLeavingEvent } from "./leave-joint.ts";
@@ -23,8 +23,9 @@ it("a change waits for a removed member that seemed silent, once it answers a he
   const ballot = { epoch: 8, counter: 1, proposer: "p" as ProposerId };
   const leaving = beginLeaving(joint, { configuration: leaveJoint(joint, toConfigurationId("c9")), ballot }, "");
   const retiring = { ...leaving, step: "retire", sinceMs: 0, silent: new Set([storeOf("c")]) } as const;
-  const reached = handleLeavingEvent(retiring, { kind: "reached", store: storeOf("c") });
-  expect(advanceLeaving({ nowMs: 0, limits: { graceMs: 100 } } as ChangeState, reached)).toBe(reached);
+  const state = { nowMs: 0, limits: { graceMs: 100 } } as ChangeState;
+  const reached = handleLeavingEvent(state, retiring, { kind: "reached", store: storeOf("c") }) as Leaving;
+  expect(advanceLeaving(state, reached)).toBe(reached);
 });
 
 it.each([

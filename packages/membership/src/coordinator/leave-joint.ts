@@ -22,7 +22,7 @@ import {
   membersNotIn,
 } from "../configuration.ts";
 import { canFailOver, majorityOfVoters, votersIn } from "../roles.ts";
-import { finishSuccessfully, createFinalStage } from "./outcome.ts";
+import { finishAsUnknown, finishSuccessfully, createFinalStage } from "./outcome.ts";
 
 /** Returns the entry if it commits or aborts this joint configuration. */
 export function asJointSuccessor(joint: Joint, { configuration, ballot }: ConfigurationEntry): StableEntry | undefined {
@@ -58,7 +58,10 @@ export function beginLeaving(
 }
 
 /** Handles one event while the configuration that ends the joint phase is distributed to the members. */
-export function handleLeavingEvent(stage: Leaving, event: ChangeEvent): Leaving {
+export function handleLeavingEvent(state: ChangeState, stage: Leaving, event: ChangeEvent): ChangeStage {
+  const epoch = event.kind === "adopted" ? event.epoch : event.kind === "decided" ? event.link.configuration.epoch : 0;
+  // A further change has ended. It may have removed the members that this one still waits for.
+  if (awaitsMajority(stage) && epoch > stage.link.configuration.epoch + 1) return finishAsUnknown(state, { epoch });
   // After a pause of the coordinator, every member seems to have been silent.
   if (event.kind === "reached" && stage.silent?.has(event.store) === true)
     return { ...stage, silent: new Set([...stage.silent].filter((store) => store !== event.store)) };
@@ -99,7 +102,7 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
   }
 }
 
-/** Returns the current step's effects for the members that have not answered. */
+/** Returns the current step's outstanding effects. */
 export function leavingEffects(state: ChangeState, stage: Leaving): readonly Effect[] {
   const { link } = stage;
   const adopt = (member: Member): Effect => ({ kind: "adopt", link, member });
@@ -112,11 +115,19 @@ export function leavingEffects(state: ChangeState, stage: Leaving): readonly Eff
       // The heartbeats keep other members from taking over the change.
       return [...installs, ...membersOf(stage.joint).map((member): Effect => ({ kind: "announce", member, progress }))];
     }
-    case "adopt":
-      return membersNotIn(link.configuration.members, stage.adopted).map(adopt);
+    case "adopt": {
+      const { members } = link.configuration;
+      // A member that has answered is asked again, because it may be the only one that can report a further change.
+      return (awaitsMajority(stage) ? members : membersNotIn(members, stage.adopted)).map(adopt);
+    }
     case "retire":
       return membersNotIn(otherLeavingMembers(state, stage), stage.adopted).map(adopt);
   }
+}
+
+/** Whether the change is in a wait that has no time limit. */
+function awaitsMajority({ sinceMs }: Leaving): boolean {
+  return sinceMs === undefined;
 }
 
 function otherLeavingMembers({ self }: ChangeState, stage: Leaving): readonly Member[] {

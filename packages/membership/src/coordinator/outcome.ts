@@ -37,7 +37,7 @@ export function finishSuccessfully(
 }
 
 /** Ends a change whose outcome is unknown, because the cluster is already several epochs ahead. */
-export function finishAsUnknown(state: ChangeState, { epoch }: Configuration): Finished {
+export function finishAsUnknown(state: ChangeState, { epoch }: Pick<Configuration, "epoch">): Finished {
   return finishChange(state, { kind: "unknown", detail: `the cluster has already advanced to epoch ${epoch}` });
 }
 
