@@ -9,6 +9,13 @@ const host = "packages/replica/src/acceptor/acceptor-host.ts";
 /** Mutants of watches and of the learner that serves them. */
 export const learning: readonly Mutant[] = [
   {
+    name: "payload-read-only-through-cache",
+    rule: "R22",
+    breaks: "watchers read evicted payloads forever, because each read evicts the others",
+    rewrites: [{ file: "packages/replica/src/watch/learner.ts", from: "content = chosen?.content;", to: "" }],
+    killer: byTest("packages/replica/src/watch/evicted-payloads.test.ts", "evict each other"),
+  },
+  {
     name: "watch-trusts-one-acceptance",
     rule: "R22",
     breaks: "watchers receive a value that one member accepted, even if it is not chosen",

@@ -328,18 +328,21 @@ export class Learner {
   /** Loads a payload from the local store if it has the same revision, and otherwise with a quorum read. */
   async #loadPayload(rangeLearner: RangeLearner, state: KeyState): Promise<Uint8Array | undefined> {
     const { key, at } = state;
-    for (let triedLocal = false; state.at === at && !rangeLearner.isStopped; triedLocal = true) {
+    const { host, clock, roundMs } = this.#options;
+    const isWanted = (): boolean => state.at === at && !rangeLearner.isStopped;
+    const register = await host.loadRegister(key);
+    let content = register?.value && tryDecodeContent(register.value);
+    while (isWanted()) {
+      if (content && isSameContent(content, state.content)) return content.payload;
       if (state.content.payload !== undefined) return state.content.payload;
-      if (triedLocal) {
-        this.#commitDetector.read(key);
-        await this.#commitDetector.waitUntilLearned((each) => each === key);
-        // The payload has been overwritten by a transaction that is not published yet.
-        await rangeLearner.staging.waitUntilPublished(key);
-        continue;
-      }
-      const register = await this.#options.host.loadRegister(key);
-      const content = register?.value && tryDecodeContent(register.value);
-      if (content && state.at === at && isSameContent(content, state.content)) return content.payload;
+      this.#commitDetector.read(key);
+      await this.#commitDetector.waitUntilLearned((each) => each === key);
+      // The payload has been overwritten by a transaction that is not published yet.
+      await rangeLearner.staging.waitUntilPublished(key);
+      if (!isWanted() || state.content.payload !== undefined) continue;
+      // Other payloads have evicted it again, and could do so forever, so this read bypasses the cache.
+      const chosen = await this.#commitDetector.readFromQuorum(key, clock.now() + roundMs).catch(() => undefined);
+      content = chosen?.content;
     }
     return undefined;
   }
