@@ -6,6 +6,19 @@ const acceptStatement = "const { register, reply } = accept(slot, { ballot, valu
 /** Mutants of the background comparison of stores and its copies. */
 export const repair: readonly Mutant[] = [
   {
+    name: "stale-fetch-starts-rounds",
+    rule: "R54",
+    breaks: "a repair that a membership change interrupts rewrites every missing value with a round",
+    rewrites: [
+      {
+        file: "packages/replica/src/repair/jobs.ts",
+        from: 'if (fetched === "stale" ||',
+        to: 'if (typeof fetched !== "object") return this.#runIdentityRounds(rest, done, reportedSizes); if (',
+      },
+    ],
+    killer: byTest("packages/replica/src/repair/interrupted-repair.test.ts", "without rounds"),
+  },
+  {
     name: "repair-past-a-promise",
     rule: "R29",
     breaks: "repair copies a value to a store that has promised a higher ballot",

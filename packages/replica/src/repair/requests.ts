@@ -95,18 +95,19 @@ export class RepairRequests {
 
   /**
    * Fetches a member's accepted values for these keys, in order, until they fill `bytesMax`. Resolves with undefined if
-   * it does not respond.
+   * it does not respond, and with "stale" if it has a later configuration.
    */
   async fetch(
     member: Member,
     context: Context,
     keys: readonly string[],
     bytesMax: number,
-  ): Promise<Fetched | undefined> {
+  ): Promise<Fetched | "stale" | undefined> {
     const { supportsDigests, mayHaveRecords } = this.#options;
     if (!supportsDigests(member))
       return mayHaveRecords?.() === true ? undefined : this.#fetchByReads(member, context, keys);
     const response = await this.#sendWithRetries(member, context, { kind: "fetch", keys, bytesMax });
+    if (response?.kind === "refused" && response.why === "stale") return "stale";
     if (response?.kind !== "fetched") return undefined;
     const { copies, recorded = [] } = response;
     const last = Math.max(...[copies.keys, recorded].map((list) => keys.indexOf(list.at(-1) ?? "")));
