@@ -195,9 +195,11 @@ async function waitForWatchDelivery(options: LivenessOptions): Promise<void> {
       await time.sleep(pollMs);
       continue;
     }
-    // A voter whose known members were all replaced never learns of its removal. The services end the watches of a node
-    // without a quorum, but the watch checker uses the replica directly.
-    const stranded = cluster.nodes.filter((node) => node.isUp && node.isVoter && !members.includes(node));
+    // A voter or a joining node whose known members were all replaced or moved never learns of its removal. The services
+    // end the watches of a node without a quorum, but the watch checker uses the replica directly.
+    const stranded = cluster.nodes.filter(
+      (node) => node.isUp && node.replica?.status().role === "voter" && !members.includes(node),
+    );
     if (stranded.length === 0)
       return watch.reportViolation("watchers get the last state of every key", "R22, liveness", difference);
     for (const node of stranded) {
