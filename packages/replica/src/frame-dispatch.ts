@@ -32,7 +32,7 @@ export function dispatchFrame(core: Core, frame: Frame, inbound: PeerConnection)
   exchange.recordConnection(frame.from.store, inbound);
   currentConfiguration.onFrame(frame);
   core.wallClocks.recordFrame(frame.from.store, frame.from.process, frame);
-  peers.setHasSpace(frame.from.store, frame.isFull !== true);
+  peers.setHasSpace(frame.from.store, frame.isFull !== true, frame.durable);
   peers.setLeaving(frame.from.store, frame.isLeaving === true);
   host.recordSighting(frame.from.store, { process: frame.from.process, durable: frame.durable });
   if (frame.floorCounter !== undefined && frame.to === self)

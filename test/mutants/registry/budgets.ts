@@ -154,6 +154,13 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/request-memory.test.ts", "keeps its memory for a second"),
   },
   {
+    name: "delayed-frame-frees-disk",
+    rule: "R55",
+    breaks: "a delayed frame makes a full disk seem to have space, so a change fills its reserve",
+    rewrites: [{ file: "packages/replica/src/peers/peers.ts", from: "durable >= fullAt", to: "true" }],
+    killer: byTest("packages/replica/src/peers/peers.test.ts", "then reports space"),
+  },
+  {
     name: "late-backlog-started",
     rule: "R28",
     breaks: "a session starts requests that have no time left, and their outcomes become unknown",

@@ -80,3 +80,14 @@ describe("Peers", () => {
     expect(peers.storeOf("p1" as ProposerId)).toBeUndefined();
   });
 });
+
+it.each([
+  ["an earlier batch", 9, true],
+  ["the same batch", 10, false],
+  ["no batch, as after a restart", 0, false],
+])("R55: a full store then reports space with %s", (_, durable, isFull) => {
+  const peers = peersWithB();
+  peers.setHasSpace(b, false, 10);
+  peers.setHasSpace(b, true, durable);
+  expect(peers.isFull(b)).toBe(isFull);
+});
