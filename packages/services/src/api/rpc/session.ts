@@ -161,7 +161,7 @@ export class Session {
     const { clock, requestTimeoutMs } = this.context;
     const call = new SessionCall(this, request, receivedAt, timeoutOf(requestTimeoutMs, clientMs));
     if (this.#isPaused && clock.now() > call.startBy && !isPriorityCall(call.name)) {
-      const detail = "too many requests of this session are queued; retry, or send fewer concurrently";
+      const detail = "the request was queued for half of its timeout; retry, or send fewer concurrently";
       return this.#responses.add(call.id, toWireError(this.context, call.name, new ServiceError("OVERLOADED", detail)));
     }
     this.#running++;
