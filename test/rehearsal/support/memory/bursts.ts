@@ -56,7 +56,7 @@ async function writeAll(items: readonly Item[], write: (item: Item) => Promise<u
 
 /**
  * Writes items that are all due at the returned time, which is estimated by writing a sample first. The estimate allows
- * for the compactions that only the full amount causes.
+ * for the full amount being slower than the sample.
  */
 async function writeAllDue(items: readonly Item[], write: (item: Item, dueAt: number) => Promise<unknown>) {
   const [sampleFactor, slowdown, startMs] = [8, 1.5, Date.now()];

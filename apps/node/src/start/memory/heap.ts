@@ -7,7 +7,7 @@ import { hasInheritedDescriptors } from "./inherited-descriptors.ts";
 import { canReplaceProcess, replaceProcess } from "./replace-process.ts";
 
 const mebibyte = 1024 * 1024;
-/** The smallest busy node keeps about 45 MiB, and V8 may abort when collections leave more than 80% of its limit. */
+/** The smallest busy node keeps about 45 MiB, and V8 aborts the process at its limit. */
 const busyOldMebibytes = 64;
 /** With less total memory than this, memory outside the heap takes a larger share. */
 const smallMebibytes = 1024;
