@@ -12,7 +12,9 @@ export const learning: readonly Mutant[] = [
     name: "payload-read-only-through-cache",
     rule: "R22",
     breaks: "watchers read evicted payloads forever, because each read evicts the others",
-    rewrites: [{ file: "packages/replica/src/watch/learner.ts", from: "content = chosen?.content;", to: "" }],
+    rewrites: [
+      { file: "packages/replica/src/watch/learner.ts", from: "payload = payloadOf((await", to: "void ((await" },
+    ],
     killer: byTest("packages/replica/src/watch/evicted-payloads.test.ts", "evict each other"),
   },
   {

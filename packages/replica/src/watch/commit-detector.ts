@@ -47,7 +47,7 @@ interface UnresolvedKey {
 
 /** A caller of {@link CommitDetector.waitUntilLearned}, waiting for one key. */
 interface Waiter {
-  readonly resolve: () => void;
+  readonly resolve: (learned?: Chosen) => void;
   /** The first lock seen during the wait. Its transaction may have committed before the wait began. */
   lockOwner: string | undefined;
 }
@@ -134,13 +134,24 @@ export class CommitDetector {
     const awaited: Promise<void>[] = [];
     for (const [key, unresolved] of this.#unresolved) {
       if (!isSelected(key)) continue;
-      awaited.push(new Promise((resolve) => unresolved.waiting.push({ resolve, lockOwner: undefined })));
+      // The values are not kept, because together they can be large.
+      awaited.push(
+        new Promise((resolve) => unresolved.waiting.push({ resolve: () => resolve(), lockOwner: undefined })),
+      );
       if (unresolved.isInDoubt) this.#due.add(key);
       else if (unresolved.lockOwner !== undefined) this.#learnIfChosen(key, unresolved);
       if (mayLackReports && unresolved.waiting.length > 0 && this.#unresolved.has(key)) this.#due.add(key);
     }
     this.#startDueReads();
     await Promise.all(awaited);
+  }
+
+  /** Reads a key in its turn, and resolves with the value learned, which the caches may have evicted already. */
+  readValue(key: string): Promise<Chosen | undefined> {
+    return new Promise((resolve) => {
+      this.#trackKey(key, 0).waiting.push({ resolve, lockOwner: undefined });
+      this.read(key);
+    });
   }
 
   /** Stops tracking all keys. Called when no watchers remain. */
@@ -191,9 +202,10 @@ export class CommitDetector {
     // The local store may be about to accept the reported value. If it does not, the key is read later.
     if (cached?.value === undefined || !sameBallot(cached.accepted, unresolved.ballot)) return;
     const content = tryDecodeContent(cached.value);
-    if (!learn(key, { accepted: cached.accepted, content }, position())) return;
+    const chosen = { accepted: cached.accepted, content };
+    if (!learn(key, chosen, position())) return;
     const lockOwner = lockOwnerOf(content);
-    if (lockOwner === undefined) this.#resolveKey(key, unresolved);
+    if (lockOwner === undefined) this.#resolveKey(key, unresolved, chosen);
     else this.#keepWhileLocked(unresolved, lockOwner);
   }
 
@@ -208,10 +220,10 @@ export class CommitDetector {
     });
   }
 
-  #resolveKey(key: string, unresolved: UnresolvedKey): void {
+  #resolveKey(key: string, unresolved: UnresolvedKey, chosen: Chosen): void {
     this.#unresolved.delete(key);
     this.#due.delete(key);
-    for (const { resolve } of unresolved.waiting) resolve();
+    for (const { resolve } of unresolved.waiting) resolve(chosen);
   }
 
   #startDueReads(): void {
@@ -242,14 +254,14 @@ export class CommitDetector {
       unresolved.stores = [];
     }
     if (isLearned) {
-      for (const { resolve } of earlier) resolve();
+      for (const { resolve } of earlier) resolve(chosen);
       unresolved.waiting = unresolved.waiting.filter((waiter) => !earlier.has(waiter));
     }
     if (this.#unresolved.get(key) === unresolved && !this.#due.has(key)) {
       const isSame = sameBallot(ballot, unresolved.ballot);
       const isConfirmed =
         isLearned && (compareBallots(chosen.accepted, unresolved.ballot) >= 0 || (isInDoubt && isSame));
-      if (isConfirmed && !isLocked(chosen.content)) this.#resolveKey(key, unresolved);
+      if (isConfirmed && !isLocked(chosen.content)) this.#resolveKey(key, unresolved, chosen);
       else {
         unresolved.isInDoubt = isLearned && isSame && !isLocked(chosen.content);
         unresolved.dueMs = clock.now() + (isLearned ? (unresolved.isInDoubt ? inDoubtMs : timeoutMs) : pauseMs);

@@ -4,7 +4,7 @@ import { OperationError, notAppliedError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchFilter, WatchQuery } from "../api/watching.ts";
 import { unsizedReadsMax } from "../api/unsized-reads.ts";
-import { hasTransactionState, hasLastTransaction } from "../encoding/envelope.ts";
+import { type Content, hasTransactionState, hasLastTransaction } from "../encoding/envelope.ts";
 import { isLocked, textBytesOf, tryDecodeContent } from "./contents.ts";
 import { DeliveryPacer } from "./delivery-pacer.ts";
 import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
@@ -328,21 +328,19 @@ export class Learner {
   /** Loads a payload from the local store if it has the same revision, and otherwise with a quorum read. */
   async #loadPayload(rangeLearner: RangeLearner, state: KeyState): Promise<Uint8Array | undefined> {
     const { key, at } = state;
-    const { host, clock, roundMs } = this.#options;
-    const isWanted = (): boolean => state.at === at && !rangeLearner.isStopped;
-    const register = await host.loadRegister(key);
-    let content = register?.value && tryDecodeContent(register.value);
-    while (isWanted()) {
-      if (content && isSameContent(content, state.content)) return content.payload;
-      if (state.content.payload !== undefined) return state.content.payload;
-      this.#commitDetector.read(key);
-      await this.#commitDetector.waitUntilLearned((each) => each === key);
+    const { host } = this.#options;
+    const payloadOf = (content: Content | undefined) =>
+      content && isSameContent(content, state.content) ? content.payload : undefined;
+    let payload = await host
+      .loadRegister(key)
+      .then((register) => payloadOf(register?.value && tryDecodeContent(register.value)));
+    while (state.at === at && !rangeLearner.isStopped) {
+      payload ??= state.content.payload;
+      if (payload !== undefined) return payload;
+      // It is taken from the read, because other payloads can evict it from the cache first, every time.
+      payload = payloadOf((await this.#commitDetector.readValue(key))?.content);
       // The payload has been overwritten by a transaction that is not published yet.
-      await rangeLearner.staging.waitUntilPublished(key);
-      if (!isWanted() || state.content.payload !== undefined) continue;
-      // Other payloads have evicted it again, and could do so forever, so this read bypasses the cache.
-      const chosen = await this.#commitDetector.readFromQuorum(key, clock.now() + roundMs).catch(() => undefined);
-      content = chosen?.content;
+      if (payload === undefined) await rangeLearner.staging.waitUntilPublished(key);
     }
     return undefined;
   }
