@@ -294,6 +294,19 @@ export const configurations: readonly Mutant[] = [
     killer: byTest("packages/replica/src/membership/superseded-members.test.ts", "it awaits is replaced"),
   },
   {
+    name: "later-epoch-ends-change-at-once",
+    rule: "R11",
+    breaks: "a change whose members have all switched reports an unknown outcome",
+    rewrites: [
+      {
+        file: "packages/membership/src/coordinator/leave-joint.ts",
+        from: "isGracePeriodOver(state, superseded.sinceMs)",
+        to: "true",
+      },
+    ],
+    killer: byTest("packages/membership/src/coordinator/leave-joint.test.ts", "reached a later epoch"),
+  },
+  {
     name: "responding-member-not-asked-again",
     rule: "R11",
     breaks: "a removed coordinator never learns that the member it waits for has been replaced",

@@ -215,6 +215,8 @@ export interface Leaving extends CatchUpCounters {
   readonly sinceMs: number | undefined;
   /** The stores that had already been silent for `graceMs` when the joint stage ended. */
   readonly silent?: ReadonlySet<StoreId>;
+  /** The first epoch which showed that a further change has ended, and when it was seen. */
+  readonly superseded?: { readonly epoch: number; readonly sinceMs: number };
 }
 
 /** The final stage of a change. */

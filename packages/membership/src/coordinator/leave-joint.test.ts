@@ -2,7 +2,7 @@ import type { ProposerId } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { enterJoint, leaveJoint } from "../index.ts";
 import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "../roles.test-support.ts";
-import type { ChangeState, Leaving } from "./change-state.ts";
+import type { ChangeState } from "./change-state.ts";
 import { FakeCluster, createStableEntry, limits, members } from "./fake-cluster.test-support.ts";
 import { Scenario } from "./scenario.test-support.ts";
 import { advanceLeaving, beginLeaving, handleLeavingEvent } from "./leave-joint.ts";
@@ -24,8 +24,22 @@ it("a change waits for a removed member that seemed silent, once it answers a he
   const leaving = beginLeaving(joint, { configuration: leaveJoint(joint, toConfigurationId("c9")), ballot }, "");
   const retiring = { ...leaving, step: "retire", sinceMs: 0, silent: new Set([storeOf("c")]) } as const;
   const state = { nowMs: 0, limits: { graceMs: 100 } } as ChangeState;
-  const reached = handleLeavingEvent(state, retiring, { kind: "reached", store: storeOf("c") }) as Leaving;
+  const reached = handleLeavingEvent(state, retiring, { kind: "reached", store: storeOf("c") });
   expect(advanceLeaving(state, reached)).toBe(reached);
+});
+
+it("R11: members that have reached a later epoch count towards the majority", () => {
+  const joint = enterJoint(createStableConfig("a b c"), parseMembers("a b d"), toConfigurationId("c8"));
+  const ballot = { epoch: 8, counter: 1, proposer: "p" as ProposerId };
+  const configuration = leaveJoint(joint, toConfigurationId("c9"));
+  const state = { nowMs: 0, limits: { graceMs: 100 } } as ChangeState;
+  const adopted = (name: string) =>
+    ({ kind: "adopted", store: storeOf(name), epoch: configuration.epoch + 2 }) as const;
+  const leaving = { ...beginLeaving(joint, { configuration, ballot }, ""), step: "adopt" } as const;
+  const afterOne = handleLeavingEvent(state, leaving, adopted("a"));
+  expect(advanceLeaving(state, afterOne)).toBe(afterOne);
+  const afterTwo = handleLeavingEvent(state, afterOne, adopted("b"));
+  expect(advanceLeaving(state, afterTwo)).toMatchObject({ kind: "leaving", sinceMs: 0 });
 });
 
 it.each([

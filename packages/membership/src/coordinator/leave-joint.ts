@@ -58,10 +58,14 @@ export function beginLeaving(
 }
 
 /** Handles one event while the configuration that ends the joint phase is distributed to the members. */
-export function handleLeavingEvent(state: ChangeState, stage: Leaving, event: ChangeEvent): ChangeStage {
+export function handleLeavingEvent(state: ChangeState, stage: Leaving, event: ChangeEvent): Leaving {
   const epoch = event.kind === "adopted" ? event.epoch : event.kind === "decided" ? event.link.configuration.epoch : 0;
-  // A further change has ended. It may have removed the members that this one still waits for.
-  if (awaitsMajority(stage) && epoch > stage.link.configuration.epoch + 1) return finishAsUnknown(state, { epoch });
+  const next = recordResponse(stage, event);
+  const isSuperseded = stage.superseded === undefined && epoch > stage.link.configuration.epoch + 1;
+  return isSuperseded ? { ...next, superseded: { epoch, sinceMs: state.nowMs } } : next;
+}
+
+function recordResponse(stage: Leaving, event: ChangeEvent): Leaving {
   // After a pause of the coordinator, every member seems to have been silent.
   if (event.kind === "reached" && stage.silent?.has(event.store) === true)
     return { ...stage, silent: new Set([...stage.silent].filter((store) => store !== event.store)) };
@@ -80,6 +84,10 @@ export function handleLeavingEvent(state: ChangeState, stage: Leaving, event: Ch
  * members and for the leaving ones.
  */
 export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage {
+  const { superseded } = stage;
+  // A further change may have removed the members that this one still waits for.
+  if (awaitsMajority(stage) && superseded !== undefined && isGracePeriodOver(state, superseded.sinceMs))
+    return finishAsUnknown(state, { epoch: superseded.epoch });
   const stores = storesIn(stage.link.configuration.members);
   switch (stage.step) {
     case "install":
