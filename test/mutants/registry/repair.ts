@@ -6,6 +6,15 @@ const acceptStatement = "const { register, reply } = accept(slot, { ballot, valu
 /** Mutants of the background comparison of stores and its copies. */
 export const repair: readonly Mutant[] = [
   {
+    name: "stale-read-starts-rounds",
+    rule: "R54",
+    breaks: "an interrupted repair from a member of 0.1.0 rewrites every missing value with a round",
+    rewrites: [
+      { file: "packages/replica/src/repair/requests.ts", from: '      if (isStale(response)) return "stale";', to: "" },
+    ],
+    killer: byTest("packages/replica/src/repair/requests.test.ts", "later configuration"),
+  },
+  {
     name: "stale-fetch-starts-rounds",
     rule: "R54",
     breaks: "a repair that a membership change interrupts rewrites every missing value with a round",

@@ -1,7 +1,7 @@
 import type { Member, NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import type { FencedBody } from "../api/frame.ts";
+import type { FencedBody, ResponseBody } from "../api/frame.ts";
 import type { Context } from "../peers/exchange.ts";
 import { RepairRequests } from "./requests.ts";
 
@@ -14,16 +14,17 @@ const range = {
 };
 const timeoutMs = 100;
 
-/** Creates repair requests to a member that is alive but never responds, with a manually advanced clock. */
-function createUnresponsiveFixture() {
+/** Creates repair requests to a member that is alive and always gives `response`, or none, with a manually advanced clock. */
+function createFixture(response?: ResponseBody) {
   let nowMs = 0;
   let timers: { readonly atMs: number; readonly task: () => void }[] = [];
   const asked: FencedBody["kind"][] = [];
   const member = { supportsDigests: true };
   const requests = new RepairRequests({
     exchange: {
-      request: (_members, _context, body) => {
+      request: (_members, _context, body, onResponse) => {
         asked.push(body.kind as FencedBody["kind"]);
+        if (response !== undefined) onResponse("s2" as StoreId, response);
         return () => undefined;
       },
     },
@@ -52,16 +53,22 @@ function createUnresponsiveFixture() {
   return { requests, asked, member, wait: advancePastTimeout };
 }
 
+it.each([true, false])("R54: a fetch reports a member's later configuration (digests: %s)", async (supportsDigests) => {
+  const { requests, member: state } = createFixture({ kind: "refused", why: "stale" } as ResponseBody);
+  state.supportsDigests = supportsDigests;
+  expect(await requests.fetch(member, {} as Context, ["k"], 1_000)).toBe("stale");
+});
+
 describe("a repair request that times out", () => {
   it("is retried if the member is still sending other messages", () => {
-    const { requests, asked, wait: advancePastTimeout } = createUnresponsiveFixture();
+    const { requests, asked, wait: advancePastTimeout } = createFixture();
     void requests.compare([member], {} as Context, range);
     advancePastTimeout();
     expect(asked).toEqual(["compare", "compare"]);
   });
 
   it("is not retried if the member was downgraded to a release that would drop the frame", async () => {
-    const { requests, asked, member: state, wait: advancePastTimeout } = createUnresponsiveFixture();
+    const { requests, asked, member: state, wait: advancePastTimeout } = createFixture();
     const found = requests.compare([member], {} as Context, range);
     state.supportsDigests = false;
     advancePastTimeout();

@@ -107,7 +107,7 @@ export class RepairRequests {
     if (!supportsDigests(member))
       return mayHaveRecords?.() === true ? undefined : this.#fetchByReads(member, context, keys);
     const response = await this.#sendWithRetries(member, context, { kind: "fetch", keys, bytesMax });
-    if (response?.kind === "refused" && response.why === "stale") return "stale";
+    if (isStale(response)) return "stale";
     if (response?.kind !== "fetched") return undefined;
     const { copies, recorded = [] } = response;
     const last = Math.max(...[copies.keys, recorded].map((list) => keys.indexOf(list.at(-1) ?? "")));
@@ -118,13 +118,18 @@ export class RepairRequests {
     for (const end of this.#waiting) end();
   }
 
-  async #fetchByReads(member: Member, context: Context, keys: readonly string[]): Promise<Fetched | undefined> {
+  async #fetchByReads(
+    member: Member,
+    context: Context,
+    keys: readonly string[],
+  ): Promise<Fetched | "stale" | undefined> {
     const copies = { keys: [] as string[], ballots: [] as Ballot[], values: [] as Uint8Array[] };
     const requested = keys.slice(0, readsMax);
     const responses = await Promise.all(
       requested.map((key) => this.#sendWithRetries(member, context, { kind: "read", key })),
     );
     for (const [index, response] of responses.entries()) {
+      if (isStale(response)) return "stale";
       if (response?.kind !== "observed") return undefined;
       if (response.value === undefined) continue;
       copies.keys.push(requested[index] as string);
@@ -178,4 +183,8 @@ export class RepairRequests {
       send();
     });
   }
+}
+
+function isStale(response: ResponseBody | undefined): boolean {
+  return response?.kind === "refused" && response.why === "stale";
 }
