@@ -161,6 +161,13 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("packages/replica/src/peers/peers.test.ts", "then reports space"),
   },
   {
+    name: "late-poll-rejected",
+    rule: "R28",
+    breaks: "a busy session rejects a worker's heartbeat, so its running effects are claimed again",
+    rewrites: [{ file: "packages/services/src/api/rpc/session.ts", from: " && !isPriorityCall(call.name)", to: "" }],
+    killer: byTest("packages/services/src/api/rpc/session.test.ts", "starts a late poll"),
+  },
+  {
     name: "late-backlog-started",
     rule: "R28",
     breaks: "a session starts requests that have no time left, and their outcomes become unknown",

@@ -1,5 +1,5 @@
 import { readResponses } from "@quorate/protos/calls";
-import { WireWriter, writeRequest } from "@quorate/protos/codecs";
+import { type SessionOperation, WireWriter, writeRequest } from "@quorate/protos/codecs";
 import { expect, it } from "vitest";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
 import type { Stream } from "../operation.ts";
@@ -7,8 +7,10 @@ import { Pipeline } from "../pipeline.ts";
 import { estimateRequestMemory } from "../request-memory.ts";
 import { Session } from "./session.ts";
 
-/** Sends puts in one message to a node that has memory for one of them, and that is busy for `busyMs`. */
-async function putWhileBusy(timeoutsMs: readonly number[], busyMs: number) {
+const put = { kind: "put", key: "k", value: Buffer.of(1) } as const;
+
+/** Sends requests in one message to a node that has memory for one put, and that is busy for `busyMs`. */
+async function sendWhileBusy(timeoutsMs: readonly number[], busyMs: number, last: SessionOperation = put) {
   const budget = { bytesMax: 2 ** 20, waitingMax: 1_000 };
   const queuedBytesMax = estimateRequestMemory({ key: "k" }, 0);
   const budgets = { arriving: budget, answering: budget, queuedBytesMax };
@@ -16,7 +18,7 @@ async function putWhileBusy(timeoutsMs: readonly number[], busyMs: number) {
   const node = cluster.node("a");
   const writer = new WireWriter();
   for (const [id, timeoutMs] of timeoutsMs.entries())
-    writeRequest(writer, id, timeoutMs, { kind: "put", key: "k", value: Buffer.of(1) });
+    writeRequest(writer, id, timeoutMs, id === timeoutsMs.length - 1 ? last : put);
   const results: unknown[] = [];
   let receive = (): void => {};
   const stream: Stream<Buffer, Buffer> = {
@@ -48,11 +50,17 @@ async function putWhileBusy(timeoutsMs: readonly number[], busyMs: number) {
 
 it("runs a backlog of requests in their order", async () => {
   const timeoutsMs = Array.from({ length: 150 }, () => 0);
-  expect(await putWhileBusy(timeoutsMs, 10)).toMatchObject(timeoutsMs.map((_, id) => ({ version: id + 1 })));
+  expect(await sendWhileBusy(timeoutsMs, 10)).toMatchObject(timeoutsMs.map((_, id) => ({ version: id + 1 })));
 });
 
 it("R28: does not start a request that has spent half of its time in the session's backlog", async () => {
   const rejected = { reason: "OVERLOADED", outcome: "not-applied" };
-  const results = await putWhileBusy([5_000, 1_000, 300, 5_000], 600);
+  const results = await sendWhileBusy([5_000, 1_000, 300, 5_000], 600);
   expect(results).toMatchObject([{ version: 1 }, rejected, rejected, { version: 2 }]);
+});
+
+it("starts a late poll, because it is the worker's heartbeat", async () => {
+  const poll = { machine: "absent", types: ["mail"], limit: 1, waitMs: 0, worker: "w", ttlMs: 0, running: [] };
+  const results = await sendWhileBusy([5_000, 1_000], 600, { kind: "pollEffects", ...poll, sequence: 0, version: 0 });
+  expect(results).toMatchObject([{ version: 1 }, { reason: "UNKNOWN_MACHINE" }]);
 });
