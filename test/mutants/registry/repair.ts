@@ -6,6 +6,24 @@ const acceptStatement = "const { register, reply } = accept(slot, { ballot, valu
 /** Mutants of the background comparison of stores and its copies. */
 export const repair: readonly Mutant[] = [
   {
+    name: "stored-values-rewritten",
+    rule: "R54",
+    breaks: "a repair whose source is silent rewrites values that the store already has",
+    rewrites: [
+      { file: "packages/replica/src/repair/jobs.ts", from: "compareBallots(stored.accepted, ballot) < 0", to: "true" },
+    ],
+    killer: byTest("packages/replica/src/repair/jobs.test.ts", "silent member"),
+  },
+  {
+    name: "window-outlives-its-links",
+    rule: "R54",
+    breaks: "a window that was measured long ago floods a link that has become narrow",
+    rewrites: [
+      { file: "packages/replica/src/peers/transfer-window.ts", from: "if (this.#isOutdated)", to: "if (false)" },
+    ],
+    killer: byTest("packages/replica/src/peers/transfer-window.test.ts", "starts small again"),
+  },
+  {
     name: "stale-read-starts-rounds",
     rule: "R54",
     breaks: "an interrupted repair from a member of 0.1.0 rewrites every missing value with a round",

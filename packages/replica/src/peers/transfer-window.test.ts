@@ -13,7 +13,7 @@ function createWindow(waitingBytesMax?: number) {
     end({ idleMs: 20 });
     return window.bytes;
   };
-  return { window, send };
+  return { window, send, pause: (ms: number) => (nowMs += ms) };
 }
 
 describe("a transfer window (R54)", () => {
@@ -28,6 +28,15 @@ describe("a transfer window (R54)", () => {
   ])("with a receiver's queue of %s bytes, ends at %d", (waitingBytesMax, expected) => {
     const { send } = createWindow(waitingBytesMax);
     expect(Array.from({ length: 10 }, () => send(20)).at(-1)).toBe(expected);
+  });
+
+  it("starts small again when nothing has arrived for a round timeout", () => {
+    const { window, send, pause } = createWindow();
+    expect([send(20), send(20)]).toEqual([256 * kibibyte, 512 * kibibyte]);
+    const endLost = window.begin(1);
+    pause(1_001);
+    endLost();
+    expect([window.bytes, send(20)]).toEqual([128 * kibibyte, 256 * kibibyte]);
   });
 
   it("does not grow while it is mostly unused", () => {

@@ -30,31 +30,34 @@ export type EndTransfer = (delivery?: Delivery) => void;
  */
 export class TransferWindow {
   readonly #clock: Pick<Clock, "now">;
-  readonly #queueMsMax: number;
+  readonly #roundMs: number;
   readonly #bytesMax: number;
   readonly #waiting: (() => void)[] = [];
   #bytes = bytesMin;
   #inFlightBytes = 0;
+  #deliveredAtMs = 0;
   /** The time that the receiver needs for a transfer, such as that of a sync. A smaller window would not shorten it. */
   #serviceMs: number | undefined;
 
   constructor(clock: Pick<Clock, "now">, limits: WindowLimits) {
     this.#clock = clock;
-    this.#queueMsMax = queueShare * limits.roundMs;
+    this.#roundMs = limits.roundMs;
     // A receiver with the same limits drops the requests that exceed its queue.
     this.#bytesMax = Math.max(bytesMin, Math.min(bytesMax, (limits.waitingBytesMax ?? Number.POSITIVE_INFINITY) / 2));
   }
 
   get bytes(): number {
-    return Math.floor(this.#bytes);
+    return this.#isOutdated ? bytesMin : Math.floor(this.#bytes);
   }
 
   /** Counts a transfer that its sender has already fitted to the window. */
   begin(bytes: number): EndTransfer {
+    if (this.#isOutdated) this.#bytes = bytesMin;
     const startedAtMs = this.#clock.now();
     const inFlightBytes = (this.#inFlightBytes += bytes);
     return (delivery) => {
       if (delivery !== undefined) {
+        this.#deliveredAtMs = this.#clock.now();
         const actualBytes = delivery.bytes ?? bytes;
         const usedBytes = Math.max(inFlightBytes, this.#inFlightBytes) - bytes + actualBytes;
         this.#resize(actualBytes, usedBytes, Math.max(0, this.#clock.now() - startedAtMs - delivery.idleMs));
@@ -70,6 +73,11 @@ export class TransferWindow {
     return new Promise((resolve) => this.#waiting.push(() => resolve(this.begin(bytes))));
   }
 
+  /** After a pause or a timeout, the links may be narrower than when the window was measured. */
+  get #isOutdated(): boolean {
+    return this.#inFlightBytes === 0 && this.#clock.now() - this.#deliveredAtMs > this.#roundMs;
+  }
+
   get #hasRoom(): boolean {
     return this.#inFlightBytes < this.#bytes;
   }
@@ -78,7 +86,7 @@ export class TransferWindow {
   #resize(bytes: number, usedBytes: number, extraMs: number): void {
     // The first transfer meets no queue, but a large one may have spent its time on a narrow link.
     this.#serviceMs = Math.min(extraMs, this.#serviceMs ?? Math.max(0, extraMs - transferMs(bytes)));
-    const gain = Math.max(-0.5, 1 - (extraMs - this.#serviceMs) / this.#queueMsMax);
+    const gain = Math.max(-0.5, 1 - (extraMs - this.#serviceMs) / (queueShare * this.#roundMs));
     // A window that is mostly unused has not been tested.
     if (gain > 0 && 2 * usedBytes < this.#bytes) return;
     this.#bytes = Math.min(this.#bytesMax, Math.max(bytesMin, this.#bytes + gain * Math.min(bytes, this.#bytes)));
