@@ -8,7 +8,7 @@ it("newly allocated buffers trigger one minor garbage collection, and surviving 
   onTestFinished(() => void vi.useRealTimers());
   const collect = vi.fn<(options: object) => void>();
   let held = 500 * mebibyte;
-  collectUnusedBuffers(1_024 * mebibyte, false, collect, () => held);
+  collectUnusedBuffers(1_024 * mebibyte, collect, () => held);
   const countCollectionsAt = (mebibytes: number): number => {
     held = mebibytes * mebibyte;
     vi.advanceTimersByTime(1_000);

@@ -15,9 +15,9 @@ const youngBytesMax = 16 * 1024 * 1024;
  */
 export function collectUnusedBuffers(
   memory: number,
-  hasMachines = false,
   collect: Collect = exposeGc(),
   bufferBytes: () => number = () => getHeapStatistics().external_memory,
+  hasMachines = false,
 ): void {
   const isSmall = memory < ampleMemoryBytes;
   const bytesMax = isSmall ? computeMemoryBudget(memory, hasMachines).unused : youngBytesMax;

@@ -11,7 +11,7 @@ const mebibyte = 1024 * 1024;
 /** Schedules garbage collection for this much memory, and warns if the memory is too small. */
 export function watchMemory(options: StartOptions, log: Logger): void {
   const memory = memoryLimitBytes();
-  collectUnusedBuffers(memory, needsSandbox(options));
+  collectUnusedBuffers(memory, undefined, undefined, needsSandbox(options));
   const warning = checkHeapSettings(nodeHeapProfile);
   if (warning !== undefined) log.warn(warning);
   const { valueBytesMax } = options;
