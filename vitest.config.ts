@@ -1,6 +1,6 @@
 import { type Plugin, type TestProjectConfiguration, defineConfig } from "vitest/config";
 import { hangMs } from "./packages/harness/src/wait.ts";
-import { chosenMutant, rewriteSource } from "./test/mutants/rewriting.ts";
+import { chosenMutant, isRewritten, rewriteSource } from "./test/mutants/rewriting.ts";
 import { chooseSeed } from "./tools/seed.ts";
 import { findTestFiles, isIsolated, type Tier, tierOf } from "./tools/suite/tiers.ts";
 
@@ -13,6 +13,9 @@ const mutation: Plugin = {
   name: "mutation",
   enforce: "pre",
   transform: (code, id) => mutant && rewriteSource(mutant, id, code),
+  // A mutated module is not cached, so that no other run can load it.
+  configureVitest: ({ defineCacheKeyGenerator }) =>
+    defineCacheKeyGenerator(({ id }) => (mutant && isRewritten(mutant, id) ? false : undefined)),
 };
 
 // Writing the seed back makes all projects and child processes agree on a random one.
@@ -37,8 +40,7 @@ export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
-    // The module cache is off for mutants, so that mutated code is never reused as production code.
-    fsModuleCache: mutant === undefined,
+    fsModuleCache: true,
     execArgv: ["--conditions=@quorate/source"],
     pool: "forks",
     teardownTimeout: 5_000,

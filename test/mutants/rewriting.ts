@@ -16,6 +16,14 @@ export function chosenMutant(): Mutant | undefined {
 
 /** Returns the source of a module with the mutant applied, or undefined if the mutant does not change it. */
 export function rewriteSource(mutant: Mutant, path: string, source: string): string | undefined {
-  const file = relative(root, path).split(sep).join("/");
-  return mutant.rewrites.some((rewrite) => rewrite.file === file) ? applyMutant(mutant, file, source) : undefined;
+  return isRewritten(mutant, path) ? applyMutant(mutant, fileOf(path), source) : undefined;
+}
+
+export function isRewritten({ rewrites }: Mutant, path: string): boolean {
+  const file = fileOf(path);
+  return rewrites.some((rewrite) => rewrite.file === file);
+}
+
+function fileOf(path: string): string {
+  return relative(root, path).split(sep).join("/");
 }

@@ -203,8 +203,8 @@ export const learning: readonly Mutant[] = [
     rewrites: [
       {
         file: finder,
-        from: "if (lockOwner === undefined) this.#resolveKey(key, unresolved);",
-        to: "if (true) this.#resolveKey(key, unresolved);",
+        from: "if (lockOwner === undefined) this.#resolveKey(",
+        to: "if (true) this.#resolveKey(",
       },
     ],
     killer: byTest(
