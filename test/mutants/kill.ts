@@ -89,8 +89,9 @@ async function checkMutantLoads(mutant: Mutant): Promise<void> {
   const script = mutant.rewrites.map(({ file }) => `await import(${JSON.stringify(root + file)});`).join("\n");
   const args = ["--conditions=@quorate/source", "--input-type=module", "--eval", script];
   const { code, output } = await run(process.execPath, args, { deadlineMs, env: environmentOf(mutant) });
-  // A failed load prints its error. The program of the machine process loads, and then kills itself for lack of a parent.
-  if (code !== 0 && output !== "") throw new Error(`it does not load:\n${output}`);
+  // This program loads, and then kills itself silently for lack of a parent.
+  const hasKilledItself = output === "" && mutant.rewrites.every(({ file }) => file.endsWith("/sandbox/child.ts"));
+  if (code !== 0 && !hasKilledItself) throw new Error(`it does not load:\n${output}`);
 }
 
 /** Uses NODE_OPTIONS, because the child processes of a test must load the mutant too. */
