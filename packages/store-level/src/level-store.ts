@@ -210,13 +210,13 @@ class LevelStore implements AcceptorStore {
       // A write that runs out of space would leave LevelDB unusable.
       await opened.reserve.waitForSpace(spaceTimeoutMs);
       if (isCompactionDue) await this.#forceCompaction(opened);
-      const sum = await opened.digest.sumAfter(changes, (keys) =>
+      this.#compactor.onWrite(changes);
+      const sum = await opened.digest.apply(changes, (keys) =>
         retryWhileOutOfDescriptors(() => opened.engine.database.get(keys)),
       );
       await this.#writeWithRecovery(opened, [...changes, [digestKey, encodeDigest({ sequence, sum })]]);
-      opened.digest.onWritten(changes, sum);
+      opened.digest.onWritten();
       opened.written = sequence;
-      this.#compactor.onWritten(changes);
       // While space is low, only the reserve decides when LevelDB writes tables.
       if (opened.reserve.spaceState === "ample") opened.engine.flushIfOverwritten(records, bytes, registersTotal);
     });

@@ -15,6 +15,7 @@ const overlap = inFile("leveldb/database")("never writes while LevelDB lists a s
 const memory = inFile("snapshot-memory")("keep the data of only three snapshots");
 const heal = inFile("files/heal");
 const digest = inFile("records/digest");
+const runningDigest = (test: string) => byTest(`${source}/records/digest.test.ts`, test);
 const scrub = inFile("files/scrubber");
 const kept = inFile("files/kept-logs");
 
@@ -170,9 +171,25 @@ const digests = mutantsOf("R52", [
     "digest-assumes-new-keys",
     "a write of a key whose hash is forgotten does not subtract the old record",
     "records/digest.ts",
-    "if (previous === undefined) unknown.push(key);",
+    "if (previous === undefined) unknown.add(at);",
     "",
     digest("follows writes of keys that were read"),
+  ],
+  [
+    "digest-subtracts-twice",
+    "a batch that changes a forgotten key twice subtracts the stored record twice",
+    "records/digest.ts",
+    "if (earlier.has(name))",
+    "if (false)",
+    runningDigest("counts only the last change in a batch"),
+  ],
+  [
+    "digest-trusts-overtaken-get",
+    "a get during a batch restores the hash of the record that the batch replaces",
+    "records/digest.ts",
+    "if (this.#isWriting) return;",
+    "",
+    runningDigest("ignores a get that returns the record"),
   ],
   [
     "digest-assumes-new-metadata",

@@ -10,7 +10,7 @@ const large = Buffer.alloc(8_000_000);
 function afterWriting(record: Buffer | undefined, overrides: Partial<CompactionTarget> = {}) {
   const compactor = new Compactor();
   compactor.onRead([key], [large]);
-  compactor.onWritten([[key, record]]);
+  compactor.onWrite([[key, record]]);
   const compactRange = vi.fn<() => Promise<void>>(async () => {});
   const database = {
     compactRange,

@@ -44,7 +44,8 @@ export class Compactor {
     for (const [index, key] of keys.entries()) this.#sizes.onRead(key, records[index]?.length ?? 0);
   }
 
-  onWritten(changes: readonly Change[]): void {
+  /** Counts a batch that is next in the write queue. A compaction begins with a write, so it includes that batch. */
+  onWrite(changes: readonly Change[]): void {
     for (const [key, record] of changes) {
       // Index records are small, so only their deletion frees space.
       if (record !== undefined && key[0] === kinds.index) continue;

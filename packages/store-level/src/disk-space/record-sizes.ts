@@ -1,4 +1,4 @@
-import { crc32 } from "node:zlib";
+import { hashEntry } from "../records/digest.ts";
 
 /** A deletion counts as at least this size, because every scan steps over it and the key's old versions. */
 const deletionBytesMin = 512;
@@ -30,7 +30,7 @@ export class RecordSizes {
   #exchange(key: Buffer, bytes: number): number {
     if (this.#isEmpty && bytes <= deletionBytesMin) return 0;
     this.#isEmpty = false;
-    const hash = crc32(key);
+    const hash = hashEntry(key, key.length, key, 0, 0) >>> 0;
     const slot = hash % slots;
     const previous = this.#hashes[slot] === hash ? (this.#sizes[slot] ?? 0) : 0;
     if (previous > 0 || bytes > deletionBytesMin) {

@@ -27,7 +27,7 @@ export class TableCursor {
   readonly rank: number;
   table: Table;
   /** Only the first `keyLength` bytes are the key. */
-  key: Uint8Array = new Uint8Array(256);
+  key: Buffer = Buffer.alloc(256);
   keyLength = 0;
   isDeletion = false;
   /** The record lies between `recordStart` and `recordEnd` in this chunk. */
@@ -157,7 +157,7 @@ export class TableCursor {
   }
 
   #growKey(length: number): void {
-    const grown = new Uint8Array(2 * length);
+    const grown = Buffer.alloc(2 * length);
     grown.set(this.key);
     this.key = grown;
   }

@@ -11,13 +11,47 @@ const failOnRead = () => Promise.reject(new Error("the digest read a record"));
 
 it("follows the creation, replacement and deletion of metadata records without reading them", async () => {
   const stored = [change("old", "1")];
-  const digest = new RunningDigest(await new RunningDigest(0).sumAfter(stored, failOnRead), stored);
+  const digest = new RunningDigest(await new RunningDigest(0).apply(stored, failOnRead), stored);
   const sums: number[] = [];
   for (const batch of [[change("new", "2")], [change("old", "3"), change("new")], [change("new"), change("old")]]) {
-    const sum = await digest.sumAfter(batch, failOnRead);
-    digest.onWritten(batch, sum);
-    sums.push(sum);
+    sums.push(await digest.apply(batch, failOnRead));
+    digest.onWritten();
   }
   expect(new Set(sums).size).toBe(3);
   expect(sums.at(-1)).toBe(0);
+});
+
+const register = (name: string, record: string): Change => [encodeTextKey(kinds.register, name), Buffer.from(record)];
+const readNothing = (keys: readonly Buffer[]) => Promise.resolve(keys.map(() => undefined));
+const digestOf = (records: readonly Change[]) => new RunningDigest(0).apply(records, readNothing);
+
+it.each([
+  ["is remembered", "k"],
+  ["is too long to be remembered", "k".repeat(3_000)],
+])("counts only the last change in a batch of a key that %s", async (_, key) => {
+  const stored = register(key, "0");
+  const digest = new RunningDigest(await digestOf([stored]));
+  const batch: Change[] = [register(key, "1"), [stored[0], undefined], register("other", "2"), register(key, "3")];
+  const read = (keys: readonly Buffer[]) =>
+    Promise.resolve(keys.map((each) => (each.equals(stored[0]) ? stored[1] : undefined)));
+  expect(await digest.apply(batch, read)).toBe(await digestOf(batch.slice(2)));
+});
+
+it("ignores a get that returns the record that a batch is replacing", async () => {
+  const [key, old] = register("k", "0");
+  const digest = new RunningDigest(await digestOf([[key, old]]));
+  digest.onRead([key], [old]);
+  await digest.apply([register("k", "1")], failOnRead);
+  digest.onRead([key], [old]);
+  digest.onWritten();
+  expect(await digest.apply([register("k", "2")], failOnRead)).toBe(await digestOf([register("k", "2")]));
+});
+
+it("remembers the result of a get again after a batch", async () => {
+  const [key, old] = register("k", "0");
+  const digest = new RunningDigest(await digestOf([[key, old]]));
+  await digest.apply([], failOnRead);
+  digest.onWritten();
+  digest.onRead([key], [old]);
+  expect(await digest.apply([[key, undefined]], failOnRead)).toBe(0);
 });

@@ -33,6 +33,8 @@ export function addHash(sum: number, hash: number): number {
 
 const fnvPrime = 0x01000193;
 
+type GetRecords = (keys: readonly Buffer[]) => Promise<readonly (Buffer | undefined)[]>;
+
 /**
  * Keeps the digest up to date. That requires the hash of each record that a batch replaces. An acceptor has read or
  * written most registers shortly before it changes them, so their hashes are remembered, and few need another read.
@@ -42,11 +44,13 @@ export class RunningDigest {
   readonly #recent = new RecentHashes();
   /** The hashes of all metadata records. They are few, and each transaction writes a new one without reading it. */
   readonly #meta = new Map<string, number>();
+  /** While a batch is being written, a get may return the records that it replaces. */
+  #isWriting = false;
 
   /** `meta` has all metadata records of the store. */
   constructor(sum: number, meta: readonly Change[] = []) {
     this.#sum = sum;
-    this.onWritten(meta, sum);
+    for (const change of meta) this.#exchangeMeta(change);
   }
 
   /**
@@ -54,39 +58,63 @@ export class RunningDigest {
    * digest, so that overwriting the record does not hide it.
    */
   onRead(keys: readonly Buffer[], records: readonly (Buffer | undefined)[]): void {
-    for (const [at, key] of keys.entries()) this.#recent.set(key, hashRecord(key, records[at]));
+    if (this.#isWriting) return;
+    for (const [at, key] of keys.entries()) this.#recent.exchange(key, hashRecord(key, records[at]));
   }
 
-  /** Returns the digest after a batch. No other batch may be written until {@link onWritten} is called for this one. */
-  async sumAfter(
-    changes: readonly Change[],
-    get: (keys: readonly Buffer[]) => Promise<readonly (Buffer | undefined)[]>,
-  ): Promise<number> {
-    // A batch may change a key more than once.
-    const seen = new Set<string>();
-    const unknown: Buffer[] = [];
+  /**
+   * Applies a batch, and returns the new digest. The caller must then write the batch and call {@link onWritten}, before
+   * it applies another.
+   */
+  async apply(changes: readonly Change[], get: GetRecords): Promise<number> {
+    this.#isWriting = true;
+    const unknown = new Set<number>();
     let sum = this.#sum;
-    for (const [key, record] of changes.toReversed()) {
-      if (!isDigested(key)) continue;
-      const name = key.toString("latin1");
-      if (seen.has(name)) continue;
-      seen.add(name);
-      const previous = key[0] === kinds.meta ? (this.#meta.get(name) ?? 0) : this.#recent.get(key);
-      if (previous === undefined) unknown.push(key);
-      sum = addHash(sum, hashRecord(key, record) - (previous ?? 0));
-    }
-    const records = unknown.length === 0 ? [] : await get(unknown);
-    for (const [at, key] of unknown.entries()) sum = addHash(sum, -hashRecord(key, records[at]));
-    return sum;
+    changes.forEach((change, at) => {
+      const [key, record] = change;
+      if (!isDigested(key)) return;
+      const hash = hashRecord(key, record);
+      const previous = key[0] === kinds.meta ? this.#exchangeMeta(change) : this.#recent.exchange(key, hash);
+      if (previous === undefined) unknown.add(at);
+      sum = addHash(sum, hash - (previous ?? 0));
+    });
+    this.#sum = unknown.size === 0 ? sum : addHash(sum, -(await sumReplaced(changes, unknown, get)));
+    return this.#sum;
   }
 
-  onWritten(changes: readonly Change[], sum: number): void {
-    this.#sum = sum;
-    for (const [key, record] of changes) {
-      if (key[0] === kinds.register) this.#recent.set(key, hashRecord(key, record));
-      if (key[0] !== kinds.meta) continue;
-      if (record === undefined) this.#meta.delete(key.toString("latin1"));
-      else this.#meta.set(key.toString("latin1"), hashRecord(key, record));
-    }
+  onWritten(): void {
+    this.#isWriting = false;
   }
+
+  /** Returns the hash of the metadata record that a change replaces. */
+  #exchangeMeta([key, record]: Change): number {
+    const name = key.toString("latin1");
+    const previous = this.#meta.get(name) ?? 0;
+    if (record === undefined) this.#meta.delete(name);
+    else this.#meta.set(name, hashRecord(key, record));
+    return previous;
+  }
+}
+
+/** Sums the hashes of the records that the changes at some positions of a batch replace. */
+async function sumReplaced(
+  changes: readonly Change[],
+  positions: ReadonlySet<number>,
+  get: GetRecords,
+): Promise<number> {
+  // A batch may change a key more than once.
+  const earlier = new Map<string, Buffer | undefined>();
+  const unread: Buffer[] = [];
+  let sum = 0;
+  for (const [at, [key, record]] of changes.entries()) {
+    if (key[0] !== kinds.register) continue;
+    const name = key.toString("latin1");
+    if (positions.has(at)) {
+      if (earlier.has(name)) sum = addHash(sum, hashRecord(key, earlier.get(name)));
+      else unread.push(key);
+    }
+    earlier.set(name, record);
+  }
+  const records = await get(unread);
+  return unread.reduce((total, key, at) => addHash(total, hashRecord(key, records[at])), sum);
 }

@@ -5,6 +5,7 @@ const buckets = 2 ** 15;
 const entriesPerBucket = 4;
 /** Two words of fingerprint, and the hash. */
 const wordsPerEntry = 3;
+const wordsPerBucket = entriesPerBucket * wordsPerEntry;
 const keyBytesMax = 2048;
 
 /**
@@ -13,34 +14,12 @@ const keyBytesMax = 2048;
  * two keys are chosen, they have the same fingerprint with a probability of at most 2^-48.
  */
 export class RecentHashes {
-  readonly #entries = new Int32Array(buckets * entriesPerBucket * wordsPerEntry);
+  readonly #entries = new Int32Array(buckets * wordsPerBucket);
   readonly #coefficients = randomFillSync(new Int32Array(3 * keyBytesMax));
-  /** The fingerprint of the key that was looked up last, and the start of its bucket. */
-  #first = 0;
-  #second = 0;
-  #bucket = 0;
 
-  get(key: Buffer): number | undefined {
-    const at = key.length > keyBytesMax ? -1 : this.#find(key);
-    return at < 0 ? undefined : this.#entries[at + 2];
-  }
-
-  set(key: Buffer, hash: number): void {
-    if (key.length > keyBytesMax) return;
-    const entries = this.#entries;
-    let at = this.#find(key);
-    if (at < 0) {
-      at = this.#bucket;
-      // The oldest entry is last.
-      entries.copyWithin(at + wordsPerEntry, at, at + (entriesPerBucket - 1) * wordsPerEntry);
-      entries[at] = this.#first;
-      entries[at + 1] = this.#second;
-    }
-    entries[at + 2] = hash;
-  }
-
-  /** Returns the position of a key's entry, or -1. */
-  #find(key: Buffer): number {
+  /** Remembers a key's hash, and returns its previous one if that is known. */
+  exchange(key: Buffer, hash: number): number | undefined {
+    if (key.length > keyBytesMax) return undefined;
     const coefficients = this.#coefficients;
     let first = 0;
     let second = 0;
@@ -52,13 +31,19 @@ export class RecentHashes {
       second = (second + Math.imul(digit, coefficients[3 * index + 1] as number)) | 0;
       third = (third + Math.imul(digit, coefficients[3 * index + 2] as number)) | 0;
     }
-    this.#first = first;
-    this.#second = second;
-    this.#bucket = (mixBits(third) % buckets) * entriesPerBucket * wordsPerEntry;
     const entries = this.#entries;
-    for (let at = this.#bucket; at < this.#bucket + entriesPerBucket * wordsPerEntry; at += wordsPerEntry) {
-      if (entries[at] === first && entries[at + 1] === second) return at;
+    const bucket = (mixBits(third) % buckets) * wordsPerBucket;
+    for (let at = bucket; at < bucket + wordsPerBucket; at += wordsPerEntry) {
+      if (entries[at] !== first || entries[at + 1] !== second) continue;
+      const previous = entries[at + 2];
+      entries[at + 2] = hash;
+      return previous;
     }
-    return -1;
+    // The oldest entry is last.
+    entries.copyWithin(bucket + wordsPerEntry, bucket, bucket + wordsPerBucket - wordsPerEntry);
+    entries[bucket] = first;
+    entries[bucket + 1] = second;
+    entries[bucket + 2] = hash;
+    return undefined;
   }
 }
