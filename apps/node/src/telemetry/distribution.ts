@@ -1,3 +1,10 @@
+/** One line of a histogram, in the form that prom-client collects. */
+export interface HistogramSample {
+  readonly metricName: string;
+  readonly labels: { readonly le?: number | string };
+  readonly value: number;
+}
+
 /** A histogram that neither allocates nor looks up labels per sample, because every operation records several. */
 export class Distribution {
   readonly #bounds: readonly number[];
@@ -17,13 +24,26 @@ export class Distribution {
     this.#sum += value;
   }
 
-  /** Formats the distribution as the lines of a Prometheus histogram. */
-  toPrometheusLines(name: string, label: string): readonly string[] {
+  /** Returns the samples of a Prometheus histogram. */
+  toSamples(name: string): readonly HistogramSample[] {
     let total = 0;
     const buckets = this.#counts.map((count, index) => {
       total += count;
-      return `${name}_bucket{le="${this.#bounds[index] ?? "+Inf"}",${label}} ${total}`;
+      return { metricName: `${name}_bucket`, labels: { le: this.#bounds[index] ?? "+Inf" }, value: total };
     });
-    return [...buckets, `${name}_sum{${label}} ${this.#sum}`, `${name}_count{${label}} ${total}`];
+    const [sum, count] = [`${name}_sum`, `${name}_count`];
+    return [
+      ...buckets,
+      { metricName: sum, labels: {}, value: this.#sum },
+      { metricName: count, labels: {}, value: total },
+    ];
+  }
+
+  /** Formats the distribution as the lines of a Prometheus histogram. */
+  toPrometheusLines(name: string, label: string): readonly string[] {
+    return this.toSamples(name).map(
+      ({ metricName, labels: { le }, value }) =>
+        `${metricName}{${le === undefined ? "" : `le="${le}",`}${label}} ${value}`,
+    );
   }
 }

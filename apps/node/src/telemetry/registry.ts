@@ -1,4 +1,5 @@
-import { Counter, Gauge, Histogram, Registry } from "prom-client";
+import { Counter, Gauge, type Metric, Registry } from "prom-client";
+import { Distribution } from "./distribution.ts";
 
 /** One value of a metric with labels. */
 export type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
@@ -43,8 +44,13 @@ export class MetricRegistry extends Registry {
     return new Counter({ name, help, labelNames, registers: [this] });
   }
 
-  addHistogram(name: string, help: string, buckets: number[]): Histogram {
-    return new Histogram({ name, help, buckets, registers: [this] });
+  /** Adds a histogram without labels. That of prom-client would look up its labels for every sample. */
+  addHistogram(name: string, help: string, bounds: readonly number[]): Distribution {
+    const distribution = new Distribution(bounds);
+    const metric = { name, help, type: "histogram", aggregator: "sum" };
+    const get = () => Promise.resolve({ ...metric, values: distribution.toSamples(name) });
+    this.registerMetric({ ...metric, get, reset() {} } as unknown as Metric);
+    return distribution;
   }
 }
 
