@@ -6,9 +6,7 @@ import { isPriorityCall } from "@quorate/services/values";
 import { StallTimer, longStallMsMax, stallMsMax } from "../net/stall-timer.ts";
 import { toErrorResponse } from "./adapter.ts";
 import { warnOfMissingField } from "./private-fields.ts";
-
-/** The prefix of a gRPC message: a compression flag and a four-byte length. */
-const prefixBytes = 5;
+import { prefixBytes } from "./small-requests.ts";
 
 const connectionWindowBytes = 16 * 1024 * 1024;
 const widened = new WeakSet<object>();

@@ -23,6 +23,7 @@ import { adjustHttp2Servers } from "./http2-server.ts";
 import { createAdmissionInterceptor } from "./admission.ts";
 import { addReflection } from "./reflection.ts";
 import { rejectAllExcept } from "./reserved-connections.ts";
+import { skipReassembly } from "./small-requests.ts";
 
 /** The gRPC server of a node: peer RPCs, client RPCs, health and reflection on one port. */
 export interface GrpcServer {
@@ -91,13 +92,14 @@ export function createGrpcServer(
   const verified = peerVerificationMode(certificates?.settings);
   const separate = verified !== "nothing";
   const peerGuards = separate ? [rejectPeerCalls(peerPaths)] : [];
-  const served = createServer({ interceptors: [sanitizeStatus, ...peerGuards, createAdmissionInterceptor(node)] });
+  const requestInterceptors = [skipReassembly, createAdmissionInterceptor(node)];
+  const served = createServer({ interceptors: [sanitizeStatus, ...peerGuards, ...requestInterceptors] });
   const spare = createServer({
     interceptors: [sanitizeStatus, rejectAllExcept(separate ? [] : peerPaths, node, limiter)],
     "grpc.max_connection_idle_ms": rejectedIdleMs,
   });
   const peerServer = separate
-    ? createServer({ interceptors: [sanitizeStatus, createAdmissionInterceptor(node)] }, verified)
+    ? createServer({ interceptors: [sanitizeStatus, ...requestInterceptors] }, verified)
     : undefined;
   const peerInjector = peerServer && createInjector(peerServer);
   const socketHandlerFor = (server: Server): ((socket: Socket) => void) => {
