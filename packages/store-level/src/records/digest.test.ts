@@ -47,11 +47,16 @@ it("ignores a get that returns the record that a batch is replacing", async () =
   expect(await digest.apply([register("k", "2")], failOnRead)).toBe(await digestOf([register("k", "2")]));
 });
 
-it("remembers the result of a get again after a batch", async () => {
-  const [key, old] = register("k", "0");
-  const digest = new RunningDigest(await digestOf([[key, old]]));
-  await digest.apply([], failOnRead);
+it.each([
+  ["during a batch of other keys", true],
+  ["after the key's own batch", false],
+])("carries a false result of a get into the digest %s", async (_, isDuringBatch) => {
+  const [key] = register("k", "0");
+  const digest = new RunningDigest(0);
+  await digest.apply([register("k", "0")], readNothing);
   digest.onWritten();
-  digest.onRead([key], [old]);
-  expect(await digest.apply([[key, undefined]], failOnRead)).toBe(0);
+  if (isDuringBatch) await digest.apply([[register("other", "")[0], undefined]], readNothing);
+  digest.onRead([key], [undefined]);
+  digest.onWritten();
+  expect(await digest.apply([[key, undefined]], failOnRead)).toBe(await digestOf([register("k", "0")]));
 });

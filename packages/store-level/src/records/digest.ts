@@ -44,8 +44,8 @@ export class RunningDigest {
   readonly #recent = new RecentHashes();
   /** The hashes of all metadata records. They are few, and each transaction writes a new one without reading it. */
   readonly #meta = new Map<string, number>();
-  /** While a batch is being written, a get may return the records that it replaces. */
-  #isWriting = false;
+  /** The batch that is being written. Its keys are collected only if a get overlaps it. */
+  #writing: { readonly changes: readonly Change[]; keys?: ReadonlySet<string> } | undefined;
 
   /** `meta` has all metadata records of the store. */
   constructor(sum: number, meta: readonly Change[] = []) {
@@ -58,8 +58,10 @@ export class RunningDigest {
    * digest, so that overwriting the record does not hide it.
    */
   onRead(keys: readonly Buffer[], records: readonly (Buffer | undefined)[]): void {
-    if (this.#isWriting) return;
-    for (const [at, key] of keys.entries()) this.#recent.exchange(key, hashRecord(key, records[at]));
+    for (const [at, key] of keys.entries()) {
+      // The get may have returned the record that the batch replaces.
+      if (!this.#isBeingWritten(key)) this.#recent.exchange(key, hashRecord(key, records[at]));
+    }
   }
 
   /**
@@ -67,7 +69,7 @@ export class RunningDigest {
    * it applies another.
    */
   async apply(changes: readonly Change[], get: GetRecords): Promise<number> {
-    this.#isWriting = true;
+    this.#writing = { changes };
     const unknown = new Set<number>();
     let sum = this.#sum;
     changes.forEach((change, at) => {
@@ -83,7 +85,13 @@ export class RunningDigest {
   }
 
   onWritten(): void {
-    this.#isWriting = false;
+    this.#writing = undefined;
+  }
+
+  #isBeingWritten(key: Buffer): boolean {
+    if (this.#writing === undefined) return false;
+    this.#writing.keys ??= new Set(this.#writing.changes.map(([changed]) => changed.toString("latin1")));
+    return this.#writing.keys.has(key.toString("latin1"));
   }
 
   /** Returns the hash of the metadata record that a change replaces. */
