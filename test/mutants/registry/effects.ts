@@ -166,4 +166,11 @@ export const effects: readonly Mutant[] = [
     rewrites: [{ file: `${folder}/ready-queues.ts`, from: ' && rights.allows("write", offer.register)', to: "" }],
     killer: byTest(pollTests, "sees only the instances"),
   },
+  {
+    name: "known-effect-never-offered",
+    rule: "R34",
+    breaks: "a node ignores the announcement of an effect that it knows, but that neither its queues nor its store has",
+    rewrites: [{ file: `${folder}/announcements.ts`, from: "effects.offerAgain(register, topic);", to: ";" }],
+    killer: byTest(pollTests, "that neither its queues nor its store has"),
+  },
 ];

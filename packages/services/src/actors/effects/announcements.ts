@@ -35,7 +35,9 @@ export async function announceEffects(node: EffectContext, effects: readonly Wai
 export async function serveAnnouncement(node: EffectContext, request: Uint8Array): Promise<Uint8Array> {
   const { effects } = node;
   const isMissing = ([register, topic]: Announced[number]): boolean => effects.lacks(register, topic);
-  const missing = decodeJson<Announced>(request.subarray(1)).filter(isMissing);
+  const announced = decodeJson<Announced>(request.subarray(1));
+  for (const [register, topic] of announced) effects.offerAgain(register, topic);
+  const missing = announced.filter(isMissing);
   const registers = missing.map(([register]) => register);
   await readInstances(node, registers);
   return encodeJson(missing.filter(isMissing).map(([register]) => register));

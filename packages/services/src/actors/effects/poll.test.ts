@@ -93,6 +93,19 @@ describe("polling for effects", () => {
     expect(jobs.now() - polledAt).toBeLessThan(2_000);
   });
 
+  it("returns an effect that the polled node knows, but that neither its queues nor its store has", async () => {
+    const jobs = await JobCluster.start();
+    await jobs.poll("c", { waitMs: 0 });
+    // A queue that is created later is filled from the store, which may have missed the write. This one reads nothing.
+    const replace = vi.spyOn(jobs.nodes.node("c").effects.ready, "replace").mockImplementation(() => {});
+    await jobs.startEffects("1", { x: {} });
+    await jobs.sleep(5_000);
+    replace.mockRestore();
+    const polledAt = jobs.now();
+    expect(await jobs.claimOne("c")).toMatchObject({ id: "1" });
+    expect(jobs.now() - polledAt).toBeLessThan(2_000);
+  });
+
   it("neither delivers nor cancels an effect because of a value that was not chosen", async () => {
     const jobs = await JobCluster.start();
     await jobs.startEffects("1", { x: hour });
