@@ -5,6 +5,7 @@ const deletionBytesMin = 512;
 /** A record that shrinks by less is an ordinary overwrite, which writes enough to drive LevelDB's own compaction. */
 const shrinkFactorMin = 4;
 const slots = 2 ** 17;
+const slotsPerRegion = 512;
 
 /**
  * Estimates the bytes that a write frees, without reading the old record. An acceptor has read or written a register
@@ -13,7 +14,8 @@ const slots = 2 ** 17;
 export class RecordSizes {
   readonly #hashes = new Uint32Array(slots);
   readonly #sizes = new Uint32Array(slots);
-  #isEmpty = true;
+  /** Marks the parts of the table that have entries. With few large records, most writes need not read the table. */
+  readonly #usedRegions = new Uint8Array(slots / slotsPerRegion);
 
   onRead(key: Buffer, bytes: number): void {
     if (bytes > deletionBytesMin) this.#exchange(key, bytes);
@@ -28,10 +30,11 @@ export class RecordSizes {
 
   /** Stores a size and returns the previous one, or 0 if it is unknown. Small records do not evict others. */
   #exchange(key: Buffer, bytes: number): number {
-    if (this.#isEmpty && bytes <= deletionBytesMin) return 0;
-    this.#isEmpty = false;
     const hash = hashEntry(key, key.length, key, 0, 0) >>> 0;
     const slot = hash % slots;
+    const region = Math.floor(slot / slotsPerRegion);
+    if (this.#usedRegions[region] === 0 && bytes <= deletionBytesMin) return 0;
+    this.#usedRegions[region] = 1;
     const previous = this.#hashes[slot] === hash ? (this.#sizes[slot] ?? 0) : 0;
     if (previous > 0 || bytes > deletionBytesMin) {
       this.#hashes[slot] = hash;
