@@ -173,4 +173,60 @@ export const localIndex: readonly Mutant[] = [
     rewrites: [{ file: `${replica}/list/deleted-runs.ts`, from: "at - first >= keysMin", to: "false" }],
     killer: byTest(`${replica}/list/deleted-runs.test.ts`, "does not read them again"),
   },
+  {
+    name: "journal-not-replayed",
+    rule: "R47",
+    breaks: "a restart forgets the renewals in the journal",
+    rewrites: [{ file: `${replica}/indexing/state.ts`, from: "new RenewalJournal(meta)", to: "new RenewalJournal()" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "survives a crash"),
+  },
+  {
+    name: "journal-ignored-by-requeue",
+    rule: "R47",
+    breaks: "a placeholder is replaced with the entry of an earlier renewal",
+    rewrites: [
+      {
+        file: `${replica}/indexing/stored-index.ts`,
+        from: "(draft.renewals.has(key) ? draft.renewals : this.#options.state.journal)",
+        to: "draft.renewals",
+      },
+    ],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "survives a crash"),
+  },
+  {
+    name: "journal-outranks-later-record",
+    rule: "R47",
+    breaks: "a renewal in the journal hides a later countdown record",
+    rewrites: [{ file: `${replica}/indexing/renewal-journal.ts`, from: " || this.#latest.has(key)", to: "" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "yields to a key"),
+  },
+  {
+    name: "journal-emptied-without-records",
+    rule: "R47",
+    breaks: "emptying the journal loses the renewals of earlier batches",
+    rewrites: [
+      { file: `${replica}/indexing/renewal-journal.ts`, from: "[...this.#latest, ...renewals]", to: "renewals" },
+    ],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "loses no renewal"),
+  },
+  {
+    name: "journal-unbounded",
+    rule: "R47",
+    breaks: "the journal grows beyond its size",
+    rewrites: [{ file: `${replica}/indexing/renewal-journal.ts`, from: "this.#bytes > bytesMax || ", to: "" }],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "stays within its size"),
+  },
+  {
+    name: "journal-outlives-index",
+    rule: "R47",
+    breaks: "a rebuilt index keeps the journal of its predecessor",
+    rewrites: [
+      {
+        file: `${replica}/indexing/state.ts`,
+        from: "(name) => name.startsWith(countPrefix));",
+        to: "(name) => name.startsWith(countPrefix) && !name.startsWith(journalPrefix));",
+      },
+    ],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "is discarded with an outdated index"),
+  },
 ];

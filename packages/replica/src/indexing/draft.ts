@@ -29,14 +29,18 @@ export const notIndexed: Indexed = { entries: new Map(), countdown: undefined };
 export class IndexDraft {
   /** The records to write. Deleted ones map to undefined. */
   readonly records: Map<string, string | undefined> = new Map();
+  /** The countdowns for the journal. Those that are in `records` instead map to undefined. */
+  readonly renewals: Map<string, CountdownRecord | undefined> = new Map();
   readonly changes: IndexChange[] = [];
   /** The net change of each queue's count. */
   readonly growth: Map<string, number> = new Map();
   readonly #clock: CountdownClock | undefined;
+  readonly #hasJournal: boolean;
   #startsCountdown = false;
 
-  constructor(clock: CountdownClock | undefined) {
+  constructor(clock: CountdownClock | undefined, hasJournal: boolean) {
     this.#clock = clock;
+    this.#hasJournal = hasJournal;
   }
 
   get startsCountdown(): boolean {
@@ -47,12 +51,14 @@ export class IndexDraft {
   add({ key, items, isOwn }: ItemsWrite, indexed: Indexed): Indexed {
     const { entries: previous, countdown: old } = indexed;
     const countdown = nextCountdown(this.#clock, key, items, old);
+    const placeholderQueue = placeholderQueueOf(items, countdown);
+    const keepsPlaceholder = placeholderQueue !== undefined && placeholderQueue === indexed.placeholderQueue;
     if (countdown !== old) {
-      this.records.set(countdownKeyOf(key), countdown && encodeCountdown(countdown));
+      if (keepsPlaceholder && this.#hasJournal) this.renewals.set(key, countdown);
+      else this.#writeCountdown(key, countdown);
       this.#startsCountdown ||= countdown !== undefined;
     }
-    const placeholderQueue = placeholderQueueOf(items, countdown);
-    if (placeholderQueue !== undefined && placeholderQueue === indexed.placeholderQueue) {
+    if (keepsPlaceholder) {
       indexed.countdown = countdown;
       return indexed;
     }
@@ -72,9 +78,14 @@ export class IndexDraft {
   /** Replaces a placeholder with the entry that it stands for. Does nothing if `entry` is not one. */
   requeue(entry: IndexEntry, { order, renewal, placeholder }: CountdownRecord): void {
     if (placeholder?.[0] !== entry.order) return;
-    this.records.set(countdownKeyOf(entry.key), encodeCountdown({ order, renewal }));
+    this.#writeCountdown(entry.key, { order, renewal });
     this.#record({ kind: "removed", entry, isOwn: false });
     this.#record({ kind: "added", entry: createEntry({ ...entry, order, data: placeholder[1] }), isOwn: false });
+  }
+
+  #writeCountdown(key: string, countdown: CountdownRecord | undefined): void {
+    this.records.set(countdownKeyOf(key), countdown && encodeCountdown(countdown));
+    this.renewals.set(key, undefined);
   }
 
   #record(change: IndexChange): void {

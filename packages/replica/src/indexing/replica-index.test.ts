@@ -5,6 +5,7 @@ import { decodeText } from "../encoding/text.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "../memory/store.ts";
 import { reconfigure } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+import { journalPrefix } from "./renewal-journal.ts";
 import { findIndexMismatch } from "./verify.ts";
 
 let cluster: VirtualCluster;
@@ -46,7 +47,7 @@ class Stores {
 }
 
 /** Starts nodes in which the value of each key under `w/` lists its own index entries. */
-async function start({ hasIndex = true, names = ["a"] } = {}) {
+async function start({ hasIndex = true, names = ["a"], windowEntriesMax = 1 } = {}) {
   const stores = Object.assign(new Stores(), { hasIndex });
   const time = { nowMs: 0 };
   const indexer = {
@@ -63,7 +64,7 @@ async function start({ hasIndex = true, names = ["a"] } = {}) {
   const reported = new Map<string, number | undefined>();
   const stored = (key: string, current?: { version: number }) => void reported.set(key, current?.version);
   const attention = { prefix: "w/", indexer: indexer as Indexer | undefined, stored };
-  const limits = { pageEntriesMax: 4, windowEntriesMax: 1, settleMs: 100 };
+  const limits = { pageEntriesMax: 4, windowEntriesMax, settleMs: 100 };
   cluster = await startVirtualCluster(names, 1, { attention, limits, store: stores.wrap });
   const node = cluster.node("a");
   const index = () => node.replica.index!;
@@ -200,7 +201,8 @@ describe("the stored index", () => {
     const renew = (ttlMs: number) => put("a", { queue, countdown: { ttlMs, renewal: `${ttlMs}` }, data: "x" });
     await renew(100);
     const records: number[] = [];
-    stores.onWritten = (batch) => records.push(batch.index?.length ?? 0);
+    stores.onWritten = (batch) =>
+      records.push((batch.index?.length ?? 0) + batch.meta.filter(([name]) => name.startsWith(journalPrefix)).length);
     for (const ttlMs of [101, 102, 103]) await renew(ttlMs);
     expect(records).toEqual([2, 1, 1]);
     await restart();
@@ -373,4 +375,72 @@ it("a subscription without an indexer finds its keys at startup, even one that i
   await put(10);
   await ready();
   expect([...reported.values()]).toEqual([2, 1, 1, 1, 1, 1]);
+});
+
+describe("the journal of renewals", () => {
+  /** Starts a node whose keys have placeholders, so that their next renewals go to the journal. */
+  async function startWithPlaceholders(keys: readonly string[]) {
+    const test = await start({ windowEntriesMax: 8 });
+    const renew = (key: string, nowMs: number, data = `+${nowMs}`) => {
+      test.time.nowMs = nowMs;
+      return test.put(key, { queue, countdown: { ttlMs: 10_000, renewal: `${nowMs}` }, data });
+    };
+    for (const nowMs of [0, 1]) await Promise.all(keys.map((key) => renew(key, nowMs)));
+    const readJournal = async () => {
+      const { meta } = await createMemoryStore(test.node.disk.clone()).open();
+      return [...meta].filter(([name]) => name.startsWith(journalPrefix)).map(([, record]) => record);
+    };
+    return { ...test, renew, readJournal };
+  }
+
+  it("replaces the countdown records of a batch, and survives a crash", async () => {
+    const { stores, index, renew, page, restart, verify, readJournal } = await startWithPlaceholders(["a", "b"]);
+    const written: string[] = [];
+    stores.onWritten = (batch) => written.push(...(batch.index ?? []).map(([name]) => name));
+    await Promise.all([renew("a", 2), renew("b", 2, "other")]);
+    expect([written, (await readJournal()).length]).toEqual([[], 1]);
+    expect(await index().dueOf("w/a")).toEqual({ order: 10_002, renewal: "2" });
+    await restart();
+    await verify();
+    for (const placeholder of await page()) await index().requeue(placeholder);
+    expect((await page()).map(({ order, data }) => `${order}:${data}`)).toEqual(["10002:+2", "10002:other"]);
+    await verify();
+  });
+
+  it.each(["deleted", "renewed too late for its placeholder"])("yields to a key that is then %s", async (change) => {
+    const { node, index, renew, restart, ready, verify } = await startWithPlaceholders(["a"]);
+    await renew("a", 2);
+    await (change === "deleted" ? cluster.remove(node, "w/a") : renew("a", 6_000));
+    const expected = change === "deleted" ? undefined : { order: 16_000, renewal: "6000" };
+    expect(await index().dueOf("w/a")).toEqual(expected);
+    await restart();
+    await ready();
+    expect(await index().dueOf("w/a")).toEqual(expected);
+    await verify();
+  });
+
+  it("stays within its size, and loses no renewal when it is emptied", async () => {
+    const { index, renew, restart, verify, readJournal } = await startWithPlaceholders(["a", "b"]);
+    await renew("b", 2);
+    const sizes: number[] = [];
+    for (let nowMs = 3; nowMs < 400; nowMs++) {
+      if (nowMs === 100) await restart();
+      await renew("a", nowMs);
+      await verify();
+      sizes.push((await readJournal()).reduce((sum, { length }) => sum + length, 0));
+    }
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(8 * 800);
+    expect(sizes).toContain(0);
+    expect(await index().dueOf("w/b")).toEqual({ order: 10_002, renewal: "2" });
+  });
+
+  it("is discarded with an outdated index", async () => {
+    const { indexer, renew, restart, ready, verify, readJournal } = await startWithPlaceholders(["a"]);
+    await renew("a", 2);
+    indexer.version = "2";
+    await restart();
+    await ready();
+    expect(await readJournal()).toEqual([]);
+    await verify();
+  });
 });

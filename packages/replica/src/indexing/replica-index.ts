@@ -15,7 +15,6 @@ import type {
 import type { ReplicaOptions } from "../api/replica.ts";
 import { compareKeys } from "../encoding/keys.ts";
 import { buildIndex } from "./build.ts";
-import { countdownKeyOf, decodeCountdown } from "./countdown.ts";
 import { indexedContentOf } from "./items.ts";
 import { spanOf, startOf } from "./positions.ts";
 import { RangeReader } from "./range-reader.ts";
@@ -136,7 +135,7 @@ export class ReplicaIndex implements LocalIndex {
   dueOf(key: string): Promise<StoredCountdown | undefined> {
     return this.#read(async ({ stored, isComplete }) => {
       if (!isComplete || !key.isWellFormed()) return undefined;
-      const record = decodeCountdown((await stored.records.getIndex([countdownKeyOf(key)]))[0]);
+      const record = await stored.countdownOf(key);
       return record && { order: record.order, renewal: record.renewal };
     });
   }

@@ -5,6 +5,7 @@ import { compareKeys } from "../encoding/keys.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import { indexFormat } from "./items.ts";
 import { spanOf } from "./positions.ts";
+import { RenewalJournal, journalPrefix } from "./renewal-journal.ts";
 
 /** How far the index has been built. */
 export type BuildState =
@@ -21,6 +22,7 @@ export interface IndexState {
   readonly version: string;
   readonly build: BuildState;
   readonly counts: ReadonlyMap<string, number>;
+  readonly journal: RenewalJournal;
   /** See `CountdownClock.stamp`. */
   readonly stamp: string | undefined;
 }
@@ -47,15 +49,17 @@ export async function openIndexState(
   const isBlank = head.sequence === 0;
   if (!storesIndex(store)) {
     const build: BuildState = isBlank ? { phase: "complete" } : buildStart;
-    return { state: { version, build, counts: new Map(), stamp: undefined }, meta: [] };
+    return { state: { version, build, counts: new Map(), journal: new RenewalJournal(), stamp: undefined }, meta: [] };
   }
   const stored = readIndexState(head.meta);
   if (stored?.version === version && wasLastOpenedWithIndex(head) && (await hasRecords(store, stored)))
     return { state: stored, meta: [] };
   const build: BuildState = { phase: isBlank ? "complete" : "clearing" };
-  const deletions = [...(stored?.counts.keys() ?? [])].map((queue) => encodeCountMeta(queue, undefined));
+  // These names include the journal's.
+  const outdated = [...head.meta.keys()].filter((name) => name.startsWith(countPrefix));
+  const deletions = outdated.map((name): Meta => [name, undefined]);
   return {
-    state: { version, build, counts: new Map(), stamp: stored?.stamp },
+    state: { version, build, counts: new Map(), journal: new RenewalJournal(), stamp: stored?.stamp },
     meta: [encodeBuildMeta(version, build), ...deletions],
   };
 }
@@ -72,10 +76,11 @@ export function readIndexState(meta: StoreHead["meta"]): IndexState | undefined 
   if (record === undefined) return undefined;
   const counts = new Map<string, number>();
   for (const [name, value] of meta) {
-    if (name.startsWith(countPrefix)) counts.set(name.slice(countPrefix.length), Number(decodeText(value)));
+    if (name.startsWith(countPrefix) && !name.startsWith(journalPrefix))
+      counts.set(name.slice(countPrefix.length), Number(decodeText(value)));
   }
   const { version, build } = JSON.parse(decodeText(record)) as Pick<IndexState, "version" | "build">;
-  return { version, build, counts, stamp: stamp && decodeText(stamp) };
+  return { version, build, counts, journal: new RenewalJournal(meta), stamp: stamp && decodeText(stamp) };
 }
 
 /** Whether the index has the entries of this key. */

@@ -4,7 +4,7 @@ import type { IndexChange, IndexEntry, IndexItem, Indexer } from "../api/local-i
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
 import { MemoryIndexRecords } from "../memory/index-records.ts";
-import { countdownKeyOf, decodeCountdown, hasCountdown } from "./countdown.ts";
+import { type CountdownRecord, countdownKeyOf, decodeCountdown, hasCountdown } from "./countdown.ts";
 import { IndexDraft, type Indexed, type ItemsWrite, entriesOf, notIndexed } from "./draft.ts";
 import { itemsOfRegister } from "./items.ts";
 import { spanOf } from "./positions.ts";
@@ -92,6 +92,12 @@ export class StoredIndex implements BatchIndexer {
     return this.#counts;
   }
 
+  /** Returns a register's durable countdown. */
+  async countdownOf(key: string): Promise<CountdownRecord | undefined> {
+    const renewed = this.#options.state.journal.get(key);
+    return renewed ?? decodeCountdown((await this.records.getIndex([countdownKeyOf(key)]))[0]);
+  }
+
   /** Runs a task that reads the store. `written` collects the registers that become durable meanwhile. */
   async observeWrites<Result>(task: (written: Registers) => Promise<Result>): Promise<Result> {
     const written = new Map<string, Register | undefined>();
@@ -160,12 +166,15 @@ export class StoredIndex implements BatchIndexer {
     const draft = this.#openDraft();
     // A build or a write may have changed the record in this same batch.
     const read = (name: string) => (draft.records.has(name) ? draft.records : stored).get(name);
+    const readCountdown = (key: string): CountdownRecord | undefined =>
+      (draft.renewals.has(key) ? draft.renewals : this.#options.state.journal).get(key) ??
+      decodeCountdown(read(countdownKeyOf(key)));
     for (const { write, before } of unread) {
-      const countdown = decodeCountdown(read(countdownKeyOf(write.key)));
+      const countdown = readCountdown(write.key);
       this.#addWrite(write, { entries: entriesOf(write.key, before, countdown), countdown });
     }
     for (const entry of requeued) {
-      const countdown = decodeCountdown(read(countdownKeyOf(entry.key)));
+      const countdown = readCountdown(entry.key);
       if (countdown === undefined || read(entry.position) !== "") continue;
       draft.requeue(entry, countdown);
       this.#recent.delete(entry.key);
@@ -184,7 +193,7 @@ export class StoredIndex implements BatchIndexer {
   }
 
   #openDraft(): IndexDraft {
-    this.#draft ??= new IndexDraft(this.#options.indexer?.countdowns);
+    this.#draft ??= new IndexDraft(this.#options.indexer?.countdowns, !(this.records instanceof MemoryIndexRecords));
     return this.#draft;
   }
 
@@ -194,7 +203,8 @@ export class StoredIndex implements BatchIndexer {
     if (draft === undefined) return batch;
     this.#updateCounts(draft);
     if (this.records instanceof MemoryIndexRecords) return batch;
-    const meta = new Map(batch.meta);
+    const journalBytesMax = entryBytes.typical * this.#options.cachedEntriesMax;
+    const meta = new Map([...batch.meta, ...state.journal.write(draft.renewals, draft.records, journalBytesMax)]);
     for (const [queue, count] of this.#newCounts) {
       meta.set(...encodeCountMeta(queue, count));
       // A record after the queue ends every read of it. LevelDB would step over the next queue's deleted entries.
@@ -221,6 +231,7 @@ export class StoredIndex implements BatchIndexer {
     if (draft === undefined) return;
     this.#draft = undefined;
     if (this.records instanceof MemoryIndexRecords) this.records.apply([...draft.records]);
+    this.#options.state.journal.onDurable(draft.renewals);
     for (const [queue, count] of this.#newCounts) {
       if (count === undefined) this.#counts.delete(queue);
       else this.#counts.set(queue, count);

@@ -23,7 +23,7 @@ export function findIndexMismatch(content: StoreContent, indexer: Indexer | unde
   for (const [key, register] of content.registers) {
     if (!isCovered(state.build, key)) continue;
     const items = itemsOfRegister(indexer, key, register);
-    const countdown = decodeCountdown(records.get(countdownKeyOf(key)));
+    const countdown = state.journal.get(key) ?? decodeCountdown(records.get(countdownKeyOf(key)));
     const item = items.find(hasCountdown);
     if (countdown?.renewal !== item?.countdown?.renewal) return `${key} has a wrong countdown`;
     if (countdown?.placeholder !== undefined) {
