@@ -25,3 +25,16 @@ it("release 0.5.0 opens a store with an index, and the work that it adds is foun
     expect(await upgraded.get("indexed")).toBeDefined();
   });
 });
+
+it("release 0.6.0 expires a key whose last renewal is only in the journal", async () => {
+  const { script } = await install("0.6.0");
+  await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
+    await cluster.form({ name: "n1" });
+    const { grpcUrl } = cluster.node("n1").info;
+    const client = await openClient({ endpoints: [grpcUrl] });
+    for (const value of ["1", "2", "3", "4"]) await client.put("renewed", value, { ttlMs: 3_000 });
+    await cluster.node("n1").kill();
+    await cluster.start("n1", ["--listen-url", grpcUrl], { script });
+    await eventually("the expiry of the key", async () => (await client.get("renewed")) === undefined);
+  });
+});

@@ -7,8 +7,8 @@ import type { Frame } from "./frame.ts";
  */
 
 /**
- * The name of a metadata record. The replica encodes these small records, and the store persists them with the
- * registers.
+ * The name of a metadata record. The replica encodes these records, and the store persists them with the registers.
+ * Most are small, but one can be as large as a batch.
  */
 export type MetaName = string;
 
