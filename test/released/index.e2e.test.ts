@@ -31,7 +31,7 @@ it("release 0.6.0 expires a key whose last renewal is only in the journal", asyn
   await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
     await cluster.form({ name: "n1" });
     const { grpcUrl } = cluster.node("n1").info;
-    const client = await openClient({ endpoints: [grpcUrl] });
+    const client = openClient({ endpoints: [grpcUrl] });
     for (const value of ["1", "2", "3", "4"]) await client.put("renewed", value, { ttlMs: 3_000 });
     await cluster.node("n1").kill();
     await cluster.start("n1", ["--listen-url", grpcUrl], { script });
