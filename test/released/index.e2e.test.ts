@@ -34,7 +34,8 @@ it("release 0.6.0 deletes the journal of renewals, and keeps its keys", async ()
     const killAndCountJournal = async (): Promise<number> => {
       await cluster.node("n1").kill();
       const store = openLevelStore({ directory: `${cluster.directory}/n1` });
-      const { meta } = await store.open().finally(() => store.close());
+      const { meta } = await store.open();
+      await store.close();
       return [...meta.keys()].filter((name) => name.includes("renewals/")).length;
     };
     await cluster.form({ name: "n1" });
