@@ -157,7 +157,20 @@ export const budgets: readonly Mutant[] = [
     name: "delayed-frame-frees-disk",
     rule: "R55",
     breaks: "a delayed frame makes a full disk seem to have space, so a change fills its reserve",
-    rewrites: [{ file: "packages/replica/src/peers/peers.ts", from: "durable >= fullAt", to: "true" }],
+    rewrites: [{ file: "packages/replica/src/peers/peers.ts", from: "durable >= full.durable", to: "true" }],
+    killer: byTest("packages/replica/src/peers/peers.test.ts", "then reports space"),
+  },
+  {
+    name: "earlier-process-frees-disk",
+    rule: "R55",
+    breaks: "a delayed frame from before a restart makes a full disk seem to have space",
+    rewrites: [
+      {
+        file: "packages/replica/src/peers/peers.ts",
+        from: "processes.indexOf(process) > processes.indexOf(full.process)",
+        to: "process !== full.process",
+      },
+    ],
     killer: byTest("packages/replica/src/peers/peers.test.ts", "then reports space"),
   },
   {

@@ -82,12 +82,16 @@ describe("Peers", () => {
 });
 
 it.each([
-  ["an earlier batch", 9, true],
-  ["the same batch", 10, false],
-  ["no batch, as after a restart", 0, false],
-])("R55: a full store then reports space with %s", (_, durable, isFull) => {
-  const peers = peersWithB();
+  ["an earlier batch", process, 9, true],
+  ["the same batch", process, 10, false],
+  ["no batch, as before its first vote", process, 0, true],
+  ["no batch, from an earlier process", "earlier", 0, true],
+  ["no batch, after a restart", "later", 0, false],
+])("R55: a full store then reports space with %s", (_, sender, durable, isFull) => {
+  const peers = new Peers();
+  for (const each of ["earlier" as ProposerId, process]) peers.recordFrame(b, each, 0);
   peers.setHasSpace(b, false, 10);
+  peers.recordFrame(b, sender as ProposerId, 0);
   peers.setHasSpace(b, true, durable);
   expect(peers.isFull(b)).toBe(isFull);
 });
