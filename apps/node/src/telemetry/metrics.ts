@@ -110,13 +110,17 @@ function createEventObserver(
     "quorate_absurd_counters_total",
     "Ballot counters from peers that were rejected as implausibly high",
   );
-  const frameMessages = registry.addHistogram(
+  const frameMessages = registry.addDistribution(
     "quorate_network_frame_messages",
     "Messages per frame sent to a peer",
     sizes,
   );
-  const batchOperations = registry.addHistogram("quorate_disk_batch_operations", "Acceptor responses per fsync", sizes);
-  const batchSeconds = registry.addHistogram(
+  const batchOperations = registry.addDistribution(
+    "quorate_disk_batch_operations",
+    "Acceptor responses per fsync",
+    sizes,
+  );
+  const batchSeconds = registry.addDistribution(
     "quorate_disk_batch_fsync_duration_seconds",
     "Latency of writing a batch, including fsync; investigate above 0.1 s",
     durations,

@@ -1,4 +1,4 @@
-import { Counter, Gauge, type Metric, Registry } from "prom-client";
+import { Counter, Gauge, Histogram, type Metric, Registry } from "prom-client";
 import { Distribution } from "./distribution.ts";
 
 /** One value of a metric with labels. */
@@ -44,8 +44,12 @@ export class MetricRegistry extends Registry {
     return new Counter({ name, help, labelNames, registers: [this] });
   }
 
-  /** Adds a histogram without labels. That of prom-client would look up its labels for every sample. */
-  addHistogram(name: string, help: string, bounds: readonly number[]): Distribution {
+  addHistogram(name: string, help: string, buckets: number[]): Histogram {
+    return new Histogram({ name, help, buckets, registers: [this] });
+  }
+
+  /** Adds a histogram for frequent samples. That of prom-client looks up its labels for each. */
+  addDistribution(name: string, help: string, bounds: readonly number[]): Distribution {
     const distribution = new Distribution(bounds);
     const metric = { name, help, type: "histogram", aggregator: "sum" };
     const get = () => Promise.resolve({ ...metric, values: distribution.toSamples(name) });
