@@ -217,6 +217,22 @@ export const localIndex: readonly Mutant[] = [
     killer: byTest(`${replica}/indexing/replica-index.test.ts`, "stays within its size"),
   },
   {
+    name: "journal-records-unbounded",
+    rule: "R47",
+    breaks: "the journal grows beyond its number of records",
+    rewrites: [{ file: `${replica}/indexing/renewal-journal.ts`, from: "this.#records >= recordsMax", to: "false" }],
+    killer: byTest(`${replica}/indexing/renewal-journal.test.ts`, "moves every last renewal"),
+  },
+  {
+    name: "journal-registers-unbounded",
+    rule: "R47",
+    breaks: "the journal grows beyond its number of registers",
+    rewrites: [
+      { file: `${replica}/indexing/renewal-journal.ts`, from: "this.#latest.size > registersMax", to: "false" },
+    ],
+    killer: byTest(`${replica}/indexing/renewal-journal.test.ts`, "moves every last renewal"),
+  },
+  {
     name: "journal-outlives-index",
     rule: "R47",
     breaks: "a rebuilt index keeps the journal of its predecessor",

@@ -2,8 +2,6 @@ import type { StoreBatch, StoreHead } from "../api/ports.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import { type CountdownRecord, countdownKeyOf, encodeCountdown } from "./countdown.ts";
 
-type Meta = StoreBatch["meta"][number];
-
 /** Countdowns by register. Undefined means that the register's own countdown record is current again. */
 export type Renewals = ReadonlyMap<string, CountdownRecord | undefined>;
 
@@ -46,7 +44,7 @@ export class RenewalJournal {
   }
 
   /** Returns the metadata for a batch's renewals. If the journal is full, it adds countdown records to `records`. */
-  write(renewals: Renewals, records: Map<string, string | undefined>, bytesMax: number): readonly Meta[] {
+  write(renewals: Renewals, records: Map<string, string | undefined>, bytesMax: number): StoreBatch["meta"] {
     const entries: Entry[] = [];
     for (const [key, countdown] of renewals) {
       if (countdown !== undefined || this.#latest.has(key)) entries.push(encodeEntry(key, countdown));
