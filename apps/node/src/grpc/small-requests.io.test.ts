@@ -2,13 +2,14 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { gzipSync } from "node:zlib";
-import { status } from "@grpc/grpc-js";
+import { Server, type ServerDuplexStream, status } from "@grpc/grpc-js";
 import { StreamDecoder } from "@grpc/grpc-js/build/src/stream-decoder.js";
 import { services } from "@quorate/protos/contract";
 import { RpcServer } from "@quorate/services/internal";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { startGrpcServer } from "./server.test-support.ts";
+import { bindFreePort, startGrpcServer } from "./server.test-support.ts";
+import { skipReassembly } from "./small-requests.ts";
 
 const { path, requestSerialize } = services.KV.Put;
 
@@ -62,4 +63,23 @@ it.each([
   ["in another frame", [request, request]],
 ])("rejects a second message %s", async (_, chunks) => {
   expect(await put(chunks)).toMatchObject({ code: status.UNIMPLEMENTED, values: [] });
+});
+
+it("reads the messages of a stream, wherever a frame ends", async () => {
+  const server = new Server({ interceptors: [skipReassembly] });
+  onTestFinished(() => server.forceShutdown());
+  const echo = (call: ServerDuplexStream<unknown, unknown>) => void call.pipe(call);
+  const unchanged = (bytes: Buffer) => bytes;
+  server.register("/Echo/Echo", echo, unchanged, unchanged, "bidi");
+  const session = connect(`http://127.0.0.1:${await bindFreePort(server)}`);
+  onTestFinished(() => session.destroy());
+  const messages = Buffer.concat([request, addPrefix(value), request]);
+  for (let at = 1; at < messages.length; at++) {
+    const stream = session.request({ ":method": "POST", ":path": "/Echo/Echo", "content-type": "application/grpc" });
+    const echoed = stream.toArray();
+    for (const chunk of [request, messages.subarray(0, at), messages.subarray(at), request])
+      await new Promise((resolve) => stream.write(chunk, resolve));
+    stream.end();
+    expect(Buffer.concat(await echoed)).toEqual(Buffer.concat([request, messages, request]));
+  }
 });
