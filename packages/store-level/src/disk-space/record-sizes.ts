@@ -1,4 +1,4 @@
-import { hashEntry } from "../records/digest.ts";
+import { hashKey } from "../records/digest.ts";
 
 /** A deletion counts as at least this size, because every scan steps over it and the key's old versions. */
 const deletionBytesMin = 512;
@@ -30,7 +30,7 @@ export class RecordSizes {
 
   /** Stores a size and returns the previous one, or 0 if it is unknown. Small records do not evict others. */
   #exchange(key: Buffer, bytes: number): number {
-    const hash = hashEntry(key, key.length, key, 0, 0) >>> 0;
+    const hash = hashKey(key);
     const slot = hash % slots;
     const region = Math.floor(slot / slotsPerRegion);
     if (this.#usedRegions[region] === 0 && bytes <= deletionBytesMin) return 0;

@@ -21,6 +21,11 @@ export function hashEntry(key: Uint8Array, keyLength: number, bytes: Uint8Array,
   return finalizeHash(hash) | 0;
 }
 
+/** Returns an unsigned hash of a key alone. */
+export function hashKey(key: Uint8Array): number {
+  return hashEntry(key, key.length, key, 0, 0) >>> 0;
+}
+
 /** Returns what a record adds to the digest. An absent one adds nothing. */
 function hashRecord(key: Buffer, record: Buffer | undefined): number {
   return record === undefined ? 0 : hashEntry(key, key.length, record, 0, record.length);
