@@ -169,8 +169,8 @@ export const effects: readonly Mutant[] = [
   {
     name: "known-effect-never-offered",
     rule: "R34",
-    breaks: "a node ignores the announcement of an effect that it knows, but that neither its queues nor its store has",
+    breaks: "a node ignores the announcement of an effect that it knows, but but that its queues lack",
     rewrites: [{ file: `${folder}/announcements.ts`, from: "effects.offerAgain(register, topic);", to: ";" }],
-    killer: byTest(pollTests, "that neither its queues nor its store has"),
+    killer: byTest(pollTests, "but that its queues lack"),
   },
 ];

@@ -93,7 +93,7 @@ describe("polling for effects", () => {
     expect(jobs.now() - polledAt).toBeLessThan(2_000);
   });
 
-  it("returns an effect that the polled node knows, but that neither its queues nor its store has", async () => {
+  it("returns an effect that the polled node knows, but that its queues lack", async () => {
     const jobs = await JobCluster.start();
     await jobs.poll("c", { waitMs: 0 });
     // A queue that is created later is filled from the store, which may have missed the write. This one reads nothing.
