@@ -68,7 +68,8 @@ it.each([
 it("reads the messages of a stream, wherever a frame ends", async () => {
   const server = new Server({ interceptors: [skipReassembly] });
   onTestFinished(() => server.forceShutdown());
-  const echo = (call: ServerDuplexStream<unknown, unknown>) => void call.pipe(call);
+  const echo = (call: ServerDuplexStream<Buffer, Buffer>) =>
+    void call.on("data", (bytes: Buffer) => call.write(bytes)).on("end", () => call.end());
   const unchanged = (bytes: Buffer) => bytes;
   server.register("/Echo/Echo", echo, unchanged, unchanged, "bidi");
   const session = connect(`http://127.0.0.1:${await bindFreePort(server)}`);
