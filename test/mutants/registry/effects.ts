@@ -169,7 +169,7 @@ export const effects: readonly Mutant[] = [
   {
     name: "known-effect-never-offered",
     rule: "R34",
-    breaks: "a node ignores the announcement of an effect that it knows, but but that its queues lack",
+    breaks: "a node ignores the announcement of an effect that it knows, but that its queues lack",
     rewrites: [{ file: `${folder}/announcements.ts`, from: "effects.offerAgain(register, topic);", to: ";" }],
     killer: byTest(pollTests, "but that its queues lack"),
   },
