@@ -1,8 +1,8 @@
 /**
  * The entries are moved to a new Map after this many deletions per remaining entry, but no fewer than `deletionsMin`.
  */
-const deletionsPerEntry = 4;
-const deletionsMin = 256;
+const deletionsPerEntry = 2;
+const deletionsMin = 32;
 
 /**
  * A Map for short-lived entries, such as operations in flight.

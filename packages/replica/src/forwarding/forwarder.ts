@@ -4,6 +4,7 @@ import { type Ballot, type StoreId, assert, ballotBefore, compareBallots, maxBal
 import { batchMax } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
 import type { ResponseBody, ForwardReply } from "../api/frame.ts";
+import { ChurnMap } from "../encoding/churn-map.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
 import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
 import { withAttempt } from "../operations/operation.ts";
@@ -64,7 +65,7 @@ const attemptsMax = 8;
 export class Forwarder {
   readonly #options: ForwarderOptions;
   /** All waits share one timer, because nearly all end long before their timeout. */
-  readonly #waiting = new Set<Wait>();
+  readonly #waiting = new ChurnMap<Wait, true>();
   /** For each node to which operations were forwarded, the total size of the commands that await its response. */
   readonly #pendingBytes = new Map<StoreId, number>();
   readonly #timer: Timer;
@@ -78,7 +79,7 @@ export class Forwarder {
     this.#replyBarrier = new ReplyBarrier(options);
     // A voter that only sends is never silent, and on a slow network its timeout can far outlast the failover.
     options.currentConfiguration.onAdopted(({ configuration }) => {
-      for (const { owner, end } of this.#waiting)
+      for (const { owner, end } of this.#waiting.keys())
         if (roleIn(configuration, owner) === "suspended") end({ kind: "late" });
     });
   }
@@ -134,7 +135,7 @@ export class Forwarder {
       const timeouts = forwardTimeoutsFor(this.#options, owner.member.store, pendingBytes);
       const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], end: finish };
       const wait: Wait = { owner: owner.member.store, sentAtMs, timeouts, end: finish };
-      this.#waiting.add(wait);
+      this.#waiting.set(wait, true);
       this.#timer.fireBy(sentAtMs + timeouts.silentMs);
       const body = { kind: "forward", key, birth: lowerBound, operations: sent } as const;
       forget = exchange.forward(owner.member, currentConfiguration.context(), body, (_, reply) =>
@@ -153,7 +154,7 @@ export class Forwarder {
   stop(): void {
     this.#replyBarrier.stop();
     this.#timer.stop();
-    for (const { end } of this.#waiting) end({ kind: "late" });
+    for (const { end } of this.#waiting.keys()) end({ kind: "late" });
   }
 
   #handleReply(forwarded: OpenForward, key: string, reply: ResponseBody): void {
@@ -215,7 +216,7 @@ export class Forwarder {
     let nextMs = Number.POSITIVE_INFINITY;
     this.#wasCheckPostponed = isStalled;
     if (isStalled) return this.#timer.fireBy(nowMs + 1);
-    for (const { owner: store, sentAtMs, timeouts, end } of this.#waiting) {
+    for (const { owner: store, sentAtMs, timeouts, end } of this.#waiting.keys()) {
       const endMs = Math.min(peers.silentSinceMs(store, sentAtMs) + timeouts.silentMs, sentAtMs + timeouts.longestMs);
       if (nowMs < endMs) {
         nextMs = Math.min(nextMs, endMs);

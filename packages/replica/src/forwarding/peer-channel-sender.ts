@@ -4,6 +4,7 @@ import type { StoreId, ProposerId } from "@quorate/synod";
 import type { PeerChannel } from "../api/peer-channel.ts";
 import type { Placement } from "../api/placement.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
+import { ChurnMap } from "../encoding/churn-map.ts";
 import { peersMax } from "../peers/peers.ts";
 import type { NodePlacement } from "../placement/placement.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
@@ -33,7 +34,7 @@ const checkMs = timeoutMsMin;
 /** The sending side of {@link PeerChannel}. */
 export class PeerChannelSender implements PeerChannel {
   readonly #options: PeerChannelSenderOptions;
-  readonly #waiting = new Set<Wait>();
+  readonly #waiting = new ChurnMap<Wait, true>();
   /**
    * The coordinators that were unresponsive when a request timed out, and since when. They are still probed, because
    * requests with short timeouts would otherwise never detect a failure.
@@ -52,7 +53,8 @@ export class PeerChannelSender implements PeerChannel {
     this.#timer = new Timer(options.clock, (dueMs) => this.#checkTimeouts(dueMs));
     // A coordinator that only sends is never silent, so its requests would otherwise outlast the failover.
     options.currentConfiguration.onAdopted(({ configuration }) => {
-      for (const { store, end } of this.#waiting) if (roleIn(configuration, store) === "suspended") end(undefined);
+      for (const { store, end } of this.#waiting.keys())
+        if (roleIn(configuration, store) === "suspended") end(undefined);
     });
   }
 
@@ -104,7 +106,7 @@ export class PeerChannelSender implements PeerChannel {
         resolve(response);
       };
       const wait: Wait = { store, sentAtMs, untilMs, end };
-      this.#waiting.add(wait);
+      this.#waiting.set(wait, true);
       const forget = this.#sendRequest(recipient, request, timeoutMs, end);
       this.#timer.start(checkMs);
     });
@@ -144,7 +146,7 @@ export class PeerChannelSender implements PeerChannel {
   stop(): void {
     this.close();
     this.#timer.stop();
-    for (const { end } of this.#waiting) end(undefined);
+    for (const { end } of this.#waiting.keys()) end(undefined);
   }
 
   #recipientOf(store: StoreId): Recipient | undefined {
@@ -179,7 +181,7 @@ export class PeerChannelSender implements PeerChannel {
       else classifySilence(store, sinceMs);
     }
     // The oldest request comes first, so all requests to an unresponsive coordinator fail together.
-    for (const { store, sentAtMs, untilMs, end } of this.#waiting) {
+    for (const { store, sentAtMs, untilMs, end } of this.#waiting.keys()) {
       const silentSinceMs = peers.silentSinceMs(store, sentAtMs);
       classifySilence(store, silentSinceMs);
       if (!failed.has(store) && nowMs < untilMs) continue;

@@ -1,3 +1,5 @@
+import { ChurnMap } from "../encoding/churn-map.ts";
+
 /** A transaction that waits for its keys. */
 export interface Waiter {
   readonly keys: readonly string[];
@@ -19,7 +21,7 @@ const candidatesMax = 512;
  * overtakes an earlier one that waits for the same key, so none starves. It performs no I/O.
  */
 export class TransactionQueue<Transaction extends Waiter, Group> {
-  readonly #waiters = new Map<string, KeyWaiters<Transaction, Group>>();
+  readonly #waiters = new ChurnMap<string, KeyWaiters<Transaction, Group>>();
 
   add(transaction: Transaction): void {
     for (const key of transaction.keys) {

@@ -3,6 +3,7 @@ import type { Register } from "@quorate/synod";
 import { type Delays, reportSlowStep } from "../api/delays.ts";
 import { type OperationError, notAppliedError } from "../api/error.ts";
 import type { Transform } from "../api/transaction.ts";
+import { ChurnMap } from "../encoding/churn-map.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import { memberOutdatedError } from "../operations/bounded-change.ts";
 import { contentionMetadata, timeoutError } from "../operations/errors.ts";
@@ -42,10 +43,10 @@ export class Transactions {
   readonly #sweep: RecordSweep;
   readonly #queue = new TransactionQueue<PendingTransaction, Group>();
   /** The running groups, by transaction id. */
-  readonly #groupsById = new Map<string, Group>();
+  readonly #groupsById = new ChurnMap<string, Group>();
   readonly #groupOptions: GroupOptions;
   /** The running transactions, each with the function that cancels its timer. */
-  readonly #running = new Map<PendingTransaction, (() => void) | undefined>();
+  readonly #running = new ChurnMap<PendingTransaction, (() => void) | undefined>();
   #arrivalCounter = 0;
   #groupCounter = 0;
   #proposalCounter = 0;
