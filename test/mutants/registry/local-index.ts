@@ -104,6 +104,19 @@ export const localIndex: readonly Mutant[] = [
     killer: byTest(`${replica}/indexing/replica-index.test.ts`, "reads a countdown from the store only"),
   },
   {
+    name: "cached-countdown-ignored",
+    rule: "R46",
+    breaks: "the second write of a register with a TTL leaves its first entry in the index",
+    rewrites: [
+      {
+        file: `${replica}/indexing/stored-index.ts`,
+        from: "entriesOf(key, before, cached)",
+        to: "entriesOf(key, before)",
+      },
+    ],
+    killer: byTest(`${replica}/indexing/replica-index.test.ts`, "reads a countdown from the store only"),
+  },
+  {
     name: "window-misses-changes",
     rule: "R46",
     breaks: "a window ignores the changes during a read",

@@ -63,8 +63,11 @@ export class StoredIndex implements BatchIndexer {
   /** The counts that the current batch changes. Undefined removes the queue. */
   readonly #newCounts = new Map<string, number | undefined>();
   readonly #observers = new Set<Map<string, Register | undefined>>();
-  /** The entries of recently written registers, so that the next write need not decode the old value or read the index. */
-  readonly #recent: ClockCache<Indexed>;
+  /**
+   * The entries of recently written registers, so that the next write need not decode the old value or read the index.
+   * Of a new register with a TTL it holds only the countdown: most, such as idempotency records, are written only once.
+   */
+  readonly #recent: ClockCache<Indexed | CountdownRecord>;
   /** The placeholders that the current batch moves. */
   readonly #requeued: IndexEntry[] = [];
   #draft: IndexDraft | undefined;
@@ -143,11 +146,15 @@ export class StoredIndex implements BatchIndexer {
       if (!isCovered(this.#build, key) || hasSameValue(previous, register)) continue;
       const items = itemsOfRegister(indexer, key, register);
       const cached = this.#recent.get(key);
-      const before = cached === undefined ? itemsOfRegister(indexer, key, previous) : undefined;
-      if (before?.length === 0 && items.length === 0) continue;
       const write = { key, items, isOwn: register?.accepted.proposer === process };
-      if (before?.some(hasCountdown)) countdowns.push({ write, before });
-      else this.#addWrite(write, cached ?? { entries: entriesOf(key, before ?? []), countdown: undefined });
+      if (cached !== undefined && "entries" in cached) {
+        this.#addWrite(write, cached);
+        continue;
+      }
+      const before = itemsOfRegister(indexer, key, previous);
+      if (before.length === 0 && items.length === 0) continue;
+      if (cached === undefined && before.some(hasCountdown)) countdowns.push({ write, before });
+      else this.#addWrite(write, { entries: entriesOf(key, before, cached), countdown: cached });
     }
     const needsRead = countdowns.length > 0 || this.#requeued.length > 0;
     return needsRead ? this.#extendWithCountdowns(batch, countdowns) : this.#addDraftTo(batch);
@@ -189,7 +196,7 @@ export class StoredIndex implements BatchIndexer {
     for (const { entry } of next.entries.values())
       bytes += entryBytes.fixed + 2 * (entry.position.length + entry.data.length);
     if (bytes === 0) this.#recent.delete(write.key);
-    else this.#recent.set(write.key, next, bytes);
+    else this.#recent.set(write.key, previous.entries.size === 0 ? (next.countdown ?? next) : next, bytes);
   }
 
   #openDraft(): IndexDraft {
