@@ -4,6 +4,7 @@ import { services } from "@quorate/protos/calls";
 import type { Services } from "@quorate/services/internal";
 import { streamResetLimits } from "../net/stream-resets.ts";
 import { warnOfMissingField } from "./private-fields.ts";
+import { renewStreamTables } from "./stream-tables.ts";
 import { dropDistantTimeout } from "./timeout-header.ts";
 
 /** grpc-js exposes neither its HTTP/2 servers nor their options. */
@@ -25,7 +26,7 @@ export function adjustHttp2Servers(node: Services, server: Server, onCreated: (c
   internals.createHttp2Server = (...args) => {
     const created = create(...args);
     created.prependListener("stream", (_, headers) => dropDistantTimeout(headers));
-    onCreated(created.on("session", skipUnanswerablePings));
+    onCreated(created.on("session", skipUnanswerablePings).on("session", renewStreamTables));
     return created;
   };
 }
