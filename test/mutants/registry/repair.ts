@@ -6,6 +6,28 @@ const acceptStatement = "const { register, reply } = accept(slot, { ballot, valu
 /** Mutants of the background comparison of stores and its copies. */
 export const repair: readonly Mutant[] = [
   {
+    name: "repair-relies-on-silent-member",
+    rule: "R29",
+    breaks: "a member that never answers counts toward the majority, so the others are never compared",
+    rewrites: [
+      { file: "packages/replica/src/repair/repair.ts", from: "!this.#lagTracker.isUnresponsive(store)", to: "true" },
+    ],
+    killer: byTest("packages/replica/src/repair/silent-member.test.ts", "never answers"),
+  },
+  {
+    name: "late-frame-prolongs-repair",
+    rule: "R29",
+    breaks: "the last frame of a dead member doubles the wait for it",
+    rewrites: [
+      {
+        file: "packages/replica/src/repair/requests.ts",
+        from: "hasReceivedSince(member.store, sinceMs)",
+        to: "hasReceivedSince(member.store, sentAtMs)",
+      },
+    ],
+    killer: byTest("packages/replica/src/repair/requests.test.ts", "already in flight"),
+  },
+  {
     name: "stored-values-rewritten",
     rule: "R54",
     breaks: "a repair whose source is silent rewrites values that the store already has",

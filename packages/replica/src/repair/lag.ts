@@ -53,6 +53,11 @@ export class LagTracker {
     return before === undefined || before === process ? "same" : "new";
   }
 
+  /** Whether a store did not answer the last request. */
+  isUnresponsive(store: StoreId): boolean {
+    return this.#unresponsive.has(store);
+  }
+
   lagOf({ node, store }: Pick<Member, "node" | "store">): MemberReplicationLag {
     const reported = this.#reported.get(store);
     if (reported === undefined) return { node, store, ...unreportedLag, answers: false };

@@ -273,8 +273,10 @@ export class Repair {
       const needsRecheck = this.#recheck.has(store) || this.#urgentStores.get(store) !== undefined;
       // While the disk was full, the background pass may have covered a majority. A pass still needs one member.
       const isNeeded = this.#urgentStores.size === 1 || !this.#isMajority(quorumContext, needed);
-      if (needsRecheck || !supportsDigests(member) || isNeeded) needed.push(store);
-      else {
+      if (needsRecheck || !supportsDigests(member) || isNeeded) {
+        // A silent member is asked, but not relied on: the pass would wait for its timeout and compare nothing.
+        if (!this.#lagTracker.isUnresponsive(store)) needed.push(store);
+      } else {
         this.#urgentStores.delete(store);
         this.#skipped.add(store);
       }

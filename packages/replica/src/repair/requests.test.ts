@@ -19,7 +19,7 @@ function createFixture(response?: ResponseBody) {
   let nowMs = 0;
   let timers: { readonly atMs: number; readonly task: () => void }[] = [];
   const asked: FencedBody["kind"][] = [];
-  const member = { supportsDigests: true };
+  const member = { supportsDigests: true, lastFrameAtMs: Number.POSITIVE_INFINITY };
   const requests = new RepairRequests({
     exchange: {
       request: (_members, _context, body, onResponse) => {
@@ -41,7 +41,7 @@ function createFixture(response?: ResponseBody) {
       },
     },
     timeoutMs,
-    hasReceivedSince: () => true,
+    hasReceivedSince: (_, sinceMs) => member.lastFrameAtMs > sinceMs,
     onRetry: () => undefined,
   });
   const advancePastTimeout = (): void => {
@@ -65,6 +65,17 @@ describe("a repair request that times out", () => {
     void requests.compare([member], {} as Context, range);
     advancePastTimeout();
     expect(asked).toEqual(["compare", "compare"]);
+  });
+
+  it.each([
+    [timeoutMs / 2, ["compare"]],
+    [2 * timeoutMs, ["compare", "compare"]],
+  ])("is not retried because of a frame that was already in flight (last frame at %d ms)", (atMs, expected) => {
+    const { requests, asked, member: state, wait: advancePastTimeout } = createFixture();
+    void requests.compare([member], {} as Context, range);
+    state.lastFrameAtMs = atMs;
+    advancePastTimeout();
+    expect(asked).toEqual(expected);
   });
 
   it("is not retried if the member was downgraded to a release that would drop the frame", async () => {

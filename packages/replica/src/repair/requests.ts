@@ -168,7 +168,9 @@ export class RepairRequests {
         cancel = clock.after(timeoutMs, retry);
       };
       const retry = () => {
-        if (attempts.length > retriesMax || !hasReceivedSince(member.store, sentAtMs)) return giveUp();
+        // A frame from the first round of a full wait may have been in flight already, and its sender dead.
+        const sinceMs = Math.max(sentAtMs, clock.now() - (initialTimeoutFactor - 1) * timeoutMs);
+        if (attempts.length > retriesMax || !hasReceivedSince(member.store, sinceMs)) return giveUp();
         // The member was restarted with an earlier release, which would drop the entire frame (R26).
         if (needsDigests && !supportsDigests(member)) return giveUp();
         onRetry(member.store);
