@@ -15,6 +15,6 @@ it("R29: a restarted node is repaired by another member if its first choice send
     await store.open();
     return (await store.get(["k"]))[0]?.value;
   };
-  await cluster.pause(60_000);
+  await cluster.until("the repair", async () => (await readLocally()) !== undefined, 60_000);
   expect(await readLocally()).toBeDefined();
 });
