@@ -10,9 +10,49 @@ export const repair: readonly Mutant[] = [
     rule: "R29",
     breaks: "a member that never answers counts toward the majority, so the others are never compared",
     rewrites: [
-      { file: "packages/replica/src/repair/repair.ts", from: "!this.#lagTracker.isUnresponsive(store)", to: "true" },
+      {
+        file: "packages/replica/src/repair/repair.ts",
+        from: "!this.#lagTracker.isUnresponsive(store)) needed",
+        to: "true) needed",
+      },
     ],
-    killer: byTest("packages/replica/src/repair/silent-member.test.ts", "never answers"),
+    killer: byTest("packages/replica/src/repair/silent-member.test.ts", "is repeated"),
+  },
+  {
+    name: "partial-pass-completes-repair",
+    rule: "R29",
+    breaks: "a member reports that it has caught up after comparing only its first keys",
+    rewrites: [{ file: "packages/replica/src/repair/repair.ts", from: "if (pass.until === undefined) ", to: "" }],
+    killer: byTest("packages/replica/src/repair/silent-member.test.ts", "was interrupted"),
+  },
+  {
+    name: "silent-member-stays-urgent",
+    rule: "R29",
+    breaks: "urgent passes with a member that never answers suspend the background pass",
+    rewrites: [
+      {
+        file: "packages/replica/src/repair/repair.ts",
+        from: "!this.#lagTracker.isUnresponsive(store)) this.#urgentStores",
+        to: "true) this.#urgentStores",
+      },
+    ],
+    killer: byTest("packages/replica/src/repair/silent-member.test.ts", "keeps sending"),
+  },
+  {
+    name: "slow-copy-abandoned",
+    rule: "R54",
+    breaks: "a member that is sending a large value is taken for dead",
+    rewrites: [{ file: "packages/replica/src/repair/requests.ts", from: "asksForValues ? sentAtMs : ", to: "" }],
+    killer: byTest("packages/replica/src/repair/requests.test.ts", "holding up the link"),
+  },
+  {
+    name: "large-promise-times-out",
+    rule: "R54",
+    breaks: "the round of a repair never waits long enough for a large promise",
+    rewrites: [
+      { file: "packages/replica/src/peers/rounds.ts", from: "this.#timeouts.longestMs", to: "this.#timeouts.roundMs" },
+    ],
+    killer: byTest("packages/replica/src/repair/narrow-link.test.ts", "at 8 Mbit/s"),
   },
   {
     name: "late-frame-prolongs-repair",

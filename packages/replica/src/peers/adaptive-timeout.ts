@@ -38,7 +38,12 @@ export class AdaptiveTimeout {
    * would add load to an overloaded cluster.
    */
   get timeoutMs(): number {
-    return Math.min(timeoutFactorMax * this.roundMs, Math.max(this.roundMs, latencyFactor * this.#typicalMs));
+    return Math.min(this.longestMs, Math.max(this.roundMs, latencyFactor * this.#typicalMs));
+  }
+
+  /** The upper bound of the phase timeout. */
+  get longestMs(): number {
+    return timeoutFactorMax * this.roundMs;
   }
 
   /** The moving average of the phase latency, including phases that timed out. */

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from "vitest";
-import { createMemoryStore } from "../memory/index.ts";
 import { reconfigure } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+import { isStoredOn } from "./repair.test-support.ts";
 
 it("R54: a repair that a membership change interrupts continues by copying, without rounds", async () => {
   const cluster = await startVirtualCluster(["a", "b", "c"], 1);
@@ -20,11 +20,7 @@ it("R54: a repair that a membership change interrupts continues by copying, with
   await cluster.until("a request for the value", () => isFetching);
   await reconfigure(a, [a, b, c, d]);
   isChanged = true;
-  await cluster.until("the repair", async () => {
-    const store = createMemoryStore(c.disk.clone());
-    await store.open();
-    return (await store.get(["k"]))[0]?.value !== undefined;
-  });
+  await cluster.until("the repair", () => isStoredOn(c, "k"));
   await cluster.pause(10_000);
   expect(rounds).toBe(0);
 });

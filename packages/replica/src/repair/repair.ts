@@ -222,7 +222,7 @@ export class Repair {
     if (quorumContext === undefined) return rate.everyMs;
     // A copy could expose a value to clients that is in none of the backup's store snapshots (R25).
     if (quorumContext.gate?.isOpen === false) return notReadyPollMs;
-    if (this.#urgent === undefined) for (const store of this.#recheck) this.#urgentStores.set(store, undefined);
+    if (this.#urgent === undefined) this.#markRechecksUrgent();
     // An urgent pass is pointless while the disk is full, because nothing could be copied.
     const isUrgent = this.#urgent === undefined && this.#urgentStores.size > 0 && !host.isFull;
     if (isUrgent && !(await this.#startUrgentPass(quorumContext))) return notReadyPollMs;
@@ -240,6 +240,12 @@ export class Repair {
     // The other members may be under more client load than this process.
     const busyMs = Math.max(lateMs, this.#excessLatencyMs);
     return computePauseMs(rate, { isUrgent: pass.isUrgent && isDone, isBehind: this.#isBehind, lateMs: busyMs });
+  }
+
+  /** Leaves out silent members, whose endless urgent passes would suspend the background pass. It detects their return. */
+  #markRechecksUrgent(): void {
+    for (const store of this.#recheck)
+      if (!this.#lagTracker.isUnresponsive(store)) this.#urgentStores.set(store, undefined);
   }
 
   /** Starts an urgent pass, unless this store may not vote yet and so could not store any copies. */
@@ -363,7 +369,8 @@ export class Repair {
     if (this.#isObsolete(quorumContext)) return true;
     if (pass.isUrgent) this.#urgent = undefined;
     else this.#background = undefined;
-    for (const store of pass.stores) this.#compared.add(store);
+    // A pass over the first keys only supplements a full one, which may have been interrupted.
+    if (pass.until === undefined) for (const store of pass.stores) this.#compared.add(store);
     // Some members did not respond, so the skipped ones are needed after all.
     if (!this.#isMajority(quorumContext, this.#compared))
       for (const store of this.#skipped) this.#urgentStores.set(store, undefined);

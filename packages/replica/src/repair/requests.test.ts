@@ -78,6 +78,14 @@ describe("a repair request that times out", () => {
     expect(asked).toEqual(expected);
   });
 
+  it("is retried after such a frame if its response may be holding up the link", () => {
+    const { requests, asked, member: state, wait: advancePastTimeout } = createFixture();
+    void requests.fetch(member, {} as Context, ["k"], 1_000);
+    state.lastFrameAtMs = timeoutMs / 2;
+    advancePastTimeout();
+    expect(asked).toEqual(["fetch", "fetch"]);
+  });
+
   it("is not retried if the member was downgraded to a release that would drop the frame", async () => {
     const { requests, asked, member: state, wait: advancePastTimeout } = createFixture();
     const found = requests.compare([member], {} as Context, range);

@@ -151,6 +151,7 @@ export class RepairRequests {
   ): Promise<ResponseBody | undefined> {
     const { exchange, supportsDigests, clock, timeoutMs, hasReceivedSince, onRetry } = this.#options;
     const needsDigests = body.kind === "compare" || body.kind === "fetch";
+    const asksForValues = body.kind === "fetch" || body.kind === "read";
     return new Promise((resolve) => {
       let sentAtMs = clock.now();
       const attempts: (() => void)[] = [];
@@ -168,8 +169,10 @@ export class RepairRequests {
         cancel = clock.after(timeoutMs, retry);
       };
       const retry = () => {
-        // A frame from the first round of a full wait may have been in flight already, and its sender dead.
-        const sinceMs = Math.max(sentAtMs, clock.now() - (initialTimeoutFactor - 1) * timeoutMs);
+        // A frame from the first round of a full wait may have been in flight already, and its sender dead. But a large
+        // value holds up every later frame on a narrow link, so a request for values accepts that frame.
+        const recentMs = clock.now() - (initialTimeoutFactor - 1) * timeoutMs;
+        const sinceMs = asksForValues ? sentAtMs : Math.max(sentAtMs, recentMs);
         if (attempts.length > retriesMax || !hasReceivedSince(member.store, sinceMs)) return giveUp();
         // The member was restarted with an earlier release, which would drop the entire frame (R26).
         if (needsDigests && !supportsDigests(member)) return giveUp();

@@ -1,0 +1,29 @@
+import { expect, it, onTestFinished } from "vitest";
+import { defaultReplicaLimits } from "../default-limits.ts";
+import { Links } from "../test-support/links.test-support.ts";
+import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+import { isStoredOn } from "./repair.test-support.ts";
+
+it.each([
+  { mbits: 8, valueBytes: 1_000_000, count: 4 },
+  { mbits: 1, valueBytes: 100_000, count: 10 },
+])("R54: a restarted node is repaired at $mbits Mbit/s with values of $valueBytes bytes", async (link) => {
+  const { mbits, valueBytes, count } = link;
+  const links = new Links();
+  const options = { limits: defaultReplicaLimits, transport: links.transport };
+  const cluster = await startVirtualCluster(["a", "b", "c"], 1, options);
+  onTestFinished(() => cluster.close());
+  const [a, c] = [cluster.node("a"), cluster.node("c")];
+  const keys = Array.from({ length: count }, (_, index) => `k${index}`);
+  cluster.network.filter((_, from, to) => ([from, to].includes(c.address) ? "drop" : "deliver"));
+  for (const key of keys) await cluster.put(a, key, "v".repeat(valueBytes));
+  await c.restart();
+  Object.assign(links, { bytesPerMs: 125 * mbits, roundTripMs: 20, sentBytes: 0 });
+  cluster.network.filter(undefined);
+
+  for (const key of keys) await cluster.until(`the repair of ${key}`, () => isStoredOn(c, key));
+
+  // The promise floor of a restarted store refuses the copy, so two promises and two accepts carry the value too.
+  // That makes five copies. A sixth allows for accepts that time out before the timeout has adapted.
+  expect(Math.round(links.sentBytes / valueBytes)).toBeLessThanOrEqual(6 * count);
+});
