@@ -80,11 +80,13 @@ export class Model {
 
   /**
    * Applies a request atomically and returns its result. After an attempt has timed out, a rejection has an unknown
-   * outcome unless it is recorded under the idempotency key, because that attempt may yet be applied (R16).
+   * outcome unless it is recorded under the idempotency key, because that attempt may yet be applied (R16). A revocation
+   * finds no lease if that attempt has ended it.
    */
   apply(request: Request, hasTimedOut = false): Result {
     const key = "idempotencyKey" in request ? request.idempotencyKey : undefined;
     const result = this.#applyOnce(request, key);
+    if (hasTimedOut && "revoked" in result) return { revoked: false };
     const isUnrecorded =
       key === undefined ? retriedWithoutKey.has(request.kind) : this.#records.get(key)?.result !== result;
     return hasTimedOut && isUnrecorded && "reason" in result ? { ...result, outcome: "unknown" } : result;

@@ -166,7 +166,7 @@ async function runCase(
     const startedAt = performance.now();
     const result = await (driver.prepare(request) as Call<unknown>).send(connection);
     const mayHaveRetried = driver.retriesWrites === true && performance.now() - startedAt >= firstAttemptMs;
-    timedOut.push(mayHaveRetried && result["outcome"] === "unknown");
+    timedOut.push(mayHaveRetried && (result["outcome"] === "unknown" || result["revoked"] === false));
     // The keys of a lease are in no particular order.
     if (request.kind === "showLease") (result["keys"] as string[] | undefined)?.sort();
     results.push(
