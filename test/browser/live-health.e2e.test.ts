@@ -24,5 +24,7 @@ it("the console leads with a hung disk, and with its recovery", async (context) 
     await expectText(page, "Members", "disk hung");
     rmSync(join(folder, "hung"));
     await expectHealth(/^n3 is healthy\.$/);
+    // The page keeps polling, and would report the end of the cluster as an error.
+    await page.close();
   });
 });
