@@ -8,7 +8,7 @@ export const repair: readonly Mutant[] = [
   {
     name: "repair-relies-on-silent-member",
     rule: "R29",
-    breaks: "a member that never answers counts toward the majority, so the others are never compared",
+    breaks: "a member that never answers counts toward the majority, so the others are compared only after its timeout",
     rewrites: [
       {
         file: "packages/replica/src/repair/repair.ts",
