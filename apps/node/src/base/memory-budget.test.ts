@@ -24,6 +24,18 @@ describe("memory budget", () => {
     expect(computeMemoryBudget(mebibytes * mebibyte, true).values).toBe(values * mebibyte);
   });
 
+  it.each([
+    [64, false],
+    [128, true],
+    [192, true],
+  ])(
+    "tolerates as much garbage in %i MiB (machines: %s) as on the smallest supported node",
+    (mebibytes, hasMachines) => {
+      const { unused } = computeMemoryBudget(128 * mebibyte, false);
+      expect(computeMemoryBudget(mebibytes * mebibyte, hasMachines).unused).toBe(unused);
+    },
+  );
+
   it("requires more memory for larger values and for state machines", () => {
     const minimumMebibytes = (valueMebibytes: number, hasMachines: boolean) =>
       minimumMemoryBytes(valueMebibytes * mebibyte, hasMachines) / mebibyte;

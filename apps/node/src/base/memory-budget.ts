@@ -11,6 +11,8 @@ const machinesBytes = 136 * mebibyte;
 const fragmentationBytes = 14 * mebibyte;
 /** Most parts are shares of the memory beyond this much, which a busy node needs for itself. */
 const baseBytes = 64 * mebibyte;
+/** The share of the smallest supported node. With less, a busy node spends half of its time on full collections. */
+const unusedBytesMin = 4 * mebibyte;
 
 /** The maximum size of the packed register cache, enough for tens of millions of small registers. */
 const packedBytesMax = 8 * 1024 * mebibyte;
@@ -67,7 +69,7 @@ export function computeMemoryBudget(memory: number, hasMachines: boolean): Memor
     cachedPromises: spareShare(1 / 32, 32 * mebibyte),
     writeBuffer: spareShare(1 / 32, 32 * mebibyte),
     waiting: clampedShare(own, 1 / 16, 64 * mebibyte),
-    unused: spareShare(1 / 16, 64 * mebibyte),
+    unused: Math.max(unusedBytesMin, spareShare(1 / 16, 64 * mebibyte)),
   };
   const most = clampedShare(own, 1 / 16, 256 * mebibyte);
   const left = memory - totalBudgetBytes({ ...parts, values: 0 });
