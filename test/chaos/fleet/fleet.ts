@@ -22,10 +22,11 @@ export interface FleetOptions {
 const NODE_FLAGS = ["--request-timeout", "2s", "--reconfig-timeout", "4s", "--log-level", "info"];
 const LOGS_KEPT = 40;
 const PRECEDENCE = 10;
-/** Gives a node a write buffer of 4 MiB and a register cache of 6 MiB, so that it compacts often and reads its disk. */
-const memoryLimitMiB = 128;
-/** That limit is too low for a node with state machines, so its heap is sized separately. */
-const heapFlags = "--max-old-space-size=512 --max-semi-space-size=16";
+/**
+ * The minimum with state machines. It gives a node a write buffer of about 4 MiB and a register cache of 6 MiB, so that
+ * it compacts often and reads its disk.
+ */
+const memoryLimitMiB = 320;
 
 /** The node processes of a run, each behind a proxy. A node that is marked `enlisted` is restarted when it exits. */
 export class Fleet {
@@ -56,7 +57,7 @@ export class Fleet {
     const fleet = new Fleet(random, note);
     const { network, slots, unexpectedExits } = fleet;
     const flags = [...NODE_FLAGS, ...[...machineFiles, ...machines].flatMap((file) => ["--machines", file])];
-    const env = { NODE_OPTIONS: `${createMemoryProbe(memoryLimitMiB).env["NODE_OPTIONS"]} ${heapFlags}` };
+    const { env } = createMemoryProbe(memoryLimitMiB);
     const onEnd = (slot: Slot, exit: Exit): void => {
       for (const line of readCompactions(slot.disk.directory)) fleet.compactions.add(line);
       classifyExit(slot, exit, unexpectedExits, note);
