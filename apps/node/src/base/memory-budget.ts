@@ -11,7 +11,7 @@ const machinesBytes = 136 * mebibyte;
 const fragmentationBytes = 14 * mebibyte;
 /** Most parts are shares of the memory beyond this much, which a busy node needs for itself. */
 const baseBytes = 64 * mebibyte;
-/** The share of the smallest supported node. With less, a busy node spends half of its time on full collections. */
+/** The share of the smallest supported node. With 1 MiB, full collections take almost half of the CPU time. */
 const unusedBytesMin = 4 * mebibyte;
 
 /** The maximum size of the packed register cache, enough for tens of millions of small registers. */
