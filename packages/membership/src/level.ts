@@ -1,9 +1,9 @@
 /**
  * The newest format level that this release reads and writes (R26). The level increases whenever stored data changes in
- * a way that an older release would reject or misread. Levels up to 7 (release 0.6.0) are closed: new formats share
- * level 8 until the next release.
+ * a way that an older release would reject or misread. Levels up to 7 are closed: new formats share level 8 until the
+ * next release.
  */
-export const newestLevel = 7;
+export const newestLevel = 8;
 
 /** The first format level of each feature that an older release would reject or misread (R26). */
 export const featureLevels = {
@@ -62,6 +62,14 @@ export const featureLevels = {
   heldMessages: 7,
   /** Digests, failures and repeat counts in a history, and crash records. Older releases would not show them. */
   historyDetails: 7,
+  /** Several pending effects with one name, which run in order. Older releases would drop all but one. */
+  effectQueues: 8,
+  /** The remaining time of a TTL or lease. Older releases would start it again. */
+  expiryTimes: 8,
+  /** The right to take backups. Older releases would not recognize it. */
+  backupRight: 8,
+  /** Peer keys that change when a member is removed. Older releases would keep accepting the previous key. */
+  keyRotation: 8,
 } as const;
 
 export type Feature = keyof typeof featureLevels;

@@ -13,7 +13,7 @@ export const releases: readonly string[] = globSync("*/data.tar.gz", { cwd: here
   .toSorted();
 
 /** The format level to which the current code upgrades a cluster. */
-export const currentLevel = 7;
+export const currentLevel = 8;
 
 /** Flags that keep a node of any release from timing out on a slow host. */
 export const timeoutFlags: readonly string[] = [`--request-timeout=${hangMs}ms`, `--reconfig-timeout=${hangMs}ms`];

@@ -108,13 +108,13 @@ describe("backup file format", () => {
   it("has a new format for each level from 4, so that an older release rejects it", async () => {
     const levels = Array.from({ length: newestLevel }, (_, index) => index + 1);
     const files = await Promise.all(levels.map((level) => writeBackup(undefined, entries, level)));
-    expect(files.map((file) => Number(file.toString("latin1", 15, 16)))).toEqual([1, 1, 1, 2, 3, 4, 5]);
+    expect(files.map((file) => Number(file.toString("latin1", 15, 16)))).toEqual([1, 1, 1, 2, 3, 4, 5, 6]);
   });
 
   it("rejects trailing data, a newer format and a file that is not a backup", async () => {
     const file = await writeBackup();
     expect(await rejectionReasonOf(readBackup(Buffer.concat([file, file])))).toBe("DAMAGED");
-    const newer = Buffer.concat([Buffer.from("quorate backup 6\n"), file.subarray(17)]);
+    const newer = Buffer.concat([Buffer.from("quorate backup 7\n"), file.subarray(17)]);
     expect(await rejectionReasonOf(readBackup(newer))).toBe("NEWER_FORMAT");
     expect(await rejectionReasonOf(readBackup(Buffer.from("SQLite format 3\0 and so on")))).toBe("NOT_A_BACKUP");
   });

@@ -3,13 +3,11 @@ import { tryOrUndefined } from "../../base/try.ts";
 import type { BackupDeployment } from "./deployed-code.ts";
 
 /** The newest backup format. This release reads it and every earlier one. */
-export const newestFormat = 5;
+export const newestFormat = 6;
 
 /**
  * Returns the backup format for a cluster at this format level. All formats have the same layout. They exist so that an
- * older release rejects registers that it would misread: 0.2.0 would misread the TTLs and locks of level 4, 0.3.0
- * the pending work of level 5, 0.4.0 the paused instances and deployed code of level 6, and 0.5.0 the held messages
- * of level 7.
+ * older release rejects the registers of a higher level, which it would misread.
  */
 export function backupFormatForLevel(level: number): number {
   return Math.min(Math.max(1, level - 2), newestFormat);
