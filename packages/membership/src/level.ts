@@ -62,8 +62,8 @@ export const featureLevels = {
   heldMessages: 7,
   /** Digests, failures and repeat counts in a history, and crash records. Older releases would not show them. */
   historyDetails: 7,
-  /** Several pending effects with one name, which run in order. Older releases would drop all but one. */
-  effectQueues: 8,
+  /** The ID that ties the failed alarms and effects of an instance to it. Older releases would drop it from the instance. */
+  failureOwners: 8,
   /** The remaining time of a TTL or lease. Older releases would start it again. */
   expiryTimes: 8,
   /** The right to take backups. Older releases would not recognize it. */
