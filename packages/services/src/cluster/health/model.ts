@@ -25,6 +25,7 @@ export const problemKinds = [
   "code-not-loaded",
   "indexing",
   "task-failing",
+  "alarm-delayed",
 ] as const;
 
 export interface HealthProblem {
