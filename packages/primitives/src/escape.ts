@@ -16,3 +16,11 @@ export function escapeControls(text: string): string {
 export function escapeLines(text: string): string {
   return text.replaceAll(/[^\t\n]+/g, escapeControls);
 }
+
+/** Quotes a word of a suggested command for a POSIX shell. The result has no control characters. */
+export function shellQuote(word: string): string {
+  if (/^[\w./:@-][\w./:@,=+-]*$/.test(word)) return word;
+  // A shell without $'…' must also see one word, so the quote is not written as \'.
+  if (escapeControls(word) !== word) return `$'${escapeControls(word.replaceAll("\\", "\\\\").replaceAll("'", "\\047"))}'`;
+  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}

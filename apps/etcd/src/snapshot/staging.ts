@@ -14,7 +14,7 @@ export interface StagedSettings {
 
 // The folder appears and disappears by renaming, so it is complete whenever it exists.
 const [staged, partial, discarded] = ["restore", "restore.partial", "restore.discarded"];
-const [snapshotName, settingsName] = ["snapshot", "settings.json"];
+const [snapshotName, settingsName, claimName] = ["snapshot", "settings.json", "claimed"];
 
 /** Copies a snapshot into an empty data directory, for the member's first start. */
 export async function stageSnapshot(file: SnapshotFile, dataDir: string, settings: StagedSettings): Promise<void> {
@@ -43,6 +43,18 @@ export function findStaged(dataDir: string): string | undefined {
 export function readStagedSettings(dataDir: string): StagedSettings | undefined {
   if (findStaged(dataDir) === undefined) return undefined;
   return JSON.parse(readFileSync(join(dataDir, staged, settingsName), "utf8")) as StagedSettings;
+}
+
+/**
+ * Records that the store which is about to be created belongs to the staged snapshot. Returns false if the directory
+ * has a store that was created without it.
+ */
+export async function claimStaged(dataDir: string, hasStore: boolean): Promise<boolean> {
+  const claim = join(dataDir, staged, claimName);
+  if (hasStore) return existsSync(claim);
+  await writeFile(claim, "", { mode: 0o600, flush: true });
+  await syncDirectory(dirname(claim));
+  return true;
 }
 
 /** Removes the staged snapshot, or whatever an interrupted removal has left. */
