@@ -21,6 +21,7 @@ export function escapeLines(text: string): string {
 export function shellQuote(word: string): string {
   if (/^[\w./:@-][\w./:@,=+-]*$/.test(word)) return word;
   // A shell without $'…' must also see one word, so the quote is not written as \'.
-  if (escapeControls(word) !== word) return `$'${escapeControls(word.replaceAll("\\", "\\\\").replaceAll("'", "\\047"))}'`;
+  if (escapeControls(word) !== word)
+    return `$'${escapeControls(word.replaceAll("\\", "\\\\").replaceAll("'", "\\047"))}'`;
   return `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

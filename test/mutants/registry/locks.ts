@@ -130,4 +130,11 @@ export const locks: readonly Mutant[] = [
     ["lock.ts", "holder.lease === lease && holder.by === by && ", ""],
     "neither takes the lock of another entry",
   ),
+  {
+    name: "lock-command-outlasts-lease",
+    rule: "R24",
+    breaks: "the command of `quorate lock` may run until its lease has expired",
+    rewrites: [{ file: "apps/node/src/cli/commands/lock.ts", from: " - killTtlFraction * ttlMs", to: " + ttlMs" }],
+    killer: byTest("apps/node/src/cli/commands/lock.test.ts", "before the lease can expire"),
+  },
 ];

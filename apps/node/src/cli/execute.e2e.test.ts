@@ -6,17 +6,26 @@ import { spawnProcess } from "@quorate/harness";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { execute, runProcessGroup } from "./execute.ts";
 
+const timeLeftMs = () => 600_000;
+
 function setUp() {
   const directory = mkdtempSync(join(tmpdir(), "run-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const [end, interrupt] = [new AbortController(), new AbortController()];
+  const deadline = { leftMs: 600_000 };
   const pathOf = (name: string) => join(directory, name);
   const run = (script: string, graceMs = 60_000, isForeground = false) => {
-    const options = { end: end.signal, interrupt: interrupt.signal, isForeground, graceMs };
+    const options = {
+      end: end.signal,
+      interrupt: interrupt.signal,
+      timeLeftMs: () => deadline.leftMs,
+      isForeground,
+      graceMs,
+    };
     return runProcessGroup(["sh", "-c", `cd "$DIRECTORY"; ${script}`], { DIRECTORY: directory }, options);
   };
   const waitUntilReady = () => eventually(() => expect(readFileSync(pathOf("ready"), "utf8")).toMatch(/\n$/));
-  return { end, interrupt, path: pathOf, run, ready: waitUntilReady };
+  return { end, interrupt, deadline, path: pathOf, run, ready: waitUntilReady };
 }
 
 /** Whether the process whose pid is in this file is running. */
@@ -58,15 +67,43 @@ it.each([false, true])(
   },
 );
 
-it("the command runner waits for background jobs that outlive a script", async () => {
+const stubborn = `sh -c 'trap "" TERM; echo $$ > ready; exec sleep 600'`;
+
+it.each(
+  [
+    ["a child", `${stubborn} & wait`],
+    ["a child in another process group", `timeout 600 ${stubborn} & wait`],
+    ["a child in another session, without the environment", `env -i setsid ${stubborn} & wait`],
+    ["a daemon", `(setsid ${stubborn} &); sleep 600`],
+  ].flatMap(([name = "", script = ""]) => [false, true].map((isForeground) => ({ name, script, isForeground }))),
+)("R24: at the deadline, $name is killed in the grace period (foreground: $isForeground)", async (given) => {
+  const { run, ready: waitUntilReady, path, end, deadline } = setUp();
+  const ended = run(given.script, 600_000, given.isForeground);
+  await waitUntilReady();
+  end.abort();
+  deadline.leftMs = 0;
+  await ended;
+  expect(isRunning(path("ready"))).toBe(false);
+});
+
+it.each([false, true])("the command runner waits for jobs that outlive a script (foreground: %s)", async (mode) => {
   const { run, path } = setUp();
-  expect([await run("(sleep 0.2; : > done) & exit 3"), existsSync(path("done"))]).toEqual([3, true]);
+  const code = await run("timeout 600 sh -c 'sleep 0.2; : > done' & exit 3", 60_000, mode);
+  expect([code, existsSync(path("done"))]).toEqual([3, true]);
+});
+
+it("a daemon outlives a script that ends by itself", async () => {
+  const { run, path, ready: waitUntilReady } = setUp();
+  expect(await run(`setsid ${stubborn} &`)).toBe(0);
+  await waitUntilReady();
+  expect(isRunning(path("ready"))).toBe(true);
+  process.kill(Number(readFileSync(path("ready"), "utf8")), "SIGKILL");
 });
 
 it("the command runner returns 127 and reports an error if the program does not exist", async () => {
   const { end, interrupt } = setUp();
   const written = vi.spyOn(process.stderr, "write").mockReturnValueOnce(true);
-  const options = { end: end.signal, interrupt: interrupt.signal, isForeground: false };
+  const options = { end: end.signal, interrupt: interrupt.signal, timeLeftMs, isForeground: false };
   expect(await runProcessGroup(["/there/is/no/program"], {}, options)).toBe(127);
   expect(written).toHaveBeenCalledWith(expect.stringContaining("cannot run"));
 });
@@ -78,18 +115,21 @@ it.each([
   const { end, interrupt } = setUp();
   end.abort();
   const written = vi.spyOn(process.stderr, "write").mockReturnValueOnce(true);
-  const options = { end: end.signal, interrupt: interrupt.signal, isForeground: true };
+  const options = { end: end.signal, interrupt: interrupt.signal, timeLeftMs, isForeground: true };
   expect(await runProcessGroup(command, {}, options)).toBe(127);
   expect(written).toHaveBeenCalledWith(expect.stringContaining(code));
   expect(await execute(command, {}, new Uint8Array())).toBe(`could not be started: spawn ${code}`);
 });
 
-it("the command runner kills the child's process group when the parent process is killed", async () => {
+it.each([
+  ["SIGKILL", 600_000],
+  ["SIGSTOP", 2_000],
+] as const)("R24: the descendants of a command are killed if its supervisor gets %s", async (name, leftMs) => {
   const { path, ready: waitUntilReady } = setUp();
   const source = `import { runProcessGroup } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
     import { writeFileSync } from "node:fs";
     const { signal } = new AbortController();
-    runProcessGroup(["sh", "-c", "sleep 600 & echo $! > ready; wait"], {}, { end: signal, interrupt: signal });
+    runProcessGroup(["sh", "-c", "setsid sleep 600 & echo $! > ready; wait"], {}, { end: signal, interrupt: signal, timeLeftMs: () => ${leftMs} });
     writeFileSync("started", "");`;
   writeFileSync(path("main.mjs"), source);
   const parent = spawnProcess(process.execPath, ["main.mjs"], { cwd: path(""), stdio: "ignore" });
@@ -97,6 +137,6 @@ it("the command runner kills the child's process group when the parent process i
   await waitUntilReady();
   await eventually(() => readFileSync(path("started")));
   expect(isRunning(path("ready"))).toBe(true);
-  await parent.kill();
+  parent.child.kill(name);
   await eventually(() => expect(isRunning(path("ready"))).toBe(false));
 });

@@ -109,8 +109,8 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
         calls.push({ method: program.join(" "), args: [variables, Buffer.from(input).toString()] });
         return given.ends?.(program);
       },
-      runTo: async (program, variables) => {
-        calls.push({ method: program.join(" "), args: [variables] });
+      runTo: async (program, variables, { timeLeftMs }) => {
+        calls.push({ method: program.join(" "), args: [variables, timeLeftMs()] });
         return Number(given.ends?.(program) ?? 0);
       },
       interruption: () => given.interruption ?? new AbortController().signal,

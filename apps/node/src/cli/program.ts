@@ -79,10 +79,12 @@ function reportUsageError(shell: Shell, error: CommanderError, text: string): Ex
 
 /** Searches the raw arguments, because a usage error can occur before --write-out has been parsed. */
 function wantsJson(argv: readonly string[]): boolean {
-  return argv.some(
-    (word, index) =>
-      word === "-wjson" ||
-      word === "--write-out=json" ||
-      (word === "json" && ["-w", "--write-out"].includes(argv[index - 1] ?? "")),
-  );
+  return argv
+    .slice(0, argv.includes("--") ? argv.indexOf("--") : undefined)
+    .some(
+      (word, index) =>
+        word === "-wjson" ||
+        word === "--write-out=json" ||
+        (word === "json" && ["-w", "--write-out"].includes(argv[index - 1] ?? "")),
+    );
 }

@@ -12,7 +12,7 @@ const supervisor = `import { writeFileSync } from "node:fs";
   const lock = () => {
     const [stop, end, interrupt] = [createInterruptSignal(), new AbortController(), new AbortController()];
     stop.onabort = () => (stop.reason === "SIGINT" ? interrupt : end).abort();
-    return runProcessGroup(program, {}, { end: end.signal, interrupt: interrupt.signal, isForeground: mode === "foreground" });
+    return runProcessGroup(program, {}, { end: end.signal, interrupt: interrupt.signal, timeLeftMs: () => 600_000, isForeground: mode === "foreground" });
   };
   const ended = mode === "watch" ? execute(program, {}, new Uint8Array()) : lock();
   writeFileSync("started", "");

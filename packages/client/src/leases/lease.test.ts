@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { QuorateError } from "../error.ts";
 import type { Runner } from "../operations/runner.ts";
 import { nodePlatform } from "../platform.ts";
-import { type Lease, grantRenewedLease } from "./lease.ts";
+import { type RenewedLease, grantRenewedLease } from "./lease.ts";
 
 /** The scripted result of each renewal: its delay, and an error reason if it fails. */
 let renewals: { readonly afterMs: number; readonly reason?: string }[] = [];
@@ -34,7 +34,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const grantLease = (): Promise<Lease> => grantRenewedLease(runner, { ttlMs: 8_000 });
+const grantLease = (): Promise<RenewedLease> => grantRenewedLease(runner, { ttlMs: 8_000 });
 
 describe("R24: a client-side lease", () => {
   it("stays valid as long as renewals succeed", async () => {
@@ -55,6 +55,7 @@ describe("R24: a client-side lease", () => {
     await vi.advanceTimersByTimeAsync(350);
     expect(lease.signal.aborted).toBe(true);
     expect(lease.signal.reason).toMatchObject({ reason: "LEASE_LOST" });
+    expect(lease.remainingMs).toBe(750);
   });
 
   it("leaves no renewal timer if the client is closed during the grant", async () => {
@@ -84,7 +85,7 @@ describe("R24: a client-side lease", () => {
     await vi.advanceTimersByTimeAsync(5_000);
     expect(lease.signal.aborted).toBe(false);
     await vi.advanceTimersByTimeAsync(2_500);
-    expect(renewals).toEqual([]);
+    expect([renewals, lease.remainingMs]).toEqual([[], 0]);
     expect(lease.signal.aborted).toBe(true);
   });
 });

@@ -98,6 +98,8 @@ export class RenewedLease implements Lease {
   /** When the last acknowledged renewal was sent. */
   private sentAt: Timestamp;
   private isRenewing = false;
+  /** Whether the cluster has reported that the lease no longer exists. */
+  private isGone = false;
   /** Whether end() was called. */
   private isEnding = false;
   private ended: Promise<void> | undefined;
@@ -118,6 +120,11 @@ export class RenewedLease implements Lease {
     // Check for expiry here, because a process that was paused can read the signal before its timers have run.
     if (this.isExpired) this.markLost("it could not be renewed in time");
     return this.loss.signal;
+  }
+
+  /** The time until the cluster can expire the lease, unless it is renewed. */
+  get remainingMs(): number {
+    return this.isGone ? 0 : Math.max(0, this.ttlMs - this.ageMs);
   }
 
   async end(): Promise<void> {
@@ -174,8 +181,8 @@ export class RenewedLease implements Lease {
       if (!this.isExpired) this.sentAt = sentAt;
     } catch (error) {
       // Only LEASE_NOT_FOUND ends the lease. After any other error, renewal is retried until the lease expires.
-      if (error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND")
-        this.markLost("it has expired or was revoked", error);
+      this.isGone = error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND";
+      if (this.isGone) this.markLost("it has expired or was revoked", error);
     } finally {
       this.isRenewing = false;
     }

@@ -1,4 +1,5 @@
 import { services } from "@quorate/protos/calls";
+import { offAbort, onAbort } from "../abort.ts";
 import { QuorateError, isNotApplied, isTransient, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
 import { significant } from "../input/options.ts";
@@ -14,7 +15,7 @@ import type { CallOptions, Runner } from "../operations/runner.ts";
 import { withUnknownOutcome } from "../operations/sent-attempts.ts";
 import type { Platform } from "../platform.ts";
 import { sleep } from "../wait.ts";
-import { type Lease, type LeaseOptions, leftoverLease, requireTtl, ttlMsDefault } from "./lease.ts";
+import { type LeaseOptions, type RenewedLease, leftoverLease, requireTtl, ttlMsDefault } from "./lease.ts";
 import { JoinLimiter } from "./lock-joins.ts";
 import { longPoll } from "./long-poll.ts";
 import { QueueEntry } from "./queue-entry.ts";
@@ -34,6 +35,11 @@ export interface Lock extends AsyncDisposable {
    * can acquire the lock.
    */
   readonly signal: AbortSignal;
+  /**
+   * The time until the lease can expire and another client can acquire the lock. Each renewal restores it, and it is 0
+   * once the lock is released or its lease is found revoked. Cleanup that follows `signal` must end within this time.
+   */
+  readonly remainingMs?: number;
   /** Releases the lock. It is safe to call more than once. */
   release(): Promise<void>;
 }
@@ -167,24 +173,31 @@ async function ignoreTransientError<Response>(
   }
 }
 
-function createLockHandle(name: string, fence: number, lease: Lease, leave: () => Promise<void>): Lock {
-  const released = new AbortController();
+function createLockHandle(name: string, fence: number, lease: RenewedLease, leave: () => Promise<void>): Lock {
+  const ended = new AbortController();
+  const onLost = (): void => ended.abort(lease.signal.reason);
+  onAbort(lease.signal, onLost);
+  let isReleased = false;
   let left: Promise<void> | undefined;
   const release = (): Promise<void> => {
-    released.abort(new Error("the lock was released"));
+    isReleased = true;
+    offAbort(lease.signal, onLost);
+    ended.abort(new Error("the lock was released"));
     left ??= leave().catch((error: unknown) => {
       left = undefined;
       throw error;
     });
     return left;
   };
-  const both = AbortSignal.any([lease.signal, released.signal]);
   return {
     name,
     fence,
     get signal() {
       // Reading lease.signal checks for expiry, which is how a process notices it after a pause.
-      return lease.signal.aborted ? lease.signal : both;
+      return lease.signal.aborted ? lease.signal : ended.signal;
+    },
+    get remainingMs() {
+      return isReleased ? 0 : lease.remainingMs;
     },
     release,
     [Symbol.asyncDispose]: release,

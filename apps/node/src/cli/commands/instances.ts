@@ -3,6 +3,7 @@ import type { Instances, ListInstancesOptions, ListedInstance, RepairResult } fr
 import { Argument, type Command } from "commander";
 import { parseCountArgument } from "../arguments.ts";
 import { READ, WRITE, defineCommand, runWithClient } from "../command.ts";
+import { meansStandardInput } from "../standard-input.ts";
 import { InvalidInput } from "../failure.ts";
 import { addJsonOption } from "../json-flag.ts";
 import { readJson } from "../json-input.ts";
@@ -113,7 +114,7 @@ function replaceStateCommand(shell: Shell): Command {
     description: "replace the state of an instance without running a transition, and keep its pending work",
     example: "- --if-revision REVISION <state.json",
     async run(instances, machine, id, json) {
-      const text = json === "-" ? await readStandardInput(shell) : json;
+      const text = meansStandardInput(command, shell, json) ? await readStandardInput(shell) : json;
       const state = readJson("the state", text, `quote the JSON for the shell, for example '{"status":"open"}'`);
       const { ifRevision } = command.opts<{ ifRevision: string }>();
       return await instances.replaceState(machine, id, state, { ifRevision });

@@ -9,11 +9,12 @@ import { readAll } from "../read-all.ts";
 import type { Shell } from "../shell.ts";
 import { type ListFlags, deleteKeysWithPrefix, printKeysWithPrefix, printKeysAtomically, writeTable } from "./lists.ts";
 import { READ, checkPrefix, runWithClient, type Session, defineCommand, WRITE, failUsage } from "../command.ts";
+import { meansStandardInput, reserveStandardInput } from "../standard-input.ts";
 
 /** The upper bound of --max-value-bytes. */
 const valueBytesMax = 2 * 1024 ** 2;
 
-const valueHelp = 'the value, or "-" to read it from standard input; put "--" before a value that starts with a dash';
+const valueHelp = 'the value, or "-" to read it from standard input; after "--", every argument is text, including "-"';
 
 /** `quorate get KEY...` and `quorate get --prefix PREFIX`. Values are printed as raw bytes. */
 export function getCommand(shell: Shell): Command {
@@ -74,11 +75,13 @@ export function putCommand(shell: Shell): Command {
       "put session/7 here --ttl 30s      # expires 30s after this write",
       "put leader n1 --if-absent --ttl 30s   # conditions and expiry can be combined",
       "put offset -- -5                  # a value that starts with a dash",
+      'put --stdin -- "$key" < motd.txt  # any key, with the value from standard input',
     ],
   );
   return command
     .argument("<key>", "the key, 1 to 1024 bytes of UTF-8")
-    .argument("<value>", valueHelp)
+    .argument("[value]", valueHelp)
+    .addOption(stdinOption())
     .addOption(
       new Option(
         "--if-revision <revision>",
@@ -89,7 +92,7 @@ export function putCommand(shell: Shell): Command {
     .addOption(ttlOption())
     .addOption(leaseOption())
     .addOption(idempotencyOption())
-    .action((key: string, value: string, flags: PutFlags) => putKey(command, shell, key, value, flags));
+    .action((key: string, value: string | undefined, flags: PutFlags) => putKey(command, shell, key, value, flags));
 }
 
 /** `quorate del KEY` and `quorate del --prefix PREFIX`. */
@@ -140,26 +143,41 @@ export function casCommand(shell: Shell): Command {
       "<revision>",
       "the expected revision, as printed by put, cas or get -w json; a mismatch exits with code 4",
     )
-    .argument("<value>", valueHelp)
+    .argument("[value]", valueHelp)
+    .addOption(stdinOption())
     .addOption(ttlOption())
     .addOption(leaseOption())
     .addOption(idempotencyOption())
-    .action((key: string, ifRevision: string, value: string, flags: PutFlags) =>
+    .action((key: string, ifRevision: string, value: string | undefined, flags: PutFlags) =>
       putKey(command, shell, key, value, { ...flags, ifRevision }),
     );
 }
 
-async function putKey(command: Command, shell: Shell, key: string, value: string, flags: PutFlags): Promise<void> {
-  const { ifRevision, ifAbsent, ttl, lease, idempotencyKey } = flags;
+async function putKey(
+  command: Command,
+  shell: Shell,
+  key: string,
+  value: string | undefined,
+  flags: PutFlags,
+): Promise<void> {
+  const { ifRevision, ifAbsent, ttl, lease, idempotencyKey, stdin } = flags;
+  if (value === undefined && stdin === undefined) failUsage(command, "missing required argument 'value'");
+  if (value !== undefined && stdin === true) failUsage(command, "a value and --stdin cannot be used together");
+  const isPiped = value === undefined || meansStandardInput(command, shell, value);
+  if (isPiped) reserveStandardInput(command, shell, "the value");
   await runWithClient(command, shell, WRITE, `key "${key}"`, async (session) => {
     const { client } = session;
-    const bytes = await readValueArgument(shell, value);
+    const bytes = isPiped ? await readValue(shell) : new TextEncoder().encode(value);
     const options = optionsIfAnySet({ ttlMs: ttl, lease, idempotencyKey });
     if (ifRevision === undefined && ifAbsent === undefined)
       return writeOk(session, await client.put(key, bytes, ...options));
     const expected = ifRevision === undefined ? ({ absent: true } as const) : { revision: ifRevision };
     writeOk(session, await client.compareAndSet(key, expected, bytes, ...options));
   });
+}
+
+function stdinOption(): Option {
+  return new Option("--stdin", "read the value from standard input");
 }
 
 function ttlOption(): Option {
@@ -178,6 +196,7 @@ function leaseOption(): Option {
 interface PutFlags extends IdempotencyFlag {
   readonly ifRevision?: string;
   readonly ifAbsent?: true;
+  readonly stdin?: true;
   readonly ttl?: number;
   readonly lease?: string;
 }
@@ -225,8 +244,7 @@ function writeOk({ shell, writeOut }: Session, { revision, version }: Written): 
   writeReport(shell.stdout, writeOut, { revision, version }, revision === "" ? "OK\n" : `OK ${revision}\n`);
 }
 
-async function readValueArgument(shell: Shell, value: string): Promise<Uint8Array> {
-  if (value !== "-") return new TextEncoder().encode(value);
+async function readValue(shell: Shell): Promise<Uint8Array> {
   const bytes = await readAll(shell.stdin, valueBytesMax);
   if (bytes !== undefined) return bytes;
   const { QuorateError } = await import("@quorate/client");

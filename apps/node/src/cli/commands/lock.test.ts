@@ -18,9 +18,15 @@ describe("quorate lock", () => {
     const { code, calls } = await runCli(words, { answers: { lock }, ends: () => "3" });
     expect(calls).toMatchObject([
       { method: "lock", args: ["job", { ttlMs: 3_000 }] },
-      { method: "report --fast", args: [{ QUORATE_FENCE: "17", QUORATE_LOCK: "job" }] },
+      { method: "report --fast", args: [{ QUORATE_FENCE: "17", QUORATE_LOCK: "job" }, expect.any(Number)] },
     ]);
     expect([code, lock.released]).toEqual([3, 1]);
+  });
+
+  it("R24: ends the command's time 1/16 of the TTL before the lease can expire", async () => {
+    const answers = { lock: { ...createFakeLock(), remainingMs: 5_000 } };
+    const { calls } = await runCli(["lock", "job", "--ttl", "16s", "--", "report"], { answers });
+    expect(calls[1]?.args[1]).toBe(4_000);
   });
 
   it("prints the fencing token and holds the lock until Ctrl-C if no command is given", async () => {

@@ -10,6 +10,12 @@ import { READ, type Session, type CommandKind, runWithClient, defineCommand, fai
 
 const ttlMsDefault = 10_000;
 
+/**
+ * A command is killed when this fraction of the TTL remains, which allows for late timers and clocks that run at
+ * different rates (R24). It gets SIGTERM when the client gives up the lease, at twice this fraction.
+ */
+const killTtlFraction = 1 / 16;
+
 /** `lock` and `elect` wait indefinitely unless `--timeout` is set. */
 const WAIT: CommandKind = { effect: "write", timeoutMs: Number.POSITIVE_INFINITY, connectTimeoutMs: 5_000 };
 
@@ -38,14 +44,11 @@ export function lockCommand(shell: Shell): Command {
     .argument("<name>", "the lock name, 1 to 512 bytes of UTF-8")
     .argument(
       "[command...]",
-      "the command to run, after --; the lock is held until its process group exits, and the group gets SIGTERM if the lock is lost",
+      "the command to run, after --; the lock is held until it and its descendants exit, and they are killed before the lease can expire",
     )
     .addOption(ttlOption())
     .addOption(new Option("--try", "exit with code 4 instead of waiting if the lock is held").conflicts("timeout"))
-    .option(
-      "--foreground",
-      "allow the command to read from the terminal (/dev/tty); its child processes are then not signalled or waited for",
-    )
+    .option("--foreground", "allow the command to read from the terminal (/dev/tty)")
     .action(async (name: string, program: readonly string[], flags: LockFlags) => {
       const { ttl: ttlMs = ttlMsDefault, foreground: isForeground = false } = flags;
       if (isForeground && program.length === 0) failUsage(command, "--foreground requires a command");
@@ -54,7 +57,8 @@ export function lockCommand(shell: Shell): Command {
         const timeoutMs = flags.try === true ? 0 : session.timeoutMs;
         const stop = shell.interruption();
         await withLock(shell, stop, client.lock(name, { ttlMs, timeoutMs, signal: stop }), async (lock) => {
-          if (program.length > 0) return await runProgramWithLock(session, lock, program, stop, isForeground);
+          if (program.length > 0)
+            return await runProgramWithLock(session, lock, program, stop, { ttlMs, isForeground });
           writeReport(shell.stdout, writeOut, { name, fence: lock.fence }, `${lock.fence}\n`);
           await holdUntilStoppedOrLost(shell, lock, stop);
         });
@@ -113,7 +117,9 @@ async function withLock(
   try {
     await use(lock);
   } finally {
-    await Promise.race([lock.release().catch(() => undefined), once(AbortSignal.timeout(releaseMs), "abort")]);
+    // A script learns of a loss from the exit of this process, which must come before another client can hold the lock.
+    const waitMs = lock.signal.aborted ? 0 : releaseMs;
+    await Promise.race([lock.release().catch(() => undefined), once(AbortSignal.timeout(waitMs), "abort")]);
   }
 }
 
@@ -154,7 +160,7 @@ async function runProgramWithLock(
   lock: Lock,
   program: readonly string[],
   stop: AbortSignal,
-  isForeground: boolean,
+  { ttlMs, isForeground }: { readonly ttlMs: number; readonly isForeground: boolean },
 ): Promise<void> {
   const variables = { QUORATE_FENCE: String(lock.fence), QUORATE_LOCK: lock.name };
   const [terminate, interrupt] = [new AbortController(), new AbortController()];
@@ -162,7 +168,8 @@ async function runProgramWithLock(
   if (stop.aborted) forwardSignal();
   else stop.addEventListener("abort", forwardSignal);
   const end = AbortSignal.any([lock.signal, terminate.signal]);
-  const code = await shell.runTo(program, variables, { end, interrupt: interrupt.signal, isForeground });
+  const timeLeftMs = (): number => (lock.remainingMs ?? 0) - killTtlFraction * ttlMs;
+  const code = await shell.runTo(program, variables, { end, interrupt: interrupt.signal, timeLeftMs, isForeground });
   if (lock.signal.aborted) reportLockLost(shell, lock.name);
   else shell.exitCode = code as ExitCode;
 }

@@ -11,6 +11,7 @@ import { readAll } from "../read-all.ts";
 import type { Shell, Sink } from "../shell.ts";
 import { type Part, TxnTextParser } from "../txn-text.ts";
 import { type Session, WRITE, runWithClient, defineCommand, failUsage } from "../command.ts";
+import { reserveStandardInput } from "../standard-input.ts";
 
 /** The maximum input size. It exceeds any valid transaction, even if every byte is escaped. */
 const bytesMax = 16 * 1024 ** 2;
@@ -55,6 +56,7 @@ export function txnCommand(shell: Shell): Command {
       if (file !== undefined && interactive === true) {
         failUsage(command, "a file and --interactive cannot be used together");
       }
+      if ((file ?? "-") === "-") reserveStandardInput(command, shell, "the transaction");
       await runWithClient(command, shell, WRITE, "transaction", async (session) => {
         const { request, isJson } = file === undefined ? await promptForTxn(shell) : await readTxn(shell, file);
         const response = await session.client.txn(request, ...optionsIfAnySet({ idempotencyKey }));

@@ -47,7 +47,7 @@ describe("quorate watch", () => {
   });
 
   it("runs a command for each event with the event in its environment, and stops at the first failure", async () => {
-    const given = { answers, ends: () => undefined };
+    const given = { answers: { watch: answers.watch.with(2, { ...put, key: "a/2", value: Buffer.from("二") }) } };
     const well = await runCli(["watch", "--prefix", "a/", "--", "./reload", "--now"], given);
     expect(well).toMatchObject({ code: 0, stdout: "" });
     const runs = well.calls.filter(({ method }) => method === "./reload --now");
@@ -59,14 +59,38 @@ describe("quorate watch", () => {
     });
     expect(runs.map(({ args }) => args)).toEqual([
       [eventVariables("PUT", "a/1", "one", "r1"), "one"],
-      [eventVariables("PUT", "a/2", "\ufffd", "r1"), "\ufffd"],
+      [eventVariables("PUT", "a/2", "二", "r1"), "二"],
       [eventVariables("DELETE", "a/1", "", ""), ""],
     ]);
     // The watch command may run quorate itself, which must not report these variables as misspelled.
     expect(findMisspelledVariable(eventVariables("PUT", "a/1", "one", "r1"))).toBeUndefined();
     const failed = await runCli(["watch", "a", "--", "false"], { answers, ends: () => "exited with code 1" });
-    expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/false exited with code 1.*a\/1/) });
+    expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/a\/1, false exited with code 1/) });
     expect(failed.calls).toHaveLength(2);
+  });
+
+  it("passes a value of 110 kB in the environment", async () => {
+    const value = "x".repeat(110_000);
+    const { calls } = await runCli(["watch", "a", "--", "cat"], {
+      answers: { watch: [{ ...put, value: Buffer.from(value) }] },
+    });
+    expect(calls[1]?.args).toMatchObject([{ QUORATE_WATCH_VALUE: value }, value]);
+  });
+
+  it.each([
+    ["is too large", Buffer.from("字".repeat(50_000))],
+    ["has a NUL character", Buffer.from("a\0b")],
+    ["is not UTF-8", Buffer.of(0xff)],
+  ])("runs a command for a value that %s only with --stdin-only", async (_, value) => {
+    const given = { answers: { watch: [{ ...put, value }] } };
+    const refused = await runCli(["watch", "a", "--", "cat"], given);
+    expect(refused).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("--stdin-only"),
+      calls: [{ method: "watch" }],
+    });
+    const { code, calls } = await runCli(["watch", "a", "--stdin-only", "--", "cat"], given);
+    expect([code, calls[1]?.args]).toMatchObject([0, [{ QUORATE_WATCH_VALUE: undefined }, value.toString()]]);
   });
 
   it.each([

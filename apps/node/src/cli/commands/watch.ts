@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import type { KeyEvent, StateEvent, Watching, Client } from "@quorate/client";
 import type { Command } from "commander";
 import { encodeValueForJson } from "../../base/json-value.ts";
@@ -6,21 +7,20 @@ import { ExitCode } from "../../base/exit-code.ts";
 import { escapeControls, valueAsJson, writeJson } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, checkPrefix, runWithClient, type Session, defineCommand, failUsage } from "../command.ts";
+import { wordsAfterSeparator } from "../standard-input.ts";
 
 interface WatchFlags {
   readonly prefix?: string;
   readonly machine?: string;
+  readonly stdinOnly?: true;
 }
 
 type AnyEvent = KeyEvent | StateEvent<unknown>;
 /** An event that is printed, or that triggers the command. */
 type Change = Exclude<AnyEvent, { readonly type: "synced" }>;
 
-/**
- * The longest value that is passed in an environment variable, because the environment's size is limited. Values with a
- * NUL character are also omitted.
- */
-const variableLengthMax = 100_000;
+/** Linux allows 128 KiB for a variable, including its name. */
+const valueBytesMax = 128 * 1024 - "QUORATE_WATCH_VALUE=\0".length;
 
 /** `quorate watch KEY|--prefix P [-- COMMAND]`: prints the current values, then every change until interrupted. */
 export function watchCommand(shell: Shell): Command {
@@ -40,10 +40,11 @@ export function watchCommand(shell: Shell): Command {
     .argument("[words...]", "the key, or with --machine an instance ID; after --, a command to run for each event")
     .option("--prefix <prefix>", 'watch all keys or instance IDs with this prefix; "" watches all')
     .option("--machine <name>", "watch the instances of this state machine instead of keys")
+    .option("--stdin-only", "give the command each value only on standard input, which allows large and binary values")
     .action(async (words: readonly string[], flags: WatchFlags) => {
       const { prefix, machine } = flags;
-      const separator = shell.argv.indexOf("--");
-      const program = separator < 0 ? [] : shell.argv.slice(separator + 1);
+      const program = wordsAfterSeparator(command, shell);
+      if (flags.stdinOnly === true && program.length === 0) failUsage(command, "--stdin-only requires a command");
       const names = words.slice(0, words.length - program.length);
       const [name] = names;
       checkPrefix(command, shell, prefix);
@@ -58,7 +59,9 @@ export function watchCommand(shell: Shell): Command {
       await runWithClient(command, shell, READ, subject, (session) => {
         const events = startWatch(session.client, name, flags);
         shell.stdoutClosed?.addEventListener("abort", () => events.close());
-        return program.length === 0 ? printEvents(session, events) : runProgramForEachEvent(session, events, program);
+        return program.length === 0
+          ? printEvents(session, events)
+          : runProgramForEachEvent(session, events, program, flags);
       });
     });
 }
@@ -90,12 +93,17 @@ async function runProgramForEachEvent(
   { shell }: Session,
   events: Watching<AnyEvent>,
   program: readonly string[],
+  { stdinOnly }: WatchFlags,
 ): Promise<void> {
   for await (const event of events) {
     if (event.type === "synced") continue;
-    const problem = await shell.execute(program, buildEventEnv(event), valueOf(event));
+    const value = valueOf(event);
+    const inVariable = stdinOnly === true ? undefined : Buffer.from(value);
+    const problem =
+      findUnfitVariable(event, inVariable) ?? (await shell.execute(program, buildEventEnv(event, inVariable), value));
     if (problem === undefined) continue;
-    shell.stderr.write(`quorate watch: ${program.join(" ")} ${problem} while handling ${keyOrInstanceId(event)}\n`);
+    const name = escapeControls(keyOrInstanceId(event));
+    shell.stderr.write(`quorate watch: while handling ${name}, ${program.join(" ")} ${problem}\n`);
     shell.exitCode = ExitCode.error;
     return;
   }
@@ -117,15 +125,21 @@ function eventToJson(event: AnyEvent): object {
 }
 
 /** The same variables as etcdctl sets, with the prefix QUORATE. The exact value is also passed on standard input. */
-function buildEventEnv(event: Change): Readonly<Record<string, string>> {
-  const all = {
+function buildEventEnv(event: Change, value: Buffer | undefined): Readonly<Record<string, string | undefined>> {
+  return {
     QUORATE_WATCH_EVENT_TYPE: event.type.toUpperCase(),
     QUORATE_WATCH_KEY: keyOrInstanceId(event),
-    QUORATE_WATCH_VALUE: Buffer.from(valueOf(event)).toString(),
+    QUORATE_WATCH_VALUE: value?.toString(),
     QUORATE_WATCH_REVISION: event.type === "put" ? event.revision : "",
   };
-  const fit = Object.entries(all).filter(([, text]) => text.length <= variableLengthMax && !text.includes("\0"));
-  return Object.fromEntries(fit);
+}
+
+/** Says why the environment cannot hold an event exactly. A command must not act on a missing or altered value. */
+function findUnfitVariable(event: Change, value: Buffer | undefined): string | undefined {
+  if (keyOrInstanceId(event).includes("\0")) return "was not run: QUORATE_WATCH_KEY cannot hold a NUL character";
+  if (value === undefined || (value.length <= valueBytesMax && isUtf8(value) && !value.includes(0))) return undefined;
+  const what = value.length > valueBytesMax ? `more than ${valueBytesMax} bytes, got ${value.length}` : "binary data";
+  return `was not run: QUORATE_WATCH_VALUE cannot hold ${what}; pass --stdin-only, and read the value from standard input`;
 }
 
 function keyOrInstanceId(event: Change): string {

@@ -1,7 +1,8 @@
 import { ttlMsMax, ttlMsMin } from "@quorate/services/values";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseDurationArgument } from "../../arguments.ts";
-import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand, failUsage } from "../../command.ts";
+import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand } from "../../command.ts";
+import { reserveStandardInput } from "../../standard-input.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import type { Counts, ImportResult } from "./importer.ts";
@@ -61,10 +62,7 @@ export function importCommand(shell: Shell): Command {
     .option("--skip-invalid", "skip and list entries whose key is invalid or whose value is too large")
     .action(async (file: string, flags: ImportFlags) => {
       checkPrefix(command, shell, flags.prefix);
-      const tokenFile: unknown = command.optsWithGlobals()["tokenFile"] ?? shell.env["QUORATE_TOKEN_FILE"];
-      if (file === "-" && tokenFile === "-") {
-        failUsage(command, "the token and the keys cannot both come from standard input");
-      }
+      if (file === "-") reserveStandardInput(command, shell, "the keys");
       await runWithClient(command, shell, IMPORT, "", async (session) => {
         const { importFile } = await import("./importer.ts");
         writeResult(session, await importFile(session, file, flags));
