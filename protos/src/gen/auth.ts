@@ -11,6 +11,7 @@ import type { AuthStatusResponse as _quorate_v1_AuthStatusResponse, AuthStatusRe
 import type { Permission as _quorate_v1_Permission, Permission__Output as _quorate_v1_Permission__Output } from './quorate/v1/Permission.ts';
 import type { PermissionOfRole as _quorate_v1_PermissionOfRole, PermissionOfRole__Output as _quorate_v1_PermissionOfRole__Output } from './quorate/v1/PermissionOfRole.ts';
 import type { ResponseHeader as _quorate_v1_ResponseHeader, ResponseHeader__Output as _quorate_v1_ResponseHeader__Output } from './quorate/v1/ResponseHeader.ts';
+import type { Restriction as _quorate_v1_Restriction, Restriction__Output as _quorate_v1_Restriction__Output } from './quorate/v1/Restriction.ts';
 import type { RoleOfUser as _quorate_v1_RoleOfUser, RoleOfUser__Output as _quorate_v1_RoleOfUser__Output } from './quorate/v1/RoleOfUser.ts';
 import type { RoleShown as _quorate_v1_RoleShown, RoleShown__Output as _quorate_v1_RoleShown__Output } from './quorate/v1/RoleShown.ts';
 import type { TokenShown as _quorate_v1_TokenShown, TokenShown__Output as _quorate_v1_TokenShown__Output } from './quorate/v1/TokenShown.ts';
@@ -35,6 +36,7 @@ export interface ProtoGrpcType {
       Permission: MessageTypeDefinition<_quorate_v1_Permission, _quorate_v1_Permission__Output>
       PermissionOfRole: MessageTypeDefinition<_quorate_v1_PermissionOfRole, _quorate_v1_PermissionOfRole__Output>
       ResponseHeader: MessageTypeDefinition<_quorate_v1_ResponseHeader, _quorate_v1_ResponseHeader__Output>
+      Restriction: MessageTypeDefinition<_quorate_v1_Restriction, _quorate_v1_Restriction__Output>
       RoleOfUser: MessageTypeDefinition<_quorate_v1_RoleOfUser, _quorate_v1_RoleOfUser__Output>
       RoleShown: MessageTypeDefinition<_quorate_v1_RoleShown, _quorate_v1_RoleShown__Output>
       TokenShown: MessageTypeDefinition<_quorate_v1_TokenShown, _quorate_v1_TokenShown__Output>

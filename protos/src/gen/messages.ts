@@ -201,6 +201,7 @@ export type { RepairResponse, RepairResponse__Output as RepairResponseReceived }
 export type { ReplaceStateRequest, ReplaceStateRequest__Output as ReplaceStateRequestReceived } from "./quorate/v1/ReplaceStateRequest.ts";
 export type { Reserve, Reserve__Output as ReserveReceived } from "./quorate/v1/Reserve.ts";
 export type { ResponseHeader, ResponseHeader__Output as ResponseHeaderReceived } from "./quorate/v1/ResponseHeader.ts";
+export type { Restriction, Restriction__Output as RestrictionReceived } from "./quorate/v1/Restriction.ts";
 export type { RoleOfUser, RoleOfUser__Output as RoleOfUserReceived } from "./quorate/v1/RoleOfUser.ts";
 export type { RoleShown, RoleShown__Output as RoleShownReceived } from "./quorate/v1/RoleShown.ts";
 export type { RollbackRequest, RollbackRequest__Output as RollbackRequestReceived } from "./quorate/v1/RollbackRequest.ts";

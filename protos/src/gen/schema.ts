@@ -76,7 +76,7 @@ export const schema: Namespace = {
             },
             "AuthChangeRequest": {
               "oneofs": {
-                "change": { "oneof": [ "enabled", "addUser", "deleteUser", "giveRole", "takeRole", "addToken", "revokeToken", "addRole", "deleteRole", "grant", "revoke" ] }
+                "change": { "oneof": [ "enabled", "addUser", "deleteUser", "giveRole", "takeRole", "addToken", "revokeToken", "addRole", "deleteRole", "grant", "revoke", "restrict" ] }
               },
               "fields": {
                 "enabled": { "type": "bool", "id": 1 },
@@ -89,7 +89,15 @@ export const schema: Namespace = {
                 "addRole": { "type": "string", "id": 8 },
                 "deleteRole": { "type": "string", "id": 9 },
                 "grant": { "type": "PermissionOfRole", "id": 10 },
-                "revoke": { "type": "PermissionOfRole", "id": 11 }
+                "revoke": { "type": "PermissionOfRole", "id": 11 },
+                "restrict": { "type": "Restriction", "id": 12 }
+              }
+            },
+            "Restriction": {
+              "fields": {
+                "enabled": { "type": "bool", "id": 1 },
+                "readableKey": { "type": "string", "id": 2 },
+                "joinUrls": { "rule": "repeated", "type": "string", "id": 3 }
               }
             },
             "RoleOfUser": {

@@ -9,7 +9,7 @@ type Options = ReadonlyMap<string, Option>;
 type Warn = (message: string) => void;
 
 /** etcd has no such flags, so a configuration file does not disable them. */
-const ownFlags = ["witness", "zone", "namespace", "failover-timeout", "token-file", "unsafe-accept-loss"];
+const ownFlags = ["insecure", "witness", "zone", "namespace", "failover-timeout", "token-file", "unsafe-accept-loss"];
 
 /** The flags that a gateway rejects, but that do not select a member by themselves. */
 const memberOnlyFlags = [

@@ -61,11 +61,11 @@ it("has etcd's defaults", async () => {
 
 it("prefers flags to variables, and warns about whatever has no effect", async () => {
   const { flags, warnings } = await read(
-    "-name a --pre-vote --snapshot-count 5 --auto-tls=F --quota-backend-bytes=8589934592 --listen-peer-urls=http://a.invalid:1",
+    "-name a --pre-vote --snapshot-count 5 --auto-tls=F --quota-backend-bytes=8589934592",
     { ETCD_NAME: "b", ETCD_AUTH_TOKEN_TTL: "7", ETCD_NAEM: "c", ETCD_CERT_FILE: "" },
   );
   expect(flags).toMatchObject({ name: "a", authTokenTtl: 7, quotaBackendBytes: 2 ** 32 });
-  for (const part of ["ETCD_NAME", "ETCD_NAEM", "--pre-vote, --snapshot-count", "lowering", "a.invalid:1 has no TLS"])
+  for (const part of ["ETCD_NAME", "ETCD_NAEM", "--pre-vote, --snapshot-count", "lowering"])
     expect(warnings).toContain(part);
 });
 
@@ -193,7 +193,7 @@ it.each([
   "--listen-peer-urls=http://[::]:80",
   "--initial-advertise-peer-urls=http://0.0.0.0:80 --initial-cluster=default=http://0.0.0.0:80",
 ])("advertises a loopback address for %s", async (line) => {
-  expect((await read(line)).node).toMatchObject({ url: "http://127.0.0.1:80", initial: { others: [] } });
+  expect((await read(line, { ETCD_INSECURE: "true" })).node).toMatchObject({ url: "http://127.0.0.1:80", initial: { others: [] } });
 });
 
 it("keeps the stored URL of a member that has peers, if its flags give only a wildcard", async () => {
@@ -201,7 +201,7 @@ it("keeps the stored URL of a member that has peers, if its flags give only a wi
   mkdirSync(directory);
   const stored = { address: "http://a.invalid:1", others: ["http://b.invalid:1"] };
   writeFileSync(join(directory, "quorate-member.json"), JSON.stringify(stored));
-  expect((await read(`--data-dir=${directory} --listen-peer-urls=http://0.0.0.0:1`)).node.url).toBe(stored.address);
+  expect((await read(`--data-dir=${directory} --insecure --listen-peer-urls=http://0.0.0.0:1`)).node.url).toBe(stored.address);
 });
 
 it("forwards writes to the peer's host if its client URL is a wildcard", () => {

@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { readToken } from "./cluster-flags.ts";
 import { readEtcdConfiguration } from "./etcd-configuration.ts";
 import { integerBetween, parseBoolean, parseList, parseUrls } from "./flag-values.ts";
-import { type ServeFlags, addServeFlags, isLoopback, quotaBytesMax, requestBytesMax } from "./serve-flags.ts";
+import { type ServeFlags, addServeFlags, quotaBytesMax, requestBytesMax } from "./serve-flags.ts";
 
 /** The flags of a member: a gateway with its own node. */
 export interface MemberFlags extends ServeFlags {
@@ -88,16 +88,11 @@ export async function readMemberFlags(
   const flags = {
     ...gateway.opts<ServeFlags>(),
     dataDir: `${name}.etcd`,
-    insecure: true,
     ...(given.autoCompactionMode && { autoCompactionRetention: "0" }),
     ...given,
     name,
     listenClientUrls: [...listenClientUrls, ...listenClientHttpUrls],
   };
-  for (const url of [...(given.witness ? [] : flags.listenClientUrls), ...(given.listenPeerUrls ?? [])]) {
-    if (url.startsWith("http:") && !isLoopback(url) && given.insecure !== true)
-      warn(`${url} has no TLS; use it only on a trusted network`);
-  }
   return { ...flags, token: await readToken(flags, environment) };
 }
 

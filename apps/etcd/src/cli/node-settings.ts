@@ -22,8 +22,12 @@ export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => vo
   if (isWildcard(listenUrl) && isLoopback(url))
     warn(`advertising ${url}; set --initial-advertise-peer-urls before you add a member on another host`);
   if (listenPeerUrls.length > 1) warn(`a member has one peer URL; listening only on ${listenUrl}`);
-  if (flags.trustedCaFile !== undefined && flags.peerTrustedCaFile === undefined && !isLoopback(listenUrl))
-    warn(`clients need a certificate, but any caller of ${listenUrl} can act as a peer; set --peer-trusted-ca-file`);
+  const tls = peerTlsOf(flags, listenUrl);
+  rejectIf(
+    flags.peerTrustedCaFile === undefined && !isLoopback(listenUrl) && flags.insecure !== true,
+    `listening on ${listenUrl} requires --peer-trusted-ca-file (with an https:// URL, --peer-cert-file and --peer-key-file) ` +
+      "or --insecure (ETCD_INSECURE=true); without it, anyone who can reach the port can act as a member",
+  );
   const restartsAlone = hasStore && flags.initialClusterState === "existing" && peers.length <= 1;
   return {
     name,
@@ -37,7 +41,7 @@ export function nodeSettingsOf(flags: MemberFlags, warn: (message: string) => vo
     isWitness,
     zone,
     initial: hasCluster || restartsAlone ? undefined : initialClusterOf(flags, url, peers),
-    tls: peerTlsOf(flags, listenUrl),
+    tls,
     token: flags.token,
     failoverTimeoutMs: flags.failoverTimeout,
     logLevel: logLevelOf(flags),

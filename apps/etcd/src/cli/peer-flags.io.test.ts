@@ -15,8 +15,11 @@ it("rejects a revocation list that it could not enforce", async () => {
   await expect(read(`${peerTls} --peer-crl-file=l`)).rejects.toThrow("requires --peer-trusted-ca-file");
 });
 
-it("warns if clients need a certificate but peers do not", async () => {
-  expect((await read(`${peerTls} --trusted-ca-file=ca`)).warnings).toContain("can act as a peer");
+it("requires a peer CA or --insecure on a non-loopback peer URL", async () => {
+  for (const line of [`${peerTls} --trusted-ca-file=ca`, "--listen-peer-urls=http://0.0.0.0:1"]) {
+    await expect(read(line)).rejects.toThrow("can act as a member");
+    await expect(read(`${line} --insecure`)).resolves.toBeDefined();
+  }
 });
 
 it("accepts the setting that skips the address check without TLS, and when it is overridden", async () => {

@@ -55,7 +55,8 @@ async function runVoter(flags: MemberFlags, settings: NodeSettings, lifetime: Li
     await restoreAtStart({ dataDir, nodeName, client, namespace, quotaBytes, signal, log });
     return {
       client,
-      membership,
+      // With a peer CA, every caller of the peer port has a member's certificate.
+      membership: settings.tls?.clientCertAuth === true ? { ...membership, restrictPeerPort: undefined } : membership,
       memberId,
       nodeMetrics: () => node.metrics(),
       forwardingUrlOf: (urls) => forwardingUrlOf(urls, settings.url),

@@ -76,7 +76,7 @@ export function addServeFlags(command: Command): Command {
       parseUrls,
     )
     .option("--listen-metrics-urls <urls>", "additional URLs for metrics and health checks only", parseUrls)
-    .option("--insecure [bool]", "allow http:// client URLs on non-loopback addresses", parseBoolean)
+    .option("--insecure [bool]", "allow non-loopback URLs without TLS, or without any authentication", parseBoolean)
     .option("--cert-file <file>", "server certificate for https:// URLs")
     .option("--key-file <file>", "private key of --cert-file")
     .option("--trusted-ca-file <file>", "require client certificates from this CA")
@@ -217,6 +217,13 @@ export function certificateFilesOf(flags: ServeFlags): GatewayCertificateFiles {
       ca: flags.peerTrustedCaFile ?? ca,
     },
   };
+}
+
+/** A client URL that anyone could use while authentication is disabled, unless the user has accepted that. */
+export function findExposedUrl({ listenClientUrls, trustedCaFile, insecure }: ServeFlags): string | undefined {
+  return insecure === true || trustedCaFile !== undefined
+    ? undefined
+    : listenClientUrls.find((url) => !isLoopback(url));
 }
 
 /** Members forward writes to each other's client ports, which may not trust the peer CA, so the client files come first. */

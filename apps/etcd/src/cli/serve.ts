@@ -3,6 +3,7 @@ import { ampleMemoryBytes, checkHeapSettings, collectUnusedBuffers, processMemor
 import type { Logger } from "pino";
 import { collectDefaultMetrics } from "prom-client";
 import type { Gateway, GatewayOptions } from "../gateway/api.ts";
+import { ExposureRefusal } from "../gateway/auth/port-guard.ts";
 import { openGateway } from "../gateway/gateway.ts";
 import { RecoveryRefusal } from "../gateway/recovery.ts";
 import { StartRefusal } from "../member/settings.ts";
@@ -22,6 +23,7 @@ import {
   certificateFilesOf,
   checkAdvertisedUrls,
   compactionOf,
+  findExposedUrl,
   ignoredVariablesOf,
 } from "./serve-flags.ts";
 
@@ -107,7 +109,8 @@ export async function runGateway(
     await lifetime.stopped;
     log.info("shutting down");
   } catch (error) {
-    if (!signal.aborted) throw error instanceof RecoveryRefusal ? new StartRefusal(error.message) : error;
+    const isRefusal = error instanceof RecoveryRefusal || error instanceof ExposureRefusal;
+    if (!signal.aborted) throw isRefusal ? new StartRefusal(error.message) : error;
   } finally {
     await server.close(signal.aborted && lifetime.failure === undefined ? shutdownGraceMs : 0);
     await gateway?.close();
@@ -123,6 +126,8 @@ function gatewaySettingsOf(flags: ServeFlags, budget: MemoryBudget) {
     namespace,
     maxRequestBytes,
     maxTxnOps,
+    requiresCertificates: flags.trustedCaFile !== undefined,
+    exposedUrl: findExposedUrl(flags),
     acceptedLosses: flags.unsafeAcceptLoss,
     leavesOnStop: flags.leaveOnStop,
     quotaBytes: flags.quotaBackendBytes || undefined,

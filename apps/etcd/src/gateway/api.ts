@@ -22,6 +22,8 @@ export interface Membership {
   updateMember(request: wire.MemberUpdateRequest): Promise<void>;
   removeMember(id: bigint): Promise<void>;
   promoteMember(id: bigint): Promise<void>;
+  /** Sets whether the callers of the members' peer ports need credentials. */
+  readonly restrictPeerPort?: ((isRestricted: boolean) => Promise<void>) | undefined;
 }
 
 /** What the recovery of a rescued namespace gives up only with the operator's consent (E10). */
@@ -38,6 +40,10 @@ export interface GatewayOptions {
   readonly memberId?: bigint | undefined;
   /** Undefined for a standalone gateway, which cannot change the cluster. */
   readonly membership?: Membership | undefined;
+  /** Whether the client port requires certificates. */
+  readonly requiresCertificates?: boolean | undefined;
+  /** A client URL that only authentication protects. The gateway fails if it finds that disabled. */
+  readonly exposedUrl?: string | undefined;
   readonly transport: PeerTransport;
   /** Whether responses are piling up unsent. Large reads and watches then slow down. */
   readonly isCongested?: (() => boolean) | undefined;

@@ -15,6 +15,7 @@ import type {
 } from "./api.ts";
 import { Access } from "./auth/access.ts";
 import { authCalls } from "./auth/calls.ts";
+import { PortGuard } from "./auth/port-guard.ts";
 import { WatchAccess } from "./auth/watch-access.ts";
 import { clusterCalls } from "./cluster.ts";
 import { Compactor } from "./compactor.ts";
@@ -36,6 +37,7 @@ import { WatchHub } from "./watch-hub.ts";
 import { Stream } from "./watch-stream.ts";
 
 const alarmIntervalMs = 5_000;
+const restrictionIntervalMs = 2_000;
 
 /** Loads a namespace and starts its services. Waits for an unavailable cluster, and rejects on any other error. */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
@@ -50,12 +52,23 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   });
   const members = new Members(options, log.machine.clusterId, log.processId);
   await members.register(options.signal).catch((error: unknown) => options.onError("register", error));
-  return (gateway = new Services(log, members, options));
+  return await checkPorts((gateway = new Services(log, members, options)), options);
+}
+
+async function checkPorts(gateway: Services, { onError }: GatewayOptions): Promise<Gateway> {
+  const refusal = gateway.guard.findRefusal();
+  if (refusal !== undefined) {
+    await gateway.close();
+    throw refusal;
+  }
+  await gateway.guard.updatePeerPort().catch((error: unknown) => onError("restrict", error));
+  return gateway;
 }
 
 class Services implements Gateway {
   readonly calls: Calls;
   readonly streamingCalls: StreamingCalls;
+  readonly guard: PortGuard;
   readonly #options: GatewayOptions;
   readonly #log: StoreLog;
   readonly #replica: Replica;
@@ -70,6 +83,7 @@ class Services implements Gateway {
   readonly #streams = new Set<Stream>();
   readonly #health: Health;
   readonly #refreshAlarm: () => void;
+  readonly #updatePeerPort: () => void;
   readonly #closing = new AbortController();
   #hasFailed = false;
 
@@ -79,6 +93,7 @@ class Services implements Gateway {
     this.#members = members;
     const replica = (this.#replica = new Replica(log, options));
     const access = (this.#access = new Access(replica, members, options.tokenTtlMs));
+    this.guard = new PortGuard(replica, options);
     const askPeers = () =>
       replica.store.leases.size === 0
         ? []
@@ -101,7 +116,7 @@ class Services implements Gateway {
       moveLeader: this.#transfer.moveLeader,
       ...kv,
       ...leases,
-      ...authCalls(replica, access),
+      ...authCalls(replica, access, this.guard),
       ...electionCalls(parts, { ...kv, ...leases }),
       ...clusterCalls(replica, access, members),
       ...maintenanceCalls(maintenance),
@@ -121,6 +136,7 @@ class Services implements Gateway {
     });
     this.#repeat("monitor", checkIntervalMs, () => health.monitor());
     this.#repeat("takeover", checkIntervalMs, () => leadership.monitor());
+    this.#updatePeerPort = this.#repeat("restrict", restrictionIntervalMs, () => this.guard.updatePeerPort());
     this.#refreshAlarm = this.#repeat("alarm", alarmIntervalMs, () => health.quota.refresh());
     this.#refreshAlarm();
   }
@@ -184,7 +200,10 @@ class Services implements Gateway {
   }
 
   handleChange(): void {
+    const refusal = this.guard.findRefusal();
+    if (refusal !== undefined) return this.#fail(refusal);
     if (this.#replica.store.migration !== undefined) this.#stopStreams();
+    if (this.guard.isOutdated) this.#updatePeerPort();
     this.#hub.dispatch();
     if (this.#health.observe()) this.#refreshAlarm();
     if (this.#compactor.isUrgent) this.#compactNow();
@@ -193,6 +212,11 @@ class Services implements Gateway {
   handleError(task: string, error: unknown): void {
     if (this.#closing.signal.aborted || this.#hasFailed) return;
     if (!(error instanceof LogError && this.#isFatal(task, error))) return this.#options.onError(task, error);
+    this.#fail(error);
+  }
+
+  #fail(error: Error): void {
+    if (this.#hasFailed) return;
     this.#hasFailed = true;
     this.#options.onFatal(error);
   }

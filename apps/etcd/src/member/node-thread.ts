@@ -31,6 +31,7 @@ export class NodeThread {
     updateMember: (request) => this.#call("updateMember", [request]),
     removeMember: (id) => this.#call("removeMember", [id]),
     promoteMember: (id) => this.#call("promoteMember", [id]),
+    restrictPeerPort: (isRestricted) => this.#call("restrictPeerPort", [isRestricted]),
   };
   readonly #worker: Worker;
   /** The node's client bounds the number and the duration of the calls. */

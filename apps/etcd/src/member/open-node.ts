@@ -52,6 +52,7 @@ export async function openMemberNode(context: NodeContext): Promise<EmbeddedNode
 async function openWith({ settings, log: write, signal }: NodeContext, options: OpenOptions): Promise<EmbeddedNode> {
   const { name, directory: dir, listenUrl: listen, url: advertise, tls, token, failoverTimeoutMs, logLevel } = settings;
   const role: OpenOptions = settings.isWitness ? { role: "witness", zone: witnessZone } : { zone: settings.zone };
+  // The member's flags have been checked for --insecure.
   const network = { listen, advertise, tls, token, insecure: true, peersOnly: tls?.clientCertAuth };
   await mkdir(dir, { recursive: true, mode: 0o700 });
   const log: NodeLog = (entry) => write({ ...entry, message: translateFlags(entry.message, settings) });
@@ -224,6 +225,8 @@ function explain(error: unknown, settings: NodeSettings): unknown {
   if (!(error instanceof QuorateError || error instanceof TypeError)) return error;
   const reason = error instanceof QuorateError ? error.reason : "INVALID_ARGUMENT";
   if (reason === "NOT_A_MEMBER") return removedRefusal(settings);
+  const owner = reason === "STORE_MISMATCH" ? /belongs to member (\S+) \(store/.exec(error.message)?.[1] : undefined;
+  if (owner !== undefined) return renamedRefusal(settings, owner);
   if (reason === "STORE_MISMATCH" && settings.initial !== undefined) return lostDataRefusal(settings);
   if (error instanceof TypeError && error.message.includes("to change its role")) {
     const advice = settings.isWitness ? "is not the witness; remove" : "is the witness; add";
@@ -245,6 +248,13 @@ function translateFlags(message: string, settings: NodeSettings): string {
 export function removedRefusal(settings: NodeSettings): StartRefusal {
   return new StartRefusal(
     `${settings.name} is no longer a member of its cluster; to join again, empty --data-dir, ${rejoinAdvice(settings)}`,
+  );
+}
+
+function renamedRefusal({ dataDir, name }: NodeSettings, owner: string): StartRefusal {
+  return new StartRefusal(
+    `${dataDir} has the data of member ${owner}, but --name is ${name}; start it with --name ${owner}, and use that name ` +
+      `in --initial-cluster too. A member cannot be renamed: add ${name} with its own --data-dir, and then remove ${owner}`,
   );
 }
 

@@ -7,6 +7,7 @@ import { StartRefusal } from "./settings.ts";
 
 /** What the gateway's thread can call in the node's thread. */
 export interface NodeCalls extends Omit<GatewayOptions["client"], "list" | "listKeys">, Membership {
+  restrictPeerPort(isRestricted: boolean): Promise<void>;
   list(options: ListOptions): Promise<readonly ListedEntry[]>;
   listKeys(options: ListOptions): Promise<readonly string[]>;
   metrics(): Promise<string>;

@@ -3,6 +3,7 @@ import type { Entry } from "@quorate/client";
 import { ampleMemoryBytes, collectUnusedBuffers, processMemoryBytes } from "@quorate/node/memory";
 import { createMembership } from "./membership.ts";
 import type { NodeLog } from "./open-node.ts";
+import { withPeerPort } from "./peer-port.ts";
 import { runNode } from "./run-node.ts";
 import type { NodeSettings } from "./settings.ts";
 import { type FromNode, type NodeCalls, type ToNode, cloneError } from "./thread-protocol.ts";
@@ -10,6 +11,7 @@ import { type FromNode, type NodeCalls, type ToNode, cloneError } from "./thread
 // The entry point of the node's thread. See node-thread.ts.
 
 const port = parentPort as MessagePort;
+const settings = workerData as NodeSettings;
 const stopping = new AbortController();
 let calls: NodeCalls;
 
@@ -44,12 +46,12 @@ port.on("message", (message: ToNode) => {
 if (processMemoryBytes() < ampleMemoryBytes) collectUnusedBuffers(processMemoryBytes() / 2);
 
 await runNode(
-  { settings: workerData as NodeSettings, log, signal: stopping.signal },
+  { settings, log, signal: stopping.signal },
   {
     onReady(node, roster, memberId) {
       calls = {
         ...node,
-        ...createMembership(node, roster, log),
+        ...withPeerPort(createMembership(node, roster, log), node, roster, settings),
         list: (options) => collect(node.list(options)),
         listKeys: (options) => collect(node.listKeys(options)),
       };

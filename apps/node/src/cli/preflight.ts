@@ -12,6 +12,7 @@ import { createLogger } from "../base/log.ts";
 import { firstLineOf } from "../base/text.ts";
 import { openCertificates } from "../net/tls/open.ts";
 import { effectivePeerSettings } from "../net/tls/settings.ts";
+import { requireAuthentication } from "../start/security/guard.ts";
 import type { StartOptions } from "../start/settings/options.ts";
 import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
 import {
@@ -43,6 +44,9 @@ export async function runPreflightChecks(options: StartOptions, timeoutMs: numbe
   await checkAdvertisedAddress(findings, options, timeoutMs);
   const shown = await checkCertificates(findings, options);
   checkBootstrapFlags(findings, options);
+  await requireAuthentication(options).catch((error: unknown) =>
+    findings.fail("client access", firstLineOf(error), "fix the flags"),
+  );
   // If the directory does not exist yet, measure the disk of its nearest existing ancestor.
   const hasMachines = needsSandbox(options);
   const host = await examineHost({ directory: nearestExistingDirectory(dataDirectory), valueBytesMax, hasMachines });

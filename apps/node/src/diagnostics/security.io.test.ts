@@ -95,8 +95,9 @@ it("diagnostics require action if a running node's certificate was renewed by an
   await start("n2", { tls: await issueTlsOptions("n2", ca), join: [n1.url] });
   await issueTlsOptions("n2", await issue("other", { subject: "CN=other", isCa: true }));
   await eventually(() => expect(logOf("n2")).toContain("is not signed by"));
+  const { certFile: cert, keyFile: key } = await issue("user", { subject: "CN=user", issuer: ca });
   const findProblems = async (insecureSkipVerify: boolean) => {
-    const client = connectClient(n1.url, { tls: { ca: ca.certFile, insecureSkipVerify } });
+    const client = connectClient(n1.url, { tls: { ca: ca.certFile, cert, key, insecureSkipVerify } });
     const surveyed = await surveyCluster([n1.url], async (endpoint) => {
       const [examined, status] = await Promise.all([client.examine(endpoint), client.status(endpoint)]);
       return { ...examined, status, isServing: true, aheadMs: 0, unsureMs: 0 };

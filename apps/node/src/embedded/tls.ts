@@ -14,9 +14,12 @@ export interface OpenTls {
   readonly certFile?: string | undefined;
   /** The path of the private key for `certFile`. */
   readonly keyFile?: string | undefined;
-  /** The path of the CA certificate that verifies clients and, by default, peers. */
+  /**
+   * The path of the CA certificate that verifies clients and, by default, peers. Clients then need a certificate,
+   * unless authentication is enabled.
+   */
   readonly trustedCaFile?: string | undefined;
-  /** Requires every client to present a certificate issued by `trustedCaFile`. */
+  /** If true, clients need a certificate even while authentication is enabled. If false, they never need one. */
   readonly clientCertAuth?: boolean | undefined;
   /** Generates a self-signed certificate at startup. It prevents eavesdropping, but not man-in-the-middle attacks. */
   readonly autoTls?: boolean | undefined;

@@ -1,3 +1,5 @@
+import type { Http2Stream } from "node:http2";
+import type { TLSSocket } from "node:tls";
 import {
   Metadata,
   type Server,
@@ -41,7 +43,7 @@ function createUnaryHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"
   return (call: LibraryCall, respond: sendUnaryData<object>): void => {
     const fail = createFailureHandler(rpc.services, call, respond);
     rpc
-      .unary(method, call.request, new GrpcCall(call, peer, fail))
+      .unary(method, call.request, new GrpcCall(rpc.services, call, peer, fail))
       .then((response) => respond(null, response))
       .catch(fail);
   };
@@ -107,7 +109,7 @@ function openStream(services: Services, call: LibraryCall, peer: RpcCall["peer"]
   const emit = call.emit.bind(call);
   const fail = createFailureHandler(services, call, (error) => emit("error", error));
   catchListenerErrors(call, (error) => fail(toUnexpectedError(error)));
-  return new GrpcCall(call, peer, fail);
+  return new GrpcCall(services, call, peer, fail);
 }
 
 /**
@@ -125,8 +127,10 @@ class GrpcCall implements RpcCall {
   /** Ends the call with an error. */
   readonly fail: (thrown: unknown) => void;
   readonly #call: LibraryCall;
+  readonly #access: Services["access"];
 
-  constructor(call: LibraryCall, peer: RpcCall["peer"], fail: (thrown: unknown) => void) {
+  constructor({ access }: Services, call: LibraryCall, peer: RpcCall["peer"], fail: (thrown: unknown) => void) {
+    this.#access = access;
     this.fail = fail;
     this.#call = call;
     this.peer = peer;
@@ -148,13 +152,15 @@ class GrpcCall implements RpcCall {
     const call = this.#call;
     const getCertificate = () => call.getAuthContext().sslPeerCertificate;
     // grpc-js does not expose the HTTP/2 session, which is the cache key for the client certificate's common name.
-    const { stream } = (call as { readonly call?: { readonly stream?: { readonly session?: object } } }).call ?? {};
+    const { stream } = (call as { readonly call?: { readonly stream?: Http2Stream } }).call ?? {};
+    const isCertified = (stream?.session?.socket as TLSSocket | undefined)?.authorized === true;
     return {
       authorization: this.metadata("authorization")[0],
       certified: () => cachedCommonName(stream?.session ?? call, getCertificate),
       from: () => call.getPeer(),
       isNode: this.peer !== undefined,
       unlessUser: this.peer === "ca" ? [getCertificate()?.subject?.CN ?? []].flat() : [],
+      uncertified: isCertified ? undefined : this.#access.listeners.grpc,
     };
   }
 

@@ -116,6 +116,8 @@ const changeNames = [
   "deleteRole",
   "grant",
   "revoke",
+  // Only quorate-etcd sends this, so AuthChange omits it.
+  "restrict",
 ];
 
 /** Unknown properties that are rejected, because the caller may expect them to extend or restrict the change. */

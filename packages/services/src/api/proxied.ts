@@ -54,12 +54,15 @@ export function proxyToVoter<Input, Output>(
 ): Promise<Output> | undefined {
   if (!isProxied(context, operation, input)) return undefined;
   operation.beforeProxying?.(context);
-  const { caller, relay, bulk } = context;
+  const { access, caller, relay, bulk } = context;
   // All clients share one connection to the voter, so large requests must queue before it.
-  const send = (bytes: number, task: () => Promise<unknown>, runsCode: boolean) =>
+  const queue = (bytes: number, task: () => Promise<unknown>, runsCode: boolean) =>
     (isPriorityCall(call.name) || operation.blocks
       ? task()
       : bulk.write(bytes, call, task, runsCode)) as Promise<Output>;
+  const send: typeof queue = (...given) =>
+    access.checkGuard({ caller, call: call.name, required: operation.permission(input) })?.then(() => queue(...given)) ??
+    queue(...given);
   const relayed = call.toRelayed?.();
   if (relayed !== undefined)
     return send(relayed.request.length, () => relay.call(caller, relayed, call), "transition" in Object(input));

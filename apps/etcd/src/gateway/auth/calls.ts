@@ -4,18 +4,25 @@ import { sortNames } from "../../store/auth/state.ts";
 import { EtcdError, etcdError } from "../../wire/errors.ts";
 import type { UserChangePasswordRequest } from "../../wire/messages.ts";
 import type { CallContext, Calls } from "../api.ts";
-import type { Replica } from "../replica.ts";
+import { type Replica, throwUnavailable } from "../replica.ts";
 import type { Access } from "./access.ts";
 import { Passwords } from "./passwords.ts";
+import type { PortGuard } from "./port-guard.ts";
 import { newTokenKey } from "./tokens.ts";
 
 /** etcd's Auth service. */
 export function authCalls(
   replica: Replica,
   access: Access,
+  guard: PortGuard,
 ): Pick<Calls, keyof Calls & `${"auth" | "user" | "role"}${string}`> {
   const passwords = new Passwords();
   const change = (auth: AuthChange, context: CallContext | undefined) => access.administer({ auth }, context);
+  const setTokenKey = async (tokenKey: string, context: CallContext | undefined) => {
+    const response = await change({ tokenKey }, context);
+    await guard.updatePeerPort().catch(throwUnavailable);
+    return response;
+  };
   const hash = async (request: UserChangePasswordRequest, context: CallContext | undefined): Promise<string> => {
     await access.requireRoot(context);
     if (request.hashedPassword !== "") throw new EtcdError(3, "hashedPassword is not supported; send the password");
@@ -35,8 +42,12 @@ export function authCalls(
       if (!(await passwords.verify(password, user?.passwordHash ?? "", context?.signal))) throw etcdError("authFailed");
       return { header: replica.header(), token: issueToken() };
     },
-    authEnable: (_, context) => change({ tokenKey: newTokenKey() }, context),
-    authDisable: (_, context) => change({ tokenKey: "" }, context),
+    authEnable: (_, context) => setTokenKey(newTokenKey(), context),
+    async authDisable(_, context) {
+      if (guard.exposure === undefined) return await setTokenKey("", context);
+      await access.requireRoot(context);
+      throw new EtcdError(9, guard.exposure);
+    },
     async userAdd(request, context) {
       const noPassword = request.options?.noPassword ?? false;
       const passwordHash = noPassword ? "" : await hash(request, context);

@@ -5,8 +5,10 @@ export interface TlsRoleSettings {
   readonly keyFile: string | undefined;
   /** The path of the CA certificates that verify callers. */
   readonly trustedCaFile: string | undefined;
-  /** Whether callers must present a certificate. */
+  /** Whether callers must present a certificate in the handshake, even while authentication is enabled. */
   readonly certAuth: boolean;
+  /** Set if the user has turned `certAuth` off explicitly. */
+  readonly isCertificateOptional?: true;
   /** Whether the node generates a self-signed certificate. */
   readonly auto: boolean;
 }

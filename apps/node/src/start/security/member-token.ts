@@ -28,7 +28,7 @@ export async function saveMemberToken(directory: string, { pass }: Pick<Services
 }
 
 /**
- * Registers a voter's token once authentication is enabled, and again whenever it is missing. A node that proxies
+ * Registers a voter's token once nodes need one, and again whenever it is missing. A node that proxies
  * requests registers its token in the cluster's list of standbys instead, so this only saves that token to disk.
  */
 export function registerMemberToken(node: Services, directory: string): void {
@@ -37,14 +37,15 @@ export function registerMemberToken(node: Services, directory: string): void {
   const registerIfNeeded = async (): Promise<void> => {
     const [{ users }, current] = [access.userIndex, role.current];
     // A standby has saved its token before it registered.
-    if (isRegistering || leaseExpiry.isStopped || current === "standby" || !(users.isEnabled || role.relays)) return;
+    if (isRegistering || leaseExpiry.isStopped || current === "standby" || !(access.requiresTokens || role.relays))
+      return;
     isRegistering = true;
     try {
       await saveMemberToken(directory, access);
       const { store, configuration } = node.replica().status();
       const hash = hashOf(access.pass ?? "");
       const isKnown = users.nodes?.some((each) => each.store === store && each.hash === hash) === true;
-      if (!isKnown && users.isEnabled && current === "voter" && configuration !== undefined) {
+      if (!isKnown && access.requiresTokens && current === "voter" && configuration !== undefined) {
         const members = membersOf(configuration).map((member) => member.store);
         const change = { kind: "addNode", node: { store, hash }, members } as const;
         await updateUsers(node, change, operator, clock.now() + requestTimeoutMs);

@@ -96,11 +96,28 @@ export class PeerAuthenticator implements PeerAuthentication {
 
   #checkPeerKey(caller: PeerCaller): string | undefined {
     const required = this.#ownKeys?.current;
-    if (required === undefined || presentsKey(caller.credential, required)) return undefined;
+    if (required === undefined) return this.#checkGuard(caller);
+    if (presentsKey(caller.credential, required)) return undefined;
     return (
       "authentication is enabled, and the stream lacks the current peer key; a member learns it once another member " +
       `connects to it. If this persists on a member, stop it and delete ${peerKeyFileName} from its data directory`
     );
+  }
+
+  /**
+   * A guarded listener stays closed after `auth disable`: it requires the last key. A node without keys lets only a
+   * cluster with authentication add it.
+   */
+  #checkGuard({ credential }: PeerCaller): string | undefined {
+    const { access, status } = this.#options;
+    if (access.listeners.grpc === "open") return undefined;
+    const [last] = this.#ownKeys?.previous ?? [];
+    const isAdmitted =
+      last === undefined
+        ? status()?.stage.kind !== "member" && decodePeerKeys(credential, "")?.current !== undefined
+        : presentsKey(credential, last);
+    if (isAdmitted) return undefined;
+    return "the node has no peer CA, so it accepts only peers of a cluster with authentication; run `quorate auth enable`, or restart it with --insecure";
   }
 
   #checkCertificate(caller: PeerCaller): string | undefined {

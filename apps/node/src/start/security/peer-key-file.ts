@@ -3,10 +3,22 @@ import { join } from "node:path";
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../../base/log.ts";
 import { writeSmallFile } from "../../base/small-file.ts";
+import { tryOrUndefined } from "../../base/try.ts";
 import { type PeerKeys, encodePeerKeys, decodePeerKeys } from "@quorate/services/internal";
 
 export const peerKeyFileName = "quorate-peers.json";
 const retryMs = 1_000;
+
+/** Whether the node of a data directory last knew authentication to be enabled. */
+export function hasCurrentPeerKey(directory: string): boolean {
+  return tryOrUndefined(() => readKeys(join(directory, peerKeyFileName)))?.current !== undefined;
+}
+
+function readKeys(path: string): PeerKeys | undefined {
+  const { cluster, keys } = JSON.parse(readFileSync(path, "utf8")) as Record<string, unknown>;
+  if (typeof cluster === "string" && typeof keys === "string") return decodePeerKeys(keys, cluster);
+  throw new Error("the file must be a JSON object with the string fields `cluster` and `keys`");
+}
 
 /**
  * A node's copy of the peer keys, next to its store. After a restart the node needs them to reach a quorum, so it
@@ -31,9 +43,7 @@ export class PeerKeyFile {
   /** Returns undefined if there are no keys. An unreadable file is logged and treated as empty. */
   read(): PeerKeys | undefined {
     try {
-      const { cluster, keys } = JSON.parse(readFileSync(this.#path, "utf8")) as Record<string, unknown>;
-      if (typeof cluster === "string" && typeof keys === "string") return decodePeerKeys(keys, cluster);
-      throw new Error("the file must be a JSON object with the string fields `cluster` and `keys`");
+      return readKeys(this.#path);
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code === "ENOENT" || code === "ENOTDIR") return undefined;

@@ -32,14 +32,15 @@ const nodeHelp = {
   "failover-timeout <duration>":
     "with a witness, suspend a voter that is unresponsive for this long, 100ms to 1m (default: 1s)",
   "max-value-bytes <size>": "maximum size of a value, up to 2MiB (default: 1MiB)",
-  insecure: "allow listening on non-loopback addresses without TLS",
+  insecure: "allow non-loopback addresses without TLS, or without any authentication of clients",
 } as const;
 
 const tlsHelp = {
   "cert-file <file>": "server certificate for https:// URLs; reloaded when the file changes",
   "key-file <file>": "private key of --cert-file",
-  "trusted-ca-file <file>": "CA certificate that verifies client certificates",
-  "client-cert-auth": "require a client certificate signed by --trusted-ca-file",
+  "trusted-ca-file <file>":
+    "CA certificate that verifies clients; they need a certificate unless authentication is enabled",
+  "client-cert-auth [bool]": "require a client certificate even with authentication enabled; false never requires one",
   "auto-tls": "generate a self-signed certificate on each start; encrypts, but does not authenticate the server",
   "peer-cert-file <file>": "certificate for peer connections (default: --cert-file)",
   "peer-key-file <file>": "private key of --peer-cert-file",

@@ -54,6 +54,8 @@ export interface StartOptions {
   readonly valueBytesMax: number;
   /** Whether the node listens on a non-loopback address without TLS. */
   readonly insecure: boolean;
+  /** The value of --insecure. */
+  readonly allowsInsecure?: boolean | undefined;
   readonly tls: TlsSettings;
   /** Accepted `Host` names, in addition to those of the node's URLs. */
   readonly allowedHosts: readonly string[];
@@ -66,7 +68,7 @@ export interface StartOptions {
 }
 
 const insecureHelp =
-  "listening on a non-loopback address requires TLS (an https:// URL with --cert-file and --key-file; see " +
+  "listening on a non-loopback address requires TLS (an https:// URL with --cert-file, --key-file and --trusted-ca-file; see " +
   "`quorate cert --help`) or --insecure; over http://, anyone who can reach the port can read and write all data";
 const valueBytesLimit = 2 * 1024 ** 2;
 const tokenLengthMax = 128;
@@ -203,6 +205,7 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     failoverTimeoutMs: read["failover-timeout"],
     valueBytesMax: read["max-value-bytes"] ?? 1024 ** 2,
     insecure,
+    allowsInsecure: read.insecure,
     tls,
     allowedHosts: read["allowed-hosts"] ?? [],
     corsOrigins: read.cors ?? [],

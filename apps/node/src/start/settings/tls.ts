@@ -20,6 +20,7 @@ export function tlsSettingsFromFlags(flags: ParsedTlsFlags): TlsSettings {
     keyFile: toAbsolute(flags[`${prefix}key-file`]),
     trustedCaFile: toAbsolute(flags[`${prefix}trusted-ca-file`]),
     certAuth: flags[`${prefix}client-cert-auth`] ?? false,
+    ...(flags[`${prefix}client-cert-auth`] === false && { isCertificateOptional: true }),
     auto: flags[`${prefix}auto-tls`] ?? false,
   });
   const settings = {
@@ -46,6 +47,7 @@ export function tlsArguments({ clients, peers, minVersion }: TlsSettings): reado
       ...(certAuth ? [`${prefix}client-cert-auth`] : []),
       ...(auto ? [`${prefix}auto-tls`] : []),
     ]),
+    ...(clients.isCertificateOptional === true ? ["--client-cert-auth=false"] : []),
     ...(peers.allowedNames === undefined ? [] : ["--peer-cert-allowed-cn", peers.allowedNames.join(",")]),
     ...(minVersion === "TLSv1.3" ? ["--tls-min-version", "TLS1.3"] : []),
   ];

@@ -4,6 +4,7 @@ import { announceUsersChange } from "../../store/auth/announce-users.ts";
 import { newToken, toStoredToken, system } from "../../store/auth/caller.ts";
 import { type UsersChange, operator } from "../../store/auth/change.ts";
 import { accessRegister, adminRole, decodeUsers } from "../../store/auth/content.ts";
+import { requirePermission } from "../../store/auth/context.ts";
 import { administrator, anyUser, nothing } from "../../store/auth/required-permissions.ts";
 import type { Grant, Right } from "../../store/auth/rights.ts";
 import { updateUsers } from "../../store/auth/update-users.ts";
@@ -48,7 +49,18 @@ export const Auth: Service<"Auth"> = {
       const { access, caller } = context;
       const token = newToken(context.random);
       const change = parseUsersChange(context, request, token);
+      const { users } = access.userIndex;
+      // While authentication is disabled, the change itself accepts any author.
+      if (!users.isEnabled && caller.known?.rights.isAdministrator !== true)
+        requirePermission(context, "/quorate.v1.Auth/Change", administrator);
       const isTrusted = caller === system || caller.known?.isNode === true;
+      // Every member of quorate-etcd repeats its restriction periodically.
+      if (
+        isTrusted &&
+        change.kind === "restrict" &&
+        JSON.stringify(change.restriction) === JSON.stringify(users.restriction)
+      )
+        return {};
       const author = isTrusted ? operator : { user: caller.known?.id, token: caller.token };
       const auditEntry = () => ({ user: caller.known?.name, from: caller.from(), call: change.kind });
       try {
@@ -75,7 +87,7 @@ function parseUsersChange(
   token: string,
 ): UsersChange {
   const { change, enabled, addUser, deleteUser, giveRole, takeRole, addToken } = request;
-  const { revokeToken, addRole, deleteRole, grant, revoke } = request;
+  const { revokeToken, addRole, deleteRole, grant, revoke, restrict } = request;
   if (change === "enabled") return { kind: enabled === true ? "enable" : "disable" };
   if (addUser !== undefined) return { kind: "addUser", user: addUser, id: randomUuid(random) };
   if (deleteUser !== undefined) return { kind: "deleteUser", user: deleteUser, id: "" };
@@ -88,6 +100,10 @@ function parseUsersChange(
   if (deleteRole !== undefined) return { kind: "deleteRole", role: deleteRole };
   if (grant) return { kind: "grant", role: grant.role, grant: parseGrant(grant.permission) };
   if (revoke) return { kind: "revoke", role: revoke.role, grant: parseGrant(revoke.permission) };
+  if (restrict) {
+    const { enabled: isRestricted, readableKey, joinUrls } = restrict;
+    return { kind: "restrict", restriction: isRestricted ? { readableKey, joinUrls: [...joinUrls] } : undefined };
+  }
   throw invalidArgument("change", "the requested user or role change is empty or unsupported by this node");
 }
 

@@ -58,7 +58,10 @@ export const Maintenance: Service<"Maintenance"> = {
       const [facts, storedMachines] = await Promise.all([host.host(), listing]);
       const { store, stage, room = "ample" } = context.replica().status();
       const { security = [], peerChain, peerAuthorities } = host.trust?.() ?? {};
-      const warning = access.peerWarning();
+      const warnings = [
+        ["peer access", access.peerWarning()],
+        ["client access", access.clientWarning()],
+      ] as const;
       return {
         storeId: store,
         stage: stage.kind,
@@ -72,7 +75,9 @@ export const Maintenance: Service<"Maintenance"> = {
         certificates: host.certificates(),
         security: [
           ...security,
-          ...(warning === undefined ? [] : [{ urgent: false, check: "peer access", ...warning }]),
+          ...warnings.flatMap(([check, warning]) =>
+            warning === undefined ? [] : [{ urgent: false, check, ...warning }],
+          ),
         ],
         peerChain,
         peerAuthorities,

@@ -4,7 +4,7 @@ import { hashOf } from "../../store/auth/caller.ts";
 import { accessRegister } from "../../store/auth/content.ts";
 import { requirePermission } from "../../store/auth/context.ts";
 import { peerKeysOfCluster, presentsKey } from "../../store/auth/peer-keys.ts";
-import { administrator, anyUser, everything, nothing } from "../../store/auth/required-permissions.ts";
+import { anyUser, everything, nothing } from "../../store/auth/required-permissions.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { membershipOf } from "../../cluster/header.ts";
 import { type Registration, encodeDirectory } from "../../cluster/directory/content.ts";
@@ -33,8 +33,9 @@ export const Standby: Service<"Standby"> = {
       // The users are refreshed first. A registration that stale users admitted as anonymous would remain valid after
       // `auth enable`.
       await Promise.all([access.ask(deadline), directory.refresh()]);
+      const joinUrl = request.stopping ? undefined : request.node?.peerUrl;
       if (!isFromClusterNode(context, request))
-        requirePermission(context, "/quorate.v1.Standby/Register", administrator);
+        requirePermission(context, "/quorate.v1.Standby/Register", { kind: "administrator", joinUrl });
       const node = parseRegistration(request);
       if (!request.stopping) rejectTokenForVoter(context, node);
       await (request.stopping ? directory.deregister(node.store, deadline) : directory.register(node, deadline));
@@ -57,9 +58,9 @@ export const Standby: Service<"Standby"> = {
       const users = readUsers ? await context.replica().read(accessRegister, deadline) : undefined;
       if (readUsers) access.heardOf(users, readStartedAt);
       // The caller is authorized after the read, with the users that it would receive.
-      const isEnabled = access.userIndex.users.isEnabled;
+      const isTrusted = !access.userIndex.users.isEnabled && context.caller.rights?.isAdministrator === true;
       const invitation = directory.entries.find(({ kind, store }) => kind === "absent" && store === storeId);
-      const isNode = !isEnabled || context.caller.known?.isNode === true;
+      const isNode = isTrusted || context.caller.known?.isNode === true;
       if (!isNode && invitation?.tokenHash !== hash) {
         if (!isCurrent)
           throw new ServiceError("NOT_READY", `${context.name} cannot identify the caller without a quorum`);

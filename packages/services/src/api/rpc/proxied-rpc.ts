@@ -5,7 +5,7 @@ import { ServiceError } from "../../store/base/error.ts";
 import type { ProxiedRequest } from "../../cluster/standby/voter-proxy.ts";
 import type { Downstream } from "../../cluster/standby/stream.ts";
 import { malformedError } from "../failure.ts";
-import type { Operation, Stream } from "../operation.ts";
+import type { AccessRule, Operation, Stream } from "../operation.ts";
 import type { ReceivedOperation } from "../proxied.ts";
 
 // Proxies gRPC calls to a voter. A call is sent as its own protobuf message (G2).
@@ -54,11 +54,13 @@ export function decodeProxiedRpc(
 
 /** Serves a streaming RPC through a voter. */
 export async function proxyStream(
-  { relay, caller, name, watchers, answering }: RequestContext,
-  method: Codecs,
+  { access, relay, caller, name, watchers, answering }: RequestContext,
+  method: Codecs & { readonly operation: AccessRule<unknown> },
   request: unknown,
   stream: Stream<unknown, unknown>,
 ): Promise<void> {
+  const guard = access.checkGuard({ caller, call: method.path, required: method.operation.permission(request) });
+  if (guard !== undefined) await guard;
   const ended = new AbortController();
   let failure: ServiceError | undefined;
   const client: Downstream = {

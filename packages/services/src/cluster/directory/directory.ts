@@ -227,7 +227,7 @@ export class Directory {
   }
 
   #retentionPolicy(): Retention {
-    return { keepsToken: this.#node.access().userIndex.users.isEnabled, nowMs: this.#nowMs() };
+    return { keepsToken: this.#node.access().requiresTokens, nowMs: this.#nowMs() };
   }
 
   /**

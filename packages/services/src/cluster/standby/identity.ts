@@ -1,5 +1,6 @@
 import type { Access } from "../../store/auth/access.ts";
 import { Caller, type Credentials, system } from "../../store/auth/caller.ts";
+import type { Rights } from "../../store/auth/rights.ts";
 import type { Identity } from "../../store/auth/user-index.ts";
 import { invalidArgument } from "../../store/base/error.ts";
 import type { Metadata } from "./port.ts";
@@ -22,6 +23,7 @@ interface Presented {
   readonly from: string;
   readonly isNode?: boolean | undefined;
   readonly unlessUser?: readonly string[] | undefined;
+  readonly uncertified?: Credentials["uncertified"];
 }
 
 /** The metadata with which a node authenticates itself. */
@@ -32,12 +34,12 @@ export function ownMetadata({ pass }: { readonly pass: string | undefined }): Me
 /** Returns the metadata of a call that this node proxies for `caller`. */
 export function proxyMetadata(access: Pick<Access, "pass">, caller: Caller): Metadata {
   const own = ownMetadata(access);
-  const { authorization: given, certified, from, isNode, unlessUser } = caller.credentials;
+  const { authorization: given, certified, from, isNode, unlessUser, uncertified } = caller.credentials;
   const authorization = given !== undefined && given.length > authorizationLengthMax ? "invalid" : given;
   const presented: Presented =
     caller === system
       ? { authorization: own["authorization"], from: "in-process" }
-      : { authorization, certified: certified(), from: from(), isNode, unlessUser };
+      : { authorization, certified: certified(), from: from(), isNode, unlessUser, uncertified };
   return { ...own, [proxiedForKey]: Buffer.from(JSON.stringify(presented)).toString("base64url") };
 }
 
@@ -58,15 +60,22 @@ export class ProxiedClient extends Caller {
     return this.#proxyNode.known?.isNode === true;
   }
 
+  /** A node cannot pass on more than it may do itself. */
+  override get rightsWithoutAuthentication(): Rights | undefined {
+    const ofNode = this.#proxyNode.rightsWithoutAuthentication;
+    return ofNode?.isAdministrator === true ? super.rightsWithoutAuthentication : ofNode;
+  }
+
   override get known(): Identity | undefined {
     return this.hasTrustedRelay ? super.known : undefined;
   }
 }
 
 function parseProxiedCredentials(metadata: string, proxyNode: Caller): Credentials {
-  const { authorization, certified, from: client, isNode = false, unlessUser = [] } = decodeCredentials(metadata);
+  const presented = decodeCredentials(metadata);
+  const { authorization, certified, from: client, isNode = false, unlessUser = [], uncertified } = presented;
   const from = (): string => `${client} via ${proxyNode.from()}`;
-  return { authorization, certified: () => certified, from, isNode, unlessUser };
+  return { authorization, certified: () => certified, from, isNode, unlessUser, uncertified };
 }
 
 function decodeCredentials(metadata: string): Presented {

@@ -3,8 +3,8 @@ import type { Clock, Current } from "@quorate/replica";
 import type { Logger } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { Audit, type AuditEntry } from "./audit.ts";
-import { Caller, type Credentials, hashOf, noCredentials } from "./caller.ts";
-import { decodeUsers } from "./content.ts";
+import { Caller, type Credentials, type ListenerMode, hashOf, noCredentials } from "./caller.ts";
+import { decodeUsers, requiresTokens } from "./content.ts";
 import { type RequiredPermission, type PermissionCheck, denialReasonFor } from "./rights.ts";
 import { UserIndex } from "./user-index.ts";
 
@@ -12,6 +12,13 @@ import { UserIndex } from "./user-index.ts";
 const staleMs = 10_000;
 /** The longest that a diagnostic request waits for a quorum read of the users, so that it works during an outage. */
 const refreshWaitMsMax = 500;
+
+const guardedDetail =
+  "authentication is disabled, so this node requires a client certificate from the CA in its --trusted-ca-file; " +
+  "to use tokens instead, run `quorate auth enable` with an administrator's token";
+const restrictedDetail =
+  "the etcd clients of this cluster must authenticate, so this call requires a member's token; " +
+  "pass --token-file DATA_DIR/node/quorate-pass";
 
 type StoredUsers = Pick<Current, "payload" | "version">;
 
@@ -35,6 +42,12 @@ export interface AccessOptions {
   readonly arePeersUnchecked?: () => boolean;
 }
 
+/** Whom the node's listeners serve while authentication is disabled. */
+export interface Listeners extends Readonly<Record<"grpc" | "http", ListenerMode>> {
+  /** A URL that the user has opened to everyone, although it is not on loopback or has a client CA. */
+  readonly exposedUrl?: string | undefined;
+}
+
 /** One request to authorize. */
 export interface AccessRequest {
   readonly caller: Caller;
@@ -53,6 +66,8 @@ export class Access {
   readonly audit: Audit;
   /** The principal of requests without credentials. It has permissions only while authentication is disabled. */
   readonly anonymous: Caller = this.callerWith(noCredentials);
+  /** It must be set before the node listens. */
+  listeners: Listeners = { grpc: "open", http: "open" };
   readonly #options: AccessOptions;
   #userIndex: UserIndex;
   /** The version of the users register in the latest quorum read. */
@@ -73,11 +88,16 @@ export class Access {
   }
 
   /**
-   * Whether authentication is disabled according to a recent read. If so, this is the only check that a request pays
-   * for.
+   * Whether every caller has all permissions, according to a recent read. If so, this is the only check that a request
+   * pays for.
    */
   get isOff(): boolean {
-    return !this.#userIndex.users.isEnabled && this.#isFresh;
+    return !this.requiresTokens && this.listeners.grpc === "open" && this.listeners.http === "open" && this.#isFresh;
+  }
+
+  /** Whether nodes need their tokens to call each other. */
+  get requiresTokens(): boolean {
+    return requiresTokens(this.#userIndex.users);
   }
 
   /**
@@ -116,6 +136,16 @@ export class Access {
     return {
       found: "peers are not authenticated, so anyone who reaches the gRPC port can read and write all data as a node",
       todo: "run this release on every member and then `quorate upgrade`, or use TLS with --peer-trusted-ca-file",
+    };
+  }
+
+  /** A warning for the operator if clients need no credentials at a URL where one would expect them to. */
+  clientWarning(): { readonly found: string; readonly todo: string } | undefined {
+    const { exposedUrl } = this.listeners;
+    if (this.requiresTokens || exposedUrl === undefined) return undefined;
+    return {
+      found: `clients are not authenticated, so anyone who reaches ${exposedUrl} can read and write all data`,
+      todo: "run `quorate auth enable`, or require client certificates with --trusted-ca-file",
     };
   }
 
@@ -201,17 +231,40 @@ export class Access {
       );
     }
     const { rights, known } = caller;
-    const reason = denialReasonFor(rights, required);
+    const { isEnabled } = this.#userIndex.users;
+    const reason = isEnabled ? denialReasonFor(rights, required) : this.#denialWhileDisabled(caller, required);
     const auditEntry = (): AuditEntry => {
       const on = required.kind === "each" ? firstMissingPermission(caller, required.wanted)?.on : subject;
       return { user: known?.name, from: caller.from(), call, on };
     };
     if (reason === undefined) {
-      if (required.kind === "administrator" && this.#userIndex.users.isEnabled) this.audit.allowed(auditEntry());
+      if (required.kind === "administrator" && isEnabled) this.audit.allowed(auditEntry());
       return undefined;
     }
     this.audit.refused(auditEntry(), reason);
+    if (!isEnabled) return new ServiceError(reason, rights === undefined ? guardedDetail : restrictedDetail);
     return reason === "UNAUTHENTICATED" ? unauthenticatedError(caller) : permissionDeniedError(caller, required);
+  }
+
+  /**
+   * Checks a request that this node would proxy against its guarded listener, because the voter's may be open. Returns
+   * undefined if the request may proceed immediately.
+   */
+  checkGuard(request: AccessRequest): Promise<void> | undefined {
+    const isBarred = (): boolean => !this.#userIndex.users.isEnabled && request.caller.rights === undefined;
+    if (!isBarred()) return undefined;
+    // The voters may have enabled authentication since this node's last heartbeat.
+    const refresh = request.caller.isAnonymous ? undefined : this.refreshIfPossible(true);
+    return Promise.resolve(refresh).then(() => (isBarred() ? this.check(request) : undefined));
+  }
+
+  #denialWhileDisabled(caller: Caller, required: RequiredPermission): "UNAUTHENTICATED" | undefined {
+    const { rights, known } = caller;
+    // An administrator's token gives no access to data here, but it must be able to enable authentication again.
+    if (required.kind === "user" && known?.rights.isAdministrator === true) return undefined;
+    const joinUrl = required.kind === "administrator" && rights !== undefined ? required.joinUrl : undefined;
+    if (joinUrl !== undefined && this.#userIndex.users.restriction?.joinUrls.includes(joinUrl)) return undefined;
+    return denialReasonFor(rights, required) && "UNAUTHENTICATED";
   }
 
   /**

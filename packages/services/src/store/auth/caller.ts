@@ -20,7 +20,12 @@ export interface Credentials {
    * client.
    */
   readonly unlessUser?: readonly string[];
+  /** Set for a caller from the network that has no verified certificate: the mode of the listener that it reached. */
+  readonly uncertified?: ListenerMode | undefined;
 }
+
+/** While authentication is disabled, an open listener serves anyone, and a guarded one only holders of a certificate. */
+export type ListenerMode = "open" | "guarded";
 
 /**
  * The principal of a request or an open stream. Its permissions follow changes to the users without a new connection.
@@ -65,9 +70,18 @@ export class Caller {
     return this.#known;
   }
 
-  /** The current permissions; undefined if authentication is enabled and the caller is not authenticated. */
+  /** The current permissions; undefined if the caller must authenticate and has not. */
   get rights(): Rights | undefined {
-    return this.#userIndex().users.isEnabled ? this.known?.rights : allRights;
+    return this.#userIndex().users.isEnabled ? this.known?.rights : this.rightsWithoutAuthentication;
+  }
+
+  /** The permissions while authentication is disabled. */
+  get rightsWithoutAuthentication(): Rights | undefined {
+    const { uncertified } = this.credentials;
+    if (uncertified === "guarded") return undefined;
+    const { restrictedRights } = this.#userIndex();
+    if (uncertified === undefined || restrictedRights === undefined) return allRights;
+    return this.known?.rights.isAdministrator === true ? allRights : restrictedRights;
   }
 
   /** The user id; undefined if authentication is disabled, or the caller is a node or a program that embeds one. */

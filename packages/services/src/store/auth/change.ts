@@ -2,6 +2,7 @@ import { ServiceError, invalidArgument } from "../base/error.ts";
 import { machinePrefix } from "../base/instance-register.ts";
 import {
   type MemberToken,
+  type Restriction,
   type Role,
   type Token,
   type User,
@@ -19,6 +20,7 @@ export type UsersChange =
   | { readonly kind: "enable" | "disable" }
   /** Changes no user. It only triggers the update of the peer keys that follows every change. */
   | { readonly kind: "peerKeys" }
+  | { readonly kind: "restrict"; readonly restriction: Restriction | undefined }
   | { readonly kind: "addUser" | "deleteUser"; readonly user: string; readonly id: string }
   | { readonly kind: "giveRole" | "takeRole"; readonly user: string; readonly role: string }
   | { readonly kind: "addToken"; readonly user: string; readonly token: Token }
@@ -66,7 +68,7 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
   }
   const after = applyUsersChange(before, change);
   // A node's own changes remove no administrator, and must succeed where administrators have only certificates.
-  const isAboutUsers = change.kind !== "peerKeys" && change.kind !== "addNode";
+  const isAboutUsers = !["peerKeys", "addNode", "restrict"].includes(change.kind);
   const canAdminister = (user: User): boolean => isAdministrator(after, user) && canAuthenticate(user, by);
   if (isAboutUsers && after.isEnabled && !after.users.some(canAdminister)) {
     const detail =
@@ -100,8 +102,12 @@ function canAuthenticate({ id, tokens }: User, by: Author | typeof operator): bo
 function applyUsersChange(before: Users, change: UsersChange): Users {
   switch (change.kind) {
     case "enable":
+      return { ...before, isEnabled: true };
     case "disable":
-      return { ...before, isEnabled: change.kind === "enable" };
+      // A restriction outlasts the authentication that superseded it.
+      return { ...before, isEnabled: false, restriction: before.isEnabled ? before.restriction : undefined };
+    case "restrict":
+      return { ...before, restriction: change.restriction };
     case "peerKeys":
       return before;
     case "addUser": {

@@ -47,6 +47,16 @@ export interface PeerKeys {
 }
 
 /**
+ * Closes the API to callers without a certificate or token although authentication is disabled. A program that serves
+ * its clients on another port sets it while those must authenticate, and lists what its new members need to join.
+ */
+export interface Restriction {
+  readonly readableKey: string;
+  /** The peer URLs of the nodes that may join without credentials. */
+  readonly joinUrls: readonly string[];
+}
+
+/**
  * All users and roles. They are stored in arrays instead of objects keyed by name, because any name is allowed,
  * including `__proto__`.
  */
@@ -56,6 +66,7 @@ export interface Users {
   readonly roles: readonly Role[];
   readonly nodes?: readonly MemberToken[];
   readonly peerKeys?: PeerKeys;
+  readonly restriction?: Restriction | undefined;
   /** Names of recently deleted users, newest first. Their certificates may still be valid, and must not pass as a node's. */
   readonly deleted?: readonly string[];
 }
@@ -64,6 +75,11 @@ export const emptyUsers: Users = { isEnabled: false, users: [], roles: [] };
 
 /** The built-in role, which cannot be changed. */
 export const adminRole: Role = { name: "admin", grants: [{ right: "admin", on: "", isPrefix: true }] };
+
+/** Whether nodes need their tokens to call each other. */
+export function requiresTokens({ isEnabled, restriction }: Users): boolean {
+  return isEnabled || restriction !== undefined;
+}
 
 export function encodeUsers(users: Users): Uint8Array {
   return Buffer.from(JSON.stringify(users));

@@ -27,7 +27,8 @@ export type RequiredPermission =
   | { readonly kind: "nothing" }
   /** Any authenticated user. */
   | { readonly kind: "user" }
-  | { readonly kind: "administrator" }
+  /** `joinUrl` is set if the request only adds the node at that URL, which a restriction may allow. */
+  | { readonly kind: "administrator"; readonly joinUrl?: string | undefined }
   /** All of these permissions. */
   | { readonly kind: "each"; readonly wanted: readonly PermissionCheck[] }
   /** This permission on anything under the prefix. The response omits what the caller may not access. */

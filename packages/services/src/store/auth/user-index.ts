@@ -21,6 +21,8 @@ export class UserIndex {
   readonly #isNode: (hash: string, store: string | undefined) => boolean;
   readonly #storeOfToken: (hash: string) => string | undefined;
   readonly users: Users;
+  /** The permissions of a caller without credentials under the users' restriction, if there is one. */
+  readonly restrictedRights: Rights | undefined;
   readonly #byToken = new Map<string, User>();
   readonly #byName = new Map<string, User>();
   readonly #byId = new Map<string, User>();
@@ -39,6 +41,9 @@ export class UserIndex {
     this.#storeOfToken = storeOfToken;
     this.#isNode = isNode;
     this.users = users;
+    const { restriction } = users;
+    this.restrictedRights =
+      restriction && new Rights([{ right: "read", on: `kv/${restriction.readableKey}`, isPrefix: false }]);
     for (const user of users.users) {
       this.#byName.set(user.name, user);
       this.#byId.set(user.id, user);

@@ -2,6 +2,7 @@
 
 import type { RoleOfUser as _quorate_v1_RoleOfUser, RoleOfUser__Output as _quorate_v1_RoleOfUser__Output } from '../../quorate/v1/RoleOfUser.ts';
 import type { PermissionOfRole as _quorate_v1_PermissionOfRole, PermissionOfRole__Output as _quorate_v1_PermissionOfRole__Output } from '../../quorate/v1/PermissionOfRole.ts';
+import type { Restriction as _quorate_v1_Restriction, Restriction__Output as _quorate_v1_Restriction__Output } from '../../quorate/v1/Restriction.ts';
 
 export interface AuthChangeRequest {
   'enabled'?: (boolean);
@@ -15,7 +16,8 @@ export interface AuthChangeRequest {
   'deleteRole'?: (string);
   'grant'?: (_quorate_v1_PermissionOfRole | null);
   'revoke'?: (_quorate_v1_PermissionOfRole | null);
-  'change'?: "enabled"|"addUser"|"deleteUser"|"giveRole"|"takeRole"|"addToken"|"revokeToken"|"addRole"|"deleteRole"|"grant"|"revoke";
+  'restrict'?: (_quorate_v1_Restriction | null);
+  'change'?: "enabled"|"addUser"|"deleteUser"|"giveRole"|"takeRole"|"addToken"|"revokeToken"|"addRole"|"deleteRole"|"grant"|"revoke"|"restrict";
 }
 
 export interface AuthChangeRequest__Output {
@@ -30,5 +32,6 @@ export interface AuthChangeRequest__Output {
   'deleteRole'?: (string);
   'grant'?: (_quorate_v1_PermissionOfRole__Output | null);
   'revoke'?: (_quorate_v1_PermissionOfRole__Output | null);
-  'change'?: "enabled"|"addUser"|"deleteUser"|"giveRole"|"takeRole"|"addToken"|"revokeToken"|"addRole"|"deleteRole"|"grant"|"revoke";
+  'restrict'?: (_quorate_v1_Restriction__Output | null);
+  'change'?: "enabled"|"addUser"|"deleteUser"|"giveRole"|"takeRole"|"addToken"|"revokeToken"|"addRole"|"deleteRole"|"grant"|"revoke"|"restrict";
 }
