@@ -3,6 +3,7 @@ import { toError } from "@quorate/primitives";
 import { NodeThread } from "../member/node-thread.ts";
 import type { NodeLog } from "../member/open-node.ts";
 import { type NodeSettings, StartRefusal } from "../member/settings.ts";
+import { requireStoreOfSnapshot } from "../member/staged-store.ts";
 import { discardStaged, readStagedSettings } from "../snapshot/staging.ts";
 import { rejectIf } from "./flag-values.ts";
 import { Lifetime } from "./lifetime.ts";
@@ -27,6 +28,7 @@ export async function runMember(args: readonly string[]): Promise<void> {
     flags.name !== given.name || settings.url !== advertisedUrlOf(given),
     `the snapshot was restored for another member; start with --name ${flags.name} --initial-advertise-peer-urls ${settings.url}`,
   );
+  if (staged !== undefined) await requireStoreOfSnapshot(flags.dataDir);
   const lifetime = new Lifetime(flags);
   for (const warning of warnings) lifetime.log.warn(warning);
   await (settings.isWitness ? runWitness : runVoter)(flags, settings, lifetime).catch((error: unknown) => {
