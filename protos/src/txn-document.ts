@@ -112,6 +112,8 @@ function readExpiry(where: string, fields: Fields): Extract<TxnStep, { readonly 
   if (ttlMs === undefined)
     return lease === undefined ? undefined : { kind: "lease", lease: readString(where, fields, "lease") };
   if (lease !== undefined) throw new TxnError(`${where} must have either "ttlMs" or "lease", not both`);
+  // JSON has no infinity.
+  if (ttlMs === "none" || ttlMs === Number.POSITIVE_INFINITY) return { kind: "noExpiry" };
   if (typeof ttlMs === "number" && Number.isSafeInteger(ttlMs) && ttlMs > 0) return { kind: "ttlMs", ttlMs };
   throw new TxnError(
     `${where}.ttlMs must be a positive integer, got ${typeof ttlMs === "number" ? ttlMs : typeof ttlMs}`,

@@ -35,6 +35,9 @@ async function fillDisksAndVerify(cluster: Cluster, disks: readonly string[]): P
   }
   const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
   const { httpUrl, grpcUrl } = cluster.node("n2").info;
+  const lease = await client.lease({ ttlMs: 60_000 });
+  await client.put("leased", "v", { lease });
+  await client.put("heartbeat", "v", { ttlMs: 60_000 });
   const stored: string[] = [];
   const rejections: unknown[] = [];
   // More data than fits on the disks.
@@ -58,6 +61,8 @@ async function fillDisksAndVerify(cluster: Cluster, disks: readonly string[]): P
   expect([rejected.status, await rejected.json()]).toEqual([507, expect.objectContaining({ reason: "NOSPACE" })]);
   const command = await quorate(["put", "new", "value", "--endpoints", grpcUrl]);
   expect([command.code, command.stderr]).toEqual([5, expect.stringContaining("disk space")]);
+  expect(await eventually("a renewal", () => client.leases.keepAlive(lease.id))).toBe(60_000);
+  await eventually("a renewed TTL", () => client.put("heartbeat", "v", { ttlMs: 60_000 }));
   await mapConcurrently(stored, 4, async (key) => {
     const found = await eventually(`an answer about ${key}`, () => client.get(key));
     expect(Buffer.from(found.value).toString() === VALUE, key).toBe(true);

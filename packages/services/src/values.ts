@@ -5,7 +5,15 @@ export { matchesJson } from "./store/base/json-match.ts";
 export { findLossyJson } from "./store/base/json-text.ts";
 export { isPriorityCall, isPriorityRegister } from "./store/base/priority.ts";
 export { bundleBytesMax, payloadLimits, ttlMsMax, ttlMsMin } from "./store/base/limits.ts";
-export { UnitError, formatDurationMs, formatSizeBytes, parseDurationMs, parseSizeBytes } from "./store/base/units.ts";
+export { ttlLeftInBackup } from "./store/kv/ttl-tag.ts";
+export {
+  UnitError,
+  formatDurationMs,
+  formatSizeBytes,
+  parseDurationMs,
+  parseSizeBytes,
+  parseTtlMs,
+} from "./store/base/units.ts";
 export {
   type NodeUrl,
   UrlError,

@@ -1069,7 +1069,7 @@ export const schema: Namespace = {
             "WriteRequest": {
               "oneofs": {
                 "expected": { "oneof": [ "revision", "absent" ] },
-                "expiry": { "oneof": [ "lease", "ttlMs" ] },
+                "expiry": { "oneof": [ "lease", "ttlMs", "noExpiry" ] },
                 "_idempotencyKey": { "oneof": [ "idempotencyKey" ] }
               },
               "fields": {
@@ -1079,6 +1079,7 @@ export const schema: Namespace = {
                 "absent": { "type": "Absent", "id": 4 },
                 "lease": { "type": "string", "id": 5 },
                 "ttlMs": { "type": "uint64", "id": 6 },
+                "noExpiry": { "type": "Absent", "id": 8 },
                 "idempotencyKey": {
                   "type": "string",
                   "id": 7,
@@ -1088,13 +1089,14 @@ export const schema: Namespace = {
             },
             "ExpiringPutRequest": {
               "oneofs": {
-                "expiry": { "oneof": [ "lease", "ttlMs" ] }
+                "expiry": { "oneof": [ "lease", "ttlMs", "noExpiry" ] }
               },
               "fields": {
                 "key": { "type": "string", "id": 1 },
                 "value": { "type": "bytes", "id": 2 },
                 "lease": { "type": "string", "id": 3 },
-                "ttlMs": { "type": "uint64", "id": 4 }
+                "ttlMs": { "type": "uint64", "id": 4 },
+                "noExpiry": { "type": "Absent", "id": 5 }
               }
             },
             "ListRequest": {

@@ -541,11 +541,11 @@ export function toWireTxnCompare(m: TxnCompare): any {
   return wire;
 }
 
-/** A put in a transaction whose key expires. One of `lease` and `ttl_ms` is required. */
+/** A put in a transaction that sets the key's expiry, which is required. */
 export interface ExpiringPutRequest {
   readonly key: string;
   readonly value: Uint8Array;
-  readonly expiry: { readonly kind: "lease"; readonly lease: string } | { readonly kind: "ttlMs"; readonly ttlMs: number } | undefined;
+  readonly expiry: { readonly kind: "lease"; readonly lease: string } | { readonly kind: "ttlMs"; readonly ttlMs: number } | ({ readonly kind: "noExpiry" } & Absent) | undefined;
 }
 
 export function readExpiringPutRequest(reader: WireReader, m: any = { key: "", value: noBytes, expiry: undefined }, isNested = true): ExpiringPutRequest {
@@ -556,6 +556,7 @@ export function readExpiringPutRequest(reader: WireReader, m: any = { key: "", v
       case 2: m.value = reader.bytes(); break;
       case 3: m.expiry = { kind: "lease", lease: reader.text() }; break;
       case 4: m.expiry = { kind: "ttlMs", ttlMs: reader.varint() }; break;
+      case 5: m.expiry = readAbsent(reader, m.expiry?.kind === "noExpiry" ? m.expiry : { kind: "noExpiry" }); break;
       default: reader.skip();
     }
   }
@@ -563,12 +564,14 @@ export function readExpiringPutRequest(reader: WireReader, m: any = { key: "", v
   return m;
 }
 
+let sizeExpiringPutRequest5 = 0;
 export function writeExpiringPutRequest(writer: WireWriter, m: ExpiringPutRequest): void {
   if (m.key !== undefined && m.key !== "") writer.text(1, m.key);
   if (m.value !== undefined && m.value.length !== 0) writer.bytes(2, m.value);
   switch (m.expiry?.kind) {
     case "lease": writer.text(3, m.expiry.lease); break;
     case "ttlMs": writer.varint(4, m.expiry.ttlMs); break;
+    case "noExpiry": { writer.begin(5, sizeExpiringPutRequest5); writeAbsent(writer, m.expiry); sizeExpiringPutRequest5 = writer.end(); } break;
   }
 }
 
@@ -578,6 +581,7 @@ export function fromWireExpiringPutRequest(wire: any): ExpiringPutRequest {
   if (wire.value != null) m.value = wire.value;
   if (wire.expiry === "lease") m.expiry = { kind: "lease", lease: wire.lease };
   if (wire.expiry === "ttlMs") m.expiry = { kind: "ttlMs", ttlMs: Number(wire.ttlMs) };
+  if (wire.expiry === "noExpiry") m.expiry = { kind: "noExpiry", ...fromWireAbsent(wire.noExpiry ?? {}) };
   return m;
 }
 
@@ -587,6 +591,7 @@ export function toWireExpiringPutRequest(m: ExpiringPutRequest): any {
   if (m.value !== undefined) wire.value = m.value;
   if (m.expiry?.kind === "lease") wire.lease = m.expiry.lease;
   if (m.expiry?.kind === "ttlMs") wire.ttlMs = m.expiry.ttlMs;
+  if (m.expiry?.kind === "noExpiry") wire.noExpiry = toWireAbsent(m.expiry);
   return wire;
 }
 
@@ -806,7 +811,8 @@ export interface WriteRequest {
   readonly value: Uint8Array;
   /** If the condition does not hold, the write fails with REVISION_MISMATCH or KEY_EXISTS. */
   readonly expected: { readonly kind: "revision"; readonly revision: string } | ({ readonly kind: "absent" } & Absent) | undefined;
-  readonly expiry: { readonly kind: "lease"; readonly lease: string } | { readonly kind: "ttlMs"; readonly ttlMs: number } | undefined;
+  /** Without an expiry, a write with a condition keeps the key's TTL or lease, and any other removes it. */
+  readonly expiry: { readonly kind: "lease"; readonly lease: string } | { readonly kind: "ttlMs"; readonly ttlMs: number } | ({ readonly kind: "noExpiry" } & Absent) | undefined;
   /** Applies the write at most once; see TxnOnce. A retry does not restart the TTL. The response has no revision. */
   readonly idempotencyKey: string | undefined;
 }
@@ -821,6 +827,7 @@ export function readWriteRequest(reader: WireReader, m: any = { key: "", value: 
       case 4: m.expected = readAbsent(reader, m.expected?.kind === "absent" ? m.expected : { kind: "absent" }); break;
       case 5: m.expiry = { kind: "lease", lease: reader.text() }; break;
       case 6: m.expiry = { kind: "ttlMs", ttlMs: reader.varint() }; break;
+      case 8: m.expiry = readAbsent(reader, m.expiry?.kind === "noExpiry" ? m.expiry : { kind: "noExpiry" }); break;
       case 7: m.idempotencyKey = reader.text(); break;
       default: reader.skip();
     }
@@ -830,6 +837,7 @@ export function readWriteRequest(reader: WireReader, m: any = { key: "", value: 
 }
 
 let sizeWriteRequest4 = 0;
+let sizeWriteRequest8 = 0;
 export function writeWriteRequest(writer: WireWriter, m: WriteRequest): void {
   if (m.key !== undefined && m.key !== "") writer.text(1, m.key);
   if (m.value !== undefined && m.value.length !== 0) writer.bytes(2, m.value);
@@ -840,6 +848,7 @@ export function writeWriteRequest(writer: WireWriter, m: WriteRequest): void {
   switch (m.expiry?.kind) {
     case "lease": writer.text(5, m.expiry.lease); break;
     case "ttlMs": writer.varint(6, m.expiry.ttlMs); break;
+    case "noExpiry": { writer.begin(8, sizeWriteRequest8); writeAbsent(writer, m.expiry); sizeWriteRequest8 = writer.end(); } break;
   }
   if (m.idempotencyKey !== undefined) writer.text(7, m.idempotencyKey);
 }
@@ -852,6 +861,7 @@ export function fromWireWriteRequest(wire: any): WriteRequest {
   if (wire.expected === "absent") m.expected = { kind: "absent", ...fromWireAbsent(wire.absent ?? {}) };
   if (wire.expiry === "lease") m.expiry = { kind: "lease", lease: wire.lease };
   if (wire.expiry === "ttlMs") m.expiry = { kind: "ttlMs", ttlMs: Number(wire.ttlMs) };
+  if (wire.expiry === "noExpiry") m.expiry = { kind: "noExpiry", ...fromWireAbsent(wire.noExpiry ?? {}) };
   if (wire.idempotencyKey != null) m.idempotencyKey = wire.idempotencyKey;
   return m;
 }
@@ -864,6 +874,7 @@ export function toWireWriteRequest(m: WriteRequest): any {
   if (m.expected?.kind === "absent") wire.absent = toWireAbsent(m.expected);
   if (m.expiry?.kind === "lease") wire.lease = m.expiry.lease;
   if (m.expiry?.kind === "ttlMs") wire.ttlMs = m.expiry.ttlMs;
+  if (m.expiry?.kind === "noExpiry") wire.noExpiry = toWireAbsent(m.expiry);
   if (m.idempotencyKey !== undefined) wire.idempotencyKey = m.idempotencyKey;
   return wire;
 }

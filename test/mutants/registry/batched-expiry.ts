@@ -9,7 +9,7 @@ export const batchedExpiry: readonly Mutant[] = [
     name: "batch-deletes-rewritten-key",
     rule: "R24",
     breaks: "a batch deletes a key that was written again after its countdown began",
-    rewrites: [{ file: deleter, from: "return current.revision === renewal;", to: "return true;" }],
+    rewrites: [{ file: deleter, from: "return ttlRenewalOf(current) === renewal;", to: "return true;" }],
     killer: byTest(deleterTests, "only if they are as the countdown saw them"),
   },
   {

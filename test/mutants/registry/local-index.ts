@@ -77,7 +77,7 @@ export const localIndex: readonly Mutant[] = [
     name: "removed-placeholder-requeued",
     rule: "R47",
     breaks: "a placeholder that a write has removed returns as an entry",
-    rewrites: [{ file: `${replica}/indexing/stored-index.ts`, from: ' || read(entry.position) !== ""', to: "" }],
+    rewrites: [{ file: `${replica}/indexing/stored-index.ts`, from: "data = read(entry.position);", to: 'data = "";' }],
     killer: byTest(`${replica}/indexing/replica-index.test.ts`, "requeues a placeholder twice"),
   },
   {
@@ -85,7 +85,11 @@ export const localIndex: readonly Mutant[] = [
     rule: "R47",
     breaks: "a placeholder is moved on a disk without space",
     rewrites: [
-      { file: `${replica}/indexing/replica-index.ts`, from: 'this.#options.store.room?.() !== "none"', to: "true" },
+      {
+        file: `${replica}/indexing/replica-index.ts`,
+        from: 'this.#options.store.room?.() !== "none") source.stored.requeue(pending, entry);',
+        to: "true) source.stored.requeue(pending, entry);",
+      },
     ],
     killer: byTest(`${replica}/indexing/replica-index.test.ts`, "once the disk has space"),
   },

@@ -2,6 +2,8 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const services = "packages/services/src";
 const keyTtlTest = `${services}/store/leases/key-ttl.test.ts`;
+const keptExpiryTest = `${services}/store/leases/kept-expiry.test.ts`;
+const handoverTest = `${services}/store/leases/handover.test.ts`;
 
 /** Mutants of keys whose TTL is stored in their own register. */
 export const ttl: readonly Mutant[] = [
@@ -12,7 +14,7 @@ export const ttl: readonly Mutant[] = [
     rewrites: [
       {
         file: `${services}/store/leases/delete-expired.ts`,
-        from: "current?.revision === renewal",
+        from: "current !== undefined && ttlRenewalOf(current) === renewal",
         to: "current !== undefined",
       },
     ],
@@ -39,6 +41,49 @@ export const ttl: readonly Mutant[] = [
       { file: `${services}/store/kv/commands.ts`, from: "change && changeWithTtl(change, ttlMs)", to: "change" },
     ],
     killer: byTest(`${services}/store/kv/commands.test.ts`, "keeps its TTL"),
+  },
+  {
+    name: "kept-ttl-restarts",
+    rule: "R24",
+    breaks: "a conditional write starts the key's TTL again",
+    rewrites: [{ file: `${services}/store/kv/ttl.ts`, from: " || !mayNameRenewal", to: " || true" }],
+    killer: byTest(keptExpiryTest, "keeps the remaining time"),
+  },
+  {
+    name: "kept-ttl-before-upgrade",
+    rule: "R26",
+    breaks: "a tag names a renewal while a member may not parse it",
+    rewrites: [{ file: `${services}/store/kv/ttl.ts`, from: " || !mayNameRenewal", to: "" }],
+    killer: byTest(keptExpiryTest, "below format level 8"),
+  },
+  {
+    name: "commit-precedes-handover",
+    rule: "R24",
+    breaks: "the old voters leave before the new ones have their countdowns",
+    rewrites: [
+      {
+        file: "packages/replica/src/membership/running-reconfiguration.ts",
+        from: "return this.#handover;",
+        to: "return undefined;",
+      },
+    ],
+    killer: byTest(handoverTest, "expire on time"),
+  },
+  {
+    name: "handover-ignores-renewal",
+    rule: "R24",
+    breaks: "a new voter adopts the remaining time of an earlier write",
+    rewrites: [{ file: `${services}/store/leases/ttl-expiry.ts`, from: "due?.renewal === renewal", to: "due" }],
+    killer: byTest(handoverTest, "has missed"),
+  },
+  {
+    name: "full-disk-rejects-renewal",
+    rule: "R24",
+    breaks: "a store that is low on space rejects renewals",
+    rewrites: [
+      { file: "packages/replica/src/acceptor/disk-space.ts", from: " || haveSamePayload(before, body.value)", to: "" },
+    ],
+    killer: byTest(`${services}/store/leases/full-disk.test.ts`, "renewals keep"),
   },
   {
     name: "ttl-tag-before-upgrade",

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "commander";
-import { UnitError, UrlError, parseDurationMs, parsePeerUrl } from "@quorate/services/values";
+import { UnitError, UrlError, parseDurationMs, parsePeerUrl, parseTtlMs } from "@quorate/services/values";
 
 /** The output format. */
 export type WriteOut = "simple" | "json" | "table";
@@ -13,6 +13,11 @@ export interface NamedUrl {
 /** Parses a duration. Every parser in this file throws commander's InvalidArgumentError, which exits with code 64. */
 export function parseDurationArgument(text: string): number {
   return parseArgument(parseDurationMs, text);
+}
+
+/** Parses the TTL of a write. `none` gives infinity. */
+export function parseTtlArgument(text: string): number {
+  return parseArgument(parseTtlMs, text);
 }
 
 /** Reads `simple`, `json` or `table`. */

@@ -4,6 +4,7 @@ import { runCli } from "./fake-cluster.test-support.ts";
 describe("the check for flags that would give a wrong result if ignored", () => {
   it.each([
     [["put", "k", "v", "--if-revision", ""], "--if-revision must not be empty"],
+    [["put", "k", "v", "--lease", ""], "--lease must not be empty"],
     [["put", "k", "v", "--idempotency-key="], "--idempotency-key must not be empty"],
     [["role", "grant", "r", "read", "--machine", ""], "--machine must not be empty"],
     [["token", "add", "ada", "--data-dir", ""], "--data-dir must not be empty"],
@@ -34,7 +35,6 @@ describe("harmless flags that have no effect", () => {
   const answers = { put: { revision: "r", version: 1 }, get: { value: Buffer.from("v"), revision: "r", version: 1 } };
 
   it.each([
-    [["put", "k", "v", "--lease", ""], "--lease is empty", [undefined]],
     [
       ["put", "k", "v", "--ttl", "5s", "--ttl", "6s", "--ttl", "7s"],
       "--ttl is given more than once",

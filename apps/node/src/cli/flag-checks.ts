@@ -44,13 +44,8 @@ function checkValues(command: Command, overridable: ReadonlySet<string>, warn: (
     const name = option.name();
     const values = new Set<string>();
     command.on(`option:${name}`, (value: string) => {
-      if (value === "" && name === "lease") {
-        command.setOptionValue(name, undefined);
-        warn("--lease is empty and is ignored, so the key does not expire");
-      } else if (value === "" && !name.endsWith("prefix")) {
-        // An empty prefix is valid and matches every key. Any other empty value is a mistake.
-        failUsage(command, `--${name} must not be empty`);
-      }
+      // An empty prefix is valid and matches every key. Any other empty value is a mistake.
+      if (value === "" && !name.endsWith("prefix")) failUsage(command, `--${name} must not be empty`);
       const isList = Array.isArray(command.getOptionValue(option.attributeName()));
       if (isList || overridable.has(name) || values.has(value) || values.add(value).size !== 2) return;
       if (singleValued.test(name)) failUsage(command, `--${name} must be given only once`);

@@ -1,5 +1,5 @@
 import type { TxnComparison, TxnOperation, TxnRequest } from "@quorate/client";
-import { parseDurationMs } from "@quorate/services/values";
+import { parseTtlMs } from "@quorate/services/values";
 import { InvalidInput } from "./failure.ts";
 import { readInput } from "./json-input.ts";
 
@@ -77,7 +77,7 @@ function parseExpiry(words: readonly string[], line: string): { readonly ttlMs?:
   if (flag === undefined) throw invalidOperationError(line);
   if (flag === "lease") return { lease: value };
   try {
-    return { ttlMs: parseDurationMs(value) };
+    return { ttlMs: parseTtlMs(value) };
   } catch (error) {
     throw new InvalidInput(`invalid --ttl in: ${line}`, (error as Error).message);
   }

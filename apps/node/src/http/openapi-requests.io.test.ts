@@ -32,8 +32,11 @@ describe("the OpenAPI document and the server", () => {
   it("agree on the valid range of a TTL", async () => {
     const { request, text } = await setUp();
     const ranges = new Set<string>();
-    JSON.parse(text, (name, value: { minimum?: number; maximum?: number }) => {
-      if (name === "ttlMs" && typeof value === "object") ranges.add(`${value.minimum} ${value.maximum}`);
+    type Range = Partial<Record<"minimum" | "maximum", number>>;
+    JSON.parse(text, (name, value: Range & { anyOf?: readonly Range[] }) => {
+      // A put in a transaction also accepts "none".
+      const range = name === "ttlMs" && typeof value === "object" ? (value.anyOf?.[0] ?? value) : undefined;
+      if (range !== undefined) ranges.add(`${range.minimum} ${range.maximum}`);
       return value;
     });
     // A lock request ignores its TTL if it names a lease, so only the service checks that range.

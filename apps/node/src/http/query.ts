@@ -1,5 +1,5 @@
 import { ServiceError, invalidArgument } from "@quorate/services/internal";
-import { UnitError, parseDurationMs } from "@quorate/services/values";
+import { UnitError, parseDurationMs, parseTtlMs } from "@quorate/services/values";
 import type { FastifyRequest } from "fastify";
 
 /** A query parameter: its entry in the OpenAPI document, and its parser, which gets all values of the name. */
@@ -49,15 +49,6 @@ export function nonEmptyParameter(description: string): Parameter<string | undef
   return singleValueParameter(description, { type: "string", minLength: 1 }, checkNotEmpty);
 }
 
-/** Makes an empty value count as absent, as in `?ttl=` from a template. */
-export function ignoreIfEmpty<Value>({ description, schema, read }: Parameter<Value>): Parameter<Value> {
-  return {
-    description: `${description} An empty value is ignored.`,
-    schema: { ...schema, minLength: undefined },
-    read: (values, name) => read(values.length === 1 && values[0] === "" ? [] : values, name),
-  };
-}
-
 /** A parameter that may be repeated. */
 export function repeatedParameter(description: string): Parameter<readonly string[]> {
   return { description, schema: { type: "array", items: { type: "string" } }, read: (values) => values };
@@ -66,7 +57,6 @@ export function repeatedParameter(description: string): Parameter<readonly strin
 /** A positive integer. The service checks its upper bound. */
 export function countParameter(description: string): Parameter<number | undefined> {
   return singleValueParameter(description, { type: "integer", minimum: 1 }, (given, name) => {
-    if (given === "") return undefined;
     if (/^0*[1-9]\d*$/.test(given)) return Number(given);
     throw invalidArgument(name, `${name} must be a positive integer, got ${JSON.stringify(given)}`);
   });
@@ -82,9 +72,18 @@ export function booleanParameter(description: string): Parameter<boolean | undef
 
 /** A duration such as `30s` or `500ms`, in milliseconds. */
 export function durationParameter(description: string): Parameter<number | undefined> {
+  return millisecondsParameter(description, parseDurationMs);
+}
+
+/** The TTL of a write in milliseconds. `none` gives infinity. */
+export function ttlParameter(description: string): Parameter<number | undefined> {
+  return millisecondsParameter(description, parseTtlMs);
+}
+
+function millisecondsParameter(description: string, parse: (text: string) => number): Parameter<number | undefined> {
   return singleValueParameter(description, { type: "string", examples: ["30s"] }, (given, name) => {
     try {
-      return parseDurationMs(checkNotEmpty(given, name));
+      return parse(checkNotEmpty(given, name));
     } catch (error) {
       throw error instanceof UnitError ? invalidArgument(name, error.message) : error;
     }

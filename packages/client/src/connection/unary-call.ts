@@ -112,7 +112,7 @@ type Put = SessionOperation & { readonly kind: "put" };
  */
 function selectPutMethod(put: Put): typeof services.KV.Write {
   if (put.condition !== undefined || put.idempotencyKey !== undefined) return services.KV.Write;
-  return put.expiry === undefined ? services.KV.Put : services.Lease.Put;
+  return put.expiry === undefined || put.expiry.kind === "noExpiry" ? services.KV.Put : services.Lease.Put;
 }
 
 function toPutRequest({ key, value, condition, expiry, idempotencyKey }: Put): WriteRequest {
@@ -120,7 +120,9 @@ function toPutRequest({ key, value, condition, expiry, idempotencyKey }: Put): W
     key,
     value: asBuffer(value),
     ...(condition && (condition.kind === "absent" ? { absent: {} } : { revision: condition.revision })),
-    ...(expiry && (expiry.kind === "lease" ? { lease: expiry.lease } : { ttlMs: expiry.ttlMs })),
+    ...(expiry?.kind === "lease" && { lease: expiry.lease }),
+    ...(expiry?.kind === "ttlMs" && { ttlMs: expiry.ttlMs }),
+    ...(expiry?.kind === "noExpiry" && { noExpiry: {} }),
     ...(idempotencyKey !== undefined && { idempotencyKey }),
   };
 }

@@ -33,13 +33,16 @@ export interface Leases {
   list(options?: CallOptions): AsyncIterableIterator<string>;
 }
 
-/** The options that make a key expire. Set at most one of them. */
+/**
+ * The options that make a key expire. Set at most one of them. With neither, a write that depends on the key, such as an
+ * `update` or a `compareAndSet`, keeps its TTL or lease, and any other removes it.
+ */
 export interface Life {
   /** Attaches the key to this lease. The key is deleted when the lease ends, unless it has been overwritten. */
   readonly lease?: string | { readonly id: string } | undefined;
   /**
    * Deletes the key this many milliseconds after the write, unless it has been overwritten. Between 1 second and 24
-   * hours.
+   * hours, or `Infinity` to remove the key's TTL or lease.
    */
   readonly ttlMs?: number | undefined;
 }
@@ -90,6 +93,7 @@ export function createLeasesApi(runner: Runner): Leases {
 
 /** Validates the options that make a key expire. Returns undefined if neither is set. */
 export function parseExpiry({ lease, ttlMs }: Life): Extract<TxnStep, { readonly kind: "expiringPut" }>["expiry"] {
+  if (lease === undefined && ttlMs === Number.POSITIVE_INFINITY) return { kind: "noExpiry" };
   if (lease === undefined) return ttlMs === undefined ? undefined : { kind: "ttlMs", ttlMs: requireTtl(ttlMs) };
   if (ttlMs !== undefined) throw invalidArgument("`lease` and `ttlMs` cannot be combined");
   return { kind: "lease", lease: requireText("lease", typeof lease === "object" && lease !== null ? lease.id : lease) };

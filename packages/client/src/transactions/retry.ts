@@ -22,6 +22,8 @@ export interface RunContext {
   runCallback<Result>(callback: () => Result | Promise<Result>): Promise<PromiseSettledResult<Awaited<Result>>>;
   /** Runs an operation with the remaining time as its timeout. */
   runOperation<Result>(operate: (options: CallOptions) => Promise<Result>): Promise<Result>;
+  /** Resolves in the next turn of the event loop. */
+  readonly nextTurn: () => Promise<void>;
   /** Runs a transaction as such an operation. In a retry, it has priority over newer writes of the keys that it compares. */
   readonly sendTxn: (parts: Partial<Txn<TxnStep>>) => Promise<ResponseTo<Txn<TxnStep>>>;
 }
@@ -45,6 +47,7 @@ export async function retryOnConflict<Result>(
     const sender = new PrioritySender(platform, operator, name);
     const attempt: RunContext = {
       sendTxn: (parts) => attempt.runOperation((callOptions) => sender.send(parts, callOptions)),
+      nextTurn: () => new Promise((resolve) => platform.defer(resolve)),
       async runCallback(act) {
         const mark = { operator, isOver: false };
         const acting = currentRun.run(mark, async () => act());

@@ -2,7 +2,7 @@ import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } fro
 import type { TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
 import { type Outcome, type QuorateError, createError } from "../error.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
-import { type Significant, significant } from "../input/options.ts";
+import { type Significant, significant, warnOnce } from "../input/options.ts";
 import { invalidArgument, rejectBareTtl, requireOnly, requireText, requireValue } from "../input/validate.ts";
 import type { Entry } from "../kv.ts";
 import { type Life, parseExpiry } from "../leases/leases.ts";
@@ -14,7 +14,7 @@ import { type Executed, type MachineState, decodeState } from "../machines.ts";
 export interface Transaction {
   /** Reads a key, including the transaction's own writes. Resolves with undefined if the key does not exist. */
   get(key: string): Promise<Entry | undefined>;
-  /** Writes a key when the transaction commits, optionally with a TTL or lease. */
+  /** Writes a key when the transaction commits. Without options, a key that it has read keeps its TTL or lease. */
   put(key: string, value: string | Uint8Array, options?: Life): Promise<void>;
   /** Deletes a key when the transaction commits. */
   delete(key: string): Promise<void>;
@@ -82,6 +82,8 @@ export class TransactionRun implements Transaction {
   failure: Error | undefined;
   /** Whether a value in the read set is known to have changed. */
   isStale = false;
+  /** Whether the function has returned, and its writes can no longer be withheld. */
+  isCommitting = false;
   private readonly preview: Preview;
   private readonly cache: ReadCache;
   private readonly subjects = new Map<string, RegisterAccess>();
@@ -130,10 +132,15 @@ export class TransactionRun implements Transaction {
     return [...this.subjects.values()].filter(({ readRevision }) => readRevision !== undefined);
   }
 
-  /** Rejects further operations, and resolves when the pending ones have settled. */
-  async end(): Promise<void> {
+  /**
+   * Rejects further operations, and resolves when the pending ones have settled. Code that waited for one, as in
+   * `forEach(async …)`, runs until `nextTurn`, so that its writes fail the transaction instead of missing the commit.
+   */
+  async end(nextTurn: () => Promise<void>): Promise<void> {
     this.isOver = true;
+    if (this.pending.size === 0) return;
     await Promise.allSettled(this.pending);
+    await nextTurn();
   }
 
   get(key: string, options?: unknown): Promise<Entry | undefined> {
@@ -262,15 +269,23 @@ export class TransactionRun implements Transaction {
    * takes no options; `rejected` matches those that must not be ignored, such as `ifRevision`.
    */
   private startOperation<Result>(options: unknown, rejected: Significant, run: () => Promise<Result>): Promise<Result> {
-    if (this.isOver) return Promise.reject(transactionEndedError());
     const result = this.recordFirstFailure(() => {
+      if (this.isOver) throw this.rejectLateOperation();
       requireOnly(options, [], rejected);
       return run();
     });
     this.pending.add(result);
     // If the function does not await the operation, the transaction itself reports the error.
-    result.catch(() => undefined);
+    const forget = (): void => void this.pending.delete(result);
+    result.then(forget, forget);
     return result;
+  }
+
+  /** Before the commit, the error fails the transaction. Afterwards, nothing else may report the lost operation. */
+  private rejectLateOperation(): QuorateError {
+    const error = transactionEndedError();
+    if (this.isCommitting) warnOnce(error.message);
+    return error;
   }
 
   private async recordFirstFailure<Result>(run: () => Promise<Result>): Promise<Result> {

@@ -57,12 +57,13 @@ async function runAndCommit<Result>(
   const acting = attempt.runCallback(() => act(run));
   // End the run on a timeout too, so that a function that is still running cannot start further operations.
   await Promise.allSettled([acting]);
-  await run.end();
+  await run.end(attempt.nextTurn);
   const acted = await acting.catch((error: unknown) => {
     // A function that timed out while it waited for the cluster is not the cause.
     throw isTransient(error) && isTransient(run.failure) && !run.isStale ? run.failure : error;
   });
   if (acted.status === "fulfilled" && run.failure === undefined) {
+    run.isCommitting = true;
     // A single read is atomic by itself.
     const isValid = run.steps.length === 0 && (run.compare.length <= 1 || run.isSnapshot);
     const { succeeded, results } = isValid ? valid : await sendIfUnchanged(run, send, { success: run.steps });

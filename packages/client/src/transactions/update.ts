@@ -1,4 +1,6 @@
 import type { Json } from "@quorate/machine";
+import { inexactNumber } from "@quorate/primitives";
+import { cutText } from "@quorate/protos/calls";
 import { QuorateError } from "../error.ts";
 import { encodeInput } from "../input/json.ts";
 import { significant } from "../input/options.ts";
@@ -71,7 +73,7 @@ export async function update<Value>(
       return { kind: "changed" };
     }
     const { value } = acted;
-    const text = encodeInput(value);
+    const text = encodeInput(value, "the new value");
     if (text === "")
       throw invalidArgument("the update function must return a value, got undefined; return the old value to keep it");
     const replacement = { key, entry, text, life: { ttlMs, lease } };
@@ -117,9 +119,16 @@ async function commitWithPriority(attempt: RunContext, { key, entry, text, life 
 const conflictReasons: ReadonlySet<string> = new Set(["REVISION_MISMATCH", "KEY_EXISTS"]);
 
 function parseJsonValue(key: string, { value }: Entry): unknown {
+  const subject = `cannot update key ${JSON.stringify(key)}: its current value`;
+  let [text, parsed]: [string, unknown] = ["", undefined];
   try {
-    return JSON.parse(utf8.decode(value));
+    text = utf8.decode(value);
+    parsed = JSON.parse(text);
   } catch {
-    throw invalidArgument(`cannot update key ${JSON.stringify(key)}: its current value is not valid JSON`);
+    throw invalidArgument(`${subject} is not valid JSON`);
   }
+  const inexact = inexactNumber(text);
+  if (inexact === undefined) return parsed;
+  const problem = `${subject} contains the number ${cutText(inexact, 100)}, which would be rounded to ${Number(inexact)}`;
+  throw invalidArgument(`${problem}; store it as a string, or edit the bytes in a transaction`);
 }

@@ -1,4 +1,5 @@
 import { type Ballot, type Quorum, type StoreId, isQuorum, sameBallot } from "@quorate/synod";
+import { sameBytes } from "../encoding/same-bytes.ts";
 import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
 import { type ControlBody, type FencedBody, type Rejection, requestKinds } from "../api/frame.ts";
 import { isReserved } from "../encoding/keys.ts";
@@ -7,7 +8,7 @@ import type { PendingBatch } from "./pending-batch.ts";
 
 /**
  * Returns the rejection for a request that the store has no disk space for, or undefined if it may proceed. A store
- * that is low on space rejects new data, but serves reads and their rounds, deletes, garbage collection and membership
+ * that is low on space rejects new data, but serves reads and their rounds, renewals, deletes, garbage collection and membership
  * changes. It also accepts transactions, whose proposer checks for space: some free it, and the keys of one that cannot
  * be finished would be unusable (R23, M14).
  */
@@ -39,7 +40,17 @@ function addsData(body: FencedBody | ControlBody, registers: Pick<PendingBatch, 
   if (body.kind === "fill") return true;
   if (body.kind !== "accept" || isReserved(body.key) || !writesNewValue(body.value, body.ballot)) return false;
   const before = registers.get(body.key)?.value;
-  return before === undefined || !hasTransactionState(before);
+  return before === undefined || !(hasTransactionState(before) || haveSamePayload(before, body.value));
+}
+
+/** A renewal rewrites its payload. If it were rejected, the lease of a live client would expire (R24). */
+function haveSamePayload(before: Uint8Array, after: Uint8Array): boolean {
+  try {
+    const [old, next] = [decodeContent(before).payload, decodeContent(after).payload];
+    return old !== undefined && next !== undefined && sameBytes(old, next);
+  } catch {
+    return false;
+  }
 }
 
 /**

@@ -8,6 +8,11 @@ export interface ChangeAssessor {
    */
   assess(change: ProposedChange): Promise<ChangeAssessment>;
   /**
+   * Called once the new members have all data, while the old ones are still members, to pass on what is not in the
+   * registers. The commit waits for it, so it must settle in bounded time. A rejection is ignored.
+   */
+  beforeCommit?(change: Pick<ProposedChange, "old" | "new">): Promise<void>;
+  /**
    * Serves `PeerChannel.askNode` while this node's store is blank. The sender is not known to be a member, and a request
    * may arrive more than once.
    */

@@ -28,6 +28,8 @@ export type Decision<Output> =
       readonly payload: Uint8Array;
       /** Short metadata to store with the payload until the next write. Requires format level 2. */
       readonly tag?: string | undefined;
+      /** Whether the write may use the reserve of full disks, if it keeps the payload and does not lengthen the tag. */
+      readonly isRenewal?: boolean | undefined;
       readonly output: Output;
     }
   | { readonly kind: "delete"; readonly output: Output };

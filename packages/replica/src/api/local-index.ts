@@ -179,6 +179,11 @@ export interface LocalIndex {
    */
   requeue(entry: IndexEntry, deadline?: number): Promise<void>;
   /**
+   * Moves the end of an entry's countdown forward to `end.order` in the next batch. Does nothing if the entry is gone, has
+   * another renewal or ends sooner, or if the disk has no space.
+   */
+  shorten?(entry: IndexEntry, end: StoredCountdown): Promise<void>;
+  /**
    * Reports the changes of the queues with this prefix, including the entries that a build adds. Returns a function
    * that ends the subscription.
    */

@@ -1,4 +1,4 @@
-import type { CountdownClock, IndexChange, IndexEntry, IndexItem } from "../api/local-index.ts";
+import type { CountdownClock, IndexChange, IndexEntry, IndexItem, StoredCountdown } from "../api/local-index.ts";
 import { type CountdownRecord, countdownKeyOf, encodeCountdown, nextCountdown } from "./countdown.ts";
 import { createEntry } from "./positions.ts";
 
@@ -78,9 +78,20 @@ export class IndexDraft {
   /** Replaces a placeholder with the entry that it stands for. Does nothing if `entry` is not one. */
   requeue(entry: IndexEntry, { order, renewal, placeholder }: CountdownRecord): void {
     if (placeholder?.[0] !== entry.order) return;
+    this.#move(entry, { order, renewal }, placeholder[1]);
+  }
+
+  /** Moves the entry of a countdown to an earlier end of the same renewal. */
+  shorten(entry: IndexEntry, { order, renewal, placeholder }: CountdownRecord, end: StoredCountdown): void {
+    if (renewal !== end.renewal || order <= end.order || (placeholder?.[0] ?? order) !== entry.order) return;
+    this.#move(entry, { order: Math.max(0, Math.ceil(end.order)), renewal }, placeholder?.[1] ?? entry.data);
+    this.#startsCountdown = true;
+  }
+
+  #move(entry: IndexEntry, { order, renewal }: StoredCountdown, data: string): void {
     this.#writeCountdown(entry.key, { order, renewal });
     this.#record({ kind: "removed", entry, isOwn: false });
-    this.#record({ kind: "added", entry: createEntry({ ...entry, order, data: placeholder[1] }), isOwn: false });
+    this.#record({ kind: "added", entry: createEntry({ ...entry, order, data }), isOwn: false });
   }
 
   #writeCountdown(key: string, countdown: CountdownRecord | undefined): void {

@@ -152,6 +152,14 @@ export class ReplicaIndex implements LocalIndex {
     await withDeadline(this.#options.clock, deadline, getOrInsert(this.#requeues, entry.position, write), toError);
   }
 
+  async shorten(entry: IndexEntry, end: StoredCountdown): Promise<void> {
+    const source = this.#source;
+    if (source?.isComplete !== true) throw this.#notReadyError();
+    await source.host.runInBatch((pending) => {
+      if (this.#options.store.room?.() !== "none") source.stored.requeue(pending, entry, end);
+    });
+  }
+
   subscribe(prefix: string, listener: (change: IndexChange) => void): () => void {
     const filter = (change: IndexChange): void => {
       if (change.entry.queue.startsWith(prefix)) listener(change);

@@ -1,6 +1,6 @@
 import { type ProposerId, type Register, sameBallot } from "@quorate/synod";
 import type { BatchIndexer, PendingBatch } from "../acceptor/pending-batch.ts";
-import type { IndexChange, IndexEntry, IndexItem, Indexer } from "../api/local-index.ts";
+import type { IndexChange, IndexEntry, IndexItem, StoredCountdown, Indexer } from "../api/local-index.ts";
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
 import { MemoryIndexRecords } from "../memory/index-records.ts";
@@ -69,7 +69,7 @@ export class StoredIndex implements BatchIndexer {
    */
   readonly #recent: ClockCache<Indexed | CountdownRecord>;
   /** The placeholders that the current batch moves. */
-  readonly #requeued: IndexEntry[] = [];
+  readonly #requeued: { readonly entry: IndexEntry; readonly end: StoredCountdown | undefined }[] = [];
   #draft: IndexDraft | undefined;
   #build: BuildState;
   #savedBuild: BuildState;
@@ -129,11 +129,11 @@ export class StoredIndex implements BatchIndexer {
     pending.whenDurable(() => this.#publish());
   }
 
-  /** Moves a placeholder in a batch, after the batch's own writes. */
-  requeue(pending: PendingBatch, entry: IndexEntry): void {
+  /** Moves an entry in a batch, after the batch's own writes: to an earlier `end`, or else a placeholder to its own. */
+  requeue(pending: PendingBatch, entry: IndexEntry, end?: StoredCountdown): void {
     const clock = this.#options.indexer?.countdowns;
     if (clock === undefined) return;
-    this.#requeued.push(entry);
+    this.#requeued.push({ entry, end });
     // An empty batch is neither extended nor written.
     if (pending.isEmpty) pending.putMeta(encodeStampMeta(clock.stamp()));
   }
@@ -168,7 +168,7 @@ export class StoredIndex implements BatchIndexer {
   async #extendWithCountdowns(batch: StoreBatch, unread: readonly UnreadCountdown[]): Promise<StoreBatch> {
     const requeued = this.#requeued.splice(0);
     const names = unread.map(({ write }) => countdownKeyOf(write.key));
-    for (const { key, position } of requeued) names.push(countdownKeyOf(key), position);
+    for (const { entry } of requeued) names.push(countdownKeyOf(entry.key), entry.position);
     const stored = new Map((await this.records.getIndex(names)).map((record, at) => [names[at], record]));
     const draft = this.#openDraft();
     // A build or a write may have changed the record in this same batch.
@@ -180,10 +180,12 @@ export class StoredIndex implements BatchIndexer {
       const countdown = readCountdown(write.key);
       this.#addWrite(write, { entries: entriesOf(write.key, before, countdown), countdown });
     }
-    for (const entry of requeued) {
+    for (const { entry, end } of requeued) {
       const countdown = readCountdown(entry.key);
-      if (countdown === undefined || read(entry.position) !== "") continue;
-      draft.requeue(entry, countdown);
+      const data = read(entry.position);
+      if (countdown === undefined || data === undefined) continue;
+      if (end !== undefined) draft.shorten({ ...entry, data }, countdown, end);
+      else if (data === "") draft.requeue(entry, countdown);
       this.#recent.delete(entry.key);
     }
     return this.#addDraftTo(batch);

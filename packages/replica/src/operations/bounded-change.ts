@@ -2,6 +2,7 @@ import { messageOf } from "@quorate/primitives";
 import type { Applied, Change, Current, Decision } from "../api/change.ts";
 import { type OperationError, notAppliedError } from "../api/error.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
+import { sameBytes } from "../encoding/same-bytes.ts";
 
 /**
  * The output of a change function whose limits are enforced. A failure is also an output, so that it is reported only
@@ -50,13 +51,19 @@ export function enforceLimits<Output>(
       if (decision.kind !== "write") return { kind: decision.kind, output };
       const bytes = decision.payload.length;
       if (bytes > payloadBytesMax) return { kind: "keep", output: { kind: "too-large", bytes } };
-      if (!hasSpace()) return { kind: "keep", output: { kind: "no-space" } };
+      if (!hasSpace() && !renews(decision, current)) return { kind: "keep", output: { kind: "no-space" } };
       if (decision.tag !== undefined && !mayTag()) return { kind: "keep", output: { kind: "outdated" } };
       return { kind: "write", payload: decision.payload, tag: decision.tag, output };
     } catch (error) {
       return { kind: "keep", output: { kind: "threw", error } };
     }
   };
+}
+
+/** Whether a write is a renewal that adds no data. */
+function renews({ isRenewal, payload, tag = "" }: Decision<unknown> & { kind: "write" }, current?: Current): boolean {
+  if (isRenewal !== true || current === undefined) return false;
+  return tag.length <= (current.tag?.length ?? 0) && sameBytes(payload, current.payload);
 }
 
 /** Validates a decision. Callers may run without type checks, and any unknown kind would delete the key. */

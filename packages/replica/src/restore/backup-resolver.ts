@@ -1,4 +1,4 @@
-import { decodeContent } from "../encoding/envelope.ts";
+import { decodeContent, revisionOf } from "../encoding/envelope.ts";
 import type { Lock, Write } from "../encoding/transaction-state.ts";
 import { copyOf } from "../encoding/slab.ts";
 import type { BackupEntry } from "./backup-entry.ts";
@@ -32,6 +32,12 @@ export class BackupResolver {
     if (write !== undefined)
       return toBackupEntry(key, write.payload, write.assigned?.version ?? version + 1, write.tag);
     return toBackupEntry(key, payload, version, tag);
+  }
+
+  /** Returns the revision of the entry for `value`; undefined if a transaction has locked it, and may have replaced it. */
+  revisionOf(value: Uint8Array): string | undefined {
+    const content = decodeContent(value);
+    return content.transactionState?.lock === undefined ? revisionOf(content) : undefined;
   }
 
   /** Returns the write of a lock's transaction to its key, or undefined if it leaves the key unchanged. */

@@ -8,6 +8,7 @@ import type { LocalNode } from "../store/base/local-node.ts";
 import type { StoreLayer, StoreServices } from "../store/create-store.ts";
 import { runForwardedTxn } from "../store/idempotency/coordinator.ts";
 import { timePrefix } from "../store/leases/content.ts";
+import { handOverCountdowns } from "../store/leases/handover.ts";
 import { joinIndexers } from "./indexer.ts";
 
 /** How a program connects the services to a replica. */
@@ -57,7 +58,10 @@ export function joinLayers<Actors extends { readonly code: CodeStatus }>(
     ...cluster.services,
     ...actors.services,
     replicaOptions: {
-      changeAssessor: cluster.changeAssessor,
+      changeAssessor: {
+        ...cluster.changeAssessor,
+        beforeCommit: (change) => handOverCountdowns(store.services, change),
+      },
       watchBytesMax: store.services.heap.watchBytesMax,
       attention: joinSubscriptions(layers),
       commands: dispatchCommands({ ...store.commands, ...cluster.commands, ...actors.commands }),

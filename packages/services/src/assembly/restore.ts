@@ -19,6 +19,7 @@ import { logPrefix, ringHeaderBytes } from "../store/restore/log-format.ts";
 import { repairLogs } from "../store/restore/logs.ts";
 import { RepairReport } from "../store/restore/report.ts";
 import { repairRings } from "../store/restore/rings.ts";
+import { withTtlLeft } from "../store/restore/ttls.ts";
 
 /** The data from which a cluster is restored. */
 export interface RestoreSource {
@@ -26,6 +27,8 @@ export interface RestoreSource {
   readonly epoch: number;
   /** Whether writes may be missing, so that each register may be of a different age (R45). */
   readonly isPartial: boolean;
+  /** The time from which the TTLs of keys count. Default: the time of the restore. */
+  readonly takenAtMs?: number;
   /** The registers in key order. */
   readonly pages: AsyncIterable<readonly BackupEntry[]> | Iterable<readonly BackupEntry[]>;
 }
@@ -33,6 +36,8 @@ export interface RestoreSource {
 export interface RestoreResult extends RestoredCluster {
   /** What was changed to make partial data consistent. */
   readonly repairs: readonly string[];
+  /** The number of keys that were omitted because their TTL has elapsed. */
+  readonly expiredKeys: number;
   /** Whether the clock was behind that of an earlier restore. */
   readonly isClockBehind: boolean;
 }
@@ -70,15 +75,21 @@ export async function restoreFrom(
   const source = (): Promise<RestoreSource> => (opened ??= open());
   const firstEpoch = async (): Promise<number> =>
     Math.max((await source()).epoch + epochGap, Math.floor(wallMs - epochOriginMs));
+  let expiredKeys = 0;
   async function* pages(): AsyncGenerator<readonly BackupEntry[], void, void> {
-    for await (const page of (await source()).pages) yield page.map((entry) => fences.restoreRegister(entry));
+    const { takenAtMs = wallMs, pages: saved } = await source();
+    for await (const page of saved) {
+      const live = page.flatMap((entry) => withTtlLeft(entry, takenAtMs, wallMs) ?? []);
+      expiredKeys += page.length - live.length;
+      yield live.map((entry) => fences.restoreRegister(entry));
+    }
     yield fences.additionalRegisters();
   }
   const repair = async (registers: StagedRegisters): Promise<void> => {
     if ((await source()).isPartial) for (const each of repairs) await each(registers, report);
   };
   const restored = await restoreCluster({ ...options, firstEpoch, repair }, pages());
-  return { ...restored, repairs: report.lines, isClockBehind: fences.isClockBehind };
+  return { ...restored, repairs: report.lines, expiredKeys, isClockBehind: fences.isClockBehind };
 }
 
 /** Yields the newest value of each register in the stores of stopped voters, with their transactions resolved. */

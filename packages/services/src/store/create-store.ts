@@ -24,6 +24,7 @@ import { kvCommands } from "./kv/commands.ts";
 import { isTrackedInMemory, leasePrefix } from "./leases/content.ts";
 import { createExpiredDeleter } from "./leases/delete-expired.ts";
 import { createExpiryRanker } from "./leases/expiry-rank.ts";
+import { serveAdoption, serveRemainingTimes } from "./leases/handover.ts";
 import { LeaseExpiry } from "./leases/expiry.ts";
 import type { LeaseContext } from "./leases/permissions.ts";
 import { TtlExpiry } from "./leases/ttl-expiry.ts";
@@ -91,6 +92,8 @@ export function createStore(node: LocalNode, options: StoreOptions, above: Store
     peerHandlers: {
       [peerProtocol.transaction]: runForwardedTxn,
       [peerProtocol.usersChanged]: (context, _request, _origin, deadline) => serveUsersChange(context, deadline),
+      [peerProtocol.remainingTimes]: serveRemainingTimes,
+      [peerProtocol.adoptCountdowns]: serveAdoption,
     },
     indexer: storeIndexer,
     tracks: (key) => key === accessRegister,

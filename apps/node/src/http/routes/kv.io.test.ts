@@ -1,15 +1,18 @@
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { createRestFixture } from "../rest.test-support.ts";
 
-it.each([
-  ["ttl=", "ttl", 0],
-  ["lease=", "lease", 0],
-  ["ttl", "ttl", 0],
-  ["ttl=5s&lease=", "lease", 1],
-])("PUT /v1/kv/k?%s ignores the empty parameter, with one warning", async (query, name, expiring) => {
-  const warn = vi.fn<() => void>();
-  const { request, node } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
-  const put = async () => (await request("PUT", `/v1/kv/k?${query}`, { payload: "v" })).status;
-  expect([await put(), await put(), node.ttlExpiry.size]).toEqual([201, 204, expiring]);
-  expect(warn.mock.calls).toEqual([[`PUT /v1/kv/* ignores the empty parameter ${name}`]]);
-});
+it.each(["ttl=", "lease=", "ttl", "ttl=5s&lease="])(
+  "PUT /v1/kv/k?%s is rejected, and writes nothing",
+  async (query) => {
+    const { request } = createRestFixture();
+    expect((await request("PUT", `/v1/kv/k?${query}`, { payload: "v" })).status).toBe(400);
+    expect((await request("GET", "/v1/kv/k")).status).toBe(404);
+  },
+);
+
+it.each(["/v1/kv?prefix=&limit=", "/v1/watch?key=&prefix=", "/v1/watch?machine=&prefix=", "/v1/watch?machine=m&id="])(
+  "GET %s is rejected, because it would select more than was meant",
+  async (path) => {
+    expect((await createRestFixture().request("GET", path)).status).toBe(400);
+  },
+);

@@ -2,7 +2,7 @@ import { ServiceError, invalidArgument, kvOperations } from "@quorate/services/i
 import * as v from "valibot";
 import { encodeValueForJson } from "../../base/json-value.ts";
 import { parsePrecondition, parseDeletePrecondition, formatEntityTag, isNotModified } from "../etag.ts";
-import { durationParameter, booleanParameter, nonEmptyParameter, ignoreIfEmpty, repeatedParameter } from "../query.ts";
+import { booleanParameter, nonEmptyParameter, repeatedParameter, ttlParameter } from "../query.ts";
 import { rawBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, revision, string, valueFields, version } from "../schemas.ts";
@@ -62,8 +62,10 @@ export const kvRoutes: readonly Route[] = [
     method: "PUT",
     path: "/v1/kv/*",
     query: {
-      ttl: ignoreIfEmpty(durationParameter("Delete the key after this time, between 1s and 24h.")),
-      lease: ignoreIfEmpty(nonEmptyParameter("Delete the key when this lease ends. Cannot be combined with `ttl`.")),
+      ttl: ttlParameter(
+        "Delete the key after this time, between 1s and 24h, or never if it is `none`. Without `ttl` and `lease`, a write with a precondition keeps the expiry of the key, and any other removes it.",
+      ),
+      lease: nonEmptyParameter("Delete the key when this lease ends. Cannot be combined with `ttl`."),
     },
     headers: ["If-Match", "If-None-Match"],
     body: rawBody,
@@ -74,7 +76,7 @@ export const kvRoutes: readonly Route[] = [
     input({ params: { key }, query: { ttl, lease }, body: value, headers }) {
       if (ttl !== undefined && lease !== undefined)
         throw invalidArgument("ttl", "`ttl` and `lease` cannot be combined");
-      const expiry = ttl === undefined ? (lease === undefined ? undefined : { lease }) : { ttlMs: ttl };
+      const expiry = ttl === undefined ? (lease === undefined ? undefined : { lease }) : expiryAfter(ttl);
       return { key, value, condition: parsePrecondition(headers), expiry };
     },
     output({ created, revision }, reply) {
@@ -98,6 +100,10 @@ export const kvRoutes: readonly Route[] = [
     },
   }),
 ];
+
+function expiryAfter(ttlMs: number) {
+  return ttlMs === Number.POSITIVE_INFINITY ? ({ kind: "noExpiry" } as const) : { ttlMs };
+}
 
 function keyNotFoundError(): ServiceError {
   return new ServiceError("KEY_NOT_FOUND", "the key does not exist");

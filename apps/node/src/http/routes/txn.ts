@@ -24,7 +24,12 @@ const comparison = withDescription(
   "Compares one of `revision`, `version`, the value or `absent`, of either `key` or `machine` and `id`.",
 );
 const expiry = {
-  ttlMs: v.optional(ttl("Delete the key after this many milliseconds. Cannot be combined with `lease`.")),
+  ttlMs: v.optional(
+    v.union([
+      ttl("Delete the key after this many milliseconds. Cannot be combined with `lease`."),
+      withDescription(v.literal("none"), "Remove the TTL or lease, which a put of a compared key otherwise keeps."),
+    ]),
+  ),
   lease: v.optional(string()),
 };
 const step = v.union([

@@ -14,7 +14,7 @@ import {
   startAuthorizedWatch,
 } from "@quorate/services/internal";
 import { sendErrorResponse } from "../adapter.ts";
-import { booleanParameter, stringParameter } from "../query.ts";
+import { booleanParameter, nonEmptyParameter, stringParameter } from "../query.ts";
 import { onceResponseClosed } from "../../net/response-close.ts";
 import { type Route, defineRoute } from "../route.ts";
 
@@ -46,10 +46,10 @@ export const watchRoute: Route = defineRoute({
   method: "GET",
   path: "/v1/watch",
   query: {
-    key: stringParameter("Watch this key."),
+    key: nonEmptyParameter("Watch this key."),
     prefix: stringParameter("Watch all keys, or instances of `machine`, with this prefix. It may be empty."),
-    machine: stringParameter("Watch the instances of this machine."),
-    id: stringParameter("Watch this instance of `machine`."),
+    machine: nonEmptyParameter("Watch the instances of this machine."),
+    id: nonEmptyParameter("Watch this instance of `machine`."),
     "keys-only": booleanParameter("Omit values and states."),
     after: stringParameter("Resume after the event with this id."),
   },
@@ -81,7 +81,7 @@ export const watchRoute: Route = defineRoute({
 function parseWatchTarget(
   query: Record<"key" | "prefix" | "machine" | "id", string | undefined>,
 ): Omit<WatchRequest, "keysOnly" | "after"> {
-  const [key, machine, id] = [query.key || undefined, query.machine || undefined, query.id || undefined];
+  const { key, machine, id } = query;
   // An empty prefix selects everything, but a missing one is probably a mistake.
   const hasPrefix = query.prefix !== undefined;
   const isUnambiguous =

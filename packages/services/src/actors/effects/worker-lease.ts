@@ -28,7 +28,9 @@ export async function renewWorkerLease(
   if (seen === undefined) checkWorkerLeaseLimit(node);
   else if (seen.ttlMs === ttlMs && node.clock.now() - seen.atMs < renewFraction * ttlMs) return;
   const payload = encodeContent({ ttlMs, registers: [] });
-  await node.replica().change(register, () => ({ kind: "write", payload, output: undefined }), deadline);
+  await node
+    .replica()
+    .change(register, () => ({ kind: "write", payload, isRenewal: true, output: undefined }), deadline);
 }
 
 /** Whether at least half of the lease's TTL remains, so that it outlasts the write of a claim. */

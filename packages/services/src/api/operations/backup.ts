@@ -6,6 +6,8 @@ import { requirePermission } from "../../store/auth/context.ts";
 import { withoutPeerKeys } from "../../store/auth/peer-keys.ts";
 import { administrator, everything } from "../../store/auth/required-permissions.ts";
 import { deadlineOf } from "../../store/base/deadline.ts";
+import { awaitLocalRead } from "../../store/base/local-index.ts";
+import { type BackupStart, hasKeyTtl, ttlTagForBackup } from "../../store/restore/ttls.ts";
 import { headerOf } from "../../cluster/header.ts";
 import { rejectStalledDisk } from "../../cluster/health/readiness.ts";
 import type { Stream, StreamOperation } from "../operation.ts";
@@ -29,6 +31,7 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
     rejectStalledDisk(context);
     // The time is read before the snapshot is requested, so every write acknowledged by then is in the backup.
     const takenAtMs = Math.floor(clock.wall?.() ?? 0);
+    const start = { takenAtMs, monotonicMs: clock.now() };
     const snapshot = await context
       .replica()
       .cut(deadlineOf(clock, snapshotTimeoutMs, stream.timeoutMs), () => !stream.isClosed());
@@ -40,7 +43,7 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
       for await (const page of snapshot.pages()) {
         if (stream.isClosed()) return;
         requirePermission(context, "backup", everything);
-        const entries = toBackupEntries(page, resolver);
+        const entries = await toBackupEntries(context, page, resolver, start);
         if (entries.length > 0) await send({ entries });
         await throttle();
       }
@@ -51,16 +54,26 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
   },
 };
 
-function toBackupEntries(
+async function toBackupEntries(
+  context: RequestContext,
   page: readonly BackupSnapshotEntry[],
   resolver: BackupResolver,
-): NonNullable<BackupPart["entries"]> {
-  return page.flatMap(({ key, content }) => {
+  start: BackupStart,
+): Promise<NonNullable<BackupPart["entries"]>> {
+  const tagging: Promise<unknown>[] = [];
+  const entries = page.flatMap(({ key, content }) => {
     const kept = resolver.settle(key, content);
     if (kept === undefined) return [];
     const { payload, version, tag } = withoutPeerKeys(kept);
-    return [{ key, value: payload, version, ...(tag === undefined ? {} : { tag }) }];
+    const entry = { key, value: payload, version, ...(tag === undefined ? {} : { tag }) };
+    if (hasKeyTtl(kept))
+      tagging.push(
+        ttlTagForBackup(context, kept, resolver.revisionOf(content), start).then((left) => (entry.tag = left)),
+      );
+    return [entry];
   });
+  if (tagging.length > 0) await awaitLocalRead(context, Promise.all(tagging), context.clock.now() + snapshotTimeoutMs);
+  return entries;
 }
 
 /**

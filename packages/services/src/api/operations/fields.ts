@@ -31,7 +31,13 @@ export function parseUint64(field: string, value: Uint64): number {
 }
 
 /** The expiry of a put request, if it has one. */
-export function expiryOf({ lease, ttlMs }: { readonly lease?: string; readonly ttlMs?: Uint64 }): Put["expiry"] {
+export function expiryOf(request: {
+  readonly lease?: string;
+  readonly ttlMs?: Uint64;
+  readonly expiry?: string;
+}): Put["expiry"] {
+  const { lease, ttlMs, expiry } = request;
+  if (expiry === "noExpiry") return { kind: "noExpiry" };
   if (lease !== undefined) return { lease };
   return ttlMs === undefined ? undefined : { ttlMs: parseUint64("ttl_ms", ttlMs) };
 }

@@ -26,6 +26,8 @@ export const commandKind = {
   deleteState: 11,
   /** Updates the limiter of an effect type. It is sent only from format level 5. */
   limiter: 12,
+  /** A compare-and-set that keeps the key's TTL or lease, which kind 3 would remove. */
+  keepingExpiry: 13,
 } as const;
 
 /**

@@ -10,6 +10,8 @@ export const peerProtocol = {
   handover: 0x90,
   inquiry: 0x91,
   usersChanged: 0x98,
+  remainingTimes: 0xb0,
+  adoptCountdowns: 0xb1,
 } as const;
 
 export type PeerProtocol = (typeof peerProtocol)[keyof typeof peerProtocol];

@@ -31,6 +31,11 @@ export function parseDurationMs(text: string): number {
   return scaled;
 }
 
+/** Parses the TTL of a write: a duration, or `none` for a key that does not expire, which gives infinity. */
+export function parseTtlMs(text: string): number {
+  return text === "none" ? Number.POSITIVE_INFINITY : parseDurationMs(text);
+}
+
 /** Parses `512`, `64KiB` or `1MiB` into bytes, at least 1. Throws {@link UnitError}. */
 export function parseSizeBytes(text: string): number {
   const [, digits, unit = ""] = /^(\d{1,15}(?:\.\d{1,6})?)(B|[KMG]iB)?$/.exec(text.trim()) ?? [];

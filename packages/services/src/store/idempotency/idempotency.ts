@@ -6,7 +6,7 @@ import { clusterOf } from "../base/features.ts";
 import { system } from "../auth/caller.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { type Condition, checkText, quoteForMessage, describeKey, conditionFailedError } from "../kv/kv.ts";
-import { planTransaction } from "../txn/planning.ts";
+import { keepingExpiry, planTransaction } from "../txn/planning.ts";
 import type { Operation, Plan } from "../txn/plan.ts";
 import type { TxnContext } from "../txn/context.ts";
 import type { RecordName } from "../txn/forwarding-messages.ts";
@@ -70,9 +70,11 @@ export async function runAsTransaction<Step extends TxnStep>(
   const precondition = toPrecondition(condition);
   const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
   const record = idempotencyKey === undefined ? undefined : recordNameOf(node, idempotencyKey, txn, precondition?.text);
-  const planning = planTransaction(node, txn, deadline).then((plan) =>
-    precondition ? withPrecondition(node, plan, precondition) : plan,
-  );
+  const planning = planTransaction(node, txn, deadline).then((plan) => {
+    if (precondition === undefined) return plan;
+    const success = step.kind === "put" ? plan.success.map((put) => keepingExpiry(node, put)) : plan.success;
+    return withPrecondition(node, { ...plan, success }, precondition);
+  });
   const { succeeded, results } = await (record === undefined
     ? runPlan(node, await planning, undefined, deadline)
     : runOnce(node, record, planning, deadline));

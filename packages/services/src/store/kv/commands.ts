@@ -15,7 +15,7 @@ import {
   withEncodedOutput,
   encodeTagged,
 } from "../base/commands.ts";
-import { changeWithTtl } from "./ttl.ts";
+import { changeKeepingExpiry, changeWithTtl } from "./ttl.ts";
 
 /** {@link putChange} as a command that can be forwarded. */
 export function putCommand(value: Uint8Array): Command<{ readonly created: boolean }> {
@@ -59,5 +59,9 @@ export const kvCommands: CommandHandlers = {
     const ttlMs = new DataView(content.buffer, content.byteOffset, content.byteLength).getUint32(0);
     const change = plainCommands[content[4] ?? 0]?.(content.subarray(5));
     return change && changeWithTtl(change, ttlMs);
+  },
+  [commandKind.keepingExpiry]: (content) => {
+    const change = plainCommands[content[1] ?? 0]?.(content.subarray(2));
+    return change && changeKeepingExpiry(change, content[0] === 1);
   },
 };

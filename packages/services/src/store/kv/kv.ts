@@ -5,7 +5,8 @@ import type { BulkWindows } from "../base/bulk-window.ts";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
 import type { RegisterBudget } from "../base/register-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
-import { changeWithTtl, commandWithTtl } from "./ttl.ts";
+import { changeKeepingExpiry, changeWithTtl, commandKeepingExpiry, commandWithTtl } from "./ttl.ts";
+import { clusterSupports } from "../base/features.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { keyBytesMax, type BaseContext } from "../base/context.ts";
 
@@ -87,24 +88,33 @@ export async function putKey(
   return toWriteResult(applied, applied.output.created);
 }
 
-/** Like {@link putKey}, if the condition holds. Only a compare-and-set can be forwarded to another node. */
+/**
+ * Like {@link putKey}, if the condition holds. The key keeps its TTL or lease, unless `ttlMs` replaces or removes it. Only a
+ * compare-and-set can be forwarded to another node.
+ */
 export async function putKeyIf(
   node: KvContext,
   key: string,
   condition: Condition | Expected,
   value: Uint8Array,
   deadline: number,
-  ttlMs?: number,
+  ttlMs?: number | "none",
 ): Promise<WriteResult> {
   const [checked, register] = [validateAndCopyValue(node, value), registerOfKey(key)];
+  const keepsExpiry = ttlMs === undefined && ("holds" in condition || condition.kind !== "absent");
+  const newTtlMs = ttlMs === "none" ? undefined : ttlMs;
+  const mayNameRenewal = keepsExpiry && clusterSupports(node, "expiryTimes");
+  const withExpiry = <Output>(write: Change<Output>): Change<Output> =>
+    keepsExpiry ? changeKeepingExpiry(write, mayNameRenewal) : changeWithTtl(write, newTtlMs);
   if ("holds" in condition) {
-    const change = withCondition(condition, changeWithTtl(putChange(checked), ttlMs));
+    const change = withCondition(condition, withExpiry(putChange(checked)));
     const applied = await node.replica().change(register, change, deadline);
     if ("found" in applied.output) throw conditionFailedError(describeKey(key), condition, applied.output.found);
     return toWriteResult(applied, applied.output.created);
   }
-  const change = changeWithTtl(compareAndSetChange(condition, checked), ttlMs);
-  const command = commandWithTtl(compareAndSetCommand(condition, checked), ttlMs);
+  const change = withExpiry(compareAndSetChange(condition, checked));
+  const plain = compareAndSetCommand(condition, checked);
+  const command = keepsExpiry ? commandKeepingExpiry(plain, mayNameRenewal) : commandWithTtl(plain, newTtlMs);
   const applied = await node.replica().change(register, change, deadline, command);
   if (applied.output.kind === "set") return toWriteResult(applied, applied.output.created);
   const refusal = applied.output.kind === "key-exists" ? "KEY_EXISTS" : "REVISION_MISMATCH";

@@ -1,22 +1,45 @@
-import type { Change, Command } from "@quorate/replica";
+import type { Change, Command, Current } from "@quorate/replica";
 import { commandKind, encodeCommand } from "../base/commands.ts";
+import { parseTtlTag, ttlTagPrefix } from "./ttl-tag.ts";
 
 // How a key's TTL is stored in its own register (R24). Pure.
 
-/**
- * The prefix of a metadata tag that holds a TTL. No lease id contains a colon, and clients of release 0.2.0 recognize a
- * key with a TTL by the leading tilde.
- */
-const tagPrefix = "~ttl:";
-
 /** Returns the metadata tag of a register that is deleted this long after the write, unless it is written again. */
 export function ttlTag(ttlMs: number): string {
-  return `${tagPrefix}${ttlMs}`;
+  return `${ttlTagPrefix}${ttlMs}`;
 }
 
-/** Parses the TTL in a register's metadata tag; undefined for any other tag, such as a lease id. */
-export function parseTtlTag(tag: string | undefined): number | undefined {
-  return tag?.startsWith(tagPrefix) === true ? Number(tag.slice(tagPrefix.length)) : undefined;
+/** The revision of the write from which a register's TTL counts. A write that keeps the TTL records it in the tag. */
+export function ttlRenewalOf({ tag, revision }: Pick<Current, "tag" | "revision">): string {
+  const space = tag?.startsWith(ttlTagPrefix) === true ? tag.indexOf(" ") : -1;
+  return tag === undefined || space < 0 ? revision : tag.slice(space + 1);
+}
+
+/**
+ * The tag of a write that keeps the TTL or lease of `current`. Unless the format level lets the tag name a renewal, a TTL
+ * starts again.
+ */
+export function keptTagOf(current: Current | undefined, mayNameRenewal: boolean): string | undefined {
+  const ttlMs = parseTtlTag(current?.tag);
+  if (current === undefined || ttlMs === undefined || !mayNameRenewal) return current?.tag;
+  const renewal = ttlRenewalOf(current);
+  // A TTL that the same transaction has set has no revision yet, and counts from the commit.
+  return renewal === "" ? current.tag : `${ttlTag(ttlMs)} ${renewal}`;
+}
+
+/** The same change, except that a value that it writes keeps the TTL or lease of the one that it replaces. */
+export function changeKeepingExpiry<Output>(change: Change<Output>, mayNameRenewal: boolean): Change<Output> {
+  return (current) => {
+    const decision = change(current);
+    if (decision.kind !== "write" || current?.tag === undefined) return decision;
+    return { ...decision, tag: keptTagOf(current, mayNameRenewal) };
+  };
+}
+
+/** {@link changeKeepingExpiry} as a command that can be forwarded: its flag in one byte, then the original command. */
+export function commandKeepingExpiry<Output>(command: Command<Output>, mayNameRenewal: boolean): Command<Output> {
+  const flag = (): Uint8Array => Uint8Array.of(mayNameRenewal ? 1 : 0);
+  return { ...command, encode: () => encodeCommand(commandKind.keepingExpiry, flag(), command.encode()) };
 }
 
 /** The same change, except that a value that it writes has this TTL. */
@@ -26,7 +49,7 @@ export function changeWithTtl<Output>(change: Change<Output>, ttlMs: number | un
   return (current) => {
     const decision = change(current);
     return decision.kind === "write"
-      ? { kind: "write", payload: decision.payload, tag, output: decision.output }
+      ? { kind: "write", payload: decision.payload, tag, isRenewal: true, output: decision.output }
       : decision;
   };
 }

@@ -127,6 +127,16 @@ export class LeaseAges {
     return seen;
   }
 
+  /** Moves the time of a register's renewal back to `atMs`. Returns the result; undefined if nothing has changed. */
+  backdate(register: string, atMs: number): ObservedRenewal | undefined {
+    const known = this.#seen.get(register);
+    if (known === undefined || known.atMs <= atMs) return undefined;
+    const seen = { ...known, atMs };
+    this.#set(register, seen);
+    if (this.#log !== undefined) this.#unsaved.add(register);
+    return seen;
+  }
+
   setBatchable(register: string, isBatchable: boolean): void {
     const seen = this.#seen.get(register);
     if (seen !== undefined) seen.isBatchable = isBatchable;

@@ -19,6 +19,15 @@ const spareBytes = 128;
 /** When a key expires: together with a lease, or after its own TTL. */
 export type Expiry = { readonly lease: string } | { readonly ttlMs: number };
 
+/** Removes the TTL or lease that a conditional write would keep. */
+export interface NoExpiry {
+  readonly kind: "noExpiry";
+}
+
+export function isNoExpiry(expiry: Expiry | NoExpiry): expiry is NoExpiry {
+  return "kind" in expiry && expiry.kind === "noExpiry";
+}
+
 /** The lease that a key is attached to. With `ttlMs` it belongs to this key alone, and each put recreates it. */
 export interface LeaseTarget {
   readonly id: string;

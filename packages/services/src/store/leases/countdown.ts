@@ -1,5 +1,6 @@
 import type { Current } from "@quorate/replica";
-import { parseTtlTag } from "../kv/ttl.ts";
+import { parseTtlTag } from "../kv/ttl-tag.ts";
+import { ttlRenewalOf } from "../kv/ttl.ts";
 import type { ObservedRenewal } from "./ages.ts";
 import { isSelfContained, parseLease, leasePrefix, renewalOf } from "./content.ts";
 
@@ -28,6 +29,11 @@ export function countdownOf(register: string, current: Current | undefined): Cou
 }
 
 /** The countdown of a register that is deleted `ttlMs` after this write, unless it is written again. */
-export function countdownFromWrite({ revision, payload, tag = "" }: Current, ttlMs: number): Countdown {
-  return { renewal: revision, ttlMs, isBatchable: Math.max(payload.length, tag.length) <= batchableBytesMax };
+export function countdownFromWrite(current: Current, ttlMs: number): Countdown {
+  const { payload, tag = "" } = current;
+  return {
+    renewal: ttlRenewalOf(current),
+    ttlMs,
+    isBatchable: Math.max(payload.length, tag.length) <= batchableBytesMax,
+  };
 }

@@ -1,6 +1,7 @@
 import type { Change, Contents, Current, Resolution } from "@quorate/replica";
 import { requestDeadline } from "../base/deadline.ts";
 import { clusterSupports } from "../base/features.ts";
+import { ttlRenewalOf } from "../kv/ttl.ts";
 import { leasePrefix, parseLease, renewalOf, isSelfContained } from "./content.ts";
 import type { EndLease } from "./expiry.ts";
 import { endLease } from "./lease.ts";
@@ -71,7 +72,7 @@ function resolveBatch(renewals: Renewals, contents: Contents): Resolution<Readon
 }
 
 function mayDeleteInBatch(register: string, renewal: string, current: Current): boolean {
-  if (!register.startsWith(leasePrefix)) return current.revision === renewal;
+  if (!register.startsWith(leasePrefix)) return ttlRenewalOf(current) === renewal;
   const lease = parseLease(current);
   // Attaching a key or a successor is not a renewal, and the local store may have missed it.
   return renewalOf(current, lease) === renewal && isSelfContained(lease);
@@ -83,6 +84,8 @@ async function deleteAlone(node: LeaseContext, register: string, renewal: string
     return ended.kind === "renewed" ? ended.current : undefined;
   }
   const change: Change<Current | undefined> = (current) =>
-    current?.revision === renewal ? { kind: "delete", output: undefined } : { kind: "keep", output: current };
+    current !== undefined && ttlRenewalOf(current) === renewal
+      ? { kind: "delete", output: undefined }
+      : { kind: "keep", output: current };
   return (await node.replica().change(register, change, requestDeadline(node))).output;
 }

@@ -82,6 +82,14 @@ export class LeaseExpiry {
     return Math.max(0, seen.atMs + seen.ttlMs - this.#clock.now());
   }
 
+  /** Ends the countdown of this renewal in `leftMs`, unless it ends sooner. */
+  shorten(register: string, renewal: string, leftMs: number): void {
+    const known = this.ages.get(register);
+    if (known?.renewal !== renewal) return;
+    const seen = this.ages.backdate(register, this.#clock.now() + leftMs - known.ttlMs);
+    if (seen !== undefined) this.#scheduleExpiry(register, seen);
+  }
+
   #startCountdown(register: string, { renewal, ttlMs, isBatchable }: Countdown): void {
     this.#scheduleExpiry(register, this.ages.see(register, renewal, ttlMs, isBatchable));
   }

@@ -2,11 +2,11 @@ import { crc32 } from "node:zlib";
 import { readTxnDocument } from "@quorate/protos/calls";
 import { type BackupEntry, BackupResolver, type WatchEvent, withPrefix } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
-import { getKey } from "../kv/kv.ts";
 import { ttlTag } from "../kv/ttl.ts";
-import { type StoreCluster, type StoreNode, startStoreCluster } from "../../testing/store-nodes.test-support.ts";
-import { type Put, put, remove, runTxn } from "../writes/write.ts";
+import { type StoreNode, startStoreCluster } from "../../testing/store-nodes.test-support.ts";
+import { type Put, remove, runTxn } from "../writes/write.ts";
 import { leasePrefix } from "./content.ts";
+import { deadlineOf, expectExpiry, read, write } from "./keys.test-support.ts";
 import { grantLease, revokeLease } from "./lease.ts";
 import { listKeysWithTtl } from "./list-with-ttl.ts";
 
@@ -15,10 +15,6 @@ const ttlMs = 5_000;
 const expiry = { ttlMs };
 const value = Buffer.from("v");
 
-const deadlineOf = ({ clock }: StoreNode): number => clock.now() + 5_000;
-const write = (node: StoreNode, key: string, options: Partial<Put> = {}) =>
-  put(node, { key, value, ...options }, deadlineOf(node));
-const read = (node: StoreNode, key: string) => getKey(node, key, deadlineOf(node));
 const txn = (node: StoreNode, steps: readonly object[], compare: readonly object[] = []) =>
   // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
   runTxn(node, { txn: readTxnDocument({ compare, then: steps }, JSON.stringify) }, deadlineOf(node));
@@ -41,19 +37,6 @@ async function ttlsOf(node: StoreNode): Promise<Readonly<Record<string, number |
   };
   const { entries } = await listKeysWithTtl(node, query, deadlineOf(node));
   return Object.fromEntries(entries.map((entry) => [entry.key, entry.ttlMs]));
-}
-
-/** Asserts that the key is deleted no earlier than `dueMs`, and at most `lateMs` later. */
-async function expectExpiry(
-  cluster: StoreCluster,
-  via: string,
-  key: string,
-  dueMs: number,
-  lateMs = 1_000,
-): Promise<void> {
-  const goneMs = await cluster.waitUntil(async () => (await read(cluster.node(via), key)) === undefined);
-  expect(goneMs - dueMs).toBeGreaterThanOrEqual(0);
-  expect(goneMs - dueMs).toBeLessThanOrEqual(lateMs);
 }
 
 describe("R24: a put with a TTL", () => {
@@ -160,7 +143,7 @@ describe("R24: a put with a TTL", () => {
     for (const name of names) cluster.host(name).room = "low";
     await cluster.sleep(2_000);
     const rejected = { reason: "NOSPACE", outcome: "not-applied" };
-    await expect(write(cluster.node("n1"), "k", { expiry })).rejects.toMatchObject(rejected);
+    await expect(write(cluster.node("n1"), "k", { expiry, value: Buffer.from("new") })).rejects.toMatchObject(rejected);
     await expectExpiry(cluster, "n2", "k", dueMs);
   });
 });

@@ -68,7 +68,7 @@ export async function renewLease(node: LeaseContext, id: string, deadline: numbe
       if (checked === undefined && !mayRenewUnchecked(node, lease)) return { kind: "keep", output: lease };
       if (lease.isEnding === true || (requiredLease !== undefined && requiredLease.grant !== lease.grant))
         return { kind: "keep", output: undefined };
-      return { kind: "write", payload: current.payload, output: lease.ttlMs };
+      return { kind: "write", payload: current.payload, isRenewal: true, output: lease.ttlMs };
     };
     const { output } = await node.replica().change(registerOfLease(id), renew, deadline);
     if (output === undefined) throw leaseNotFoundError(id);

@@ -3,7 +3,8 @@ import type { ListedKey } from "@quorate/protos/codecs";
 import { invalidArgument } from "../base/error.ts";
 import { awaitLocalRead } from "../base/local-index.ts";
 import { type Page, type PageQuery, toListedKey, keyPrefix, listPage } from "../kv/list.ts";
-import { parseTtlTag } from "../kv/ttl.ts";
+import { parseTtlTag } from "../kv/ttl-tag.ts";
+import { ttlRenewalOf } from "../kv/ttl.ts";
 import { parseLease, leasePrefix, renewalOf } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
 import { readInBatches } from "./read-each.ts";
@@ -27,12 +28,12 @@ export async function listKeysWithTtl(
     for await (const { id, ms } of readInBatches([...new Set(leases)], (each) => readLeaseTime(node, each, deadline)))
       remaining.set(id, ms);
     const listing = mapConcurrently(entries, readsMax, async (entry) => {
-      const { tag, revision } = entry.current;
+      const { tag } = entry.current;
       const ownMs = parseTtlTag(tag);
       const ttlMs =
         ownMs === undefined
           ? (remaining.get(tag) ?? 0)
-          : remainingTtlMs(await node.ttlExpiry.leftMs(entry.key, revision), ownMs);
+          : remainingTtlMs(await node.ttlExpiry.leftMs(entry.key, ttlRenewalOf(entry.current)), ownMs);
       return { ...toListedKey(entry, false), ttlMs };
     });
     return await awaitLocalRead(node, listing, deadline);

@@ -8,13 +8,14 @@ import type { Countdown } from "./countdown.ts";
 import type { LeaseExpiry, LeaseExpiryOptions } from "./expiry.ts";
 import { RunningTime } from "./running-time.ts";
 
-const queue = "ttl";
+/** The queue of the index that has the due times. */
+export const ttlQueue = "ttl";
 
 /** Returns the index entry of a register that expires. Its data is a flag for `isBatchable`, and the renewal. */
 export function ttlEntries(countdown: Countdown | undefined): readonly IndexItem[] {
   if (countdown === undefined) return [];
   const { ttlMs, renewal, isBatchable } = countdown;
-  return [{ queue, countdown: { ttlMs, renewal }, data: (isBatchable ? "+" : "-") + renewal }];
+  return [{ queue: ttlQueue, countdown: { ttlMs, renewal }, data: (isBatchable ? "+" : "-") + renewal }];
 }
 
 /**
@@ -44,21 +45,21 @@ export class TtlExpiry {
       stamp: () => time.stamp(),
       resume: (stamp) => {
         time.resume(stamp, leases.ages.savedTime);
-        leases.ages.saveTimeFrom(() => (index()?.count(queue) === 0 ? undefined : time.save()));
+        leases.ages.saveTimeFrom(() => (index()?.count(ttlQueue) === 0 ? undefined : time.save()));
       },
     };
   }
 
   /** The number of such registers in the local store. */
   get size(): number {
-    return this.#index()?.count(queue) ?? 0;
+    return this.#index()?.count(ttlQueue) ?? 0;
   }
 
   /** Starts deleting expired registers. */
   begin(index: LocalIndex, { rankOf, phaseMs, end }: LeaseExpiryOptions): void {
     this.#due.start({
       index,
-      queue,
+      queue: ttlQueue,
       time: () => this.#time.now(),
       // Each store moves its own placeholders.
       rankOf: (entry) => (isPlaceholder(entry) ? 0 : rankOf(entry.key)),
@@ -86,6 +87,11 @@ export class TtlExpiry {
     if (index?.status.isReady !== true) return this.#leases.leftMs(register, renewal);
     const due = await index.dueOf(register);
     return due?.renewal === renewal ? Math.max(0, due.order - this.#time.now()) : undefined;
+  }
+
+  /** Ends the countdown of this renewal in `leftMs`, unless it ends sooner. */
+  async shorten(entry: IndexEntry, renewal: string, leftMs: number): Promise<void> {
+    await this.#index()?.shorten?.(entry, { renewal, order: this.#time.now() + leftMs });
   }
 
   /** The times until the next entries are due. They are negative once they have elapsed. */

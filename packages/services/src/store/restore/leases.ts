@@ -1,6 +1,6 @@
 import type { StagedRegisters } from "@quorate/replica";
 import { decodeJson } from "../base/commands.ts";
-import { parseTtlTag } from "../kv/ttl.ts";
+import { parseTtlTag } from "../kv/ttl-tag.ts";
 import {
   type Lease,
   type Lock,

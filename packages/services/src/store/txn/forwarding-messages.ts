@@ -11,6 +11,7 @@ import {
 import type { KeySharing } from "@quorate/replica";
 import { decodeJson, encodeJson } from "../base/commands.ts";
 import { peerProtocol } from "../base/peer-protocols.ts";
+import { keepsExpiry } from "./plan.ts";
 import type { Slot } from "./forwarding-session.ts";
 
 // The messages between a node and the coordinator of its transactions. They reuse the client session's encoding. Pure.
@@ -58,6 +59,9 @@ export interface ForwardingHeader {
  */
 const leasesMarker = ["", "leases"] as const;
 
+/** In the same way, releases up to 0.7.0 decline a transaction whose puts they would strip of a TTL or lease. */
+const expiryMarker = ["", "expiry"] as const;
+
 const format = peerProtocol.transaction;
 
 /** The first byte of a response. `declined` and `unavailable` guarantee that the transaction had no effect, and never will. */
@@ -85,7 +89,8 @@ export function sharingOf(status: number | undefined): KeySharing | undefined {
 const writer = new WireWriter();
 
 export function encodeRequest(header: ForwardingHeader, txn: Txn<TxnStep>): Buffer {
-  const machines = header.leases === undefined ? header.machines : [leasesMarker, ...header.machines];
+  const machines = header.leases === undefined ? [...header.machines] : [leasesMarker, ...header.machines];
+  if ([...txn.success, ...txn.failure].some((step) => keepsExpiry(txn, step))) machines.push(expiryMarker);
   const json = encodeJson({ ...header, machines });
   const prefix = Buffer.of(format, 0, 0, 0, 0);
   prefix.writeUInt32BE(json.length, 1);
@@ -102,7 +107,7 @@ export function decodeRequest(request: Uint8Array): ForwardingHeader & { readonl
   const txn = readRequests(bytes.subarray(end))[0]?.operation;
   if (txn?.kind !== "txn") throw new TypeError(`a relayed request must be a transaction, got ${txn?.kind}`);
   const header = decodeJson<ForwardingHeader>(bytes.subarray(5, end));
-  return { ...header, machines: header.leases === undefined ? header.machines : header.machines.slice(1), txn };
+  return { ...header, machines: header.machines.filter(([name]) => name !== ""), txn };
 }
 
 export function encodeResult(result: SessionResult): Buffer {

@@ -3,11 +3,20 @@ import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { invalidArgument } from "../base/error.ts";
+import { clusterSupports } from "../base/features.ts";
+import { keptTagOf } from "../kv/ttl.ts";
 import { checkText, validateAndCopyValue, registerOfKey } from "../kv/kv.ts";
 import { type Expiry, pruneLease, resolveExpiry, leaseFullError } from "../leases/attach.ts";
 import type { TxnContext } from "./context.ts";
 import { type InstanceStep, isInstanceStep } from "./instance-steps.ts";
-import { type Comparison, type Operation, type Plan, type StepOutcome, revisionAndVersionOf } from "./plan.ts";
+import {
+  type Comparison,
+  type Operation,
+  type Plan,
+  type StepOutcome,
+  keepsExpiry,
+  revisionAndVersionOf,
+} from "./plan.ts";
 
 /** The maximum number of comparisons, and of operations in each list. */
 const partsMax = 128;
@@ -38,7 +47,9 @@ export async function validateTransaction(node: TxnContext, txn: Txn<TxnStep>, d
   if (txn.retry !== undefined) checkText("retry.id", txn.retry.id, retryIdBytesMax);
   const compare = txn.compare.map((comparison) => planComparison(node, comparison));
   const planStep = (step: TxnStep | undefined): Promise<Operation> =>
-    isInstanceStep(step) ? node.instanceSteps.plan(node, step, txn.preview, deadline) : planKeyStep(node, step);
+    isInstanceStep(step)
+      ? node.instanceSteps.plan(node, step, txn.preview, deadline)
+      : planKeyStep(node, step, keepsExpiry(txn, step));
   const planOperations = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
     Promise.all(steps.map(planStep));
   const [success, failure] = await Promise.all([planOperations(txn.success), planOperations(txn.failure)]);
@@ -112,7 +123,11 @@ const operators = {
 };
 
 /** It is async so that an invalid step rejects. Throwing would leave the promises of the earlier steps unhandled. */
-async function planKeyStep(node: TxnContext, step: Exclude<TxnStep, InstanceStep> | undefined): Promise<Operation> {
+async function planKeyStep(
+  node: TxnContext,
+  step: Exclude<TxnStep, InstanceStep> | undefined,
+  isKept: boolean,
+): Promise<Operation> {
   switch (step?.kind) {
     case undefined:
       throw invalidArgument(
@@ -121,11 +136,13 @@ async function planKeyStep(node: TxnContext, step: Exclude<TxnStep, InstanceStep
       );
     case "get":
       return { register: registerOfKey(step.key), mayChange: false, evaluate: evaluateGet };
-    case "put":
-      return planPut(node, step.key, step.value, undefined);
+    case "put": {
+      const put = planPut(node, step.key, step.value, undefined);
+      return isKept ? keepingExpiry(node, put) : put;
+    }
     case "expiringPut":
       if (step.expiry === undefined) throw invalidArgument("expiry", "`expiring_put` must set `lease` or `ttl_ms`");
-      return planPut(node, step.key, step.value, step.expiry);
+      return planPut(node, step.key, step.value, step.expiry.kind === "noExpiry" ? undefined : step.expiry);
     case "delete":
       checkUnconditional(step);
       return { register: registerOfKey(step.key), mayChange: true, evaluate: evaluateDelete };
@@ -156,6 +173,19 @@ function planPut(node: TxnContext, key: string, value: Uint8Array, expiry: Expir
         return () => (rejection === "full" ? leaseFullError(node, lease.id) : rejection);
       const answer = { kind: "put", revision: "", version: 0, created: current === undefined } as const;
       return { answer, write: { payload, tag } };
+    },
+  };
+}
+
+/** The same put, except that the key keeps its TTL or lease. A lease lists the key already, so it is not written. */
+export function keepingExpiry(node: TxnContext, put: Operation): Operation {
+  const mayNameRenewal = clusterSupports(node, "expiryTimes");
+  return {
+    ...put,
+    async evaluate(current, leases) {
+      const outcome = await put.evaluate(current, leases);
+      if (typeof outcome === "function" || outcome.write === undefined) return outcome;
+      return { ...outcome, write: { ...outcome.write, tag: keptTagOf(current, mayNameRenewal) } };
     },
   };
 }

@@ -7,7 +7,7 @@ import {
   toPrecondition,
 } from "../idempotency/idempotency.ts";
 import { type WriteResult, deleteKey, putKey, putKeyIf } from "../kv/kv.ts";
-import { type Expiry, ttlForTag } from "../leases/attach.ts";
+import { type Expiry, type NoExpiry, isNoExpiry, ttlForTag } from "../leases/attach.ts";
 import { putWithLease } from "../leases/put.ts";
 import { type TxnResult, transact } from "../txn/txn.ts";
 import type { TxnContext } from "../txn/context.ts";
@@ -21,7 +21,8 @@ export type { WriteOptions };
 export interface Put extends WriteOptions {
   readonly key: string;
   readonly value: Uint8Array;
-  readonly expiry?: Expiry | undefined;
+  /** Without it, a put with a condition keeps the key's TTL or lease, and any other removes it. */
+  readonly expiry?: Expiry | NoExpiry | undefined;
 }
 
 /** Writes a key. */
@@ -29,14 +30,16 @@ export function put(node: TxnContext, request: Put, deadline: number): Promise<W
   const { key, value, condition, expiry, idempotencyKey } = request;
   if (idempotencyKey !== undefined) {
     if (expiry === undefined) return runAsTransaction(node, { kind: "put", key, value }, request, deadline);
-    const tagged =
-      "lease" in expiry
+    const tagged = isNoExpiry(expiry)
+      ? expiry
+      : "lease" in expiry
         ? ({ kind: "lease", lease: expiry.lease } as const)
         : ({ kind: "ttlMs", ttlMs: expiry.ttlMs } as const);
     return runAsTransaction(node, { kind: "expiringPut", key, value, expiry: tagged }, request, deadline);
   }
-  if (expiry !== undefined) return putExpiring(node, request, expiry, deadline);
-  return condition === undefined ? putKey(node, key, value, deadline) : putKeyIf(node, key, condition, value, deadline);
+  if (expiry !== undefined && !isNoExpiry(expiry)) return putExpiring(node, request, expiry, deadline);
+  if (condition === undefined) return putKey(node, key, value, deadline);
+  return putKeyIf(node, key, condition, value, deadline, expiry && "none");
 }
 
 async function putExpiring(node: TxnContext, request: Put, expiry: Expiry, deadline: number): Promise<WriteResult> {

@@ -1,5 +1,6 @@
 // Original file: quorate/v1/kv.proto
 
+import type { Absent as _quorate_v1_Absent, Absent__Output as _quorate_v1_Absent__Output } from '../../quorate/v1/Absent.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ExpiringPutRequest {
@@ -7,7 +8,8 @@ export interface ExpiringPutRequest {
   'value'?: (Buffer | Uint8Array | string);
   'lease'?: (string);
   'ttlMs'?: (number | string | Long);
-  'expiry'?: "lease"|"ttlMs";
+  'noExpiry'?: (_quorate_v1_Absent | null);
+  'expiry'?: "lease"|"ttlMs"|"noExpiry";
 }
 
 export interface ExpiringPutRequest__Output {
@@ -15,5 +17,6 @@ export interface ExpiringPutRequest__Output {
   'value': (Buffer);
   'lease'?: (string);
   'ttlMs'?: (string);
-  'expiry'?: "lease"|"ttlMs";
+  'noExpiry'?: (_quorate_v1_Absent__Output | null);
+  'expiry'?: "lease"|"ttlMs"|"noExpiry";
 }

@@ -11,8 +11,9 @@ export interface WriteRequest {
   'lease'?: (string);
   'ttlMs'?: (number | string | Long);
   'idempotencyKey'?: (string);
+  'noExpiry'?: (_quorate_v1_Absent | null);
   'expected'?: "revision"|"absent";
-  'expiry'?: "lease"|"ttlMs";
+  'expiry'?: "lease"|"ttlMs"|"noExpiry";
   '_idempotencyKey'?: "idempotencyKey";
 }
 
@@ -24,7 +25,8 @@ export interface WriteRequest__Output {
   'lease'?: (string);
   'ttlMs'?: (string);
   'idempotencyKey'?: (string);
+  'noExpiry'?: (_quorate_v1_Absent__Output | null);
   'expected'?: "revision"|"absent";
-  'expiry'?: "lease"|"ttlMs";
+  'expiry'?: "lease"|"ttlMs"|"noExpiry";
   '_idempotencyKey'?: "idempotencyKey";
 }

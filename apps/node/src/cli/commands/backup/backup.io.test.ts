@@ -142,7 +142,10 @@ describe("quorate backup", () => {
     const put = (...words: readonly string[]) =>
       runCli(["backup", "put", join(folder, "monday"), ...words], { answers });
     const key = await put("dir/b");
-    expect([key.stdout, key.calls]).toEqual(["OK 9.9.p.0\n", [{ method: "put", args: ["dir/b", Buffer.from("2")] }]]);
+    expect([key.stdout, key.calls]).toEqual([
+      "OK 9.9.p.0\n",
+      [{ method: "put", args: ["dir/b", Buffer.from("2"), { ttlMs: Number.POSITIVE_INFINITY }] }],
+    ]);
     const machine = await put("x/y", "--machine", "bell", "--if-absent");
     const state = { key: "machine/bell/x/y", value: Buffer.from('{"n":1}'), tag: "{}" };
     expect(machine.calls).toEqual([
@@ -156,7 +159,7 @@ describe("quorate backup", () => {
     expect([missing.code, missing.calls]).toEqual([3, []]);
   });
 
-  it("warns that a restored key has lost its TTL or lease, unless --ttl is given", async () => {
+  it("restores a key with its TTL or lease, unless --ttl is given", async () => {
     await save("expiring", [
       ...monday.slice(0, 2),
       createEntry("kv/l", "1", "a1"),
@@ -167,9 +170,9 @@ describe("quorate backup", () => {
     const answers = { put: fakeWrite, compareAndSet: fakeWrite, putState: fakeWrite };
     const put = (...words: readonly string[]) =>
       runCli(["backup", "put", join(folder, "expiring"), ...words], { answers });
-    for (const key of ["l", "t"]) {
-      const { code, stdout, stderr } = await put(key);
-      expect([code, stdout, stderr]).toEqual([0, "OK 9.9.p.0\n", expect.stringMatching(/does not expire.*--ttl/)]);
+    for (const [key, expiry] of Object.entries({ l: { lease: "a1" }, t: { ttlMs: 5_000 } })) {
+      const { code, stderr, calls } = await put(key);
+      expect([code, stderr, calls[0]?.args.at(-1)]).toEqual([0, "", expiry]);
     }
     expect((await put("a")).stderr).toBe("");
     expect((await put("x/y", "--machine", "bell")).stderr).toBe("");

@@ -1,7 +1,8 @@
-import type { ExpectedEntry, Written } from "@quorate/client";
+import { type ExpectedEntry, QuorateError, type Written } from "@quorate/client";
+import { ttlLeftInBackup, ttlMsMax, ttlMsMin } from "@quorate/services/values";
 import { type Command, Option } from "commander";
 import type { Entry } from "../../../backup/format/block.ts";
-import { parseDurationArgument } from "../../arguments.ts";
+import { parseTtlArgument } from "../../arguments.ts";
 import { writeEntry } from "../../entry.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
@@ -43,7 +44,7 @@ export function getCommand(shell: Shell): Command {
   addEntryArguments(command).option("--print-value-only", "print only the value, as raw bytes");
   return command.action(async (file: string, key: string, flags: EntryFlags & { readonly printValueOnly?: true }) => {
     await runOffline(command, shell, `${key} in ${file}`, async (writeOut) => {
-      const found = await findBackupEntry(file, key, flags);
+      const { found } = await findBackupEntry(file, key, flags);
       if (found?.payload === undefined || isDeletedInstance(found)) {
         if (found?.payload !== undefined) shell.stderr.write(`${escapeControls(describeDeletedInstance(found.tag))}\n`);
         shell.exitCode = ExitCode.preconditionFailed;
@@ -73,8 +74,11 @@ export function putCommand(shell: Shell): Command {
     )
     .option("--if-absent", "write only if the key or instance does not exist; otherwise exit with code 4")
     .addOption(
-      new Option("--ttl <duration>", "delete the key after this TTL; the TTL or lease in the backup is not restored")
-        .argParser(parseDurationArgument)
+      new Option(
+        "--ttl <duration>",
+        "delete the key after this TTL, or never if it is none; by default it gets its lease or the rest of its TTL",
+      )
+        .argParser(parseTtlArgument)
         .conflicts("machine"),
     )
     .addOption(
@@ -92,7 +96,7 @@ export function putCommand(shell: Shell): Command {
     }
     const expected = preconditionOf(flags);
     await runWithClient(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {
-      const found = await findBackupEntry(file, key, flags);
+      const { found, takenAt } = await findBackupEntry(file, key, flags);
       if (
         found?.payload === undefined ||
         (isDeletedInstance(found) && pendingWork === "discard" && !hasFinalResult(found.tag))
@@ -106,21 +110,35 @@ export function putCommand(shell: Shell): Command {
       const put = (): Promise<Written> => {
         if (flags.machine !== undefined)
           return client.putState({ key: register, value, tag }, { timeoutMs, expected, pendingWork });
-        const options = ttl === undefined ? [] : [{ ttlMs: ttl }];
-        if (expected === undefined) return client.put(key, value, ...options);
-        return client.compareAndSet(key, expected, value, ...options);
+        const expiry = ttl === undefined ? expiryInBackup(key, tag, takenAt) : { ttlMs: ttl };
+        const writing =
+          expected === undefined ? client.put(key, value, expiry) : client.compareAndSet(key, expected, value, expiry);
+        return writing.catch((error: unknown) => {
+          const isLeaseGone = error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND";
+          throw isLeaseGone ? expiredKeyError(`the lease ${tag} of ${key} has ended since the backup`) : error;
+        });
       };
       const { revision, version } = await put();
-      // A key with a metadata tag had a TTL or a lease. The backup does not record how much of a TTL was left.
-      if (flags.machine === undefined && tag !== undefined && ttl === undefined) {
-        shell.stderr.write(
-          `warning: ${key} had a TTL or lease in the backup, but the restored key does not expire; ` +
-            `to set a TTL, repeat the command with --ttl and --if-revision ${revision} as its only condition\n`,
-        );
-      }
       writeReport(shell.stdout, writeOut, { revision, version }, revision === "" ? "OK\n" : `OK ${revision}\n`);
     });
   });
+}
+
+/** The expiry that a key had in the backup. It replaces that of the present key, even in a conditional write. */
+function expiryInBackup(key: string, tag: string | undefined, takenAt: string): { ttlMs: number } | { lease: string } {
+  if (tag === undefined) return { ttlMs: Number.POSITIVE_INFINITY };
+  const leftMs = ttlLeftInBackup(tag, Date.parse(takenAt), Date.now());
+  if (leftMs === undefined) {
+    // Below format level 4, a TTL is a lease that users cannot name.
+    if (tag.startsWith("~")) throw expiredKeyError(`the backup does not record how long ${key} had left`);
+    return { lease: tag };
+  }
+  if (leftMs <= 0) throw expiredKeyError(`the TTL of ${key} has elapsed since the backup of ${takenAt}`);
+  return { ttlMs: Math.min(Math.max(leftMs, ttlMsMin), ttlMsMax) };
+}
+
+function expiredKeyError(problem: string): InvalidInput {
+  return new InvalidInput(problem, "to restore it anyway, pass --ttl DURATION or --ttl none");
 }
 
 /** Whether the entry belongs to a deleted instance and remains only to store its undelivered messages or final result. */
@@ -142,16 +160,18 @@ function preconditionOf({ ifRevision, ifAbsent }: PutFlags): ExpectedEntry | und
   return ifRevision === undefined ? undefined : { revision: ifRevision };
 }
 
+/** Reads the whole backup, so that a corrupt file never yields a value. */
 async function findBackupEntry(
   file: string,
   key: string,
   { machine, passphraseFile }: EntryFlags,
-): Promise<Entry | undefined> {
-  const { findEntryInBackup } = await import("../../../backup/backup-set.ts");
-  return await findEntryInBackup(
-    { files: file.split(","), passphraseFile },
-    machine === undefined ? `kv/${key}` : `machine/${machine}/${key}`,
-  );
+): Promise<{ readonly found: Entry | undefined; readonly takenAt: string }> {
+  const { openMergedBackup } = await import("../../../backup/backup-set.ts");
+  const { metadata, entries } = await openMergedBackup({ files: file.split(","), passphraseFile });
+  const register = machine === undefined ? `kv/${key}` : `machine/${machine}/${key}`;
+  let found: Entry | undefined;
+  for await (const page of entries) found ??= page.find((entry) => entry.key === register);
+  return { found, takenAt: metadata.takenAt };
 }
 
 function hasFinalResult(tag = "{}"): boolean {
