@@ -1,6 +1,9 @@
 // What quorate-etcd shares with the `quorate` command. A gateway loads this, so it must not import the node.
 
+export { editDistance } from "./base/edit-distance.ts";
+export { expandHome } from "./base/home.ts";
 export { createLogger, flushLog } from "./base/log.ts";
+export { findMisspelledVariable } from "./cli/misspelled-variables.ts";
 export { resolveToken } from "./cli/token.ts";
 export { type GatewayProblem, encodeGatewayReport } from "./diagnostics/gateway-report.ts";
 export { onceResponseClosed } from "./net/response-close.ts";

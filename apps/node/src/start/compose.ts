@@ -8,6 +8,7 @@ import { pageFolder } from "@quorate/visualizer";
 import type { HttpServer, createHttpServer } from "../http/server.ts";
 import type { OriginOptions } from "../http/origin-checks.ts";
 import { startAuth } from "./security/start-auth.ts";
+import { listenersOf } from "./security/guard.ts";
 import { PeerSecurity } from "./security/peer-security.ts";
 import { describeCertificates } from "../diagnostics/certificates.ts";
 import {
@@ -101,6 +102,7 @@ export function composeNode(
     host: createHostDiagnostics(options, sources),
     onHealth: (serving) => grpc.setHealth(serving ? "SERVING" : "NOT_SERVING"),
   });
+  node.access.listeners = listenersOf(options);
   const metrics = createNodeMetrics(node, options, sources);
   const peerSecurity: PeerSecurity = new PeerSecurity(node, {
     directory: options.dataDirectory,

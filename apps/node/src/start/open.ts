@@ -20,6 +20,7 @@ import { findExposingFlag } from "./settings/exposure.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { openStore } from "./open-store.ts";
 import { describeOtherDirectories, describeUnexpandedHome } from "./other-directories.ts";
+import { requireAuthentication } from "./security/guard.ts";
 import { loadMemberToken } from "./security/member-token.ts";
 import { shouldReturnAsStandby } from "./standby/return-as-standby.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
@@ -61,6 +62,7 @@ export async function assembleNode(
   for (const warning of [describeOtherDirectories(options), describeUnexpandedHome(options.dataDirectory)]) {
     if (warning !== undefined) log.warn(warning);
   }
+  await requireAuthentication(options);
   const failureLog = dev?.failureLog ?? new FailureLog(others.clock, log);
   const own =
     dev === undefined && files.length > 0 ? new MachineFiles({ files, operationMs, log, failureLog }) : undefined;

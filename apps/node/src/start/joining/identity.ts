@@ -75,7 +75,7 @@ function formatStartCommand(self: NodeIdentity, options: StartOptions): string {
   if (options.role === "witness") args.push("--role", options.role);
   if (options.zone !== undefined) args.push("--zone", options.zone);
   if (options.failoverTimeoutMs !== undefined) args.push("--failover-timeout", `${options.failoverTimeoutMs}ms`);
-  if (options.insecure) args.push("--insecure");
+  if (options.allowsInsecure === true) args.push("--insecure");
   args.push(...tlsArguments(options.tls));
   if (options.allowedHosts.length > 0) args.push("--allowed-hosts", options.allowedHosts.join(","));
   if (options.corsOrigins.length > 0) args.push("--cors", options.corsOrigins.join(","));
