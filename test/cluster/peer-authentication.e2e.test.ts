@@ -1,10 +1,9 @@
-import { readFile, readdir, rm, writeFile } from "node:fs/promises";
+import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
-import { type Cluster, quorate, type ReadyNode, resolveCliScript } from "@quorate/harness";
+import { type Cluster, quorate, type ReadyNode } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
-import { createProject } from "../released/support/release.ts";
 import { withCluster, withEmptyCluster, addAdministrator } from "./support/cluster-fixture.ts";
 import { blockAt } from "./support/failpoints.ts";
 import { exchangeBytes } from "./support/peer-stream.ts";
@@ -33,37 +32,6 @@ async function expectUnknownPeersRejected(cluster: Cluster): Promise<void> {
 function restart(cluster: Cluster, name: string, ...flags: string[]): Promise<ReadyNode> {
   return cluster.start(name, ["--listen-url", cluster.node(name).info.grpcUrl, ...flags]);
 }
-
-it("nodes warn of unauthenticated peers if release 0.2.0 enabled authentication, and authenticate them after the upgrade", async () => {
-  const project = await createProject("0.2.0");
-  onTestFinished(() => rm(project, { recursive: true }));
-  const script = join(project, "node_modules/@quorate/node/dist/main.js");
-  await withEmptyCluster({ flags: [] }, async (cluster) => {
-    await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? resolveCliScript() : script })));
-    const token = await enableAuthentication(cluster);
-    const cli = (...args: string[]) =>
-      quorate([...args, "--endpoints", cluster.node("n3").info.grpcUrl], { env: { QUORATE_TOKEN: token } });
-    const warning = "peers are not authenticated";
-    expect(await cli("auth", "enable")).toMatchObject({ code: 0, stderr: expect.stringContaining(warning) });
-    expect((await cli("doctor")).stdout).toContain(warning);
-    await eventually(() => expect(cluster.node("n3").logs().join("\n")).toContain(warning));
-
-    const client = clientOf(cluster.endpoints(), token);
-    for (const name of ["n1", "n2"]) {
-      await cluster.node(name).stop();
-      await client.put(name, "down");
-      await restart(cluster, name);
-    }
-    await client.upgrade();
-    await expectUnknownPeersRejected(cluster);
-    expect((await cli("doctor")).stdout).not.toContain(warning);
-
-    await Promise.all(cluster.runningNodes().map((node) => node.kill()));
-    await Promise.all(names.map((name) => restart(cluster, name)));
-    await expectUnknownPeersRejected(cluster);
-    await client.put("after", "the restart");
-  });
-});
 
 it("peers stay authenticated after a damaged store is replaced, and after a restore from a backup without the peer key", async () => {
   await withCluster({ names, flags: [] }, async (cluster) => {

@@ -1,8 +1,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { quorate } from "@quorate/harness";
-import { expect, it, onTestFinished } from "vitest";
-import { createProject } from "../released/support/release.ts";
+import { expect, it } from "vitest";
 import { requireProgram } from "../support/programs.ts";
 import { addAdministrator, withClient, withEmptyCluster } from "./support/cluster-fixture.ts";
 import { buildSyncFaults } from "./support/slow-sync.ts";
@@ -39,24 +38,3 @@ it("with authentication, a slow disk prevents only the changes that depend on it
     await rm(join(cluster.directory, "slow"));
   });
 });
-
-it.each(["0.1.0", "0.5.0"])(
-  "nodes of release %s apply no dry run, and take part in an assessed change",
-  async (release) => {
-    const project = await createProject(release);
-    onTestFinished(() => rm(project, { recursive: true }));
-    const script = join(project, "node_modules/@quorate/node/dist/main.js");
-    await withEmptyCluster({ flags: [] }, async (cluster) => {
-      await cluster.form({ name: "n1", script }, { name: "n2" });
-      const url = (await cluster.start("n3", ["--standby"], { script })).info.grpcUrl;
-      const addVia = (name: string, dryRun: boolean) =>
-        withClient({ endpoints: [cluster.node(name).info.grpcUrl], discovery: false }, (client) =>
-          client.addMember("n3", url, { dryRun }),
-        );
-      const { epoch, preview } = await addVia("n1", true);
-      expect(preview).toBeUndefined();
-      expect(await addVia("n2", true)).toMatchObject({ epoch, preview: { failuresToleratedAfter: 1, copyTo: ["n3"] } });
-      expect(await addVia("n2", false)).toMatchObject({ phase: "DONE", epoch: epoch + 2 });
-    });
-  },
-);

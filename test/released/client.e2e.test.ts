@@ -6,15 +6,15 @@ import { run } from "../../tools/run.ts";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { unpack } from "./support/archive.ts";
 import { install } from "./support/fixture.ts";
-import { dataArchivePath, releases, timeoutFlags } from "./support/release.ts";
+import { dataArchivePath, previousRelease, timeoutFlags } from "./support/release.ts";
 
 const program = "every-operation.ts";
 
-it.each(releases)("every operation of release %s's client works with current nodes", async (release) => {
-  const { project } = await install(release);
+it("every operation of the previous release's client works with current nodes", async () => {
+  const { project } = await install(previousRelease);
   copyFileSync(join(import.meta.dirname, "support", program), join(project, program));
   // The state machine file was also written for that release.
-  await unpack(dataArchivePath(release), project, ["./tally.ts"]);
+  await unpack(dataArchivePath(previousRelease), project, ["./tally.ts"]);
   await withEmptyCluster({ flags: [...timeoutFlags, "--machines", join(project, "tally.ts")] }, async (cluster) => {
     const bootstrapFlags = { n1: "--form", n2: "--standby", n3: "--standby" };
     const nodes = await Promise.all(Object.entries(bootstrapFlags).map(([name, flag]) => cluster.start(name, [flag])));

@@ -15,7 +15,7 @@ import { crashDuringTransactions, writeLevel5Data } from "./support/level-5.ts";
 import { archiveDeployedCluster } from "./support/level-6.ts";
 import { archiveUpgradedCluster } from "./support/level-7.ts";
 import { writePendingWork } from "./support/pending-work.ts";
-import { dataArchivePath, extraArchivePath, packagesArchivePath } from "./support/release.ts";
+import { dataArchivePath, extraArchivePath, packagesArchivePath, previousRelease } from "./support/release.ts";
 
 // Archives the packages of the current version and the data that its nodes store, for the tests in this directory:
 // `npm run keep`. It needs etcdctl.
@@ -90,5 +90,6 @@ if (existsSync(dataArchivePath(version))) {
   await archiveEtcdMembers(extraArchivePath(version, "etcd-members"));
   await archiveUpgradedCluster(extraArchivePath(version, "upgraded"));
   await archiveData(dataArchivePath(version));
+  rmSync(packagesArchivePath(previousRelease));
   console.log(`kept release ${version} in test/released/${version}`);
 }

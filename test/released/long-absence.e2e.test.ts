@@ -2,8 +2,8 @@ import type { Client } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
-import { withEmptyCluster, restartNode } from "../cluster/support/cluster-fixture.ts";
-import { install, openClient } from "./support/fixture.ts";
+import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
+import { type Nodes, planNodes, unpackMembers, waitUntilHealthy } from "./support/fixture.ts";
 import { currentLevel, timeoutFlags } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
@@ -14,38 +14,35 @@ const backups = 300;
 describe("a member that was down for 300 backups", () => {
   it("forms a majority with a member that joined during its absence", async () => {
     await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
-      await cluster.form(...names.map((name) => ({ name })));
+      const nodes = await planNodes(cluster, {}, [...names, "n4"]);
+      await nodes.start("n1", ["--form"]);
+      for (const name of ["n2", "n3"]) await nodes.start(name, ["--join", nodes.urlOf("n1")]);
+      await cluster.settle("n1");
       await cluster.node("n3").kill();
-      await backUp(cluster, backups);
-      await rejoinWithNewMember(cluster);
+      await backUp(nodes.clientOf("n1"), backups);
+      await rejoinWithNewMember(cluster, nodes);
     });
   });
 
-  it("forms a majority with a new member before the format upgrade from release 0.2.0, and restarts successfully after it", async () => {
-    const { script } = await install("0.2.0");
+  it("does so in a stored cluster of release 0.2.0, and restarts after the format upgrade", async () => {
     await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
-      await cluster.form(...names.map((name) => ({ name, script })));
-      await cluster.node("n3").kill();
-      await backUp(cluster, backups);
-      await Promise.all(["n1", "n2"].map((name) => restartNode(cluster, name)));
-      await rejoinWithNewMember(cluster, script);
+      const nodes = await planNodes(cluster, await unpackMembers(cluster, "0.2.0", "long-absence"), ["n4"]);
+      await Promise.all(["n1", "n2"].map((name) => nodes.start(name)));
+      await read(nodes.clientOf("n1"));
+      await rejoinWithNewMember(cluster, nodes);
 
-      await Promise.all(["n1", "n3"].map((name) => restartNode(cluster, name)));
-      const client = clientOf(cluster, "n4");
+      await waitUntilHealthy(await nodes.start("n1"));
+      const client = nodes.clientOf("n4");
       await client.upgrade();
-      await Promise.all(["n1", "n3", "n4"].map((name) => restartNode(cluster, name)));
-      expect((await client.status(cluster.node("n3").info.grpcUrl)).level).toBe(currentLevel);
+      await Promise.all(cluster.runningNodes().map((node) => node.stop()));
+      await Promise.all(["n1", "n3", "n4"].map((name) => nodes.start(name)));
+      expect((await client.status(nodes.urlOf("n3"))).level).toBe(currentLevel);
       expect(await read(client)).toBe("written by n3");
     });
   });
 });
 
-function clientOf(cluster: Cluster, name: string): Client {
-  return openClient({ endpoints: [cluster.node(name).info.grpcUrl] });
-}
-
-async function backUp(cluster: Cluster, times: number): Promise<void> {
-  const client = clientOf(cluster, "n1");
+async function backUp(client: Client, times: number): Promise<void> {
   await client.put("key", "written without n3");
   for (let count = 0; count < times; count++) {
     const keys: string[] = [];
@@ -55,16 +52,16 @@ async function backUp(cluster: Cluster, times: number): Promise<void> {
   expect((await client.members()).epoch).toBeGreaterThan(times);
 }
 
-/** Replaces n2 with n4, kills n1, and restarts n3, with `script` if one is given. */
-async function rejoinWithNewMember(cluster: Cluster, script?: string): Promise<void> {
-  const n4 = await cluster.start("n4", ["--standby"]);
-  await clientOf(cluster, "n1").replaceMember("n2", "n4", n4.info.grpcUrl);
+/** Replaces n2 with n4, kills n1, and restarts n3. */
+async function rejoinWithNewMember(cluster: Cluster, { start, urlOf, clientOf }: Nodes): Promise<void> {
+  await start("n4", ["--standby"]);
+  await clientOf("n1").replaceMember("n2", "n4", urlOf("n4"));
   await Promise.all(["n1", "n2"].map((name) => cluster.node(name).kill()));
-  await restartNode(cluster, "n3", script);
-  const client = clientOf(cluster, "n3");
+  await start("n3");
+  const client = clientOf("n3");
   expect(await read(client)).toBe("written without n3");
   await client.put("key", "written by n3");
-  expect(await read(clientOf(cluster, "n4"))).toBe("written by n3");
+  expect(await read(clientOf("n4"))).toBe("written by n3");
 }
 
 async function read(client: Client): Promise<string> {

@@ -2,11 +2,12 @@ import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { install, openClient } from "./support/fixture.ts";
+import { previousRelease } from "./support/release.ts";
 
 const valueOf = (key: string): string => key.padEnd(20_000, ".");
 
-it("coordinators of release 0.6.0 and of this one copy data between both, beside writes and a lagging voter", async () => {
-  const { script } = await install("0.6.0");
+it("coordinators of the previous release and of this one copy data between both, beside writes and a lagging voter", async () => {
+  const { script } = await install(previousRelease);
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     await cluster.form({ name: "n1" }, { name: "n2", script }, { name: "n3", script });
     const clientOf = (name: string) => openClient({ endpoints: cluster.endpoints(name), discovery: false });

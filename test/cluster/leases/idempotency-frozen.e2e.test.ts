@@ -1,13 +1,11 @@
 import { once } from "node:events";
-import { rmSync } from "node:fs";
 import { type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
-import { createProject } from "../../released/support/release.ts";
-import { withCluster, withEmptyCluster } from "../support/cluster-fixture.ts";
+import { withCluster } from "../support/cluster-fixture.ts";
 
 const names = ["n1", "n2", "n3"];
 const flags = ["--machines", join(import.meta.dirname, "stock.ts")];
@@ -48,30 +46,5 @@ it("a request delayed in a frozen node is not applied after its retry was reject
     signalNode("n2", "SIGSTOP");
     const put = stranded.put("k", "after", { idempotencyKey: "put", timeoutMs: 1_000 });
     await expect(put.finally(() => signalNode("n2", "SIGCONT"))).rejects.toMatchObject({ outcome: "unknown" });
-  });
-});
-
-it("members of release 0.2.0 and of the current release replay each other's idempotency records", async () => {
-  const project = await createProject("0.2.0");
-  onTestFinished(() => rmSync(project, { recursive: true, force: true }));
-  const script = join(project, "node_modules/@quorate/node/dist/main.js");
-  await withEmptyCluster({ flags }, async (cluster) => {
-    await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? undefined : script })));
-    const [old, current] = [clientOf(cluster, "n1"), clientOf(cluster, "n3")];
-    for (const client of [current, old]) {
-      await expect(execute(client, "take", "take")).rejects.toMatchObject({ reason: "REJECTED_BY_TRANSITION" });
-    }
-    const outputs = [];
-    for (const [client, key] of [
-      [old, "a"],
-      [current, "a"],
-      [current, "b"],
-      [old, "b"],
-    ] as const) {
-      outputs.push((await execute(client, "add", key)).output);
-    }
-    expect(outputs).toEqual([1, 1, 2, 2]);
-    const leased = old.put("k", "v", { ttlMs: 60_000, idempotencyKey: "c" });
-    await expect(leased).rejects.toMatchObject({ reason: "UNIMPLEMENTED", outcome: "not-applied" });
   });
 });

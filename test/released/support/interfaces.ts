@@ -41,14 +41,10 @@ export async function compile(project: string, files: readonly string[], paths: 
 
 /**
  * Compiles a program that imports every name exported by an old release from the current packages, and assigns every
- * value to its old type. `project` contains the old packages, and is modified. With `areInterfacesFrozen`, an exported
+ * value to its old type. `project` contains the old packages, and is modified. An exported
  * interface also must not have gained a required member, which a user's implementation or mock would lack.
  */
-export async function compileAgainstCurrent(
-  project: string,
-  extendedTypes: ExtendedTypes,
-  areInterfacesFrozen: boolean,
-): Promise<RunResult> {
+export async function compileAgainstCurrent(project: string, extendedTypes: ExtendedTypes): Promise<RunResult> {
   const paths: Record<string, readonly string[]> = {};
   const lines = [
     "type RequiredKeys<T> = keyof { [K in keyof T as {} extends Pick<T, K> ? never : K]: 0 };",
@@ -66,7 +62,7 @@ export async function compileAgainstCurrent(
       writeFileSync(file, withStrictMethods(readFileSync(file, "utf8").replaceAll(privateMembers, "")));
     }
     // A decoded message has every field of its `.proto` file.
-    const frozen = areInterfacesFrozen && manifest.name !== "@quorate/protos" ? declaredInterfaces(folder) : undefined;
+    const frozen = manifest.name !== "@quorate/protos" ? declaredInterfaces(folder) : undefined;
     for (const type of extendedTypes[manifest.name] ?? []) replaceType(type, folder, join(root, path));
     for (const [entry, target] of Object.entries(readPackage(folder).exports ?? {})) {
       const { types } = target as { readonly types?: string };

@@ -7,7 +7,7 @@ import { restartNode, withEmptyCluster } from "../../cluster/support/cluster-fix
 import { pack } from "./archive.ts";
 import { callRest, post, runCli, saveBackup, type Target } from "./features.ts";
 import { itemsOf } from "./pending-work.ts";
-import { createProject, timeoutFlags } from "./release.ts";
+import { createProject, previousRelease, timeoutFlags } from "./release.ts";
 
 // The stored formats added in release 0.6.0. They have their own cluster, because only a cluster that was upgraded
 // from a lower level stores `trustedSince` (R43).
@@ -25,7 +25,7 @@ export function upgradedFlags(folder: string): readonly string[] {
   return ["--machines", join(folder, machineFile)];
 }
 
-/** Archives three killed voters of a cluster that release 0.5.0 created, and their backup. */
+/** Archives three killed voters of a cluster that the previous release created, and their backup. */
 export async function archiveUpgradedCluster(archive: string): Promise<void> {
   await withEmptyCluster({ flags: [...upgradedFlags(import.meta.dirname), ...timeoutFlags] }, async (cluster) => {
     await upgradeBetweenMembershipChanges(cluster);
@@ -45,9 +45,9 @@ export async function archiveUpgradedCluster(archive: string): Promise<void> {
   });
 }
 
-/** Leaves keys with ballots from before and after the first trusted epoch. */
+/** Leaves keys with ballots from before and after the upgrade. */
 async function upgradeBetweenMembershipChanges(cluster: Cluster): Promise<void> {
-  const script = join(await createProject("0.5.0"), "node_modules/@quorate/node/dist/main.js");
+  const script = join(await createProject(previousRelease), "node_modules/@quorate/node/dist/main.js");
   await cluster.form({ name: "n1", script }, { name: "n2", script });
   const client = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
   try {

@@ -7,10 +7,13 @@ import { readPackage, unpack } from "./archive.ts";
 
 const here = join(import.meta.dirname, "..");
 
-/** The releases with which compatibility is guaranteed (R26). Each has a directory next to this one. */
+/** The releases whose data must open (R26). Each has a directory next to this one. */
 export const releases: readonly string[] = globSync("*/data.tar.gz", { cwd: here })
   .map((file) => dirname(file))
   .toSorted();
+
+/** The only release whose programs are archived, because no other can share a cluster with the current code. */
+export const previousRelease: string = releases.at(-1) ?? "";
 
 /** The format level to which the current code upgrades a cluster. */
 export const currentLevel = 8;
@@ -23,10 +26,8 @@ export function dataArchivePath(release: string): string {
   return join(here, release, "data.tar.gz");
 }
 
-/** The clusters that are archived beside the main one: `upgraded` since release 0.6.0, and the others since 0.5.0. */
-type ExtraArchive = "deployed" | "etcd-members" | "upgraded";
-
-export function extraArchivePath(release: string, name: ExtraArchive): string {
+/** The archive of a further cluster of a release. README.md describes them. */
+export function extraArchivePath(release: string, name: string): string {
   return join(here, release, `${name}.tar.gz`);
 }
 
