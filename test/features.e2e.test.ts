@@ -64,13 +64,17 @@ async function getText(key: string, from: Client = client): Promise<string | und
   return entry && Buffer.from(entry.value).toString();
 }
 
-async function cli(...args: readonly string[]): Promise<string> {
+function runCli(...args: readonly string[]): ReturnType<typeof quorate> {
   const flags = ["--endpoints", cluster.endpoints().join(), "--cacert", tls.ca, "--cert", tls.cert, "--key", tls.key];
-  const { code, stdout, stderr } = await quorate([...flags, ...args], {
+  return quorate([...flags, ...args], {
     cwd: cluster.directory,
     script,
     env: { QUORATE_TIMEOUT: `${hangMs}ms` },
   });
+}
+
+async function cli(...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runCli(...args);
   expect(code, stdout + stderr).toBe(0);
   return stdout;
 }
@@ -246,7 +250,10 @@ it("a node serves REST, metrics and the visualizer", async () => {
 it("the CLI and its diagnostics work against the cluster", async () => {
   await cli("put", "cli", "hello");
   expect(await cli("explain", "cli")).toContain("n3");
-  expect(await cli("doctor")).toContain("n3");
+  const { stdout } = await runCli("doctor");
+  expect(stdout).toMatch(/^ok +n3 /m);
+  // The disk's latency is the host's, and not under test.
+  expect(stdout).not.toMatch(/^must +(?!\w+ disk: .*sync)/m);
 });
 
 it("the CLI exports and imports keys", async () => {
