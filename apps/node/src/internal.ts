@@ -6,6 +6,7 @@ export { createLogger, flushLog } from "./base/log.ts";
 export { findMisspelledVariable } from "./cli/misspelled-variables.ts";
 export { resolveToken } from "./cli/token.ts";
 export { type GatewayProblem, encodeGatewayReport } from "./diagnostics/gateway-report.ts";
+export { fromSnapshot } from "./embedded/from-snapshot.ts";
 export { onceResponseClosed } from "./net/response-close.ts";
 export { streamResetLimits } from "./net/stream-resets.ts";
 export { withTrustedIssuers } from "./net/tls/chain.ts";

@@ -17,6 +17,7 @@ import type { InitialCluster, ReconfigureRequest, ReplicaOptions, Stage } from "
 import {
   type Obstacle,
   canonicalMemberList,
+  checkDistinctStores,
   checkIdentity,
   checkStore,
   founderOf,
@@ -24,6 +25,7 @@ import {
   unreachableObstacle,
   validateMemberList,
 } from "./initial-members.ts";
+import { type FounderCheck, isClaimedError } from "./founder-check.ts";
 import { notReadyError } from "./serving.ts";
 
 /** The retry interval for reserving the initial members and for adding them. */
@@ -32,6 +34,7 @@ const retryMs = 500;
 export interface BootstrapOptions
   extends Pick<ReplicaOptions, "node" | "address" | "clock" | "random" | "firstLevel" | "role" | "limits"> {
   readonly core: () => Core;
+  readonly founderCheck: Pick<FounderCheck, "listen" | "requireUnclaimed">;
   readonly change: (request: ReconfigureRequest, deadline: number) => Promise<ConfigurationEntry>;
   readonly isStopped: () => boolean;
 }
@@ -61,6 +64,10 @@ export class Bootstrap {
     return stageOf(this.#options.core().host.state).kind;
   }
 
+  get #self(): Pick<ProbeResponse, "node" | "store"> {
+    return { node: this.#options.node, store: this.#options.core().self };
+  }
+
   get #isPending(): boolean {
     return !this.#options.isStopped() && (this.#stage === "blank" || this.#stage === "forming");
   }
@@ -68,6 +75,10 @@ export class Bootstrap {
   /** Creates a single-member cluster and resolves with its id. Implements `Replica.form`. */
   async form(): Promise<string> {
     this.#rejectWitnesses([]);
+    if (this.#stage === "blank") {
+      this.#options.founderCheck.listen();
+      await this.#requireUnclaimed();
+    }
     return await this.#form(undefined);
   }
 
@@ -75,7 +86,9 @@ export class Bootstrap {
   async formWith(initial: InitialCluster): Promise<string> {
     this.#validate(initial);
     if (this.#stage === "blank") {
+      this.#options.founderCheck.listen();
       await this.#waitForMembers(initial);
+      await this.#requireUnclaimed();
       await this.#releaseOutdatedReservation(initial);
       await this.#form(initial);
     } else {
@@ -94,13 +107,15 @@ export class Bootstrap {
     // A node that has created a cluster remains its founder, even if the corrected list has a lower name.
     if (founder.node === this.#options.node || this.#stage === "forming") {
       await this.formWith(initial).catch((error: unknown) => {
-        if (!(error instanceof OperationError) || error.reason !== "STORE_MISMATCH") throw error;
+        if (!(error instanceof OperationError) || error.reason !== "STORE_MISMATCH" || isClaimedError(error))
+          throw error;
         this.#problem = error.message;
       });
       return;
     }
+    const found = await this.#probe(founder);
     this.#problem =
-      checkIdentity(founder, await this.#probe(founder))?.message ??
+      (checkIdentity(founder, found) ?? (found && checkDistinctStores([found, this.#self])))?.message ??
       `${founder.node} at ${founder.address} has not added this node; check its log and its initial member list`;
   }
 
@@ -111,6 +126,11 @@ export class Bootstrap {
     this.#commitInitialMembers().catch((error: unknown) => {
       narrate(`failed to commit the initial cluster configuration: ${String(error)}`);
     });
+  }
+
+  async #requireUnclaimed(): Promise<void> {
+    await this.#options.founderCheck.requireUnclaimed();
+    if (this.#options.isStopped()) throw notReadyError("the cluster was not created: this node was stopped");
   }
 
   async #form(initial: InitialCluster | undefined): Promise<string> {
@@ -143,9 +163,11 @@ export class Bootstrap {
   }
 
   /** Probes the other initial members. It changes no store, so a mistyped list leaves nothing behind. */
-  #probeMembers({ members }: InitialCluster): Promise<Obstacle | undefined> {
-    return this.#checkOtherMembers(members, async (member) => {
+  async #probeMembers({ members }: InitialCluster): Promise<Obstacle | undefined> {
+    const stores = [this.#self];
+    const obstacle = await this.#checkOtherMembers(members, async (member) => {
       const found = await this.#probe(member);
+      if (found !== undefined) stores.push(found);
       const { host, currentConfiguration } = this.#options.core();
       const { cluster } = host.state.identity;
       return (
@@ -153,6 +175,7 @@ export class Bootstrap {
         (found && checkStore(member, found, cluster, currentConfiguration.configuration))
       );
     });
+    return obstacle ?? checkDistinctStores(stores);
   }
 
   /** Durably reserves every other initial member, so that none forms a cluster from the same list. */

@@ -99,6 +99,7 @@ export type {
   ReplicaLimits,
   ReplicaOptions,
   ReplicaStatus,
+  RestoreOrigin,
   Stage,
   StoredContent,
   StoredRegister,

@@ -29,6 +29,18 @@ export function checkIdentity(target: Target, found: ProbeResponse | undefined):
   return { kind: "refused", message: `${mismatch}; rename it, or ${correctList}` };
 }
 
+/** Checks that no two nodes have the same store, as hosts do that are cloned from one image with its data directory. */
+export function checkDistinctStores(found: readonly Pick<ProbeResponse, "node" | "store">[]): Obstacle | undefined {
+  for (const { node, store } of found) {
+    const copies = found.filter((other) => other.store === store && other.node !== node);
+    if (copies.length === 0) continue;
+    const names = [node, ...copies.map((copy) => copy.node)].join(" and ");
+    const cause = `${names} have the same store, ${store}, so their data directories are copies of one`;
+    return { kind: "refused", message: `${cause}; ${startOver}` };
+  }
+  return undefined;
+}
+
 /** Checks that a listed node can join the founder's cluster, which does not exist yet if `cluster` is undefined. */
 export function checkStore(
   { node, address }: Target,

@@ -12,6 +12,8 @@ export interface PeerIdentity {
   readonly store: StoreId;
   /** The id of the node's process. */
   readonly process: ProposerId;
+  /** The id of the cluster whose data this node has restored to create its own. */
+  readonly restoredFrom?: string | undefined;
 }
 
 /** The handshake that both ends send when a stream opens. */
@@ -35,12 +37,13 @@ export function handshakeMetadataOf(identity: PeerIdentity): Metadata {
 }
 
 /** Encodes the handshake metadata, which both ends send. */
-export function encodeHandshake({ cluster, speaks, ...hello }: Hello): Metadata {
+export function encodeHandshake({ cluster, speaks, restoredFrom, ...hello }: Hello): Metadata {
   const metadata = new Metadata();
   const bytes = helloType.serialize({
     ...hello,
     ...(cluster === undefined ? {} : { cluster }),
     ...(speaks === undefined ? {} : { speaks }),
+    ...(restoredFrom === undefined ? {} : { restoredFrom }),
   });
   metadata.set(helloKey, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   return metadata;
@@ -61,6 +64,14 @@ export function storeIdOf({ store }: Hello): StoreId | null {
   return store === "" ? null : store;
 }
 
+/** Why a node with authentication rejects a member of the cluster that its own has replaced. */
+export const restoredRejection = "this node's cluster was restored from the data of the caller's cluster";
+
+/** Whether the caller belongs to the cluster that this node has restored. */
+export function isFromOrigin(metadata: Metadata, { restoredFrom }: PeerIdentity): boolean {
+  return restoredFrom !== undefined && parseHello(metadata)?.cluster === restoredFrom;
+}
+
 /** Parses and validates the peer's handshake metadata. */
 export function readHello(metadata: Metadata): HandshakeResult {
   const hello = parseHello(metadata);
@@ -76,8 +87,9 @@ function parseHello(metadata: Metadata): Hello | undefined {
   const bytes = metadata.get(helloKey)[0];
   if (!Buffer.isBuffer(bytes)) return undefined;
   try {
-    const { protocol, speaks, cluster, node, store, process } = helloType.deserialize(bytes);
-    return { protocol, speaks, cluster, node, store: store as StoreId, process: process as ProposerId };
+    const { protocol, speaks, cluster, node, store, process, restoredFrom } = helloType.deserialize(bytes);
+    const ids = { store: store as StoreId, process: process as ProposerId };
+    return { protocol, speaks, cluster, node, ...ids, ...(restoredFrom && { restoredFrom }) };
   } catch {
     return undefined;
   }

@@ -1,7 +1,8 @@
-import { hangMs } from "@quorate/harness/wait";
+import { freePort } from "@quorate/harness/ports";
+import { eventually, hangMs } from "@quorate/harness/wait";
 import { addMember, defaultReplicaLimits, removeMember, type AcceptorStore, type Change } from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
-import { afterEach, expect, it, vi } from "vitest";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { type ServeReplicaOptions, type ServedReplica, serveReplica } from "./serve-replica.ts";
 import { deadlineIn } from "./system.ts";
 
@@ -126,4 +127,17 @@ it.each<[Partial<ServeReplicaOptions>, string]>([
   [{ limits: { payloadBytesMax: 2 ** 22 } }, "frameBytesMax"],
 ])("serveReplica rejects the invalid options %j", async (options, fact) => {
   await expect(start("a", options)).rejects.toThrow(fact);
+});
+
+it("a member that has lost its store does not create a second cluster, and the others warn by default", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const address = `http://127.0.0.1:${await freePort()}`;
+  const [a, b] = [await start("a"), await start("b", { address })];
+  await a.replica.form();
+  await addMember(a.replica, b, deadline());
+  await b.close();
+  const blank = await start("b", { address });
+  await expect(blank.replica.form()).rejects.toMatchObject({ reason: "STORE_MISMATCH", outcome: "not-applied" });
+  await eventually(() => expect(JSON.stringify(warn.mock.calls)).toContain(`in the place of member b at ${address}`));
 });

@@ -21,6 +21,7 @@ import type { Encrypt } from "./peer-credentials.ts";
 import { systemClock, systemRandom } from "./system.ts";
 import { placeOf } from "./target.ts";
 import { createGrpcTransport } from "./transport.ts";
+import { createWarningObservers } from "./warnings.ts";
 
 /** PEM-encoded credentials for mutual TLS between replicas. */
 export interface PeerTls {
@@ -49,9 +50,9 @@ export interface ServeReplicaOptions {
   readonly insecure?: boolean | undefined;
   /** Overrides for `defaultReplicaLimits`. All members must use the same size limits. */
   readonly limits?: Partial<ReplicaLimits> | undefined;
-  /** Receives the replica's events, for logs and metrics. */
+  /** Receives the replica's events, for logs and metrics. By default, problems are emitted as process warnings. */
   readonly observe?: Observer | undefined;
-  /** Receives connection events, for logs and metrics. */
+  /** Receives connection events, for logs and metrics. By default, problems are emitted as process warnings. */
   readonly onTransportEvent?: ((event: TransportEvent) => void) | undefined;
   /**
    * Called when the replica has stopped permanently, for example after a storage error. By default the error is thrown
@@ -78,11 +79,13 @@ const drainMs = 5_000;
  * Opens a replica on `store` and serves its peers over gRPC, with the system clock and the default limits. A replica on
  * a blank store serves requests once it forms a cluster or is added to one; a member resumes by itself. For anything that
  * the options do not cover, call `createGrpcTransport` and `openReplica` directly. Rejects with STORE_MISMATCH if the store
- * belongs to a member with another name, or to one that is running elsewhere.
+ * belongs to a member with another name, or to one that is running elsewhere, or has a second cluster in a lost
+ * member's place.
  */
 export async function serveReplica(options: ServeReplicaOptions): Promise<ServedReplica> {
   checkOptions(options);
-  const { store, tls, observe, onFatal = throwUncaught } = options;
+  const warnings = createWarningObservers(options.node, () => opened?.status());
+  const { store, tls, observe = warnings.observe, onFatal = throwUncaught } = options;
   const node = options.node as NodeId;
   const limits = { ...defaultReplicaLimits, ...options.limits };
   const transportLimits = transportLimitsFor(limits);
@@ -99,7 +102,7 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
     },
     limits: transportLimits,
     encrypt,
-    onEvent: options.onTransportEvent ?? (() => {}),
+    onEvent: options.onTransportEvent ?? warnings.onTransportEvent,
   };
   const transport = createGrpcTransport(transportOptions);
   const server = new Server(peerServerOptions(transportLimits));
@@ -119,12 +122,14 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
       transport,
       limits,
       failpoint: async () => {},
+      // No cluster can know a port that the system has just picked.
+      foundingWaitMs: address === options.address ? 2 * limits.watchMs : 0,
       async beforeVoting(member) {
         recorded = member;
         if (member !== undefined) await rejectForeignStore(member, address, transportOptions);
       },
       observe: (event) => {
-        observe?.(event);
+        observe(event);
         if (event.kind === "fatal") onFatal(event.error);
       },
     });

@@ -5,6 +5,7 @@ import { exchangeMethod } from "@quorate/protos/contract";
 import type { Frame, FrameReceiver, PeerConnection, Transport } from "@quorate/replica";
 import { type PeerCaller, callerOf } from "./authentication.ts";
 import { decodeFrame } from "./codec/decode.ts";
+import { isFromOrigin, restoredRejection } from "./hello.ts";
 import { IncomingLink, acceptHandshake, rejectCall } from "./incoming.ts";
 import { type GrpcTransportOptions, peerWindowBytes } from "./options.ts";
 import { type LinkHooks, OutgoingLink } from "./outgoing.ts";
@@ -70,6 +71,8 @@ class PeerTransport implements GrpcTransport {
 
   listen(receive: FrameReceiver): void {
     this.#receiver = receive;
+    // These streams were opened to an earlier replica, so their peers have an outdated handshake.
+    for (const link of this.#incoming.keys()) link.close();
   }
 
   connect(address: string): PeerConnection {
@@ -118,7 +121,10 @@ class PeerTransport implements GrpcTransport {
     const caller = callerOf(call);
     const rejection = authentication?.refusalOf(caller);
     // Authenticate before the handshake, which reveals the cluster and store IDs.
-    if (rejection !== undefined) return rejectCall(call, status.UNAUTHENTICATED, "UNAUTHENTICATED", rejection);
+    if (rejection !== undefined) {
+      const details = isFromOrigin(call.metadata, this.#options.identity()) ? restoredRejection : rejection;
+      return rejectCall(call, status.UNAUTHENTICATED, "UNAUTHENTICATED", details);
+    }
     const hello = acceptHandshake(call, this.#options);
     if (hello === undefined) return;
     authentication?.accepted(caller, hello.cluster);

@@ -1636,7 +1636,8 @@ export const schema: Namespace = {
             "Hello": {
               "oneofs": {
                 "_cluster": { "oneof": [ "cluster" ] },
-                "_speaks": { "oneof": [ "speaks" ] }
+                "_speaks": { "oneof": [ "speaks" ] },
+                "_restoredFrom": { "oneof": [ "restoredFrom" ] }
               },
               "fields": {
                 "protocol": { "type": "uint32", "id": 1 },
@@ -1651,6 +1652,11 @@ export const schema: Namespace = {
                 "speaks": {
                   "type": "uint32",
                   "id": 6,
+                  "options": { "proto3_optional": true }
+                },
+                "restoredFrom": {
+                  "type": "string",
+                  "id": 7,
                   "options": { "proto3_optional": true }
                 }
               }

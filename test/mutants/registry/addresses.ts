@@ -2,11 +2,43 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const adoption = "packages/replica/src/acceptor/adoption.ts";
 const bootstrap = "packages/replica/src/bootstrap.ts";
+const founderCheck = "packages/replica/src/founder-check.ts";
+const founderCheckTest = "packages/replica/src/founder-check.test.ts";
 const mistakes = "packages/replica/src/bootstrap-mistakes.test.ts";
 const simulation = "packages/simulator/src/address-mistakes.test.ts";
 
 /** Mutants of the bootstrap and of address updates. */
 export const addresses: readonly Mutant[] = [
+  {
+    name: "founder-ignores-callers",
+    rule: "R56",
+    breaks: "a wiped founder serves a second cluster while the members of the first run",
+    rewrites: [{ file: founderCheck, from: "if (this.#claim !== undefined) throw", to: "if (false) throw" }],
+    killer: byTest(founderCheckTest, "creates no cluster while a single member"),
+  },
+  {
+    name: "second-cluster-restarts",
+    rule: "R56",
+    breaks: "a supervisor's restart serves the second cluster again",
+    rewrites: [{ file: founderCheck, from: "({ ...identity, claim })", to: "identity" }],
+    killer: byTest(founderCheckTest, "does not open again"),
+  },
+  {
+    name: "stray-member-stops-grown-cluster",
+    rule: "R56",
+    breaks: "a member of an obsolete cluster stops the cluster that replaced it",
+    rewrites: [{ file: founderCheck, from: " || hasCommittedOthers(state)", to: "" }],
+    killer: byTest(founderCheckTest, "has had other members"),
+  },
+  {
+    name: "members-do-not-call-lost-store",
+    rule: "R56",
+    breaks: "a wiped founder misses a member that has no quorum",
+    rewrites: [
+      { file: "packages/replica/src/membership/membership-monitor.ts", from: "!exchange.reaches(member)", to: "false" },
+    ],
+    killer: byTest(founderCheckTest, "while its poll waits for a quorum"),
+  },
   {
     name: "founder-ignores-names",
     rule: "R44",

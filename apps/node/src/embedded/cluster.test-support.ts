@@ -10,13 +10,17 @@ import type { OpenOptions } from "./options.ts";
 
 const { readOpenOptions } = settings;
 
-/** Opens a node whose timeouts only detect hangs, including those for which `open()` has no option. */
+/**
+ * Opens a node whose timeouts only detect hangs, including those for which `open()` has no option.
+ * It creates a cluster without listening for an existing one, and logs nothing to stderr.
+ */
 export function openEmbeddedNode(options: OpenOptions): Promise<EmbeddedNode> {
   using _ = vi.spyOn(settings, "readOpenOptions").mockImplementation((given) => {
     const read = readOpenOptions(given);
-    return { ...read, startOptions: { ...read.startOptions, requestTimeoutMs: hangMs, reconfigTimeoutMs: hangMs } };
+    const startOptions = { ...read.startOptions, requestTimeoutMs: hangMs, reconfigTimeoutMs: hangMs };
+    return { ...read, startOptions, founding: { foundingWaitMs: 0 } };
   });
-  return open({ timeoutMs: hangMs, ...options });
+  return open({ timeoutMs: hangMs, log: () => {}, ...options });
 }
 
 export interface TestNodes {

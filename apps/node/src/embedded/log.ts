@@ -22,18 +22,18 @@ export interface LogOptions {
   readonly logLevel: LogLevel | undefined;
 }
 
-/** Creates the logger of an embedded node, which is silent by default. */
+/** Creates the logger of an embedded node, which by default writes warnings and errors to stderr. */
 export function createEmbeddedLogger(name: string, { log, logLevel }: LogOptions): Logger {
-  if (log === undefined && logLevel !== undefined) return createLogger(name, logLevel, "json");
+  if (log === undefined) return createLogger(name, logLevel ?? "warn", "json");
   const write = (line: string): void => {
     try {
-      log?.(JSON.parse(line) as LogEntry);
+      log(JSON.parse(line) as LogEntry);
     } catch {
       // An exception from the application's callback must not interrupt the node.
     }
   };
   const options = {
-    level: logLevel ?? (log === undefined ? "silent" : "info"),
+    level: logLevel ?? "info",
     base: { node: name },
     messageKey: "message",
     timestamp: () => `,"time":"${new Date().toISOString()}"`,

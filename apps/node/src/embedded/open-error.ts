@@ -1,5 +1,6 @@
 import { QuorateError } from "@quorate/client";
 import { status } from "@grpc/grpc-js";
+import { OperationError } from "@quorate/replica";
 import { StoreError } from "@quorate/store-level";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { UsageError } from "../start/settings/sources.ts";
@@ -14,5 +15,21 @@ export function toOpenError(error: unknown): unknown {
   const reason = error instanceof StartRefusal ? error.reason : error instanceof StoreError ? error.code : undefined;
   if (reason === undefined || !(error instanceof Error)) return error;
   const facts = { reason, outcome: "not-applied", retryable: false, code: status.FAILED_PRECONDITION } as const;
-  return new QuorateError(replaceFlagsWithOptions(error.message), { ...facts, cause: error });
+  const metadata = error.cause instanceof OperationError ? error.cause.metadata : {};
+  return new QuorateError(replaceFlagsWithOptions(error.message), { ...facts, metadata, cause: error });
+}
+
+/** Converts the error that has stopped an open node, if it is one that would also prevent its start. */
+export function toRunError(error: unknown): unknown {
+  return error instanceof StartRefusal ? toOpenError(error) : error;
+}
+
+/** The error of `close({ leave: true })` for a node that has stopped as a member, with `cause` if it has failed. */
+export function toLeaveError(name: string, cause: unknown): QuorateError {
+  const stopped = `${name} had already stopped, and remains a member; open it again, or remove it through a voter`;
+  const { reason, outcome, message } =
+    cause instanceof OperationError
+      ? cause
+      : ({ reason: "CLIENT_CLOSED", outcome: "not-applied", message: stopped } as const);
+  return new QuorateError(message, { reason, outcome, retryable: false, code: status.FAILED_PRECONDITION, cause });
 }

@@ -12,7 +12,7 @@ import { EmbeddedHost } from "./embedded-host.ts";
 import { createLocalNode } from "./local-node.ts";
 import { createEmbeddedLogger } from "./log.ts";
 import { type OpenOptions, type OpenSettings, readOpenOptions } from "./options.ts";
-import { toOpenError } from "./open-error.ts";
+import { toLeaveError, toOpenError, toRunError } from "./open-error.ts";
 import { createEmbeddedTransport } from "./transport.ts";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { describeType } from "../base/text.ts";
@@ -23,8 +23,9 @@ export type End = { readonly reason: "closed" | "removed" } | { readonly reason:
 /** The options of {@link OpenNode.close}. */
 export interface CloseOptions {
   /**
-   * Set this if the node will not return. A voter then first transfers its vote to a standby, which requires autopilot
-   * and may take up to a minute. `closed` then reports `removed`; if it reports `closed`, a voter is still a member.
+   * Set this if the node will not return. A voter then first transfers its vote to a standby if autopilot has one, and
+   * otherwise removes itself, which may take up to a minute. `closed` then reports `removed`. If it cannot leave, as the
+   * only member or without a quorum, the node closes and the call rejects with a QuorateError.
    */
   readonly leave?: boolean | undefined;
 }
@@ -84,7 +85,7 @@ export async function open(options: OpenOptions = {}): Promise<EmbeddedNode> {
   signal?.addEventListener("abort", onAbort);
   try {
     signal?.throwIfAborted();
-    const node = await openNode(parts, startOptions, () => Promise.resolve());
+    const node = await openNode(parts, startOptions, () => Promise.resolve(), settings.founding);
     await waitUntilReady(node, parts, log);
     return createEmbeddedClient(node, parts, host, settings);
   } catch (error) {
@@ -141,10 +142,10 @@ function createEmbeddedClient(
     transport,
   );
   const { client } = connection;
-  host.onFailure = (error) => connection.close(error);
+  host.onFailure = (error) => connection.close(toRunError(error));
   const closed = host.stopped.then((failure): End => {
-    connection.close(failure?.error);
-    if (failure !== undefined) return { reason: "failed", ...failure };
+    connection.close(toRunError(failure?.error));
+    if (failure !== undefined) return { reason: "failed", error: toRunError(failure.error) };
     const { stage } = replica.status();
     return { reason: stage.kind === "retired" && stage.removed ? "removed" : "closed" };
   });
@@ -156,7 +157,9 @@ function createEmbeddedClient(
     if (workers !== undefined) await workers;
     host.begun = connection.drain();
     exits.stop(isLeaving);
-    await closed;
+    const end = await closed;
+    if (isLeaving && replica.status().stage.kind === "member")
+      throw toLeaveError(options.name, "error" in end ? end.error : undefined);
   };
   return {
     ...client,

@@ -4,10 +4,13 @@ import type { FlagName } from "../start/settings/flags.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
 import { type FlagValue, UsageError } from "../start/settings/sources.ts";
 import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
+import type { Founding } from "../start/joining/second-cluster.ts";
+import { fromSnapshot } from "./from-snapshot.ts";
 import { isOptionsObject } from "./object.ts";
 import { type OpenTls, readPeerAdmission, tlsOptionsToFlags, tlsOptionOf } from "./tls.ts";
 import type { LogEntry, LogOptions } from "./log.ts";
 import type { LogLevel } from "../base/log.ts";
+import { expandHome } from "../base/home.ts";
 import { describeType } from "../base/text.ts";
 
 /** The options of {@link open}. Most correspond to a flag of `quorate start`, and all are optional. */
@@ -47,8 +50,8 @@ export interface OpenOptions {
   /** The listen URL for the REST API, metrics and the UI. Default: no HTTP server. */
   readonly http?: string | undefined;
   /**
-   * Allows listening beyond loopback without TLS. Unless authentication is enabled, anyone who connects has full
-   * access.
+   * Allows listening beyond loopback without TLS, or without any authentication. Unless authentication is enabled,
+   * anyone who connects has full access.
    */
   readonly insecure?: boolean | undefined;
   /** The TLS settings for `https://` URLs. */
@@ -64,9 +67,9 @@ export interface OpenOptions {
   readonly failoverTimeoutMs?: number | undefined;
   /** The maximum size of a value in bytes, up to 2 MiB. Default: 1 MiB. */
   readonly valueBytesMax?: number | undefined;
-  /** Receives the node's log entries. Without `log` and `logLevel`, the node logs nothing. */
+  /** Receives the node's log entries. Without it, they are written to stderr as JSON. */
   readonly log?: ((entry: LogEntry) => void) | undefined;
-  /** The minimum level to log. Without `log`, entries are written to stderr as JSON. Default with `log`: `info`. */
+  /** The minimum level to log, or `silent`. Default: `warn`, or `info` with `log`. */
   readonly logLevel?: LogLevel | undefined;
   /** Cancels `open()`, including its wait for other nodes. It has no effect once the node is open. */
   readonly signal?: AbortSignal | undefined;
@@ -77,6 +80,7 @@ export interface OpenSettings extends LogOptions {
   readonly startOptions: StartOptions;
   readonly definitions: readonly AnyMachine[];
   readonly timeoutMs: number;
+  readonly founding: Founding;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -129,6 +133,7 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
     const isDuration = option === "failoverTimeoutMs" && typeof value === "number";
     if (value !== undefined) given.set(flag, { value: isDuration ? `${value}ms` : value, origin: option });
   }
+  if (typeof options.dir === "string") given.set("data-dir", { value: expandHome(options.dir), origin: "dir" });
   if (peers !== undefined) {
     given.set("initial-cluster", { value: formatPeerList(peers), origin: "peers" });
     const own = name === undefined ? undefined : peers[name];
@@ -155,7 +160,8 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
   };
   requireBootstrapModeIfEmpty(startOptions);
   const definitions = validateMachines(options);
-  return { startOptions, definitions, timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
+  const founding = { isRestoring: Reflect.get(options, fromSnapshot) === true };
+  return { startOptions, founding, definitions, timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
 }
 
 function readPeersOnly({ peersOnly = false, tls: given }: OpenOptions, { listen, tls }: StartOptions): boolean {

@@ -4,6 +4,7 @@ import { eventually } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { addAdministrator, createTestNodes } from "./cluster.test-support.ts";
 import type { OpenNode } from "./open.ts";
+import { rescue } from "./rescue.ts";
 
 const waitForRole = (node: OpenNode, role: string): Promise<void> =>
   eventually(async () => expect([(await node.status()).role, await node.health()]).toEqual([role, "serving"]));
@@ -95,14 +96,15 @@ it("a copy of a running standby's directory is rejected, and the node joins with
 });
 
 it.each([false, true])(
-  "a witness of a former cluster logs how to join the new cluster (authentication: %s)",
+  "a witness of a former cluster logs how to join the restored cluster (authentication: %s)",
   async (isSecured) => {
     const { start, directoryOf, logOf } = createTestNodes();
     const old = await start("a");
     const witness = await start("w", { join: [old.url], role: "witness" });
     await Promise.all([old.close(), witness.close()]);
-    rmSync(directoryOf("a"), { recursive: true });
-    const a = await start("a");
+    const dir = directoryOf("restored");
+    await rescue({ from: [directoryOf("a")], dir, name: "a", advertise: old.url });
+    const a = await start("a", { dir });
     await a.put("k", "1");
     const token = isSecured ? await addAdministrator(a) : undefined;
     if (isSecured) await a.auth.change({ enabled: true });

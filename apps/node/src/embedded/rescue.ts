@@ -4,6 +4,7 @@ import { rescueRegisters, restoreFrom } from "@quorate/services/internal";
 import { openLevelStore } from "@quorate/store-level";
 import { systemRandom } from "@quorate/transport-grpc/system";
 import { withSurvivors } from "../backup/survivors.ts";
+import { expandHome } from "../base/home.ts";
 import { initialAddress } from "../start/joining/address.ts";
 import { readOptions } from "../start/settings/options.ts";
 
@@ -35,7 +36,8 @@ export interface Rescued {
  * Creates a new single-member cluster in `dir` from the directories that survived the loss of a majority, like
  * `quorate rescue` followed by a restore. Acknowledged writes may be lost. Start the node with `open`.
  */
-export async function rescue({ from, dir, name, advertise }: RescueOptions): Promise<Rescued> {
+export async function rescue({ name, advertise, ...given }: RescueOptions): Promise<Rescued> {
+  const [from, dir] = [given.from.map((path) => expandHome(path)), expandHome(given.dir)];
   const options = readOptions(
     new Map([
       ["name", { value: name, origin: "name" }],
@@ -51,6 +53,7 @@ export async function rescue({ from, dir, name, advertise }: RescueOptions): Pro
       address: initialAddress(options),
       store: openLevelStore({ directory: dir }),
       random: systemRandom,
+      origin: () => ({ cluster: survey.cluster }),
     };
     const { cluster, repairs } = await restoreFrom(async () => source, target, Date.now());
     return { clusterId: cluster, previousClusterId: survey.cluster, mayMiss, repairs: [...healed, ...repairs] };

@@ -66,6 +66,8 @@ export interface NodeComponents {
   readonly node: Services;
   /** Explains why a node's URL is unreachable; resolves with an empty string if the cause is unknown. */
   readonly diagnose: (url: string) => Promise<string>;
+  /** Presents the replica's identity to peers, which connect as soon as it is open. */
+  readonly identifyAs: (replica: Replica) => void;
   attachReplica(replica: Replica): void;
 }
 
@@ -111,10 +113,11 @@ export function composeNode(
     verified,
     reauthenticate: () => transport.reauthenticate(),
   });
+  const { identity, identifyAs } = createIdentityProvider(options.name);
   const transport: GrpcTransport = createGrpcTransport({
     authentication: peerSecurity.authenticator,
     encrypt: createPeerEncrypter(certificates),
-    identity: createIdentityProvider(options.name, status),
+    identity,
     clock,
     random: systemRandom,
     limits: transportLimits,
@@ -147,7 +150,8 @@ export function composeNode(
   };
   const slow = new SlowLog({ slowMs: options.slowMs, clock, log, status });
   const diagnose = (url: string): Promise<string> => network.diagnose([url]);
-  return { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node, diagnose, attachReplica };
+  const parts = { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node };
+  return { ...parts, diagnose, identifyAs, attachReplica };
 }
 
 function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" | "log"> {
@@ -231,10 +235,14 @@ function originOptionsOf(options: StartOptions): Required<OriginOptions> {
  * The identity that this node presents to peers. The process ID is for their logs; ballots carry the replica's own
  * (R1).
  */
-function createIdentityProvider(node: string, status: () => ReplicaStatus | undefined): () => PeerIdentity {
+function createIdentityProvider(node: string): Pick<NodeComponents, "identifyAs"> & { identity: () => PeerIdentity } {
   const process = crypto.randomUUID() as string as ProposerId;
-  return () => {
-    const current = status();
-    return { node, process, cluster: current?.cluster, store: current?.store ?? ("" as StoreId) };
+  let replica: Replica | undefined;
+  return {
+    identifyAs: (opened) => void (replica = opened),
+    identity() {
+      const { cluster, store = "" as StoreId, origin } = replica?.status() ?? {};
+      return { node, process, cluster, store, restoredFrom: origin?.cluster };
+    },
   };
 }

@@ -1,6 +1,7 @@
 import type { Clock } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import type { ProcessLogger } from "../base/log.ts";
+import { StartRefusal } from "../base/start-refusal.ts";
 import type { Services, Tracing } from "@quorate/services/internal";
 import type { ShutdownController } from "./shutdown-controller.ts";
 import { exitWithoutWaiting } from "./exit.ts";
@@ -14,7 +15,7 @@ const duplicateSignalMs = 100;
 /** The host of a standalone server: the process exits when its node stops. */
 export function createDaemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   return {
-    onFailed: () => process.exit(ExitCode.error),
+    onFailed: (error) => process.exit(error instanceof StartRefusal ? error.exitCode : ExitCode.error),
     onEnded: (error) => void flushAndExit(tracing, error === undefined ? ExitCode.ok : ExitCode.error),
     startAgain: (store) => void restartProcess(store, log),
   };

@@ -10,6 +10,7 @@ import { combineHooks } from "../telemetry/tracing.ts";
 import { logEvent, logDiskSpace, logHealedRecords } from "../telemetry/event-log.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { restoreIfRequested } from "./joining/restore.ts";
+import { type Founding, explainClaim, findWorkingCluster } from "./joining/second-cluster.ts";
 import { createStartupEncryption } from "../net/tls/dial.ts";
 import type { NodeComponents } from "./compose.ts";
 import { nodeMemoryBudget, replicaLimits } from "./settings/limits.ts";
@@ -33,12 +34,16 @@ export interface OpenStoreOptions {
   /** The options, with the ports that were actually bound. */
   readonly options: StartOptions;
   readonly failpoint: Failpoint;
+  /** How a node with a blank store checks for an existing cluster before it creates one (R56). */
+  readonly founding: Founding;
 }
 
 export interface OpenedStore {
   readonly replica: Replica;
   /** The given options, with the bootstrap mode `replacement` if the store was damaged. */
   readonly options: StartOptions;
+  /** Whether this process has restored a backup into the store. */
+  readonly isRestored?: boolean;
 }
 
 /**
@@ -54,8 +59,8 @@ export async function openStore(parts: NodeComponents, requested: OpenStoreOptio
     const damage = await resumeRecovery(dataDirectory);
     if (damage !== undefined) return await openReplacement(parts, given, damage);
     try {
-      await restoreIfRequested({ ...given, log });
-      return { replica: await openWhenSpaceIsFree(parts, given), options };
+      const isRestored = await restore(parts, given);
+      return { replica: await openWhenSpaceIsFree(parts, given), options, isRestored };
     } catch (error) {
       if (!isCorruptionError(error)) throw error;
       log.error({ reason: reasonOf(error), err: error }, "the store is damaged");
@@ -68,9 +73,19 @@ export async function openStore(parts: NodeComponents, requested: OpenStoreOptio
       );
     return await openReplacement(parts, given, found);
   } catch (error) {
-    if (!(error instanceof StoreError)) throw error;
+    if (!(error instanceof StoreError)) throw explainClaim(error, options);
     throw new StartRefusal(ExitCode.error, error.code, error.message, { cause: error });
   }
+}
+
+function restore({ node, transport }: NodeComponents, given: OpenStoreOptions): Promise<boolean> {
+  const { options, founding } = given;
+  const listener = { node: options.name, address: initialAddress(options), clock: node.clock, random: systemRandom };
+  return restoreIfRequested({
+    ...given,
+    log: node.log,
+    findWorkingCluster: () => findWorkingCluster({ ...listener, ...founding, transport }),
+  });
 }
 
 /** The data directory of a standby ignores the bootstrap flags, like that of a member. */
@@ -140,18 +155,17 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
       queueMicrotask(() => node.role.refresh());
     }
     if (event.kind === "adopted") parts.peerSecurity.refresh();
-    if (event.kind === "fatal" && isDiskFull(event.error)) {
+    if (event.kind !== "fatal") return;
+    if (isDiskFull(event.error)) {
       log.error({ err: event.error }, "the disk is full; restarting to reopen the store");
       return exits.restart(store, event.error);
     }
-    if (event.kind !== "fatal" || !isCorruptionError(event.error)) return exits.observe(event);
-    const reason = reasonOf(event.error);
-    log.error({ reason, err: event.error }, "the store is damaged; the node has stopped serving from it");
-    const recorded = blankStoreIdentity(opening).then((blank) =>
-      recordDamage(dataDirectory, firstLineOf(event.error), blank),
-    );
+    if (!isCorruptionError(event.error)) return exits.fail(explainClaim(event.error, options));
+    const { error } = event;
+    log.error({ reason: reasonOf(error), err: error }, "the store is damaged; the node has stopped serving from it");
+    const recorded = blankStoreIdentity(opening).then((blank) => recordDamage(dataDirectory, firstLineOf(error), blank));
     recorded.then(
-      () => exits.restart(store, event.error),
+      () => exits.restart(store, error),
       (why: unknown) => {
         log.error(`cannot replace the damaged store: ${messageOf(why)}`);
         exits.observe(event);
@@ -179,6 +193,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
     limits: replicaLimits(options),
     observe: onReplicaEvent,
     failpoint,
+    ...given.founding,
     ...node.replicaOptions,
     delays: combineHooks(
       slow.delays,

@@ -14,12 +14,14 @@ import { findOwnCertificateProblems } from "../net/tls/own-certificate.ts";
 import { hasCertificate } from "../net/tls/settings.ts";
 import { advertisedAddressOf } from "./joining/address.ts";
 import { checkStoreState } from "./joining/bootstrap.ts";
+import { requireRestored } from "./joining/restore.ts";
+import { type Founding, foundingWaitMsOf } from "./joining/second-cluster.ts";
 import { type NodeComponents, composeNode } from "./compose.ts";
 import type { Host } from "./host.ts";
 import { findExposingFlag } from "./settings/exposure.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { openStore } from "./open-store.ts";
-import { describeOtherDirectories, describeUnexpandedHome } from "./other-directories.ts";
+import { describeUnexpandedHome, rejectRenamedHost } from "./other-directories.ts";
 import { requireAuthentication } from "./security/guard.ts";
 import { loadMemberToken } from "./security/member-token.ts";
 import { shouldReturnAsStandby } from "./standby/return-as-standby.ts";
@@ -59,9 +61,9 @@ export async function assembleNode(
 ): Promise<NodeComponents> {
   const { machineFiles: files, requestTimeoutMs: operationMs } = options;
   const { log } = others;
-  for (const warning of [describeOtherDirectories(options), describeUnexpandedHome(options.dataDirectory)]) {
-    if (warning !== undefined) log.warn(warning);
-  }
+  rejectRenamedHost(options);
+  const warning = describeUnexpandedHome(options.dataDirectory);
+  if (warning !== undefined) log.warn(warning);
   await requireAuthentication(options);
   const failureLog = dev?.failureLog ?? new FailureLog(others.clock, log);
   const own =
@@ -102,16 +104,20 @@ export async function openNode(
   parts: NodeComponents,
   requested: StartOptions,
   failpoint: Failpoint,
+  overrides: Founding = {},
 ): Promise<RunningNode> {
   // Bind the ports first, because the replica needs its final address.
   const listening = await startListening(parts, requested);
-  const { replica, options } = await openStore(parts, { options: listening, failpoint });
+  const founding = { foundingWaitMs: foundingWaitMsOf(requested), ...overrides };
+  const { replica, options, isRestored } = await openStore(parts, { options: listening, failpoint, founding });
+  parts.identifyAs(replica);
   try {
     await loadMemberToken(parts.node, options.dataDirectory);
     const { stage } = replica.status();
     const isRemoved = stage.kind === "retired" && stage.removed;
     if (!isRemoved || !(await shouldReturnAsStandby({ services: parts.node, replica, options })))
       checkStoreState({ replica, options });
+    if (isRestored !== true) await requireRestored(options, replica.status().origin);
   } catch (error) {
     await replica.close();
     throw error;

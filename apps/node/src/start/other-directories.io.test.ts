@@ -3,17 +3,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { NodeId } from "@quorate/membership";
 import { expect, it, onTestFinished } from "vitest";
-import { describeOtherDirectories, describeUnexpandedHome } from "./other-directories.ts";
+import { describeUnexpandedHome, rejectRenamedHost } from "./other-directories.ts";
 
-it("a node that is named after its host warns before it starts empty beside another data directory", () => {
+it("a node that is named after its host refuses to start empty beside another data directory", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-renamed-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const describe = (name: string, host: string) =>
-    describeOtherDirectories({ name: name as NodeId, dataDirectory: join(folder, `${name}.quorate`) }, host);
-  expect(describe("old", "old")).toBeUndefined();
+  const start = (name: string, host: string) => () => {
+    const dataDirectory = join(folder, `${name}.quorate`);
+    rejectRenamedHost({ name: name as NodeId, dataDirectory, bootstrapMode: { kind: "form" } }, host);
+  };
+  expect(start("old", "old")).not.toThrow();
   mkdirSync(join(folder, "old.quorate/data"), { recursive: true });
-  expect(describe("new", "new")).toMatch(/data in \/.*\/old\.quorate; .* --name old$/);
-  expect([describe("old", "old"), describe("n2", "new")]).toEqual([undefined, undefined]);
+  expect(start("new", "new")).toThrow(/data in \/.*\/old\.quorate\.\n.* --name old\./);
+  expect(start("old", "new")).not.toThrow();
+  expect(start("n2", "new")).not.toThrow();
 });
 
 it("a node warns if its data directory is in a folder named ~", () => {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AcceptorStore, Replica, ReplicaEvent } from "@quorate/replica";
 import { type ProcessLogger, flushLog } from "../base/log.ts";
+import { StartRefusal } from "../base/start-refusal.ts";
 import type { Host } from "./host.ts";
 import { type Stoppable, stopImmediately, stopGracefully } from "./shutdown.ts";
 
@@ -12,8 +13,8 @@ export interface ShutdownOptions extends Omit<Stoppable, "replica"> {
   readonly replica: () => Replica | undefined;
   readonly log: ProcessLogger;
   readonly host: Host;
-  /** Runs before a graceful shutdown, while the node still reaches its cluster. */
-  readonly depart?: (isLeaving: boolean) => Promise<void>;
+  /** Runs before a graceful shutdown, while the node still reaches its cluster. Resolves with the error if it cannot leave. */
+  readonly depart?: (isLeaving: boolean) => Promise<Error | undefined>;
 }
 
 /** Stops a running node: on request, after its removal from the cluster, or after a fatal error. */
@@ -34,8 +35,8 @@ export class ShutdownController {
   }
 
   /**
-   * Stops gracefully, without the grace period that follows a removal. A voter that is leaving first transfers its vote
-   * to a standby.
+   * Stops gracefully, without the grace period that follows a removal. A voter that is leaving first gives up its
+   * membership, and ends with an error if it cannot.
    */
   stop(isLeaving = false): void {
     if (!this.#isStopping) this.#isLeaving = isLeaving;
@@ -58,7 +59,8 @@ export class ShutdownController {
   /** Stops without draining, because nothing may be served after a fatal error (R18). */
   fail(error: unknown): void {
     const { host, log } = this.#options;
-    log.fatal({ err: error }, "stopping immediately after a fatal storage or consensus error");
+    if (error instanceof StartRefusal) log.fatal({ reason: error.reason }, error.message);
+    else log.fatal({ err: error }, "stopping immediately after a fatal storage or consensus error");
     host.onFailed(error);
     void this.#haltAndReport(error);
   }
@@ -92,12 +94,14 @@ export class ShutdownController {
 
   async #stop(afterMs: number): Promise<void> {
     const { replica, health, log, host } = this.#options;
+    let leaveError: Error | undefined;
     try {
       if (afterMs > 0) {
         health.stop();
         await sleep(afterMs, undefined, { signal: this.#removalGrace.signal }).catch(() => undefined);
       }
-      await this.#options.depart?.(this.#isLeaving);
+      leaveError = await this.#options.depart?.(this.#isLeaving);
+      if (leaveError !== undefined) log.error(leaveError.message);
       await stopGracefully({ ...this.#options, replica: replica() });
     } catch (error) {
       log.error({ err: error }, "graceful shutdown failed");
@@ -106,6 +110,6 @@ export class ShutdownController {
     }
     log.info("stopped");
     await flushLog();
-    host.onEnded();
+    host.onEnded(leaveError);
   }
 }

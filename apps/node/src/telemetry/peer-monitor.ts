@@ -1,13 +1,13 @@
 import { type Member, membersOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
-import type { TransportEvent } from "@quorate/transport-grpc";
+import { type Hello, type TransportEvent, restoredRejection } from "@quorate/transport-grpc";
 import type { Logger } from "../base/log.ts";
 
 /** How long a stream must stay up or down before that is logged, so that quick reconnects are not. */
 const debounceMs = 1_000;
 
 /** How the handshake of an outgoing stream ended. */
-type Handshake = "rejected" | { readonly cluster?: string | undefined };
+type Handshake = Pick<Hello, "cluster" | "restoredFrom"> | "rejected-by-restored";
 
 /** Tracks the peer streams for the log and the metrics. */
 export class PeerMonitor {
@@ -17,7 +17,7 @@ export class PeerMonitor {
   readonly #up = new Set<string>();
   /** Addresses of members that were logged as unreachable. */
   readonly #lost = new Set<string>();
-  /** Addresses of members for which the advice after a restore was logged. */
+  /** Addresses of members that were logged as belonging to another cluster. */
   readonly #foreign = new Set<string>();
   /**
    * Handshakes that ended before the store opened. The replica opens its first streams before its status is available,
@@ -43,7 +43,8 @@ export class PeerMonitor {
         break;
       case "refused":
         this.#log.warn(facts, "a peer connection was rejected");
-        if (event.direction === "outgoing") this.#checkHandshake(event.address, "rejected");
+        if (event.direction === "outgoing" && event.reason.endsWith(restoredRejection))
+          this.#checkHandshake(event.address, "rejected-by-restored");
         return;
       case "malformed":
         this.#log.warn(facts, "dropped a malformed frame from a peer");
@@ -73,25 +74,27 @@ export class PeerMonitor {
   }
 
   /**
-   * Warns if a member's address belongs to another cluster. A restore creates a new cluster, often at the same
-   * addresses, which the old members cannot enter (R25).
+   * Warns if a member's address belongs to another cluster. Only a restore of this cluster makes this node's data
+   * obsolete (R25). Otherwise it may be the last copy.
    */
   #checkHandshake(address: string, outcome: Handshake): void {
     const status = this.#status();
     if (status === undefined) return void this.#earlyHandshakes.set(address, outcome);
     const member = otherMembersOf(status).find((other) => other.address === address);
-    const isForeign = outcome === "rejected" || (Boolean(outcome.cluster) && outcome.cluster !== status.cluster);
+    const { cluster, restoredFrom } =
+      outcome === "rejected-by-restored" ? { cluster: undefined, restoredFrom: status.cluster } : outcome;
+    const isRestored = restoredFrom === status.cluster;
+    const isForeign = isRestored || (Boolean(cluster) && cluster !== status.cluster);
     if (member === undefined || !isForeign) return void this.#foreign.delete(address);
     if (this.#foreign.has(address)) return;
     this.#foreign.add(address);
-    const problem =
-      outcome === "rejected" ? "rejects this node" : `belongs to cluster ${outcome.cluster}, not ${status.cluster}`;
     const role = status.role === "witness" ? " --role witness" : "";
-    this.#log.warn(
-      { address },
-      `the node at the address of member ${member.node} ${problem}. If the cluster was restored from a backup, this node ` +
-        `still belongs to the old one: restart it with an empty --data-dir and --join ${address}${role}`,
-    );
+    const problem = isRestored
+      ? "has restored this cluster's data into a new cluster, and this node still belongs to the old one. " +
+        `To move this node there, restart it with an empty --data-dir and --join ${address}${role}`
+      : `belongs to cluster ${cluster}, not ${status.cluster}, so ${member.node} does not vote; ` +
+        "if it has lost its data directory, replace that member";
+    this.#log.warn({ address }, `the node at the address of member ${member.node} ${problem}`);
   }
 
   #logChange(address: string, reason: string | undefined): void {

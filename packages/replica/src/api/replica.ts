@@ -132,6 +132,13 @@ export interface ReplicaOptions {
   readonly watchBytesMax?: () => number;
   /** The initial format level of a cluster that this node forms (R26). Default: the newest level. */
   readonly firstLevel?: number;
+  /**
+   * How long a blank store listens before it creates a cluster, so that the members of an existing one can call a store
+   * that this node has lost (R56). They need about twice `limits.watchMs`. Default: 0.
+   */
+  readonly foundingWaitMs?: number | undefined;
+  /** Declares that a cluster which this node creates is about to receive the data of the one that it replaces (R56). */
+  readonly isRestoring?: boolean | undefined;
   /** Declares that this node must not hold data: a membership change that adds it as a voter is rejected. */
   readonly role?: "witness" | undefined;
   /** Declares that this node must not become a member: a membership change that adds it is rejected. */
@@ -181,6 +188,16 @@ export type Stage =
   | { readonly kind: "member" }
   | { readonly kind: "retired"; readonly removed: boolean };
 
+/** The data from which a cluster was restored. */
+export interface RestoreOrigin {
+  /** The id of the cluster that the data came from, if it is known. */
+  readonly cluster?: string | undefined;
+  /** The id of the backup, if the data came from one. */
+  readonly backup?: string | undefined;
+  /** The paths that the backup was read from. */
+  readonly files?: readonly string[] | undefined;
+}
+
 /** A replica's local state, as returned by {@link Replica.status}. */
 export interface ReplicaStatus {
   /** This node's name. */
@@ -191,6 +208,8 @@ export interface ReplicaStatus {
   readonly process?: ProposerId;
   /** The cluster's id, or undefined if the store belongs to no cluster. */
   readonly cluster: string | undefined;
+  /** Set if the cluster was created in this store by a restore. */
+  readonly origin?: RestoreOrigin | undefined;
   /** The store's membership stage. */
   readonly stage: Stage;
   /** Why the initial cluster has not formed, and the remedy. */
@@ -453,7 +472,11 @@ export interface Replica {
    * forwards few writes.
    */
   dominantOwner?(): Member | undefined;
-  /** Creates a single-member cluster and resolves with its id. Rejects unless the store is blank. */
+  /**
+   * Creates a single-member cluster and resolves with its id. Rejects with STORE_MISMATCH unless the store is blank, and
+   * if another cluster expects a member at this address. If that cluster calls only later, the replica stops with this
+   * error, and its store does not open again (R56).
+   */
   form(): Promise<string>;
   /**
    * Bootstraps a cluster with the given members and resolves with its id. Call it only on the member with the lowest

@@ -11,7 +11,7 @@ import { decodeHistoryEntry, encodeHistoryEntry } from "./configuration-codec.ts
 import { formatVersion } from "./envelope.ts";
 import type { Sighting } from "../api/frame.ts";
 import type { MetaName, StoreHead } from "../api/ports.ts";
-import type { Stage } from "../api/replica.ts";
+import type { RestoreOrigin, Stage } from "../api/replica.ts";
 import { decodeText, encodeText } from "./text.ts";
 
 /** A bootstrapping node's durable claim on a store, which keeps the store from forming or joining another cluster. */
@@ -28,6 +28,8 @@ export interface Reservation {
 export interface Identity {
   /** The store's random id. */
   readonly store: StoreId;
+  /** The name of the node that formatted the store. Absent in the stores of earlier releases. */
+  readonly formattedBy?: string;
   /** The cluster's id, or undefined if the store belongs to no cluster. */
   readonly cluster: string | undefined;
   /**
@@ -42,6 +44,23 @@ export interface Identity {
    * skipped, or may later be truncated from the history (T2).
    */
   readonly retired?: Retirement;
+  /** Set if this store's cluster was created in it by a restore (R25). */
+  readonly origin?: RestoreOrigin;
+  /** Set if this store has created a second cluster in the place of a lost one. It never opens again (R56). */
+  readonly claim?: Claim;
+}
+
+/** Another cluster's record of a member at this node's address (R56). */
+export interface Claim {
+  readonly cluster: string;
+  /** The store that the cluster expects. */
+  readonly store: StoreId;
+  /** The member's name. Undefined until a caller has sent its configuration. */
+  readonly member?: string | undefined;
+  /** The addresses of the other members. */
+  readonly others: readonly string[];
+  /** Whether a quorum of that cluster has called. */
+  readonly hasQuorum: boolean;
 }
 
 /** Why a store is retired: it was removed as a member, or the change that would have added it was aborted. */
@@ -138,6 +157,9 @@ export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "
       forming: identity.forming,
       reservation: identity.reservation,
       ...(identity.retired === undefined ? {} : { retired: identity.retired }),
+      ...(identity.formattedBy === undefined ? {} : { formattedBy: identity.formattedBy }),
+      ...(identity.origin === undefined ? {} : { origin: identity.origin }),
+      ...(identity.claim === undefined ? {} : { claim: identity.claim }),
     },
     history,
     seen: new Map(pairs),
@@ -155,9 +177,15 @@ function decodeBallot(meta: StoreHead["meta"], name: MetaName): Ballot {
 }
 
 /** The state of a store that was never formatted, with its new id. */
-export function createBlankState(store: StoreId): DurableState {
+export function createBlankState(store: StoreId, formattedBy?: string): DurableState {
   const identity = { store, cluster: undefined, forming: undefined, reservation: undefined };
-  return { identity, history: [], seen: new Map(), floor: zeroBallot, level: 1 };
+  return {
+    identity: { ...identity, ...(formattedBy && { formattedBy }) },
+    history: [],
+    seen: new Map(),
+    floor: zeroBallot,
+    level: 1,
+  };
 }
 
 /** Returns the configuration that this store has adopted. */

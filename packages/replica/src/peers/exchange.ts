@@ -169,6 +169,18 @@ export class Exchange {
     return () => void this.#pending.delete(attempt);
   }
 
+  /** Sends a request to a store that is not a member, over the connection on which it has called. */
+  sendOver(connection: PeerConnection, header: FrameHeader, body: FencedBody, onResponse: OnResponse): () => void {
+    const attempt = this.#registerAttempt(header, [header.to], onResponse);
+    this.#options.outbox.post(connection, header, { kind: "question", attempt, body });
+    return () => void this.#pending.delete(attempt);
+  }
+
+  /** Whether a member's address currently leads to its store, as far as the transport reports that. */
+  reaches({ store, address }: Member): boolean {
+    return reachesStore(store, this.#options.transport.connect(address));
+  }
+
   /** Handles a reply that arrived in `frame`. */
   receive(frame: Frame, { attempt, process, body }: PeerResponse): void {
     if (process !== this.#options.process) return;

@@ -6,6 +6,7 @@ import { RegisterCache } from "../cache/register-cache.ts";
 import { PendingBatch } from "../acceptor/pending-batch.ts";
 import { notAppliedError } from "../api/error.ts";
 import type { AcceptorStore, Random } from "../api/ports.ts";
+import type { RestoreOrigin } from "../api/replica.ts";
 import {
   type DurableState,
   createBlankState,
@@ -35,6 +36,10 @@ export interface RestoreClusterOptions {
    * Default: 1.
    */
   readonly firstEpoch?: () => Promise<number>;
+  /**
+   * Returns where the data came from, after all pages are written. The store records it, and reports it in its status.
+   */
+  readonly origin?: () => RestoreOrigin | undefined;
   /** Edits the registers after all pages are written. */
   readonly repair?: (registers: StagedRegisters) => Promise<void>;
   /** A hook that is awaited after all data is written, and before the cluster's configuration is written. */
@@ -75,7 +80,9 @@ export async function restoreCluster(
     await staging.flush();
     const registers = staging.count;
     await options.beforeBirth?.();
-    return { cluster: await writeInitialConfiguration(options, state, ballots, registers, epoch), registers };
+    const origin = options.origin?.();
+    const restored = { ...state, identity: { ...state.identity, ...(origin && { origin }) } };
+    return { cluster: await writeInitialConfiguration(options, restored, ballots, registers, epoch), registers };
   } finally {
     await store.close();
   }

@@ -10,6 +10,7 @@ import { formatUrl, isWildcard } from "@quorate/services/values";
 import { LogThrottle } from "../../base/log-throttle.ts";
 import { PeerClient } from "./peer-client.ts";
 import { replaceDamagedStore } from "./replacement.ts";
+import { explainClaim } from "./second-cluster.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { type BootstrapMode, requireBootstrapMode } from "../settings/bootstrap-mode.ts";
 import { UsageError } from "../settings/sources.ts";
@@ -70,6 +71,8 @@ export async function becomeMember(bootstrap: Bootstrap): Promise<void> {
   const bootstrapping = runBootstrapMode(inner);
   try {
     await Promise.race([waiting, bootstrapping.then(() => waiting)]);
+  } catch (error) {
+    throw explainClaim(error, bootstrap.options);
   } finally {
     settled.abort();
     await Promise.allSettled([waiting, bootstrapping]);

@@ -1,3 +1,4 @@
+import { shellQuote } from "@quorate/primitives";
 import type { MemberListResponseReceived, MemberReceived } from "@quorate/protos/contract";
 import { ExitCode } from "../../base/exit-code.ts";
 import { formatSizeBytes, formatUrl } from "@quorate/services/values";
@@ -44,12 +45,25 @@ export function storeMismatchError(
     `${self.name} is a member of cluster ${list.header?.clusterId ?? ""} with store ${lost.storeId}, ` +
       `but ${options.dataDirectory} contains a different store, ${self.store}.`,
     "If the data directory was wiped or lost, replace the member; it copies its data from the other members:",
-    `  ${formatStartCommand(self, options)}`,
-    `  quorate member replace ${self.name} ${self.name} --peer-urls ${self.address} --endpoints ${endpoints.join(",")}`,
+    ...replacementCommands(self.name, self, options, endpoints.join(",")),
     "If no majority of the members is running, or this was the only voter, run `quorate doctor` instead.",
     `If ${self.name} is running elsewhere, start this node with another --name.`,
   ].join("\n");
   return new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message);
+}
+
+/** The lines of a message with the commands that replace the member `lost` with this node. */
+export function replacementCommands(
+  lost: string,
+  self: Omit<NodeIdentity, "store">,
+  options: StartOptions,
+  endpoints: string,
+): readonly string[] {
+  const replace = ["quorate", "member", "replace", lost, self.name, "--peer-urls", self.address];
+  return [
+    `  ${formatStartCommand(self, options)}`,
+    `  ${[...replace, "--endpoints", endpoints].map(shellQuote).join(" ")}`,
+  ];
 }
 
 /** The error for a node that was given another member's data directory. */
@@ -65,7 +79,7 @@ export function foreignDirectoryError(
   return new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message);
 }
 
-function formatStartCommand(self: NodeIdentity, options: StartOptions): string {
+function formatStartCommand(self: Omit<NodeIdentity, "store">, options: StartOptions): string {
   const args = ["quorate", "start", "--wait-to-join", "--name", self.name, "--data-dir", options.dataDirectory];
   args.push("--listen-url", formatUrl(options.listen));
   if (options.listenHttp !== undefined) args.push("--listen-http-url", formatUrl(options.listenHttp));
@@ -96,8 +110,4 @@ function tuningFlags(options: StartOptions): readonly (readonly [flag: string, v
     ["--log-format", options.logFormat],
     ["--warning-unary-request-duration", `${options.slowMs}ms`],
   ];
-}
-
-function shellQuote(word: string): string {
-  return /^[\w@%+=:,./[\]-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

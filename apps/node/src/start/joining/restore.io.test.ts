@@ -60,7 +60,8 @@ async function setUp() {
   const restore = (files: readonly string[], failpoint = async () => {}) => {
     const flags = { name: "n1", "data-dir": directory, form: true, restore: files };
     const given = new Map(Object.entries(flags).map(([flag, value]) => [flag, { value, origin: flag }]));
-    return restoreIfRequested({ options: readOptions(given as Parameters<typeof readOptions>[0]), failpoint, log });
+    const options = readOptions(given as Parameters<typeof readOptions>[0]);
+    return restoreIfRequested({ options, failpoint, log, findWorkingCluster: async () => undefined });
   };
   const readContents = async () => {
     const copy = await openStoreCopy(directory, join(folder, "scratch"));
@@ -205,7 +206,7 @@ it("the second of two concurrent restores into one directory fails with LOCKED a
   expect((await readContents()).get("kv/a")).toBe("1");
 });
 
-it("a restore can be repeated after a failure, and is ignored in a member's directory", async () => {
+it("a restore can be repeated after a failure, and changes nothing in a member's directory", async () => {
   const { write: writeBackup, restore, contents: readContents } = await setUp();
   const file = await writeBackup("whole", fullEntries);
   await expect(restore([file], () => Promise.reject(new Error("stopped")))).rejects.toThrow("stopped");

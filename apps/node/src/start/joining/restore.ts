@@ -1,6 +1,7 @@
+import { existsSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
-import { join } from "node:path";
-import { type Failpoint, type BackupEntry, OperationError } from "@quorate/replica";
+import { join, resolve } from "node:path";
+import { type Failpoint, type BackupEntry, OperationError, type RestoreOrigin } from "@quorate/replica";
 import { StoreError, openLevelStore, refuseLeftovers } from "@quorate/store-level";
 import type { BackupFiles } from "../../backup/files.ts";
 import type { Entry } from "../../backup/format/block.ts";
@@ -13,6 +14,7 @@ import { memberFile } from "../metadata-files.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { initialAddress } from "./address.ts";
+import { explainClaim } from "./second-cluster.ts";
 
 /** The failpoint after all registers are written and before the new configuration is written. */
 export const restoreFailpoint = "restore-filled";
@@ -24,18 +26,20 @@ export interface RestoreOptions {
   readonly options: StartOptions;
   readonly failpoint: Failpoint;
   readonly log: Logger;
+  /** Resolves with an error if a working cluster has a member at this node's address (R56). */
+  readonly findWorkingCluster: () => Promise<OperationError | undefined>;
 }
 
 /**
  * Restores a backup into an empty directory as a new single-member cluster (R25). No request is served meanwhile, and a
- * crash leaves the store blank. Like all bootstrap flags, it is ignored in a member's directory. Throws a {@link
- * StartRefusal} if the backup is invalid or the disk is full.
+ * crash leaves the store blank. Resolves with false if it has not restored anything, as in a directory that is in use.
+ * Throws a {@link StartRefusal} if the backup is invalid or the disk is full.
  */
-export async function restoreIfRequested({ options, failpoint, log }: RestoreOptions): Promise<void> {
+export async function restoreIfRequested(given: RestoreOptions): Promise<boolean> {
+  const { options, log } = given;
   const { restore, bootstrapMode, dataDirectory } = options;
-  if (restore === undefined || bootstrapMode.kind !== "form") return;
-  const warnIgnored = (): void => log.warn(`ignoring --restore, because ${dataDirectory} already belongs to a cluster`);
-  if ((await memberFile.read(dataDirectory)) !== undefined) return warnIgnored();
+  if (restore === undefined || bootstrapMode.kind !== "form") return false;
+  if ((await memberFile.read(dataDirectory)) !== undefined) return false;
   const before = await listDirectory(dataDirectory);
   const hasNoStore = before?.includes("CURRENT") === false;
   // Loaded lazily, because few starts need it.
@@ -52,24 +56,49 @@ export async function restoreIfRequested({ options, failpoint, log }: RestoreOpt
       refuseLeftovers(dataDirectory, before);
       await verifyBackupFiles(restore);
     }
-    const { cluster, registers, repairs, isClockBehind } = await runRestore(restore, verifyAndClaim, {
-      options,
-      failpoint,
-      log,
-    });
+    const { cluster, registers, expiredKeys, repairs, isClockBehind } = await runRestore(restore, verifyAndClaim, given);
     for (const repair of repairs) log.warn(`repair of the rescued data: ${repair}`);
     if (isClockBehind) {
       log.warn(
         "the system clock is earlier than a previous restore recorded in this backup; correct the clock, or another restore could reuse fencing tokens",
       );
     }
-    log.info({ clusterId: cluster, registers }, "restored the backup into a new cluster");
+    log.info({ clusterId: cluster, registers, expiredKeys }, "restored the backup into a new cluster");
+    return true;
   } catch (error) {
-    if (error instanceof OperationError && error.reason === "STORE_MISMATCH") return warnIgnored();
+    if (error instanceof OperationError && error.reason === "STORE_MISMATCH") return false;
     // Free the space of the partial restore, unless the store may be that of another process.
     if (hasNoStore && ownsStore) await removeAllExcept(before, dataDirectory).catch(() => undefined);
     throw toStartError(error, dataDirectory);
   }
+}
+
+/**
+ * Throws a {@link StartRefusal} unless the store is the result of the restore that the options request. A supervisor
+ * restarts that node with the same flags, even after the files were deleted.
+ */
+export async function requireRestored(
+  { restore, dataDirectory }: StartOptions,
+  origin: RestoreOrigin | undefined,
+): Promise<void> {
+  if (restore === undefined) return;
+  if (origin?.backup !== undefined) {
+    const paths = pathsOf(restore);
+    if (paths.join() === origin.files?.join() && !paths.every((path) => path === "-" || existsSync(path))) return;
+    const { openMergedBackup } = await import("../../backup/backup-set.ts");
+    const { metadata } = await openMergedBackup(restore).catch((error: unknown) => {
+      throw toStartError(error, dataDirectory);
+    });
+    if (metadata.id === origin.backup) return;
+  }
+  const message =
+    `${dataDirectory} is already in use, and was not restored from ${restore.files.join(",")}; nothing was restored.\n` +
+    "Next: to restore the backup, use an empty --data-dir. To serve the data that is there, remove --restore.";
+  throw new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message);
+}
+
+function pathsOf({ files, passphraseFile }: BackupFiles): readonly string[] {
+  return [...files, passphraseFile ?? []].flat().map((file) => (file === "-" ? file : resolve(file)));
 }
 
 /** Returns undefined if the directory is unreadable; opening the store reports the cause. */
@@ -87,16 +116,21 @@ async function removeAllExcept(kept: readonly string[], directory: string): Prom
 async function runRestore(
   restore: BackupFiles,
   verifyAndClaim: () => Promise<void>,
-  { options, failpoint, log }: RestoreOptions,
+  { options, failpoint, log, findWorkingCluster }: RestoreOptions,
 ): Promise<RestoreResult> {
+  let origin: RestoreOrigin | undefined;
   const { openMergedBackup } = await import("../../backup/backup-set.ts");
   const open = async (): Promise<RestoreSource> => {
     await verifyAndClaim();
+    const claim = await findWorkingCluster();
     const { metadata, entries } = await openMergedBackup(restore);
+    // The backup's own cluster is meant to be replaced. Another one may be the result of these flags on a lost disk.
+    if (claim !== undefined && claim.metadata["claimedBy"] !== metadata.cluster) throw explainClaim(claim, options);
+    origin = { cluster: metadata.cluster, backup: metadata.id, files: pathsOf(restore) };
     const facts = { clusterId: metadata.cluster, takenAt: metadata.takenAt, epoch: metadata.epoch };
     log.info(facts, "restoring a backup; the node serves requests once the restore completes");
     const { epoch, rescued = [] } = metadata;
-    return { epoch, isPartial: rescued.length > 0, pages: withProgressLog(entries, log) };
+    return { epoch, isPartial: rescued.length > 0, takenAtMs: Date.parse(metadata.takenAt), pages: withProgressLog(entries, log) };
   };
   return await restoreFrom(
     open,
@@ -105,6 +139,7 @@ async function runRestore(
       address: initialAddress(options),
       store: openLevelStore({ directory: options.dataDirectory }),
       random: systemRandom,
+      origin: () => origin,
       beforeBirth: () => failpoint(restoreFailpoint),
     },
     Date.now(),

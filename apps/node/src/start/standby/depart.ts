@@ -1,7 +1,7 @@
 import { findMember, membersOf } from "@quorate/membership";
-import type { ReplicaStatus } from "@quorate/replica";
+import { OperationError, type ReplicaStatus, removeMember } from "@quorate/replica";
 import type { Services } from "@quorate/services/internal";
-import { withTimeout } from "@quorate/primitives";
+import { messageOf, sleep, withJitter, withTimeout } from "@quorate/primitives";
 import type { GrpcServer } from "../../grpc/server.ts";
 import type { Host } from "../host.ts";
 import { standbyFile } from "../metadata-files.ts";
@@ -12,8 +12,12 @@ import { standbyFile } from "../metadata-files.ts";
  */
 const withdrawMs = 1_000;
 
-/** How long a voter that leaves waits for a standby to take over. */
+/** How long a voter may take to leave. */
 const leaveMs = 60_000;
+
+/** The errors of a removal that meets another change, as when several voters leave at once, and the pause after one. */
+const conflictReasons: ReadonlySet<string> = new Set(["RECONFIG_IN_PROGRESS", "EPOCH_MISMATCH", "RECONFIG_ABORTED"]);
+const conflictPauseMs = 200;
 
 interface DepartureContext {
   readonly grpc: Pick<GrpcServer, "drain">;
@@ -22,26 +26,47 @@ interface DepartureContext {
 }
 
 /**
- * Notifies the cluster that this node is stopping. A voter that will not return transfers its vote to a standby (G7).
+ * Notifies the cluster that this node is stopping. A voter that will not return transfers its vote to a standby (G7),
+ * or else removes itself. Resolves with the error if it remains a member.
  */
 export async function announceDeparture(
   services: Services,
   context: DepartureContext,
   isLeaving: boolean,
-): Promise<void> {
-  const { role, autopilot, clock, log, name } = services;
-  if (role.current === undefined) return;
+): Promise<Error | undefined> {
+  const { role, autopilot, clock, name } = services;
+  if (role.current === undefined) return undefined;
   if (role.current === "standby") await unregisterStandby(services, context);
-  if (!isLeaving) return;
+  if (!isLeaving) return undefined;
   // The program's pending calls need this node to be a member.
   await withTimeout(clock, withdrawMs, Promise.resolve(context.host.begun));
   const before = services.replica().status();
-  if (await autopilot.leave(clock.now() + leaveMs)) return await saveStandbyRegistration(services, context, before);
-  const next =
-    role.current === "witness"
-      ? "autopilot never replaces a witness, so use `quorate member replace`"
-      : "`quorate autopilot status` shows the reason";
-  log.warn(`${name} could not hand over its vote, and remains a member; ${next}`);
+  const deadline = clock.now() + leaveMs;
+  try {
+    if (!(await autopilot.leave(deadline))) await removeSelf(services, deadline);
+  } catch (cause) {
+    if (!(cause instanceof OperationError)) throw cause;
+    const state = cause.outcome === "not-applied" ? "remains" : "may remain";
+    const next = "start it again, or remove or replace it through a voter";
+    const message = `${name} could not leave its cluster, and ${state} a member: ${messageOf(cause)}; ${next}`;
+    return new OperationError(cause.reason, cause.outcome, message, cause.metadata);
+  }
+  await saveStandbyRegistration(services, context, before);
+  return undefined;
+}
+
+async function removeSelf({ replica, name, clock, random }: Services, deadline: number): Promise<void> {
+  while (replica().status().stage.kind !== "retired") {
+    try {
+      await removeMember(replica(), name, deadline);
+      return;
+    } catch (error) {
+      if (replica().status().stage.kind === "retired") return;
+      if (!(error instanceof OperationError) || !conflictReasons.has(error.reason) || clock.now() >= deadline)
+        throw error;
+    }
+    await sleep(clock, withJitter(conflictPauseMs, 0.5, random.uint32() / 2 ** 32));
+  }
 }
 
 /**

@@ -8,8 +8,10 @@ export interface Hello {
   'store'?: (string);
   'process'?: (string);
   'speaks'?: (number);
+  'restoredFrom'?: (string);
   '_cluster'?: "cluster";
   '_speaks'?: "speaks";
+  '_restoredFrom'?: "restoredFrom";
 }
 
 export interface Hello__Output {
@@ -19,6 +21,8 @@ export interface Hello__Output {
   'store': (string);
   'process': (string);
   'speaks'?: (number);
+  'restoredFrom'?: (string);
   '_cluster'?: "cluster";
   '_speaks'?: "speaks";
+  '_restoredFrom'?: "restoredFrom";
 }
