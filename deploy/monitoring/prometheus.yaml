@@ -3,7 +3,8 @@ rule_files: [alerts.yaml]
 
 scrape_configs:
   - job_name: quorate
-    # Without TLS, remove scheme and tls_config. With --client-cert-auth, add cert_file and key_file to tls_config.
+    # Without TLS, remove scheme and tls_config.
+    # With --client-cert-auth or without authentication, add cert_file and key_file to tls_config.
     scheme: https
     tls_config:
       ca_file: ca.pem

@@ -22,13 +22,18 @@ const noSuccessfulReads =
  * Nodes that proxy requests. They run no reads of their own, and need a voter rather than a majority of the members.
  */
 const proxyingNodes = 'on (job, instance) quorate_node_info{role=~"witness|suspended|standby"}';
-/** One alert per cluster for a condition that every node reports. */
-const perCluster = "max without (instance, pod)";
+/**
+ * The labels that tell clusters apart. Each cluster in Kubernetes has its own namespace, but they may share a job. The
+ * labels of a node cannot be listed instead, because service discovery adds any number of them.
+ */
+const clusterLabels = ["cluster", "job", "namespace", "kubernetes_namespace"];
+const by = (...labels: readonly string[]): string => `by (${[...clusterLabels, ...labels].join(", ")})`;
+/** One alert per cluster and these labels, for a condition that every node reports. */
+const perCluster = (...labels: readonly string[]): string => `max ${by(...labels)}`;
 
 /** Targets that are nodes: by the name of their job, or because they exported a node's metrics in the last day. */
 const nodes = '(up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d]))';
-/** Each cluster in Kubernetes has its own namespace, but they may share a job. */
-const byCluster = "group by (job, namespace)";
+const byCluster = `group ${by()}`;
 
 const expiry = "quorate_tls_certificate_expiry_timestamp_seconds";
 /**
@@ -65,7 +70,7 @@ export const alerts: readonly Alert[] = [
   {
     name: "QuorateMembersDown",
     severity: "warning",
-    expr: "max without (instance, pod) (quorate_network_peer_up) == 0",
+    expr: `${perCluster("peer")} (quorate_network_peer_up) == 0`,
     for: "5m",
     summary: "Member {{ $labels.peer }} is unreachable from all other members.",
   },
@@ -80,21 +85,21 @@ export const alerts: readonly Alert[] = [
   {
     name: "QuorateMemberDegraded",
     severity: "warning",
-    expr: `${perCluster} (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|code-not-loaded|partitioned"}) > 0`,
+    expr: `${perCluster("kind")} (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|code-not-loaded|partitioned"}) > 0`,
     for: "2m",
     summary: "A node is running, but cannot do its work: {{ $labels.kind }}.",
   },
   {
     name: "QuorateMachineCodeDiffers",
     severity: "critical",
-    expr: `${perCluster} (quorate_health_problems{kind="code-differs"}) > 0`,
+    expr: `${perCluster("kind")} (quorate_health_problems{kind="code-differs"}) > 0`,
     for: "10m",
     summary: "The members run different state machine code, so the result of a call depends on the node that runs it.",
   },
   {
     name: "QuorateVoterSuspended",
     severity: "critical",
-    expr: `${perCluster} (quorate_cluster_suspended_voters) > 0`,
+    expr: `${perCluster()} (quorate_cluster_suspended_voters) > 0`,
     for: "5m",
     summary: "A voter is suspended: the data has one current copy, and the cluster tolerates no further failure.",
   },
@@ -102,42 +107,42 @@ export const alerts: readonly Alert[] = [
     name: "QuorateFrequentFailovers",
     severity: "warning",
     // A rolling restart causes two failovers.
-    expr: `${perCluster} (increase(quorate_cluster_failovers_total[1h])) > 5`,
+    expr: `${perCluster()} (increase(quorate_cluster_failovers_total[1h])) > 5`,
     for: "0m",
     summary: "The cluster failed over more than five times in an hour.",
   },
   {
     name: "QuorateAutopilotBlocked",
     severity: "warning",
-    expr: `${perCluster} (quorate_autopilot_state{state="blocked"})`,
+    expr: `${perCluster("reason")} (quorate_autopilot_state{state="blocked"})`,
     for: "5m",
     summary: "Autopilot cannot repair the membership: {{ $labels.reason }}.",
   },
   {
     name: "QuorateAutopilotPaused",
     severity: "warning",
-    expr: `${perCluster} (quorate_autopilot_state{state="paused"})`,
+    expr: `${perCluster()} (quorate_autopilot_state{state="paused"})`,
     for: "1h",
     summary: "Autopilot has been paused for an hour, and replaces no failed voter.",
   },
   {
     name: "QuorateAutopilotNoStandby",
     severity: "warning",
-    expr: `${perCluster} (quorate_cluster_standbys and on (job, instance) quorate_autopilot_state) == 0`,
+    expr: `${perCluster()} (quorate_cluster_standbys and on (job, instance) quorate_autopilot_state) == 0`,
     for: "15m",
     summary: "Autopilot has no standby with which to replace a failed voter.",
   },
   {
     name: "QuorateAutopilotChangesFailing",
     severity: "warning",
-    expr: 'sum without (instance, pod, cause, outcome) (increase(quorate_autopilot_changes_total{outcome="failed"}[1h])) > 2.5',
+    expr: `sum ${by()} (increase(quorate_autopilot_changes_total{outcome="failed"}[1h])) > 2.5`,
     for: "0m",
     summary: "At least three membership changes by autopilot failed in the last hour.",
   },
   {
     name: "QuorateMemberBehind",
     severity: "warning",
-    expr: "max without (instance, pod) (quorate_repair_behind) == 1",
+    expr: `${perCluster("member")} (quorate_repair_behind) == 1`,
     for: "10m",
     summary: "Member {{ $labels.member }} is lagging behind the other members.",
   },
@@ -218,21 +223,21 @@ export const alerts: readonly Alert[] = [
   {
     name: "QuorateUnresolvedFailures",
     severity: "warning",
-    expr: `${perCluster} (quorate_machine_failures_stored) > 0`,
+    expr: `${perCluster("kind")} (quorate_machine_failures_stored) > 0`,
     for: "5m",
     summary: "{{ $value }} failures of kind {{ $labels.kind }} have been neither retried nor discarded.",
   },
   {
     name: "QuorateAlarmsLate",
     severity: "warning",
-    expr: `${perCluster} (quorate_machine_alarm_lateness_seconds) > 60`,
+    expr: `${perCluster("machine")} (quorate_machine_alarm_lateness_seconds) > 60`,
     for: "5m",
     summary: "An alarm of {{ $labels.machine }} has been due for {{ $value | humanizeDuration }}.",
   },
   {
     name: "QuorateEffectsNotStarting",
     severity: "warning",
-    expr: `${perCluster} (quorate_machine_effect_wait_seconds{waits_for="worker"}) > 300`,
+    expr: `${perCluster("machine", "type")} (quorate_machine_effect_wait_seconds{waits_for="worker"}) > 300`,
     for: "5m",
     summary:
       "An effect of type {{ $labels.type }} of {{ $labels.machine }} has waited {{ $value | humanizeDuration }} for a worker.",

@@ -14,6 +14,15 @@ describe("alerts", () => {
     expect(queried.filter((name) => !metricDescriptions.has(name))).toEqual([]);
   });
 
+  it("keep the labels that their summaries show when they aggregate by cluster", () => {
+    for (const { name, expr, summary } of alerts) {
+      const kept = /^\(?\w+ by \((.*?)\)/.exec(expr)?.[1]?.split(", ");
+      const shown = [...summary.matchAll(/\$labels\.(\w+)/g)].map(([, label]) => label);
+      if (kept !== undefined) expect(kept, name).toEqual(expect.arrayContaining(shown));
+      expect(expr, name).not.toContain("without (instance");
+    }
+  });
+
   it("each have a runbook heading in the manual", () => {
     expect(headings.filter((heading) => heading.startsWith("Quorate"))).toEqual(alerts.map(({ name }) => name));
   });

@@ -14,6 +14,7 @@ import { findOwnCertificateProblems } from "../net/tls/own-certificate.ts";
 import { hasCertificate } from "../net/tls/settings.ts";
 import { advertisedAddressOf } from "./joining/address.ts";
 import { checkStoreState } from "./joining/bootstrap.ts";
+import { rejectIfFormedAlone } from "./joining/formed-alone.ts";
 import { requireRestored } from "./joining/restore.ts";
 import { type Founding, foundingWaitMsOf } from "./joining/second-cluster.ts";
 import { type NodeComponents, composeNode } from "./compose.ts";
@@ -111,6 +112,7 @@ export async function openNode(
   const founding = { foundingWaitMs: foundingWaitMsOf(requested), ...overrides };
   const { replica, options, isRestored } = await openStore(parts, { options: listening, failpoint, founding });
   parts.identifyAs(replica);
+  const encryptionFor = createStartupEncryption(parts.certificates);
   try {
     await loadMemberToken(parts.node, options.dataDirectory);
     const { stage } = replica.status();
@@ -118,6 +120,7 @@ export async function openNode(
     if (!isRemoved || !(await shouldReturnAsStandby({ services: parts.node, replica, options })))
       checkStoreState({ replica, options });
     if (isRestored !== true) await requireRestored(options, replica.status().origin);
+    await rejectIfFormedAlone(replica.status(), options, { signal: parts.exits.stopping, encryptionFor });
   } catch (error) {
     await replica.close();
     throw error;
@@ -138,7 +141,7 @@ export async function openNode(
     options,
     address,
     httpUrl,
-    encryptionFor: createStartupEncryption(certificates),
+    encryptionFor,
     stopping: parts.exits.stopping,
   };
 }
