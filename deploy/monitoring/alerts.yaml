@@ -3,7 +3,7 @@ groups:
   - name: quorate
     rules:
       - alert: QuorateAllTargetsDown
-        expr: (group by (job, namespace) (up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d])) unless group by (job, namespace) (quorate_build_info)) or on () absent(quorate_build_info)
+        expr: (group by (cluster, job, namespace, kubernetes_namespace) (up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d])) unless group by (cluster, job, namespace, kubernetes_namespace) (quorate_build_info)) or on () absent(quorate_build_info)
         for: 1m
         labels:
           severity: critical
@@ -27,7 +27,7 @@ groups:
           summary: "{{ $labels.instance }} cannot reach a quorum and cannot serve requests."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenoquorum
       - alert: QuorateMembersDown
-        expr: max without (instance, pod) (quorate_network_peer_up) == 0
+        expr: max by (cluster, job, namespace, kubernetes_namespace, peer) (quorate_network_peer_up) == 0
         for: 5m
         labels:
           severity: warning
@@ -43,7 +43,7 @@ groups:
           summary: "{{ $labels.instance }} has only a bare majority of members that are reachable and can write: one more failure makes the cluster unavailable."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenofaulttoleranceleft
       - alert: QuorateMemberDegraded
-        expr: max without (instance, pod) (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|code-not-loaded|partitioned"}) > 0
+        expr: max by (cluster, job, namespace, kubernetes_namespace, kind) (quorate_health_problems{kind=~"disk-stalled|disk-slow|sandbox-failed|code-not-loaded|partitioned"}) > 0
         for: 2m
         labels:
           severity: warning
@@ -51,7 +51,7 @@ groups:
           summary: "A node is running, but cannot do its work: {{ $labels.kind }}."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratememberdegraded
       - alert: QuorateMachineCodeDiffers
-        expr: max without (instance, pod) (quorate_health_problems{kind="code-differs"}) > 0
+        expr: max by (cluster, job, namespace, kubernetes_namespace, kind) (quorate_health_problems{kind="code-differs"}) > 0
         for: 10m
         labels:
           severity: critical
@@ -59,7 +59,7 @@ groups:
           summary: The members run different state machine code, so the result of a call depends on the node that runs it.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratemachinecodediffers
       - alert: QuorateVoterSuspended
-        expr: max without (instance, pod) (quorate_cluster_suspended_voters) > 0
+        expr: max by (cluster, job, namespace, kubernetes_namespace) (quorate_cluster_suspended_voters) > 0
         for: 5m
         labels:
           severity: critical
@@ -67,7 +67,7 @@ groups:
           summary: "A voter is suspended: the data has one current copy, and the cluster tolerates no further failure."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratevotersuspended
       - alert: QuorateFrequentFailovers
-        expr: max without (instance, pod) (increase(quorate_cluster_failovers_total[1h])) > 5
+        expr: max by (cluster, job, namespace, kubernetes_namespace) (increase(quorate_cluster_failovers_total[1h])) > 5
         for: 0m
         labels:
           severity: warning
@@ -75,7 +75,7 @@ groups:
           summary: The cluster failed over more than five times in an hour.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratefrequentfailovers
       - alert: QuorateAutopilotBlocked
-        expr: max without (instance, pod) (quorate_autopilot_state{state="blocked"})
+        expr: max by (cluster, job, namespace, kubernetes_namespace, reason) (quorate_autopilot_state{state="blocked"})
         for: 5m
         labels:
           severity: warning
@@ -83,7 +83,7 @@ groups:
           summary: "Autopilot cannot repair the membership: {{ $labels.reason }}."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateautopilotblocked
       - alert: QuorateAutopilotPaused
-        expr: max without (instance, pod) (quorate_autopilot_state{state="paused"})
+        expr: max by (cluster, job, namespace, kubernetes_namespace) (quorate_autopilot_state{state="paused"})
         for: 1h
         labels:
           severity: warning
@@ -91,7 +91,7 @@ groups:
           summary: Autopilot has been paused for an hour, and replaces no failed voter.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateautopilotpaused
       - alert: QuorateAutopilotNoStandby
-        expr: max without (instance, pod) (quorate_cluster_standbys and on (job, instance) quorate_autopilot_state) == 0
+        expr: max by (cluster, job, namespace, kubernetes_namespace) (quorate_cluster_standbys and on (job, instance) quorate_autopilot_state) == 0
         for: 15m
         labels:
           severity: warning
@@ -99,7 +99,7 @@ groups:
           summary: Autopilot has no standby with which to replace a failed voter.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateautopilotnostandby
       - alert: QuorateAutopilotChangesFailing
-        expr: sum without (instance, pod, cause, outcome) (increase(quorate_autopilot_changes_total{outcome="failed"}[1h])) > 2.5
+        expr: sum by (cluster, job, namespace, kubernetes_namespace) (increase(quorate_autopilot_changes_total{outcome="failed"}[1h])) > 2.5
         for: 0m
         labels:
           severity: warning
@@ -107,7 +107,7 @@ groups:
           summary: At least three membership changes by autopilot failed in the last hour.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateautopilotchangesfailing
       - alert: QuorateMemberBehind
-        expr: max without (instance, pod) (quorate_repair_behind) == 1
+        expr: max by (cluster, job, namespace, kubernetes_namespace, member) (quorate_repair_behind) == 1
         for: 10m
         labels:
           severity: warning
@@ -195,7 +195,7 @@ groups:
           summary: "An upgrade did not finish: the store of {{ $labels.instance }} has a higher format level than the cluster."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateupgradeincomplete
       - alert: QuorateUnresolvedFailures
-        expr: max without (instance, pod) (quorate_machine_failures_stored) > 0
+        expr: max by (cluster, job, namespace, kubernetes_namespace, kind) (quorate_machine_failures_stored) > 0
         for: 5m
         labels:
           severity: warning
@@ -203,7 +203,7 @@ groups:
           summary: "{{ $value }} failures of kind {{ $labels.kind }} have been neither retried nor discarded."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateunresolvedfailures
       - alert: QuorateAlarmsLate
-        expr: max without (instance, pod) (quorate_machine_alarm_lateness_seconds) > 60
+        expr: max by (cluster, job, namespace, kubernetes_namespace, machine) (quorate_machine_alarm_lateness_seconds) > 60
         for: 5m
         labels:
           severity: warning
@@ -211,7 +211,7 @@ groups:
           summary: An alarm of {{ $labels.machine }} has been due for {{ $value | humanizeDuration }}.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratealarmslate
       - alert: QuorateEffectsNotStarting
-        expr: max without (instance, pod) (quorate_machine_effect_wait_seconds{waits_for="worker"}) > 300
+        expr: max by (cluster, job, namespace, kubernetes_namespace, machine, type) (quorate_machine_effect_wait_seconds{waits_for="worker"}) > 300
         for: 5m
         labels:
           severity: warning

@@ -114,10 +114,12 @@ const cases: readonly Case[] = [
   ["three healthy nodes", clusterSeries({}), []],
   [
     "one broken link between pods that have labels of their own",
-    ["n1", "n2"].map((name) => ({
-      series: `quorate_network_peer_up{job="pods",instance="${name}",node="host-${name}",peer="n3"}`,
-      values: name === "n1" ? down : up,
-    })).concat({ series: 'quorate_build_info{job="pods",instance="n1"}', values: up }),
+    ["n1", "n2"]
+      .map((name) => ({
+        series: `quorate_network_peer_up{job="pods",instance="${name}",node="host-${name}",peer="n3"}`,
+        values: name === "n1" ? down : up,
+      }))
+      .concat({ series: 'quorate_build_info{job="pods",instance="n1"}', values: up }),
     [],
   ],
   ["a cluster of one", nodeSeries("n1", {}), []],

@@ -104,18 +104,14 @@ it("a cluster that is restored from other data is stopped by a quorum, but not b
 });
 
 it("a member calls a lost one while its poll waits for a quorum", async () => {
-  const cluster = await startVirtualCluster(["n1", "n2"], 1, {
-    limits: { roundMs: 60_000 },
-    transport: (inner) => ({
-      listen: (receive) => inner.listen(receive),
-      connect: (address) => Object.assign(inner.connect(address), { store: null }),
-      close: () => inner.close(),
-    }),
-  });
+  const cluster = await startVirtualCluster(["n1", "n2"], 1, { limits: { roundMs: 60_000 } });
   onTestFinished(() => cluster.close());
   cluster.node("n1").crash();
   await cluster.pause(1_000);
   const blank = await cluster.start("n1", { foundingWaitMs: 200 });
+  // From its first frame on, the network reports that the address leads to another store.
+  await blank.replica.probe?.(cluster.node("n2").address, cluster.now() + 1_000);
+  await cluster.pause(1_000);
   await expect(blank.replica.form()).rejects.toMatchObject({ reason: "STORE_MISMATCH" });
 });
 

@@ -35,7 +35,7 @@ export const addresses: readonly Mutant[] = [
     rule: "R56",
     breaks: "a wiped founder misses a member that has no quorum",
     rewrites: [
-      { file: "packages/replica/src/membership/membership-monitor.ts", from: "!exchange.reaches(member)", to: "false" },
+      { file: "packages/replica/src/membership/membership-monitor.ts", from: "if (isMember)", to: "if (false)" },
     ],
     killer: byTest(founderCheckTest, "while its poll waits for a quorum"),
   },

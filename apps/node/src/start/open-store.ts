@@ -139,31 +139,28 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
   const { options, failpoint } = given;
   const { clock, log, leaseExpiry } = node;
   const { dataDirectory, name } = options;
-  let memberFileSaved: Promise<void> = Promise.resolve();
-  const saveMemberFile = (): void => {
-    memberFileSaved = memberFileSaved
-      .then(async () => recordMembership(name, dataDirectory, (await opening).status()))
-      .catch((error: unknown) => log.warn({ err: error }, "failed to write quorate-member.json to the data directory"));
-  };
+  const saveMemberFile = createMemberFileWriter(options, () => opening, log);
   const onReplicaEvent = (event: ReplicaEvent): void => {
     metrics.observe(event);
     if (event.kind === "batch-synced") slow.recordSync(event.durationMs);
     logEvent(event, log);
     if (event.kind === "adopted" || event.kind === "retired") {
-      saveMemberFile();
+      void saveMemberFile();
       // The replica reports these events before its status shows them.
       queueMicrotask(() => node.role.refresh());
     }
     if (event.kind === "adopted") parts.peerSecurity.refresh();
     if (event.kind !== "fatal") return;
-    if (isDiskFull(event.error)) {
-      log.error({ err: event.error }, "the disk is full; restarting to reopen the store");
-      return exits.restart(store, event.error);
-    }
-    if (!isCorruptionError(event.error)) return exits.fail(explainClaim(event.error, options));
     const { error } = event;
+    if (isDiskFull(error)) {
+      log.error({ err: error }, "the disk is full; restarting to reopen the store");
+      return exits.restart(store, error);
+    }
+    if (!isCorruptionError(error)) return exits.fail(explainClaim(error, options));
     log.error({ reason: reasonOf(error), err: error }, "the store is damaged; the node has stopped serving from it");
-    const recorded = blankStoreIdentity(opening).then((blank) => recordDamage(dataDirectory, firstLineOf(error), blank));
+    const recorded = blankStoreIdentity(opening).then((blank) =>
+      recordDamage(dataDirectory, firstLineOf(error), blank),
+    );
     recorded.then(
       () => exits.restart(store, error),
       (why: unknown) => {
@@ -202,10 +199,23 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
     beforeVoting: () => rejectCopiedDirectory(options, createStartupEncryption(certificates)),
   });
   const replica = await opening;
-  saveMemberFile();
+  const memberFileSaved = saveMemberFile();
   // A removed node exits immediately, so wait until the file that records the removal is written.
   if (replica.status().stage.kind === "retired") await memberFileSaved;
   return replica;
+}
+
+/** Returns a function that records the replica's membership next to its store, one write at a time. It never rejects. */
+function createMemberFileWriter(
+  { name, dataDirectory }: StartOptions,
+  opening: () => Promise<Replica>,
+  log: NodeComponents["node"]["log"],
+): () => Promise<void> {
+  let saved: Promise<void> = Promise.resolve();
+  return () =>
+    (saved = saved
+      .then(async () => recordMembership(name, dataDirectory, (await opening()).status()))
+      .catch((error: unknown) => log.warn({ err: error }, "failed to write quorate-member.json to the data directory")));
 }
 
 /** Reports the store's error, and why the store cannot be replaced automatically. */

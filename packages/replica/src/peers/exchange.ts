@@ -176,9 +176,12 @@ export class Exchange {
     return () => void this.#pending.delete(attempt);
   }
 
-  /** Whether a member's address currently leads to its store, as far as the transport reports that. */
-  reaches({ store, address }: Member): boolean {
-    return reachesStore(store, this.#options.transport.connect(address));
+  /** Probes a member's address if that does not lead to its store, and ignores the reply. */
+  probeIfUnreached({ store, address }: Member, context: Context): void {
+    const direct = this.#options.transport.connect(address);
+    if (reachesStore(store, direct)) return;
+    const request = { kind: "question", attempt: ++this.#lastAttempt, body: { kind: "probe" } } as const;
+    this.#options.outbox.post(direct, { ...context, to: store }, request);
   }
 
   /** Handles a reply that arrived in `frame`. */

@@ -56,7 +56,11 @@ export async function restoreIfRequested(given: RestoreOptions): Promise<boolean
       refuseLeftovers(dataDirectory, before);
       await verifyBackupFiles(restore);
     }
-    const { cluster, registers, expiredKeys, repairs, isClockBehind } = await runRestore(restore, verifyAndClaim, given);
+    const { cluster, registers, expiredKeys, repairs, isClockBehind } = await runRestore(
+      restore,
+      verifyAndClaim,
+      given,
+    );
     for (const repair of repairs) log.warn(`repair of the rescued data: ${repair}`);
     if (isClockBehind) {
       log.warn(
@@ -130,7 +134,12 @@ async function runRestore(
     const facts = { clusterId: metadata.cluster, takenAt: metadata.takenAt, epoch: metadata.epoch };
     log.info(facts, "restoring a backup; the node serves requests once the restore completes");
     const { epoch, rescued = [] } = metadata;
-    return { epoch, isPartial: rescued.length > 0, takenAtMs: Date.parse(metadata.takenAt), pages: withProgressLog(entries, log) };
+    return {
+      epoch,
+      isPartial: rescued.length > 0,
+      takenAtMs: Date.parse(metadata.takenAt),
+      pages: withProgressLog(entries, log),
+    };
   };
   return await restoreFrom(
     open,
