@@ -136,7 +136,7 @@ etcd --log-level error --data-dir back.etcd --listen-peer-urls http://127.0.0.1:
   --listen-client-urls http://127.0.0.1:2479 --advertise-client-urls http://127.0.0.1:2479 &
 pids[etcd]=$!
 etcdctl --dial-timeout 60s --command-timeout 60s --endpoints 127.0.0.1:2479 get origin
-quorate-etcd copy-back --from http://127.0.0.1:2379 --to http://127.0.0.1:2479
+quorate-etcd copy-back --from http://127.0.0.1:2379 --to http://127.0.0.1:2479 --allow-revision-reset
 etcdctl --dial-timeout 60s --command-timeout 60s --endpoints 127.0.0.1:2479 get origin | prints from-etcd
 stop etcd
 stop member

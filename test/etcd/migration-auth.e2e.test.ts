@@ -1,9 +1,5 @@
-import { connect } from "@quorate/client";
 import { planMember, spawnMember, startGateway } from "@quorate/harness";
-import { hangMs } from "@quorate/harness/wait";
 import { expect, it, type TestContext } from "vitest";
-import { membersPrefix } from "../../apps/etcd/src/gateway/namespace.ts";
-import { methods } from "../../apps/etcd/src/wire/methods.ts";
 import { withCluster } from "../cluster/support/cluster-fixture.ts";
 import { enableAuth, runQuorateEtcd } from "./support/copies.ts";
 import { etcdctl, startEtcd } from "./support/etcd.ts";
@@ -29,37 +25,41 @@ it("migrate enables authentication on members, unless it has --skip-auth", async
   expect([await client.run("get", "a"), await client.run("user", "list")]).toEqual(["a\n1", ""]);
 });
 
-it("migrate does not lock out the clients of standalone gateways, given the flags of release 0.4.0", async (context) => {
+it("migrate enables authentication on standalone gateways, unless it has --skip-auth", async (context) => {
   const source = await prepare(context, await startEtcd(context, fastEtcd));
   await withCluster({ names: ["n1"], flags: [] }, async (cluster) => {
     const migrate = async (name: string, ...flags: string[]) => {
       const target = [`--endpoints=${cluster.endpoints().join()}`, `--namespace=${name}`];
-      const output = await runQuorateEtcd("migrate", "--finish", ...source, ...target, ...flags);
-      const { url } = await startGateway(cluster, { flags: [`--namespace=${name}`] });
-      return { output, client: etcdctl(context, [url]) };
+      await runQuorateEtcd("migrate", "--finish", ...source, ...target, ...flags);
+      return etcdctl(context, [(await startGateway(cluster, { flags: [`--namespace=${name}`] })).url]);
     };
-    const { output, client } = await migrate("open");
-    expect(await client.run("get", "a")).toBe("a\n1");
-    expect(output).toContain("etcdctl auth enable");
-    await client.run("auth", "enable");
-    expect(await client.run("user", "list", "--user=root:secret")).toBe("app\nother\nroot");
-
-    const secured = await migrate("secured", "--passwords-file=/dev/null");
-    await expect(secured.client.run("get", "a")).rejects.toThrow("user name is empty");
-
-    const native = connect({ endpoints: cluster.endpoints(), timeoutMs: hangMs });
-    context.onTestFinished(() => native.close());
-    const registration = methods.memberList.response.encode({ members: [{ name: "old" }] });
-    await native.put(`${membersPrefix("mixed", (await native.members()).clusterId)}1`, registration);
-    await expect(migrate("mixed", "--passwords-file=/dev/null")).rejects.toThrow("upgrade or stop old");
-    const mixed = (await migrate("mixed")).client;
-    expect([await mixed.run("get", "a"), await mixed.run("user", "list")]).toEqual(["a\n1", ""]);
+    const secured = await migrate("secured");
+    await expect(secured.run("get", "a")).rejects.toThrow("user name is empty");
+    expect(await secured.run("get", "a", "--user=root:secret")).toBe("a\n1");
+    expect(await (await migrate("open", "--skip-auth")).run("get", "a")).toBe("a\n1");
   });
+});
+
+it("copy-back refuses an etcd whose revisions would go back, and leaves the source writable", async (context) => {
+  const [member, etcd] = [await startMember(), await startEtcd(context, fastEtcd)];
+  const [source, target] = [etcdctl(context, [member.url]), etcdctl(context, [etcd.url])];
+  const copyBack = ["copy-back", `--from=${member.url}`, `--to=${etcd.url}`];
+  await source.run("put", "a", "1");
+  for (const flags of [[], ["--dry-run"]])
+    await expect(runQuorateEtcd(...copyBack, ...flags)).rejects.toThrow(/go back from 2 to 1.*--allow-revision-reset/);
+  await source.run("put", "a", "2");
+  for (const command of [
+    ["put", "x", "1"],
+    ["del", "x"],
+  ])
+    await target.run(...command);
+  await runQuorateEtcd(...copyBack);
+  expect(JSON.parse(await target.run("get", "a", "-w=json")).kvs[0].mod_revision).toBeGreaterThan(3);
 });
 
 it("copy-back honors --to-user, --dry-run and --skip-auth", async (context) => {
   const member = await startMember();
-  const copyBack = ["copy-back", ...(await prepare(context, member))];
+  const copyBack = ["copy-back", "--allow-revision-reset", ...(await prepare(context, member))];
   const [secured, open] = [await startEtcd(context, fastEtcd), await startEtcd(context, fastEtcd)];
   const target = etcdctl(context, [secured.url], "--user=root:own");
   await target.run("user", "add", "root:own");

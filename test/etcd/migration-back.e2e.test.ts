@@ -38,11 +38,11 @@ it("keys, leases and accounts move from etcd and back, over TLS with passwords",
     const [, lease = ""] = (await original.run("lease", "grant", "600")).split(" ");
     await original.run("put", "key", "value", `--lease=${lease}`);
     await enableAuth(original);
-    writeFileSync(file("passwords"), "app:word\r\nroot:mistake\n");
+    writeFileSync(file("passwords"), "\ufeffapp:word\r\nroot:mistake\n");
     const credentials = ["--from-user=root:secret", `--passwords-file=${file("passwords")}`];
 
     const migrate = ["migrate", "--finish", `--endpoints=${peerUrl}`, ...asPeer, ...side("from", first.url)];
-    const copyBack = ["copy-back", ...side("from", url), ...side("to", last.url)];
+    const copyBack = ["copy-back", "--allow-revision-reset", ...side("from", url), ...side("to", last.url)];
     for (const [args, target] of [
       [migrate, url],
       [copyBack, last.url],
@@ -68,7 +68,14 @@ async function inCreationOrder(connection: Connection) {
 }
 
 async function copy(gateway: Connection, etcd: Connection, passwords = new Map([["root", "secret"]])): Promise<void> {
-  const copyBack = new CopyBack({ gateway, etcd, passwords, report: () => undefined, warn: () => undefined });
+  const copyBack = new CopyBack({
+    gateway,
+    etcd,
+    passwords,
+    allowsRevisionReset: true,
+    report: () => undefined,
+    warn: () => undefined,
+  });
   await copyBack.check();
   await copyBack.copy();
 }

@@ -80,7 +80,6 @@ function migrationOf(source: Source, store: Store, { commands = Infinity, quotaB
     ...destination,
     source,
     passwords: new Map(),
-    requiresAuth: async () => true,
     report: () => undefined,
     warn: () => undefined,
   });

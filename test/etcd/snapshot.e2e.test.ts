@@ -132,18 +132,21 @@ it("members with different files restore one of them, only once, and never over 
     const start = (nodeName: string, namespace = "default") =>
       restoreAtStart({ dataDir: join(directory, nodeName), nodeName, client, namespace, log });
     const names = ["a", "b", "c"];
-    for (const name of names) await stageSnapshot(await createSnapshot(name), join(directory, name), {});
-    cpSync(join(directory, "a"), join(directory, "crashed"), { recursive: true });
-    await Promise.all(names.map((name) => start(name)));
+    for (const name of names) {
+      await stageSnapshot(await createSnapshot(name), join(directory, name), {});
+      cpSync(join(directory, name), join(directory, `${name}-crashed`), { recursive: true });
+    }
+    const outcomes = await Promise.all(names.map((name) => start(name).catch(String)));
+    const winner = String(names[outcomes.indexOf(undefined)]);
     const { url } = await startGateway(cluster);
-    expect(names.map(keysOf)).toContainEqual(await listKeys(url));
-    expect(log.warn.mock.calls.join().match(/another member restored/g)).toHaveLength(2);
+    expect(await listKeys(url)).toEqual(keysOf(winner));
+    expect(outcomes.join().match(/already has data from another snapshot/g)).toHaveLength(2);
 
     const used = await startGateway(cluster, { flags: ["--namespace=used"] });
     await etcdctl(context, [used.url]).run("put", "key", "value");
-    await expect(start("crashed", "used")).rejects.toThrow("the cluster already has data");
+    await expect(start(`${winner}-crashed`, "used")).rejects.toThrow("the cluster already has data");
     await etcdctl(context, [url]).run("del", "", "--prefix");
-    await start("crashed");
+    await start(`${winner}-crashed`);
     expect(await listKeys(url)).toEqual([]);
 
     const [file, dataDir] = [await createSnapshot("d"), join(directory, "d")];
@@ -153,6 +156,25 @@ it("members with different files restore one of them, only once, and never over 
     await stageSnapshot(file, dataDir, {});
     expect(statSync(join(dataDir, "restore/snapshot")).mode & 0o777).toBe(0o600);
   });
+});
+
+it("a member refuses a snapshot beside an older store, even one that was restored from the same file", async (context) => {
+  const [{ path }, directory] = [await createSnapshot("a"), temporaryDirectory()];
+  const plan = await planMember(directory, "m1");
+  const start = () => endWithTest(spawnMember(plan));
+  await restore(path, `--data-dir=${plan.dataDir}`);
+  const first = start();
+  await etcdctl(context, [(await first.ready()).url]).run("del", "", "--prefix");
+  await first.stop();
+  await restore(path, `--data-dir=${join(directory, "again")}`);
+  renameSync(join(directory, "again/restore"), join(plan.dataDir, "restore"));
+  const refused = start();
+  expect([(await refused.waitForExit()).code, refused.stderr()]).toEqual([
+    2,
+    expect.stringContaining("already has a store"),
+  ]);
+  renameSync(join(plan.dataDir, "restore"), join(directory, "again/restore"));
+  expect(await listKeys((await start().ready()).url)).toEqual([]);
 });
 
 it.each([

@@ -14,4 +14,5 @@ export { isDowngrade } from "./tls/downgrade.ts";
 export { createReloader } from "./tls/reloader.ts";
 export type { Encryption } from "./tls/renewal.ts";
 export { type Pem, TlsError, certificatesIn, readPem } from "./tls/pem.ts";
+export { readTextFile, readUserFile, waitForPipes } from "./tls/user-file.ts";
 export { type Destination, type Securing, secure } from "./tls/secure.ts";

@@ -1,5 +1,5 @@
 import { type Client, connect } from "@quorate/client";
-import { resolveToken } from "@quorate/node/internal";
+import { findMisspelledVariable, resolveToken } from "@quorate/node/internal";
 import { messageOf } from "@quorate/primitives";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { UsageError, parseBoolean } from "./flag-values.ts";
@@ -40,6 +40,8 @@ export function addClusterFlags(command: Command): Command {
 
 /** Creates a client, which connects on first use. Throws a {@link UsageError} if a flag or its file is invalid. */
 export async function connectCluster(flags: ClusterFlags): Promise<Client> {
+  const misspelled = findMisspelledVariable(process.env);
+  if (misspelled !== undefined) throw new UsageError(misspelled);
   // An empty environment variable counts as unset.
   const [ca, cert, key] = [flags.cacert, flags.cert, flags.key].map((file) => file || undefined);
   const insecureSkipVerify = flags.insecureSkipTlsVerify;

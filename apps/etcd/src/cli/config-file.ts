@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { readTextFile } from "@quorate/client/tls";
 import { messageOf } from "@quorate/primitives";
 import { parseAllDocuments } from "yaml";
 import { isSecuritySetting } from "./etcd-flags.ts";
@@ -29,7 +30,8 @@ const yamlOptions = { schema: "failsafe", customTags: ["null" as const], merge: 
 /** Reads etcd's YAML or JSON configuration file as flags. Later ones take precedence. Throws a {@link UsageError}. */
 export function readConfigFile(file: string, warn: (message: string) => void): readonly Setting[] {
   try {
-    const [first, ...others] = parseAllDocuments(decode(readFileSync(file)), { ...yamlOptions, logLevel: "error" });
+    const text = readTextFile(file).replaceAll(/\r\n?/g, "\n");
+    const [first, ...others] = parseAllDocuments(text, { ...yamlOptions, logLevel: "error" });
     if (first?.errors[0] !== undefined) throw first.errors[0];
     if (others.some((document) => hasSecuritySetting(document.toJS())))
       throw new Error('only the first YAML document is read, but a later one has security settings; remove the "---"');
@@ -38,11 +40,6 @@ export function readConfigFile(file: string, warn: (message: string) => void): r
   } catch (cause) {
     throw new UsageError(`cannot read --config-file ${file}: ${messageOf(cause)}`, { cause });
   }
-}
-
-function decode(bytes: Buffer): string {
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)];
-  return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
 }
 
 function settingsOf(name: string, value: unknown, file: string): readonly Setting[] {

@@ -11,16 +11,22 @@ export function copyBackCommand(): Command {
   addSideFlags(command, "from", "quorate-etcd");
   addSideFlags(command, "to", "etcd");
   addAccountFlags(command);
-  return command.option("--dry-run", "check both sides, and change nothing").action(copyBack);
+  return command
+    .option("--allow-revision-reset", "copy to an etcd whose revision is below the source's")
+    .option("--dry-run", "check both sides, and change nothing")
+    .action(copyBack);
 }
 
-async function copyBack(flags: CopyFlags & { readonly dryRun?: boolean }): Promise<void> {
+async function copyBack(
+  flags: CopyFlags & { readonly dryRun?: boolean; readonly allowRevisionReset?: boolean },
+): Promise<void> {
   const passwords = passwordsOf(flags);
   const gateway = connectSide(flags, "from");
   let etcd: Connection | undefined;
   try {
     etcd = connectSide(flags, "to");
-    const copy = new CopyBack({ gateway, etcd, passwords, skipsAuth: flags.skipAuth, ...terminal });
+    const { skipAuth: skipsAuth, allowRevisionReset: allowsRevisionReset } = flags;
+    const copy = new CopyBack({ gateway, etcd, passwords, skipsAuth, allowsRevisionReset, ...terminal });
     await copy.check();
     if (flags.dryRun) return terminal.report("the checks passed; nothing was changed");
     await copy.copy();

@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import type { Client } from "@quorate/client";
+import { readTextFile } from "@quorate/client/tls";
 import { escapeLines, messageOf } from "@quorate/primitives";
 import { type Command, Option } from "commander";
 import { pino } from "pino";
@@ -73,15 +73,37 @@ export async function checkCluster(client: Client): Promise<void> {
 
 /** The operator's own credentials override the file, so that a mistake in it cannot lock them out. */
 export function passwordsOf(flags: CopyFlags): KnownPasswords {
-  const lines = flags.passwordsFile === undefined ? [] : readFileSync(flags.passwordsFile, "utf8").split(/\r?\n/);
-  const listed = lines.map((line, index) => {
-    const place = `line ${index + 1} of --passwords-file`;
-    const user = parseUser(line, place);
-    if (user?.password === "") throw new UsageError(`the password in ${place} must not be empty`);
-    return user;
-  });
+  const listed = flags.passwordsFile === undefined ? [] : readPasswordsFile(flags.passwordsFile);
   const users = [...listed, userOf(flags, "from"), userOf(flags, "to")].filter((user) => user !== undefined);
   return new Map(users.map(({ name, password }) => [name, password]));
+}
+
+/** A wrong password would show only when its user is locked out, so a doubtful line is rejected. */
+function readPasswordsFile(file: string): readonly User[] {
+  let text: string;
+  try {
+    text = readTextFile(file);
+  } catch (cause) {
+    throw new UsageError(`cannot read --passwords-file ${file}: ${messageOf(cause)}`, { cause });
+  }
+  const users = new Map<string, User>();
+  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
+    const place = `line ${index + 1} of --passwords-file`;
+    const user = parseUser(line.trimStart(), place);
+    if (user === undefined) continue;
+    const { name, password } = user;
+    if (password === "") throw new UsageError(`the password in ${place} must not be empty`);
+    if (name !== name.trim() || password !== password.trim() || /\p{Cc}/u.test(password)) {
+      throw new UsageError(
+        `${place} has a space around the name or password, or a control character; remove it, or set this password ` +
+          'with "etcdctl user passwd" after the copy',
+      );
+    }
+    if ((users.get(name) ?? user).password !== password)
+      throw new UsageError(`${place} has a second password for ${name}`);
+    users.set(name, user);
+  }
+  return [...users.values()];
 }
 
 function userOf(flags: CopyFlags, side: Side): User | undefined {

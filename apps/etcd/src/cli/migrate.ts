@@ -2,7 +2,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import type { Connection } from "../migration/connection.ts";
 import { withDestination } from "../migration/destination.ts";
-import { isNamespaceOfMembers } from "../migration/first-start.ts";
 import { Migration } from "../migration/migration.ts";
 import { Source } from "../migration/source.ts";
 import { EtcdError, isEtcdError } from "../wire/errors.ts";
@@ -60,10 +59,7 @@ async function migrate(flags: MigrateFlags): Promise<void> {
     await checkCluster(client);
     const quotaBytes = flags.quotaBackendBytes || undefined;
     await withDestination({ client, namespace, quotaBytes, ...terminal }, async (destination) => {
-      // Release 0.4.0 had neither members nor this flag, and its clients had to connect without credentials.
-      const requiresAuth = async () =>
-        flags.passwordsFile !== undefined || (await isNamespaceOfMembers({ client, namespace }));
-      const migration = new Migration({ ...destination, ...terminal, source, passwords, skipsAuth, requiresAuth });
+      const migration = new Migration({ ...destination, ...terminal, source, passwords, skipsAuth });
       await migration.copy();
       await (flags.finish ? migration.finish() : follow(migration));
     });

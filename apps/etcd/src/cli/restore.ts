@@ -1,3 +1,5 @@
+import { expandHome } from "@quorate/node/internal";
+import { shellQuote } from "@quorate/primitives";
 import { Command, Option } from "commander";
 import { restoreSnapshot } from "../migration/restore.ts";
 import { checkQuota, verifySnapshot } from "../snapshot/file.ts";
@@ -51,12 +53,12 @@ async function restore(path: string, flags: RestoreFlags, command: Command): Pro
   const conflict = ["endpoints", "namespace"].find((flag) => command.getOptionValueSource(flag) === "cli");
   if (conflict) throw new UsageError(`--${conflict} cannot be combined with --data-dir, --name or --initial-* flags`);
   checkSettings(settings);
-  const dataDir = flags.dataDir || `${name ?? "default"}.etcd`;
+  const dataDir = expandHome(flags.dataDir || `${name ?? "default"}.etcd`);
   const file = await verifySnapshot(path);
   checkQuota(file, flags.quotaBackendBytes || undefined);
   await stageSnapshot(file, dataDir, settings);
   terminal.report(
-    `verified ${file.keys} keys at revision ${file.revision}; start the member with --data-dir ${dataDir}`,
+    `verified ${file.keys} keys at revision ${file.revision}; start the member with --data-dir ${shellQuote(dataDir)}`,
   );
 }
 

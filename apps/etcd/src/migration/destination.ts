@@ -30,9 +30,6 @@ export interface Destination {
   readonly requireUpgraded: () => Promise<void>;
 }
 
-/** A gateway of release 0.4.0 serves the namespace. */
-export class OutdatedGatewayError extends Error {}
-
 const logTimeoutMs = 60_000;
 
 /** Opens the namespace for `use`. A copy has no listener and no certificate for the gateways, so it writes its entries itself. */
@@ -84,7 +81,5 @@ async function requireUpgraded({ client, namespace, signal }: DestinationOptions
     }
   }
   if (outdated.length > 0)
-    throw new OutdatedGatewayError(
-      `users and roles need release 0.5.0 on every gateway; upgrade or stop ${outdated.join(", ")}`,
-    );
+    throw new Error(`users and roles need release 0.5.0 on every gateway; upgrade or stop ${outdated.join(", ")}`);
 }

@@ -22,15 +22,6 @@ const warningIntervalMs = 5_000;
 /** Each member of a new cluster writes a native key here, which is empty unless it is about to restore a snapshot. */
 const announcementsPrefix = (namespace: string): string => `etcd/${namespace}/restore/members/`;
 
-/** Whether members created the namespace, as opposed to standalone gateways. */
-export async function isNamespaceOfMembers({
-  client,
-  namespace,
-}: Pick<DestinationOptions, "client" | "namespace">): Promise<boolean> {
-  for await (const _ of client.listKeys({ prefix: announcementsPrefix(namespace) })) return true;
-  return false;
-}
-
 /**
  * Loads the snapshot that is staged in the data directory. Without one, it waits for any member that has one, so that
  * no client sees the namespace empty and unprotected. Retries while the cluster is unavailable.
@@ -55,14 +46,15 @@ async function restoreStaged(path: string, options: StartOptions): Promise<void>
     report: (message) => log.info(message),
     warn: (message) => log.warn(message),
   });
-  if (origin === undefined) {
+  if (origin?.checksum !== file.checksum) {
+    const source = origin === undefined ? "" : ` from another snapshot (${origin.checksum})`;
     throw new Error(
-      "cannot restore the snapshot, because the cluster already has data. Stop all members and restore each into a " +
-        `new data directory, or remove ${dirname(path)} to keep the cluster's data`,
+      `cannot restore the snapshot, because the cluster already has data${source}. Stop all members and restore one ` +
+        `file into a new data directory on each, or remove ${dirname(path)} to keep the cluster's data`,
     );
   }
-  if (origin.checksum === file.checksum) log.info(`restored the snapshot at revision ${origin.revision}`);
-  else log.warn(`ignoring snapshot ${file.checksum}, because another member restored snapshot ${origin.checksum}`);
+  // A member can start after the others have restored the snapshot and accepted writes.
+  log.info(`the cluster was created from this snapshot, at revision ${origin.revision}`);
   await client.put(announcementsPrefix(namespace) + nodeName, "", { signal });
 }
 

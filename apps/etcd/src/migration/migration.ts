@@ -15,15 +15,13 @@ import {
   passwordWarnings,
   withPasswords,
 } from "./accounts.ts";
-import { type Destination, OutdatedGatewayError, type Output, submit } from "./destination.ts";
+import { type Destination, type Output, submit } from "./destination.ts";
 import { allKeys, type Source } from "./source.ts";
 
 export interface MigrationOptions extends Destination, Output {
   readonly source: Source;
   readonly passwords: KnownPasswords;
   readonly skipsAuth?: boolean | undefined;
-  /** If false, authentication stays disabled, and the accounts are copied only if every gateway supports them. */
-  readonly requiresAuth: () => Promise<boolean>;
 }
 
 /**
@@ -107,20 +105,13 @@ export class Migration {
   }
 
   async #readAccounts(): Promise<Accounts> {
-    const { source, passwords, skipsAuth, requiresAuth, requireUpgraded } = this.#options;
+    const { source, passwords, skipsAuth, requireUpgraded } = this.#options;
     if (skipsAuth) return noAccounts;
     const accounts = await source.accounts().catch((cause: unknown) => {
       if (!isEtcdError(cause, "permissionDenied")) throw cause;
       throw new Error("cannot read etcd's users and roles; --from-user must have the root role", { cause });
     });
-    const isRequired = await requiresAuth();
-    try {
-      if (hasAccounts(accounts)) await requireUpgraded();
-    } catch (error) {
-      if (isRequired || !(error instanceof OutdatedGatewayError)) throw error;
-      this.#warnOnce(`users and roles are not copied, so every client has full access: ${error.message}`);
-      return noAccounts;
-    }
+    if (hasAccounts(accounts)) await requireUpgraded();
     const warnings = passwordWarnings(accounts.users, passwords);
     if (accounts.isEnabled && !findAdministrator(accounts, passwords)) {
       warnings.push(
@@ -128,14 +119,8 @@ export class Migration {
           "--from-cert, or add root:PASSWORD to --passwords-file",
       );
     }
-    if (accounts.isEnabled && !isRequired) {
-      warnings.push(
-        "authentication stays disabled on standalone gateways, so every client has full access; pass " +
-          '--passwords-file, or run "etcdctl auth enable" after the copy',
-      );
-    }
     for (const warning of warnings) this.#warnOnce(warning);
-    return { ...accounts, isEnabled: accounts.isEnabled && isRequired };
+    return accounts;
   }
 
   #warnOnce(warning: string): void {

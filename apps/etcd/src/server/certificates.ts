@@ -1,4 +1,4 @@
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import type { SecureContextOptions } from "node:tls";
 import { TlsError, createReloader, pairOf, readAuthorities, readPem } from "@quorate/client/tls";
 import { withTimeout } from "@quorate/primitives";
@@ -41,7 +41,7 @@ export function loadCertificates(files: CertificateFiles, log: Logger): Certific
   const check = async (): Promise<void> => {
     // A reload reads synchronously, so it starts only once the files have responded.
     // Four concurrent reads that hang would occupy the whole thread pool, which a member's store needs.
-    for (const path of paths) await readFile(path).catch(() => undefined);
+    for (const path of paths) await readIfRegular(path).catch(() => undefined);
     await reload();
     pending = undefined;
   };
@@ -53,6 +53,11 @@ export function loadCertificates(files: CertificateFiles, log: Logger): Certific
   };
   current.revocations?.warnIfExpired(log);
   return Object.assign(getCurrent, { reloadIfChanged });
+}
+
+/** A pipe has been read to its end, and would block. */
+async function readIfRegular(path: string): Promise<void> {
+  if ((await stat(path)).isFile()) await readFile(path);
 }
 
 function parse({ cert, key, ca, crl }: CertificateFiles): TlsOptions {

@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import type { TLSSocket } from "node:tls";
-import { TlsError, named } from "@quorate/client/tls";
+import { TlsError, named, readUserFile } from "@quorate/client/tls";
 import {
   type RevocationList,
   nextUpdateOf,
@@ -27,7 +26,7 @@ export class Revocations {
     this.#file = file;
     this.#authorities = authorities;
     try {
-      const bytes = readFileSync(file);
+      const bytes = readUserFile(file);
       this.digest = createHash("sha256").update(bytes).digest("base64");
       this.#list = parseRevocationList(bytes);
       this.#warningDueAt = nextUpdateOf(bytes);

@@ -1,3 +1,4 @@
+import { editDistance } from "../base/edit-distance.ts";
 import { environmentName, flags } from "../start/settings/flags.ts";
 
 const prefix = /^quorate_/i;
@@ -51,27 +52,4 @@ function isSimilar(given: string, meant: string): boolean {
   // Release 0.2.0 ignored QUORATE_DISCOVERY_PORT, which Kubernetes defines for a service named quorate-discovery.
   if (meant.length >= 6 && meant !== "DISCOVERY" && given.startsWith(meant)) return true;
   return editDistance(given, meant) <= Math.floor(meant.length / 4);
-}
-
-/** The edit distance, counting insertions, deletions, substitutions and transpositions. */
-function editDistance(from: string, to: string): number {
-  const rows: number[][] = [Array.from({ length: to.length + 1 }, (_, column) => column)];
-  const distanceAt = (row: number, column: number): number => rows[row]?.[column] ?? Number.POSITIVE_INFINITY;
-  for (let row = 1; row <= from.length; row++) {
-    const line = [row];
-    rows.push(line);
-    for (let column = 1; column <= to.length; column++) {
-      const isSame = from[row - 1] === to[column - 1];
-      const isSwapped = from[row - 1] === to[column - 2] && from[row - 2] === to[column - 1];
-      line.push(
-        Math.min(
-          distanceAt(row - 1, column) + 1,
-          distanceAt(row, column - 1) + 1,
-          distanceAt(row - 1, column - 1) + (isSame ? 0 : 1),
-          isSwapped ? distanceAt(row - 2, column - 2) + 1 : Number.POSITIVE_INFINITY,
-        ),
-      );
-    }
-  }
-  return distanceAt(from.length, to.length);
 }

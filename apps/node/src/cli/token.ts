@@ -1,6 +1,8 @@
-import { open, readFile, rm } from "node:fs/promises";
+import { open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
+import { decodeText, messageOf } from "@quorate/primitives";
 import { Option } from "commander";
+import { expandHome } from "../base/home.ts";
 import { InvalidInput } from "./failure.ts";
 import { readAll } from "./read-all.ts";
 import type { Shell } from "./shell.ts";
@@ -40,13 +42,16 @@ export async function resolveToken(
 }
 
 async function readToken(file: string, stdin: Shell["stdin"]): Promise<string> {
-  if (file === "-") return Buffer.from((await readAll(stdin, fileBytesMax)) ?? []).toString();
   try {
-    return await readFile(file, "utf8");
+    if (file === "-") return decodeText((await readAll(stdin, fileBytesMax)) ?? new Uint8Array());
+    // Imported lazily, because help and usage errors need no client.
+    const { readTextFile, waitForPipes } = await import("@quorate/client/tls");
+    await waitForPipes([expandHome(file)]);
+    return readTextFile(expandHome(file));
   } catch (error) {
     throw new InvalidInput(
-      `cannot read the token file: ${(error as Error).message}`,
-      "check the path in --token-file or QUORATE_TOKEN_FILE",
+      `cannot read the token file: ${messageOf(error)}`,
+      "check the file in --token-file or QUORATE_TOKEN_FILE",
     );
   }
 }

@@ -15,6 +15,7 @@ import { type BundledModule, encodeBundle, urlInBundle } from "./bundle-format.t
 import { machinePackage } from "./module-hooks.ts";
 import { isTypeScriptFile, isUserFile } from "./module-record.ts";
 import { resolveImport, resolveRequire } from "./resolver.ts";
+import { requireUtf8Source } from "./source-encoding.ts";
 import { compile, isPathSpecifier } from "./typescript.ts";
 
 // esbuild only finds the imports. The modules are stored separately, not merged. Merging renames variables, and the
@@ -89,7 +90,9 @@ export async function bundleMachines(files: readonly string[], warn?: (message: 
   const modules = inputs.map(([file, { format, imports }]): BundledModule => {
     const path = pathOf(file);
     if (!moduleFiles.test(path)) throw new Error(`${file}: only TypeScript, JavaScript and JSON files can be deployed`);
-    const text = readFileSync(resolve(root, path), "utf8");
+    const bytes = readFileSync(resolve(root, path));
+    requireUtf8Source(pathToFileURL(resolve(root, path)).href, bytes);
+    const text = bytes.toString();
     return {
       path,
       format: path.endsWith(".json")

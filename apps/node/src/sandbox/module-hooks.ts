@@ -6,6 +6,7 @@ import { importKey } from "./code-image.ts";
 import { locateImport } from "./load-error.ts";
 import { type ModuleRecord, isUserFile } from "./module-record.ts";
 import { areHooksBypassed, resolveModule, withoutHooks } from "./resolver.ts";
+import { requireUtf8Source } from "./source-encoding.ts";
 import { compile } from "./typescript.ts";
 
 /** Resolves to the node's own copy, so a machine file needs no node_modules. It is part of the release, not of the image. */
@@ -92,6 +93,7 @@ function createLoadHook(modules: ModuleRecord): LoadHookSync {
     if (areHooksBypassed() || !url.startsWith("file:") || url.endsWith(".node")) return next(url, context);
     const isInImage = url in texts;
     const source = modules.read(url);
+    if (!isInImage) requireUtf8Source(url, source);
     if (!(url in compiled) && isTypeScriptModule(url, source)) {
       const code = withoutHooks(() => compile(source.toString(), url));
       modules.add({ formats: { [url]: "module" }, compiled: { [url]: code } });

@@ -6,6 +6,7 @@ import {
   type Server,
   createSecureContext,
 } from "node:tls";
+import { shellQuote } from "@quorate/primitives";
 import { named } from "./certificate.ts";
 import { type Pem, TlsError, certificatesIn, readPem } from "./pem.ts";
 
@@ -150,7 +151,7 @@ function parsePrivateKey({ text, origin }: Pem): KeyObject {
   } catch (error) {
     const isLocked = text.includes("ENCRYPTED");
     const why = isLocked
-      ? `is encrypted with a passphrase, which is not supported: decrypt it with \`openssl pkey -in ${origin}\``
+      ? `is encrypted with a passphrase, which is not supported: decrypt it with \`openssl pkey -in ${shellQuote(origin)}\``
       : "is malformed or truncated";
     throw new TlsError(`the key in ${origin} ${why}`, { cause: error });
   }

@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
-import { messageOf } from "@quorate/primitives";
+import { decodeText, messageOf } from "@quorate/primitives";
 import { brandError } from "@quorate/protos/calls";
+import { readUserFile } from "./user-file.ts";
 
 /** A problem with a certificate, a private key or a TLS handshake. The message is addressed to the operator. */
 export class TlsError extends Error {
@@ -30,7 +30,7 @@ export function readPem(source: string | Uint8Array, option: string): Pem {
   if (typeof source !== "string" || source.includes(begin))
     return { text: normalizePem(source, option), origin: option };
   try {
-    return { text: normalizePem(readFileSync(source), source), origin: source };
+    return { text: normalizePem(readUserFile(source), source), origin: source };
   } catch (error) {
     if (error instanceof TlsError) throw error;
     throw new TlsError(`${option} ${source} cannot be read: ${messageOf(error)}`, { cause: error });
@@ -39,7 +39,7 @@ export function readPem(source: string | Uint8Array, option: string): Pem {
 
 /** Normalizes PEM for OpenSSL by removing the byte order marks and whitespace that editors and shells add. */
 function normalizePem(content: string | Uint8Array, origin: string): string {
-  const text = typeof content === "string" ? content : decodeText(content);
+  const text = typeof content === "string" ? content : decodePem(content, origin);
   if (!text.includes(begin)) {
     const advice = text.trim() === "" ? "is empty" : `is not in PEM format: it has no "${begin}…" line`;
     throw new TlsError(`${origin} ${advice}`);
@@ -47,10 +47,12 @@ function normalizePem(content: string | Uint8Array, origin: string): string {
   return text.replaceAll(/^[\ufeff \t]+|[ \t\r]+$/gm, "");
 }
 
-function decodeText(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
-  return new TextDecoder("utf-8").decode(bytes);
+function decodePem(bytes: Uint8Array, origin: string): string {
+  try {
+    return decodeText(bytes);
+  } catch (cause) {
+    throw new TlsError(`${origin} is not in PEM format: ${messageOf(cause)}`, { cause });
+  }
 }
 
 /** Splits PEM text into its individual certificates. */

@@ -15,10 +15,14 @@ interface CopyBackOptions extends Output {
   readonly etcd: Connection;
   readonly passwords: KnownPasswords;
   readonly skipsAuth?: boolean | undefined;
+  /** Whether etcd may issue revisions that the source's clients have already seen. */
+  readonly allowsRevisionReset?: boolean | undefined;
 }
 
 const progressIntervalMs = 5_000;
 const unimplemented = 12;
+/** Leaves room for the writes to the source until the copy. */
+const revisionMargin = 1_000_000_000;
 
 /** Copies a namespace to an empty etcd, through the client APIs of both. */
 export class CopyBack {
@@ -51,10 +55,16 @@ export class CopyBack {
     const revision = await this.#target.requireEmpty(contents);
     await this.#target.checkRequestLimit(contents);
     if (!skipsAuth) for (const warning of passwordWarnings(contents.accounts.users, passwords)) warn(warning);
-    if (revision >= contents.revision) return;
-    warn(
-      `revisions go back from ${contents.revision} to ${revision}. For clients that store revisions, such as Kubernetes, ` +
-        'copy to an etcd that was prepared with "etcdutl snapshot restore --bump-revision N --mark-compacted"',
+    this.#requireLaterRevisions(contents, revision);
+  }
+
+  /** Otherwise a watch that resumes would miss events, and a fencing token could be issued twice. */
+  #requireLaterRevisions({ revision: seen }: Contents, revision: number): void {
+    if (revision >= seen || this.#options.allowsRevisionReset) return;
+    throw new Error(
+      `revisions would go back from ${seen} to ${revision}. Copy to an etcd that was prepared with "etcdutl snapshot ` +
+        `restore --bump-revision ${seen + revisionMargin} --mark-compacted", or pass --allow-revision-reset if no client ` +
+        "keeps a revision",
     );
   }
 
@@ -76,7 +86,8 @@ export class CopyBack {
     const { authRevision } = await gateway.call(methods.authStatus, {});
     const contents = await readContents(gateway);
     const { keys, leases, accounts } = contents;
-    await this.#target.begin();
+    // The source has accepted writes since the check.
+    this.#requireLaterRevisions(contents, await this.#target.begin());
     // Authentication comes first, so that the keys are never unprotected.
     if (!skipsAuth) for (const warning of await this.#accounts.write(accounts)) warn(warning);
     await withLeases(etcd, leases, async () => {

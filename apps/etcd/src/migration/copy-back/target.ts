@@ -59,8 +59,11 @@ export class Target {
     }
   }
 
-  /** Marks the copy as unfinished. It removes an interrupted one, whose expired keys would return out of order. */
-  async begin(): Promise<void> {
+  /**
+   * Marks the copy as unfinished, and returns etcd's revision. It removes an interrupted copy, whose expired keys would
+   * return out of order.
+   */
+  async begin(): Promise<number> {
     const others = [
       { ...allKeys, rangeEnd: markerKey },
       { ...allKeys, key: Buffer.concat([markerKey, allKeys.key]) },
@@ -68,7 +71,7 @@ export class Target {
     const isRepeated = this.#markedAt > 0;
     const deletes = isRepeated ? others.map((requestDeleteRange) => ({ requestDeleteRange })) : [];
     await this.#commit([...deletes, { requestPut: { key: markerKey } }]);
-    if (!isRepeated) return;
+    if (!isRepeated) return this.#markedAt;
     const { leases } = await this.#etcd.call(methods.leaseLeases, {});
     await mapConcurrently(leases, concurrentWrites, (lease) =>
       this.#etcd.call(methods.leaseRevoke, lease).catch((error: unknown) => {
@@ -77,6 +80,7 @@ export class Target {
     );
     // Otherwise each attempt would count against etcd's quota.
     await this.#etcd.call(methods.compact, { revision: this.#markedAt, physical: true });
+    return this.#markedAt;
   }
 
   /** Writes the keys in the order of their creation, which decides who holds a lock. */

@@ -3,6 +3,7 @@ import { promisify } from "node:util";
 import * as v from "valibot";
 import { tryOrUndefined } from "../../base/try.ts";
 import { BackupError, corruptBackupError } from "./backup-error.ts";
+import { possibleSecretsOf, secretOf } from "./passphrase.ts";
 
 const keyBytes = 32;
 const tagBytes = 16;
@@ -36,10 +37,11 @@ export class BackupCipher {
     this.parameters = parameters;
   }
 
+  /** `passphrase` is the content of a passphrase file. */
   static async create(passphrase: Uint8Array): Promise<BackupCipher> {
     const salt = randomBytes(saltBytes);
     const parameters: Parameters = { cipher: "aes-256-gcm", kdf: "scrypt", ...cost, salt: salt.toString("base64") };
-    return new BackupCipher(await deriveKey(passphrase, parameters), JSON.stringify(parameters));
+    return new BackupCipher(await deriveKey(secretOf(passphrase), parameters), JSON.stringify(parameters));
   }
 
   /**
@@ -57,12 +59,12 @@ export class BackupCipher {
       const next = "pass its passphrase or key with --passphrase-file FILE";
       throw new BackupError("PASSPHRASE_MISSING", "the backup is encrypted", next);
     }
-    for (const variant of passphraseVariants(passphrase)) {
+    for (const variant of possibleSecretsOf(passphrase)) {
       const cipher = new BackupCipher(await deriveKey(variant, found.output), text);
       if (canDecrypt(cipher)) return cipher;
     }
     const next =
-      "use the file that the backup was saved with; spaces, a byte order mark and further lines are part of the passphrase";
+      "use the file that the backup was saved with; spaces and further lines are part of the passphrase, and text must be saved as UTF-8";
     throw new BackupError("PASSPHRASE_WRONG", "the passphrase is wrong for this backup", next);
   }
 
@@ -79,19 +81,6 @@ export class BackupCipher {
     cipher.setAuthTag(ciphertext.subarray(end));
     return tryOrUndefined(() => Buffer.concat([cipher.update(ciphertext.subarray(0, end)), cipher.final()]));
   }
-}
-
-/**
- * Returns the passphrase as given, then with different trailing newlines. Editors add and remove blank lines at the end
- * of a file, and these are part of the key: a binary key may end in such bytes, so they cannot be stripped when a
- * backup is written.
- */
-function passphraseVariants(passphrase: Uint8Array): readonly Uint8Array[] {
-  const given = Buffer.from(passphrase).toString("latin1");
-  let end = given.length;
-  while (end > 0 && "\r\n".includes(given.charAt(end - 1))) end--;
-  const others = ["", "\n", "\r\n", "\n\n", "\r\n\r\n"].map((lineEnds) => given.slice(0, end) + lineEnds);
-  return [...new Set([given, ...others])].map((variant) => Buffer.from(variant, "latin1"));
 }
 
 async function deriveKey(passphrase: Uint8Array, { N, r, p, salt }: Parameters): Promise<Buffer> {

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { Command, InvalidArgumentError } from "commander";
-import { messageOf } from "@quorate/primitives";
+import { messageOf, shellQuote } from "@quorate/primitives";
 import { ExitCode } from "../../base/exit-code.ts";
 import { writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
@@ -74,12 +74,12 @@ function describeResult({ authority, certificates }: IssuedFiles, first: NodeSpe
   );
   const [node, client] = [certificates.find(({ name }) => name === first?.name), certificates.at(-1)];
   if (node !== undefined) {
-    const files = `--cert-file ${node.cert} --key-file ${node.key} --trusted-ca-file ${authority} --client-cert-auth`;
+    const files = `--cert-file ${shellQuote(node.cert)} --key-file ${shellQuote(node.key)} --trusted-ca-file ${shellQuote(authority)} --client-cert-auth`;
     lines.push("", `quorate start --name ${node.name} ${files} …`);
   }
   if (client !== undefined) {
     lines.push(
-      `quorate member list --endpoints https://… --cacert ${authority} --cert ${client.cert} --key ${client.key}`,
+      `quorate member list --endpoints https://… --cacert ${shellQuote(authority)} --cert ${shellQuote(client.cert)} --key ${shellQuote(client.key)}`,
     );
   }
   return `authority: ${authority}\n${lines.join("\n")}\n`;

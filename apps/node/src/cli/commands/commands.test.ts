@@ -165,7 +165,7 @@ describe("quorate state", () => {
   it("quotes the ID in the command that resumes a paused instance", async () => {
     const answers = { describe: { ...state, pausedAt: new Date(0), alarms: [], messages: [], effects: [] } };
     const { stderr } = await runCli(["state", "--", "icbm", "-it's\n"], { answers });
-    expect(stderr).toContain(String.raw`quorate instances resume -- icbm $'-it\'s\n'`);
+    expect(stderr).toContain(String.raw`quorate instances resume -- icbm $'-it\047s\n'`);
   });
 
   it("deletes the state with --delete, optionally at a given revision, and prints the count", async () => {

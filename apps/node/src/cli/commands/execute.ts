@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
 import { readInput } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
-import { shellQuote } from "../shell-words.ts";
+import { formatOperands } from "../shell-words.ts";
 import type { Shell } from "../shell.ts";
 import { runWithClient, defineCommand, WRITE } from "../command.ts";
 
@@ -29,7 +29,7 @@ export function executeCommand(shell: Shell): Command {
     .addOption(idempotencyOption())
     .action(async (machine: string, id: string, transition: string, json: string | undefined, flags: ExecuteFlags) => {
       const subject = `machine "${machine}", id "${id}", transition "${transition}"`;
-      const stateCommand = `state ${shellQuote(machine)} ${shellQuote(id)}`;
+      const stateCommand = `state ${formatOperands(machine, id)}`;
       await runWithClient(command, shell, { ...WRITE, stateCommand }, subject, async ({ client, writeOut }) => {
         const input = json === undefined ? undefined : readInput(json);
         const options = optionsIfAnySet({ ifRevision: flags.ifRevision, idempotencyKey: flags.idempotencyKey });

@@ -1,4 +1,4 @@
-import { isUtf8 } from "node:buffer";
+import { decodeText, messageOf } from "@quorate/primitives";
 import type { Instances, ListInstancesOptions, ListedInstance, RepairResult } from "@quorate/client";
 import { Argument, type Command } from "commander";
 import { parseCountArgument } from "../arguments.ts";
@@ -132,8 +132,14 @@ async function readStandardInput({ stdin }: Shell): Promise<string> {
   const bytes = await readAll(stdin, inputBytesMax);
   if (bytes === undefined)
     throw new InvalidInput(`standard input must be at most ${inputBytesMax} bytes`, "store a smaller state");
-  if (!isUtf8(bytes)) throw new InvalidInput("standard input is not valid UTF-8", "encode the JSON as UTF-8");
-  return new TextDecoder().decode(bytes);
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    throw new InvalidInput(
+      `cannot read standard input: ${messageOf(error)}`,
+      "convert the JSON, and run the command again",
+    );
+  }
 }
 
 function repairCommand(

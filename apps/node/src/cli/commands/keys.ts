@@ -1,8 +1,9 @@
 import type { Written } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { writeEntry } from "../entry.ts";
+import { type EtcdKeysFlag, checkEtcdKey, checkEtcdPrefix, etcdKeysOption } from "../etcd-keys.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { parseCountArgument, parseDurationArgument, parseOrderArgument } from "../arguments.ts";
+import { parseCountArgument, parseOrderArgument, parseTtlArgument } from "../arguments.ts";
 import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
 import { valueAsJson, writeCount, writeJson, writeRows, writeReport } from "../output.ts";
 import { readAll } from "../read-all.ts";
@@ -92,6 +93,7 @@ export function putCommand(shell: Shell): Command {
     .addOption(ttlOption())
     .addOption(leaseOption())
     .addOption(idempotencyOption())
+    .addOption(etcdKeysOption())
     .action((key: string, value: string | undefined, flags: PutFlags) => putKey(command, shell, key, value, flags));
 }
 
@@ -112,7 +114,9 @@ export function delCommand(shell: Shell): Command {
     .option("--prefix <prefix>", "delete all keys with this prefix, one by one and not atomically")
     .option("--yes", 'confirm that --prefix "" should delete every key')
     .addOption(idempotencyOption().conflicts("prefix"))
-    .action(async (key: string | undefined, { ifRevision, prefix, yes, idempotencyKey }: DeleteFlags) => {
+    .addOption(etcdKeysOption())
+    .action(async (key: string | undefined, flags: DeleteFlags) => {
+      const { ifRevision, prefix, yes, idempotencyKey } = flags;
       checkPrefix(command, shell, prefix);
       checkKeyOrPrefix(command, key, prefix, { ifRevision });
       if (prefix === "" && yes !== true) {
@@ -121,6 +125,8 @@ export function delCommand(shell: Shell): Command {
       const subject = key === undefined ? `keys "${prefix}…"` : `key "${key}"`;
       await runWithClient(command, shell, WRITE, subject, async (session) => {
         const { client, writeOut } = session;
+        if (key === undefined) await checkEtcdPrefix(client, prefix ?? "", flags);
+        else checkEtcdKey(key, flags);
         const deleted =
           key === undefined
             ? await deleteKeysWithPrefix(session, prefix ?? "")
@@ -148,6 +154,7 @@ export function casCommand(shell: Shell): Command {
     .addOption(ttlOption())
     .addOption(leaseOption())
     .addOption(idempotencyOption())
+    .addOption(etcdKeysOption())
     .action((key: string, ifRevision: string, value: string | undefined, flags: PutFlags) =>
       putKey(command, shell, key, value, { ...flags, ifRevision }),
     );
@@ -167,6 +174,7 @@ async function putKey(
   if (isPiped) reserveStandardInput(command, shell, "the value");
   await runWithClient(command, shell, WRITE, `key "${key}"`, async (session) => {
     const { client } = session;
+    checkEtcdKey(key, flags);
     const bytes = isPiped ? await readValue(shell) : new TextEncoder().encode(value);
     const options = optionsIfAnySet({ ttlMs: ttl, lease, idempotencyKey });
     if (ifRevision === undefined && ifAbsent === undefined)
@@ -181,8 +189,11 @@ function stdinOption(): Option {
 }
 
 function ttlOption(): Option {
-  return new Option("--ttl <duration>", "delete the key after this TTL, between 1s and 24h, unless it is written again")
-    .argParser(parseDurationArgument)
+  return new Option(
+    "--ttl <duration>",
+    "delete the key after this TTL, between 1s and 24h, or never if it is none; by default --if-revision and cas keep the key's TTL or lease, and other puts remove it",
+  )
+    .argParser(parseTtlArgument)
     .conflicts("lease");
 }
 
@@ -193,7 +204,7 @@ function leaseOption(): Option {
   );
 }
 
-interface PutFlags extends IdempotencyFlag {
+interface PutFlags extends IdempotencyFlag, EtcdKeysFlag {
   readonly ifRevision?: string;
   readonly ifAbsent?: true;
   readonly stdin?: true;
@@ -201,7 +212,7 @@ interface PutFlags extends IdempotencyFlag {
   readonly lease?: string;
 }
 
-interface DeleteFlags extends IdempotencyFlag {
+interface DeleteFlags extends IdempotencyFlag, EtcdKeysFlag {
   readonly ifRevision?: string;
   readonly prefix?: string;
   readonly yes?: true;

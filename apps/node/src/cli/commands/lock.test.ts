@@ -68,6 +68,12 @@ describe("quorate lock", () => {
     });
   });
 
+  it("elect --listen prints each proposal on one line", async () => {
+    const observe = () => [{ fence: 1, proposal: "a\nb" }];
+    const connect = () => ({ election: () => ({ observe }), close: () => {} }) as unknown as ConnectedClient;
+    expect((await runCli(["elect", "job", "--listen"], { connect })).stdout).toBe("a\\nb\n");
+  });
+
   it("exits with 6 and reports it if the lock is lost", async () => {
     for (const words of [
       ["lock", "job"],

@@ -4,7 +4,7 @@ import { type Command, Option } from "commander";
 import { parseDurationArgument } from "../arguments.ts";
 import { exitCodeOfSignal } from "../execute.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { writeReport } from "../output.ts";
+import { escapeControls, writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, type Session, type CommandKind, runWithClient, defineCommand, failUsage } from "../command.ts";
 
@@ -146,7 +146,7 @@ function writeLeader(
   { shell, writeOut }: Session,
   { fence, proposal }: { readonly fence: number; readonly proposal: string },
 ): void {
-  writeReport(shell.stdout, writeOut, { fence, proposal }, `${proposal}\n`);
+  writeReport(shell.stdout, writeOut, { fence, proposal }, `${escapeControls(proposal)}\n`);
 }
 
 /** Waits until a signal arrives or the lock is lost. */
@@ -175,6 +175,6 @@ async function runProgramWithLock(
 }
 
 function reportLockLost(shell: Shell, name: string): void {
-  shell.stderr.write(`quorate: the lock ${name} was lost; another client may hold it now\n`);
+  shell.stderr.write(`quorate: the lock ${escapeControls(name)} was lost; another client may hold it now\n`);
   shell.exitCode = ExitCode.outcomeUnknown;
 }

@@ -96,7 +96,7 @@ describe("quorate txn", () => {
     ["an invalid escape in a quoted string", '\nput a "\\x"\n', "quotes"],
     ["a transition input that is not JSON", "\nexecute m 1 t {\n", "not valid JSON"],
     ["a fourth part", "\n\n\n\nput a 1\n", "after the end of the transaction"],
-    ["invalid UTF-8", Buffer.from([0x0a, 0xff]), "not valid UTF-8"],
+    ["invalid UTF-8", Buffer.from([0x0a, 0xff]), "save it as UTF-8"],
   ])("rejects %s without sending a request", async (_, written, why) => {
     const { code, stderr, calls } = await runCli(["txn", "-"], { stdin: [Buffer.from(written)] });
     expect({ code, calls }).toEqual({ code: 3, calls: [] });

@@ -1,8 +1,10 @@
 import { createReadStream } from "node:fs";
 import type { TxnOperation, TxnRequest, TxnResponse, TxnResult } from "@quorate/client";
+import { createTextDecoder, decodeText, messageOf } from "@quorate/primitives";
 import type { Command } from "commander";
 import { txnResultToJson } from "../../base/txn-json.ts";
 import { writeEntry } from "../entry.ts";
+import { type EtcdKeysFlag, checkEtcdKey, etcdKeysOption } from "../etcd-keys.ts";
 import { InvalidInput } from "../failure.ts";
 import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
 import { readJson } from "../json-input.ts";
@@ -31,7 +33,7 @@ interface ParsedTxn {
   readonly isJson: boolean;
 }
 
-interface TxnFlags extends IdempotencyFlag {
+interface TxnFlags extends IdempotencyFlag, EtcdKeysFlag {
   readonly interactive?: true;
 }
 
@@ -52,17 +54,27 @@ export function txnCommand(shell: Shell): Command {
     .argument("[file]", 'a file with the transaction, in JSON or in etcdctl\'s syntax; "-" reads standard input')
     .option("-i, --interactive", "prompt for each part (the default without a file)")
     .addOption(idempotencyOption())
-    .action(async (file: string | undefined, { interactive, idempotencyKey }: TxnFlags) => {
+    .addOption(etcdKeysOption())
+    .action(async (file: string | undefined, flags: TxnFlags) => {
+      const { interactive, idempotencyKey } = flags;
       if (file !== undefined && interactive === true) {
         failUsage(command, "a file and --interactive cannot be used together");
       }
       if ((file ?? "-") === "-") reserveStandardInput(command, shell, "the transaction");
       await runWithClient(command, shell, WRITE, "transaction", async (session) => {
         const { request, isJson } = file === undefined ? await promptForTxn(shell) : await readTxn(shell, file);
+        for (const key of changedKeysOf(request)) checkEtcdKey(key, flags);
         const response = await session.client.txn(request, ...optionsIfAnySet({ idempotencyKey }));
         printResponse(session, request, response, isJson);
       });
     });
+}
+
+/** The request comes from the user, and the client has not validated it yet. */
+function changedKeysOf(request: TxnRequest): readonly string[] {
+  type Unchecked = Partial<Record<"put" | "delete", { readonly key?: unknown }>> | null | undefined;
+  const operations = [request.then, request.else].flat() as readonly Unchecked[];
+  return operations.flatMap((one) => [one?.put?.key, one?.delete?.key]).filter((key) => typeof key === "string");
 }
 
 /** Prompts for the comparisons, the success operations and the failure operations, and then stops reading. */
@@ -89,7 +101,7 @@ async function readTxn(shell: Shell, file: string): Promise<ParsedTxn> {
     return { request, isJson: true };
   }
   const text = new TxnTextParser();
-  for (const line of written.trimEnd().split("\n")) text.add(line);
+  for (const line of written.trimEnd().split(/\r\n?|\n/)) text.add(line);
   return { request: requireNonEmpty(text), isJson: false };
 }
 
@@ -101,10 +113,17 @@ async function readText(stream: AsyncIterable<string | Uint8Array>, file: string
   });
   if (bytes === undefined)
     throw new InvalidInput(`${source} must be at most ${bytesMax} bytes`, "split it into smaller transactions");
+  return decodeInput(source, () => decodeText(bytes));
+}
+
+function decodeInput(source: string, decode: () => string): string {
   try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    throw new InvalidInput(`${source} is not valid UTF-8`, 'for binary values, use JSON with "valueBase64"');
+    return decode();
+  } catch (error) {
+    throw new InvalidInput(
+      `cannot read ${source}: ${messageOf(error)}`,
+      'for binary values, use JSON with "valueBase64"',
+    );
   }
 }
 
@@ -116,14 +135,15 @@ function requireNonEmpty({ request }: TxnTextParser): TxnRequest {
 
 /** Yields lines as they arrive. The last one needs no newline. */
 async function* readLines(stream: AsyncIterable<string | Uint8Array>): AsyncGenerator<string, void> {
-  const decoder = new TextDecoder();
+  const decode = createTextDecoder();
   let rest = "";
   for await (const chunk of stream) {
-    rest += typeof chunk === "string" ? chunk : decoder.decode(chunk, { stream: true });
+    rest += typeof chunk === "string" ? chunk : decodeInput("standard input", () => decode(chunk, false));
     const lines = rest.split("\n");
     rest = lines.pop() ?? "";
     yield* lines;
   }
+  rest += decodeInput("standard input", () => decode(new Uint8Array(), true));
   if (rest !== "") yield rest;
 }
 

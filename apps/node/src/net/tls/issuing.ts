@@ -1,5 +1,6 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { readPem } from "@quorate/client/tls";
 import { X509Certificate } from "node:crypto";
 import { writeSmallFile } from "../../base/small-file.ts";
 import {
@@ -54,10 +55,12 @@ export async function writeCertificates({ folder, nodes, clients, days }: IssueR
 async function loadOrCreateAuthority(folder: string): Promise<Authority> {
   const [cert, key] = await Promise.all(
     ["ca.pem", "ca.key"].map((file) =>
-      readFile(join(folder, file), "utf8").catch((error: NodeJS.ErrnoException) => {
-        if (error.code === "ENOENT") return undefined;
-        throw error;
-      }),
+      readFile(join(folder, file))
+        .then((bytes) => readPem(bytes, join(folder, file)).text)
+        .catch((error: NodeJS.ErrnoException) => {
+          if (error.code === "ENOENT") return undefined;
+          throw error;
+        }),
     ),
   );
   if (cert !== undefined && key !== undefined) return await readAuthority({ cert, key });

@@ -1,4 +1,4 @@
-import type { Pair } from "@quorate/client/tls";
+import { type Pair, waitForPipes } from "@quorate/client/tls";
 import type { Logger } from "../../base/log.ts";
 import { Certificates } from "./certificates.ts";
 import type { TlsSettings } from "./settings.ts";
@@ -8,6 +8,7 @@ export async function openCertificates(
   { name, tls }: { readonly name: string; readonly tls: TlsSettings },
   log: Logger,
 ): Promise<Certificates> {
+  await waitForPipes([tls.clients, tls.peers].flatMap((side) => [side.certFile, side.keyFile, side.trustedCaFile]));
   let made: Pair | undefined;
   if (tls.clients.auto || tls.peers.auto) {
     // Loaded lazily, because generating a certificate needs a large library.

@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { TlsError, createReloader } from "@quorate/client/tls";
+import { TlsError, createReloader, readUserFile } from "@quorate/client/tls";
 import { type Timers, messageOf, withTimeout } from "@quorate/primitives";
 import type { Logger } from "../../base/log.ts";
 import { type RevocationList, parseRevocationList } from "./revocation-list.ts";
@@ -40,7 +39,7 @@ export class RevocationFile {
 
   #read(): void {
     try {
-      this.list = parseRevocationList(readFileSync(this.#path));
+      this.list = parseRevocationList(readUserFile(this.#path));
       this.problem = undefined;
     } catch (error) {
       this.problem = `${this.origin} cannot be read: ${messageOf(error)}`;

@@ -1,4 +1,6 @@
 import type { X509Certificate } from "node:crypto";
+import { decodeText } from "@quorate/primitives";
+import { tryOrUndefined } from "../../base/try.ts";
 
 // OpenSSL's own check is not used, because it rejects every certificate whose CA has no list or an expired one. That
 // would disconnect all members at once. As in etcd, the file is trusted, so its signature and dates are not checked.
@@ -12,7 +14,7 @@ interface DerElement {
 }
 
 const tags = { integer: 0x02, utcTime: 0x17, generalizedTime: 0x18, sequence: 0x30, certificateVersion: 0xa0 };
-const malformed = "it must be a complete certificate revocation list, in PEM or DER";
+const malformed = "it must be a complete certificate revocation list, in PEM or DER; save PEM as UTF-8";
 
 /** Parses one or more lists (RFC 5280, section 5.1). Throws if the file is empty, truncated or of another kind. */
 export function parseRevocationList(file: Buffer): RevocationList {
@@ -32,7 +34,7 @@ export function revocationIdOf({ raw }: X509Certificate): string {
 }
 
 function listsIn(file: Buffer): readonly ReturnType<typeof parseList>[] {
-  const blocks = [...file.toString("latin1").matchAll(/-----BEGIN X509 CRL-----([^-]*)/g)];
+  const blocks = [...(tryOrUndefined(() => decodeText(file)) ?? "").matchAll(/-----BEGIN X509 CRL-----([^-]*)/g)];
   return (blocks.length === 0 ? [file] : blocks.map(([, text = ""]) => Buffer.from(text, "base64"))).map(parseList);
 }
 

@@ -211,18 +211,16 @@ describe("flag sources", () => {
     ["with CRLF line endings", (text) => Buffer.from(text.replaceAll(",", ",\r\n"))],
     ["in UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
     ["in big-endian UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
-    ["in UTF-16 without a byte order mark", (text) => Buffer.from(text, "utf16le")],
-    ["in big-endian UTF-16 without a byte order mark", (text) => Buffer.from(text, "utf16le").swap16()],
   ])("a config file is decoded correctly %s", (_, encode) => {
     const file = writeConfigFile({});
     writeFileSync(file, encode('{"name":"n1","data-dir":"/münchen 😀"}'));
     expect(parseOptions({ "config-file": file })).toMatchObject({ name: "n1", dataDirectory: "/münchen 😀" });
   });
 
-  it("a config file in Latin-1 is rejected with the position of the invalid byte", () => {
+  it("a config file in Latin-1 is rejected with the encoding to save in", () => {
     const file = writeConfigFile({});
     writeFileSync(file, Buffer.from('{"name":"n1",\n "data-dir":"/münchen"}', "latin1"));
-    const message = `--config-file ${file} is not UTF-8 (line 2, after "\\"data-dir\\":\\"/m"); save it as UTF-8`;
+    const message = `--config-file ${file} cannot be read: it is not UTF-8 text; save it as UTF-8`;
     expect(() => parseOptions({ "config-file": file })).toThrow(message);
   });
 

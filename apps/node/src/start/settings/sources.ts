@@ -1,8 +1,11 @@
+import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { readTextFile, waitForPipes } from "@quorate/client/tls";
+import { messageOf } from "@quorate/primitives";
+import { expandHome } from "../../base/home.ts";
 import { stdioFileName } from "../../backup/files.ts";
 import { findLossyJson } from "@quorate/services/values";
 import { type FlagName, environmentName, flags } from "./flags.ts";
-import { readTextFile } from "./text-file.ts";
 
 /** A raw value and its source. */
 export interface FlagValue {
@@ -41,6 +44,11 @@ export function mergeFlagSources(commandLine: CommandLine, environment: Environm
   return given;
 }
 
+/** Waits until {@link mergeFlagSources} does not block. */
+export function waitForConfigFile(commandLine: CommandLine, environment: Environment): Promise<void> {
+  return waitForPipes([configFileOf(commandLine, environment)]);
+}
+
 const bootstrapFlags: ReadonlySet<FlagName> = new Set(["form", "join", "wait-to-join", "initial-cluster"]);
 
 function isFalseValue(value: unknown): boolean {
@@ -60,26 +68,33 @@ function readEnvironment(environment: Environment): Source {
     const origin = environmentName(name);
     // An environment file saved on Windows leaves a carriage return after each value.
     const value = environment[origin]?.trim();
-    return value === undefined || value === "" ? [] : [[name, { value, origin }] as const];
+    return value === undefined || value === ""
+      ? []
+      : [[name, { value: mapPaths(name, value, expandHome), origin }] as const];
   });
 }
 
 function readCommandLine(commandLine: CommandLine): Source {
   return flags.flatMap(({ name }) => {
     const value = commandLine[name];
-    return value === undefined ? [] : [[name, { value, origin: `--${name}` }] as const];
+    return value === undefined
+      ? []
+      : [[name, { value: mapPaths(name, value, expandHome), origin: `--${name}` }] as const];
   });
 }
 
 function configFileOf(commandLine: CommandLine, environment: Environment): string | undefined {
   const flag = commandLine["config-file"];
-  if (typeof flag === "string") return flag;
+  if (typeof flag === "string") return expandHome(flag);
   const variable = environment[environmentName("config-file")]?.trim();
-  return variable === "" ? undefined : variable;
+  return variable ? expandHome(variable) : undefined;
 }
 
 function readConfigFile(file: string): Source {
   const content = parseConfigFile(file);
+  // Paths are relative to the directory of the file, not to the working directory. A pipe has no directory.
+  const base = statSync(file).isFile() ? dirname(file) : ".";
+  const toAbsolute = (path: string): string => resolve(base, expandHome(path.trim(), base));
   return Object.entries(content).map(([key, value]) => {
     const flag = flags.find(({ name }) => name === key);
     if (flag === undefined) {
@@ -87,18 +102,18 @@ function readConfigFile(file: string): Source {
         `--config-file ${file}: unknown key "${key}"; valid keys are ${flags.map(({ name }) => name).join(", ")}`,
       );
     }
-    return [flag.name, { value: resolveConfigPaths(file, flag.name, value), origin: `"${key}" in ${file}` }];
+    return [flag.name, { value: mapPaths(flag.name, value, toAbsolute), origin: `"${key}" in ${file}` }];
   });
 }
 
-/** Resolves paths against the directory of the configuration file, not the working directory. */
-function resolveConfigPaths(file: string, name: FlagName, value: unknown): unknown {
-  const toAbsolute = (path: unknown): unknown =>
-    typeof path === "string" && !["", stdioFileName].includes(path.trim()) ? resolve(dirname(file), path.trim()) : path;
-  if (name === "data-dir" || name.endsWith("-file")) return toAbsolute(value);
+/** Converts each path in the value of a flag. */
+function mapPaths(name: FlagName, value: unknown, convert: (path: string) => string): unknown {
+  const mapOne = (path: unknown): unknown =>
+    typeof path === "string" && !["", stdioFileName].includes(path.trim()) ? convert(path) : path;
+  if (name === "data-dir" || name.endsWith("-file")) return mapOne(value);
   if (name !== "machines" && name !== "restore") return value;
   const paths: unknown = typeof value === "string" ? value.split(",") : value;
-  return Array.isArray(paths) ? paths.map(toAbsolute) : paths;
+  return Array.isArray(paths) ? paths.map(mapOne) : paths;
 }
 
 function parseConfigFile(file: string): object {
@@ -120,7 +135,5 @@ function parseConfigFile(file: string): object {
 
 function describeReadError(error: unknown): string {
   if (error instanceof SyntaxError) return `is not valid JSON: ${error.message}`;
-  if (!(error instanceof Error)) return String(error);
-  // An error with a code is a system error. The message of any other error already completes the sentence.
-  return "code" in error ? `cannot be read: ${error.message}` : error.message;
+  return `cannot be read: ${messageOf(error)}`;
 }

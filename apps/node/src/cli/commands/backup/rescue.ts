@@ -1,3 +1,4 @@
+import { shellQuote } from "@quorate/primitives";
 import type { Command } from "commander";
 import type { RescueResult } from "../../../backup/rescue.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
@@ -77,7 +78,9 @@ export function rescueCommand(shell: Shell): Command {
       writeBackupSummary(sink, writeOut, out, { metadata, totals, isEncrypted, fileBytes }, { directories, leftOut });
     });
     if (shell.exitCode === ExitCode.ok && out !== "-") {
-      shell.stderr.write(`next: quorate start --form --restore ${out}${codeFlag}, with an empty --data-dir\n`);
+      shell.stderr.write(
+        `next: quorate start --form --restore ${shellQuote(out)}${codeFlag}, with an empty --data-dir\n`,
+      );
     }
   });
 }

@@ -1,3 +1,4 @@
+import { shellQuote } from "@quorate/primitives";
 import type { Command } from "commander";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { encodeValueForJson } from "../../../base/json-value.ts";
@@ -16,6 +17,7 @@ interface ExportFlags {
   readonly snapshot?: true;
   readonly ttl: boolean;
   readonly overwrite?: true;
+  readonly allowPartial?: true;
 }
 
 /** The timeout applies to each page, and is long enough to outlast a node failure. */
@@ -46,13 +48,14 @@ export function exportCommand(shell: Shell): Command {
     .option("--prefix <prefix>", "export only keys with this prefix (default: all keys)")
     .option("--snapshot", "read one consistent snapshot; holds all keys in memory, and fails if they keep changing")
     .option("--no-ttl", "omit TTLs, so that an import makes every key permanent")
+    .option("--allow-partial", "export the keys that you may read, even if that is not all of the prefix")
     .option("--overwrite", "replace an existing file once the export is complete")
     .action(async (file: string, flags: ExportFlags) => {
       checkPrefix(command, shell, flags.prefix);
       await runWithClient(command, shell, EXPORT, `prefix "${flags.prefix ?? ""}"`, async (session) => {
         // Detect a prefix passed as the file name, because `consul kv export` takes a prefix as its argument.
         if (file.endsWith("/")) {
-          const next = `to export the keys with that prefix, pass --prefix ${JSON.stringify(file)}`;
+          const next = `to export the keys with that prefix, pass --prefix=${shellQuote(file)}`;
           throw new InvalidInput(`the export destination must be a file name, got ${JSON.stringify(file)}`, next);
         }
         const output = (await isStandardOutput(shell, file)) ? "-" : file;
@@ -109,14 +112,17 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
   }
 }
 
-async function* generateExportLines(
-  { client, shell, timeoutMs }: Session,
-  flags: ExportFlags,
-): AsyncGenerator<string, void> {
+async function* generateExportLines({ client, timeoutMs }: Session, flags: ExportFlags): AsyncGenerator<string, void> {
   const { prefix = "", snapshot, ttl: withTtl } = flags;
   const { fetchKeyPermissions } = await import("./permissions.ts");
-  if (!(await fetchKeyPermissions(client)).allowsPrefix("read", prefix)) {
-    shell.stderr.write(`warning: no read permission on all of prefix "${prefix}"; only readable keys are exported\n`);
+  if (flags.allowPartial !== true && !(await fetchKeyPermissions(client)).allowsPrefix("read", prefix)) {
+    throw new CommandError(`no read permission on all of prefix ${JSON.stringify(prefix)}, so keys could be missing`, {
+      reason: "PERMISSION_DENIED",
+      exitCode: ExitCode.invalidInput,
+      outcome: "not-applied",
+      next: "pass a --prefix that `quorate whoami` lists, or --allow-partial to export the keys that you may read",
+      metadata: {},
+    });
   }
   for await (const { key, value, ttlMs } of client.list({ prefix, snapshot, withTtl, timeoutMs })) {
     yield `${JSON.stringify({ key, ...encodeValueForJson(value), ttlMs })}\n`;

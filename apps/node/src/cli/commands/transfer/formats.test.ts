@@ -40,7 +40,6 @@ const encodings: readonly ((text: string) => Buffer)[] = [
   (text) => Buffer.from(text),
   (text) => Buffer.from(`\ufeff${text}`),
   (text) => Buffer.from(`\ufeff${text}`, "utf16le"),
-  (text) => Buffer.from(text, "utf16le"),
   (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16(),
 ];
 
@@ -137,8 +136,6 @@ describe("import formats", () => {
     [`${good}{"key":"b","value":"\\ud800"}`, "line 2", "surrogate"],
     [`${good}{"key":"b","key":"c","value":""}`, "line 2", '"key"'],
     [`${good}{"exportFailed":true}`, "line 2", "incomplete"],
-    [Buffer.from(`${good.repeat(6)}{"key":"caf\xe9","value":""}`, "latin1"), "line 7", "UTF-8"],
-    [gzipSync(good), "line 1", "gzip"],
     [`{"header":{},"kvs":[${kv},${kv},{"key":"?"}]}`, "line 1, entry 3", "base64"],
     [`{"header":{},"kvs":[${kv},{"key":"Y`, "line 1, entry 2", "ends inside"],
     [`{"header":{},"kvs":[${kv}`, "line 1, entry 1", "ends inside"],
@@ -156,4 +153,9 @@ describe("import formats", () => {
     expect([describePosition(error.position), error.message]).toEqual([position, expect.stringContaining(fact)]);
     expect(error.message).not.toContain("secret");
   });
+
+  it.each([Buffer.from(`${good.repeat(6)}{"key":"café"}`, "latin1"), Buffer.from(good, "utf16le"), gzipSync(good)])(
+    "rejects input that is not UTF-8, and names the encoding to save in (%#)",
+    (input) => expect(readEntries(input)).rejects.toThrow("save it as UTF-8"),
+  );
 });

@@ -33,6 +33,8 @@ export class EntryReader {
   format: Format | undefined;
   /** Whether the last etcd response says that its range has more keys. */
   isPartial = false;
+  /** Whether any entry so far has a value that is not empty. */
+  hasValues = false;
 
   constructor(format: Format | undefined) {
     this.format = format;
@@ -62,6 +64,7 @@ export class EntryReader {
     }
     const lossy = findLossyJson(record.text);
     if (lossy !== undefined) throw new BadRecord(position, `the entry ${lossy.slice(0, 200)}`);
+    this.hasValues ||= Boolean(fields["value"]);
     if (!isEnvelope) return entryReaders[format](fields, record);
     const kvs = fields["kvs"] ?? [];
     if (!Array.isArray(kvs)) throw wrongTypeError(position, "kvs", "an array", kvs);

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseDurationArgument } from "../../arguments.ts";
 import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand } from "../../command.ts";
 import { reserveStandardInput } from "../../standard-input.ts";
+import { etcdKeysOption } from "../../etcd-keys.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import type { Counts, ImportResult } from "./importer.ts";
@@ -46,7 +47,7 @@ export function importCommand(shell: Shell): Command {
     .addOption(
       new Option(
         "--if-exists <policy>",
-        "what to do if a key already exists; `fail` reports an error only if the stored value differs",
+        "what to do if a key already exists; `fail` reports an error only if the value differs, or only one side has a TTL",
       )
         .choices(["fail", "skip", "overwrite"])
         .default("fail"),
@@ -58,8 +59,10 @@ export function importCommand(shell: Shell): Command {
       parseLeasePolicyArgument,
     )
     .option("--ignore-consul-flags", "import keys that have nonzero Consul flags, without the flags")
+    .option("--allow-partial", "accept the output of etcdctl with --limit, or with only empty values")
     .option("--escape-keys", "percent-encode keys that are not valid UTF-8")
-    .option("--skip-invalid", "skip and list entries whose key is invalid or whose value is too large")
+    .option("--skip-invalid", "skip and list entries whose key is invalid or under etcd/, or whose value is too large")
+    .addOption(etcdKeysOption())
     .action(async (file: string, flags: ImportFlags) => {
       checkPrefix(command, shell, flags.prefix);
       if (file === "-") reserveStandardInput(command, shell, "the keys");

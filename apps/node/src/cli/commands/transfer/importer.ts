@@ -12,6 +12,7 @@ import { type ImportFlags, type Plan, RejectedRecord, validateInput } from "./va
 
 const attemptsMax = 8;
 const retryPauseMs = 250;
+const existingKeyAdvice = "pass --if-exists overwrite or --if-exists skip";
 
 /** The number of entries with each result. In a dry run, `written` counts those that would be written. */
 export type Counts = Record<"written" | "unchanged" | "skippedExisting" | Excluded["kind"], number>;
@@ -45,11 +46,6 @@ class Importer {
   };
   /** The number of writes that were sent and may or may not have been applied. */
   #uncertain = 0;
-  /**
-   * Unchanged keys that have a TTL only in the cluster or only in the input, grouped by whether the existing key will
-   * expire.
-   */
-  readonly #expiryMismatches = new Map<"will expire" | "will not expire", { readonly key: string; count: number }>();
   #interruption: AbortSignal | undefined;
 
   constructor(session: Session, input: Input, flags: ImportFlags) {
@@ -68,7 +64,6 @@ class Importer {
       for (const warning of plan.warnings) shell.stderr.write(`warning: ${warning}\n`);
       if (dryRun) await this.#runPass("compared", plan, (write) => this.#compareWithStored(write));
       else if (ifExists === "fail" && (await this.#mayConflict(plan))) await this.#checkConflicts(plan);
-      this.#warnOfTtlMismatches();
       if (!dryRun) {
         // Until here nothing has changed, so a signal may simply end the process.
         this.#interruption = shell.interruption();
@@ -112,16 +107,13 @@ class Importer {
     }).finally(() => line.finish());
   }
 
-  /** Predicts the result of a write, and records whether an unchanged key differs from the input in having a TTL. */
+  /** Predicts the result of a write, and rejects a key that has the same value, but a TTL on only one side. */
   async #compareWithStored(write: Write): Promise<keyof Counts> {
     const result = await this.#predictResult(write);
     const hasTtl = result === "unchanged" ? await this.#hasTtl(write.key) : undefined;
     if (hasTtl === undefined || hasTtl === (write.ttlMs !== undefined)) return result;
-    const effect = hasTtl ? "will expire" : "will not expire";
-    const mismatch = this.#expiryMismatches.get(effect) ?? { key: write.key, count: 0 };
-    mismatch.count++;
-    this.#expiryMismatches.set(effect, mismatch);
-    return result;
+    const message = `key ${quoteKey(write.key)} already exists and will ${hasTtl ? "" : "not "}expire, unlike in the input`;
+    throw new RejectedRecord("KEY_EXISTS", write.position, message, existingKeyAdvice);
   }
 
   /** Returns undefined if the key no longer exists, or if the node cannot list TTLs. */
@@ -137,14 +129,6 @@ class Importer {
     return undefined;
   }
 
-  #warnOfTtlMismatches(): void {
-    for (const [effect, { key, count }] of this.#expiryMismatches) {
-      const keys = `existing key ${quoteKey(key)}${count > 1 ? ` and ${count - 1} more` : ""}`;
-      const next = "pass --if-exists overwrite to apply the TTLs of the input";
-      this.#session.shell.stderr.write(`warning: ${keys} ${effect}, unlike in the input; ${next}\n`);
-    }
-  }
-
   /** Predicts the result of a write. */
   async #predictResult(write: Write): Promise<keyof Counts> {
     const { client, timeoutMs } = this.#session;
@@ -154,7 +138,7 @@ class Importer {
     if (ifExists === "skip") return "skippedExisting";
     if (write.value.equals(existing.value)) return "unchanged";
     const message = `key ${quoteKey(write.key)} already exists with a different value`;
-    throw new RejectedRecord("KEY_EXISTS", write.position, message, "pass --if-exists overwrite or --if-exists skip");
+    throw new RejectedRecord("KEY_EXISTS", write.position, message, existingKeyAdvice);
   }
 
   /**

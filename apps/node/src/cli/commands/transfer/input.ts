@@ -1,6 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { decodeText } from "@quorate/primitives";
+import { tryOrUndefined } from "../../../base/try.ts";
 import { findTempDirectory } from "../../../base/temp-directory.ts";
 import { toBackupError } from "../../../backup/files.ts";
 import { InvalidInput } from "../../failure.ts";
@@ -9,11 +11,6 @@ import { isPipe } from "./pipe.ts";
 
 const chunkBytes = 64 * 1024;
 
-/**
- * Matches input that has only a byte order mark and line endings. It is applied to the bytes as Latin-1, with the zeros
- * of UTF-16 removed.
- */
-const blank = /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)?[\r\n]*$/;
 const blankBytesMax = 16;
 
 /** Input that can be read more than once: an import validates all of it before the first write. */
@@ -50,10 +47,12 @@ export async function openInput(file: string, stdin: Shell["stdin"]): Promise<In
 async function createInput(name: string, isPiped: boolean, handle: FileHandle): Promise<Input> {
   const opened = await handle.stat();
   const { buffer: start } = await handle.read({ buffer: Buffer.alloc(blankBytesMax), position: 0 });
+  const text =
+    opened.size <= blankBytesMax ? tryOrUndefined(() => decodeText(start.subarray(0, opened.size))) : undefined;
   return {
     name,
     isPiped,
-    isBlank: opened.size <= blankBytesMax && blank.test(start.toString("latin1", 0, opened.size).replaceAll("\0", "")),
+    isBlank: text !== undefined && /^[\r\n]*$/.test(text),
     async *chunks() {
       for (let position = 0; ; ) {
         const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(chunkBytes), position });

@@ -1,5 +1,8 @@
 // Splits a JSON stream into its records without holding the whole text: `etcdctl get -w json` prints one line for all keys.
 
+import { createTextDecoder, messageOf } from "@quorate/primitives";
+import { InvalidInput } from "../../failure.ts";
+
 /** The longest record: a 2 MiB value in which every byte needs a six-character escape still fits. */
 const recordCharsMax = 16 * 1024 ** 2;
 
@@ -50,36 +53,20 @@ export function describePosition({ line, entry }: Position): string {
   return entry === undefined ? `line ${line}` : `line ${line}, entry ${entry}`;
 }
 
-/** Yields the records of a byte stream, one array per chunk. Throws {@link BadRecord}. */
+/** Yields the records of a byte stream, one array per chunk. Throws {@link BadRecord} or {@link InvalidInput}. */
 export async function* readJsonRecords(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly JsonRecord[], void> {
-  const splitter = new Splitter();
-  let decoder: InstanceType<typeof TextDecoder> | undefined;
-  const decode = (bytes: Uint8Array, stream: boolean): string => {
-    decoder ??= new TextDecoder(detectEncoding(bytes), { fatal: true });
+  const [splitter, decode] = [new Splitter(), createTextDecoder()];
+  const toText = (bytes: Uint8Array, isLast: boolean): string => {
     try {
-      return decoder.decode(bytes, { stream });
-    } catch {
-      // The decoder reports no offset. A lenient decoder marks the position with U+FFFD, but also marks a character
-      // that is split by the chunk boundary.
-      const lenient = new TextDecoder(decoder.encoding).decode(bytes).replace(/^\ufffd{1,3}/, "");
-      const line = splitter.line + lenient.slice(0, Math.max(0, lenient.indexOf("\ufffd"))).split("\n").length - 1;
-      const next = "save the file as UTF-8; binary values must be base64";
-      throw new BadRecord({ line }, `the text is not valid ${decoder.encoding.toUpperCase()}`, next);
+      return decode(bytes, isLast);
+    } catch (error) {
+      const next = "encode binary values as base64; for a compressed file, run `gunzip -c FILE | quorate import -`";
+      throw new InvalidInput(`cannot read the input: ${messageOf(error)}`, next);
     }
   };
-  for await (const chunk of chunks) yield splitter.push(decode(chunk, true));
-  decode(new Uint8Array(), false);
+  for await (const chunk of chunks) yield splitter.push(toText(chunk, false));
+  toText(new Uint8Array(), true);
   splitter.end();
-}
-
-/** Windows PowerShell redirects output as UTF-16. JSON starts with ASCII, so a zero byte reveals it even without a BOM. */
-function detectEncoding([first, second]: Uint8Array): string {
-  if (first === 0x1f && second === 0x8b) {
-    throw new BadRecord({ line: 1 }, "the input is gzip-compressed", "run `gunzip -c FILE | quorate import -`");
-  }
-  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
-  if ((first === 0xfe && second === 0xff) || first === 0) return "utf-16be";
-  return "utf-8";
 }
 
 /** The text of a value whose end has not been seen yet. */

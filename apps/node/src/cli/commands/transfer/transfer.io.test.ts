@@ -88,7 +88,7 @@ describe("quorate export", () => {
     expect((await run(["export", file])).stdout).toContain(`1 key (all keys) to ${file}`);
     expect((await run(["export", "--prefix", "b/"])).stderr).toContain('0 keys (prefix "b/")');
     const { code, stderr } = await run(["export", "app/"]);
-    expect([code, stderr]).toEqual([3, expect.stringContaining('--prefix "app/"')]);
+    expect([code, stderr]).toEqual([3, expect.stringContaining("--prefix=app/")]);
   });
 
   it("replaces a file only with --overwrite", async () => {
@@ -174,22 +174,35 @@ describe("quorate import", () => {
     expect(await importJson(input)).toMatchObject({ written: 0, unchanged: 3 });
   });
 
-  it("warns if a key already has the same value, but has a TTL only in the cluster or only in the input", async () => {
+  it("rejects a key that has the same value, but has a TTL only in the cluster or only in the input", async () => {
     await client.put("a", "1");
     await client.put("a/expiring", "1", { ttlMs: hour });
     await client.put("b/expiring", "1", { ttlMs: hour });
     await client.put("permanent", "1");
     const matching = toJsonLines({ key: "a", value: "1" }, { key: "a/expiring", value: "1", ttlMs: 2 * hour });
     expect(await run(["import", "-"], matching)).toMatchObject({ code: 0, stderr: "" });
-    const input =
-      matching + toJsonLines({ key: "b/expiring", value: "1" }, { key: "permanent", value: "1", ttlMs: hour });
     for (const flags of [[], ["--dry-run"]]) {
-      const { code, stderr } = await run(["import", "-", ...flags], input);
-      expect(code).toBe(0);
-      expect(stderr).toMatch(/"b\/expiring".* will expire.*--if-exists overwrite/);
-      expect(stderr).toMatch(/"permanent".* will not expire.*--if-exists overwrite/);
+      for (const [entry, why] of [
+        [{ key: "b/expiring", value: "1" }, /"b\/expiring".* will expire.*--if-exists overwrite/s],
+        [{ key: "permanent", value: "1", ttlMs: hour }, /"permanent".* will not expire.*--if-exists overwrite/s],
+      ] as const) {
+        const input = matching + toJsonLines(entry, { key: "z", value: "1" });
+        expect(await run(["import", "-", ...flags], input)).toMatchObject({
+          code: 4,
+          stderr: expect.stringMatching(why),
+        });
+      }
     }
     expect(await readStoredKeys()).toEqual({ a: "1", "a/expiring": "1 1h", "b/expiring": "1 1h", permanent: "1" });
+  });
+
+  it.each([
+    ["--limit", { kvs: [{ key: "YQ==", value: "MQ==" }], more: true }],
+    ["--keys-only", { kvs: [{ key: "YQ==" }] }],
+  ])("imports the output of etcdctl get %s only with --allow-partial", async (flag, response) => {
+    const input = JSON.stringify({ header: {}, ...response });
+    expect(await run(["import", "-"], input)).toMatchObject({ code: 3, stderr: expect.stringContaining(flag) });
+    expect(await importJson(input, "--allow-partial")).toMatchObject({ written: 1 });
   });
 
   it("prints a hint for Consul's @FILE syntax, for the output of Consul's HTTP API, and for a prefix that matches nothing", async () => {
@@ -211,15 +224,15 @@ describe("quorate import", () => {
     const input = JSON.stringify({ header: {}, kvs, more: true });
     expect((await run(["import", "-"], input)).stderr).toMatch(/entry 1.*--escape-keys/s);
     expect((await run(["import", "-", "--escape-keys"], input)).stderr).toMatch(/entry 2.*lease ff.*--etcd-leases/s);
-    const skipping = await run(["import", "-", "--skip-invalid", "--etcd-leases", "skip"], input);
-    expect(skipping.stderr).toMatch(/--limit.*skipped line 1, entry 1/s);
+    const skipping = await run(["import", "-", "--skip-invalid", "--etcd-leases", "skip", "--allow-partial"], input);
+    expect(skipping.stderr).toMatch(/skipped line 1, entry 1/s);
     expect(await readStoredKeys()).toEqual({ b: "" });
-    const flags = ["--escape-keys", "--prefix", "a/", "--dest-prefix", ""];
+    const flags = ["--allow-partial", "--escape-keys", "--prefix", "a/", "--dest-prefix", ""];
     expect(await importJson(input, ...flags, "--etcd-leases", "3h")).toMatchObject({
       format: "etcd",
       outsidePrefix: 1,
     });
-    await importJson(input, "--prefix", "a/l", "--etcd-leases", "permanent");
+    await importJson(input, "--allow-partial", "--prefix", "a/l", "--etcd-leases", "permanent");
     expect(await readStoredKeys()).toEqual({ "%25é%FF": "1", "a/leased": "", b: "", leased: " 3h" });
   });
 
@@ -288,7 +301,7 @@ describe("quorate import", () => {
     expect(await readStoredKeys()).toEqual({ k1000: "old", k1001: "v" });
   });
 
-  it("checks the user's permissions before writing, and warns of a partial export", async () => {
+  it("checks the user's permissions before writing, and before exporting", async () => {
     const root = await addAdministrator(client);
     await client.auth.change({ addRole: "app" });
     for (const right of ["read", "write"]) {
@@ -305,10 +318,34 @@ describe("quorate import", () => {
     expect([denied.code, denied.stderr]).toEqual([3, expect.stringMatching(/line 3.*PERMISSION_DENIED/)]);
     expect(await run(["export", "--token", root])).toMatchObject({ code: 0, stdout: " " });
     expect((await run(["import", "-", "--token", token], numberedEntries(2))).code).toBe(0);
-    expect(await run(["export", "--token", token])).toMatchObject({
-      stdout: numberedEntries(2),
-      stderr: expect.stringContaining("warning"),
-    });
-    expect((await run(["export", "--token", token, "--prefix", "k"])).stderr).not.toContain("warning");
+    const refused = await run(["export", "--token", token]);
+    expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining("--allow-partial") });
+    for (const flag of ["--allow-partial", "--prefix=k"])
+      expect(await run(["export", "--token", token, flag])).toMatchObject({ code: 0, stdout: numberedEntries(2) });
   });
+});
+
+it("no command changes a key under etcd/ without --allow-etcd-keys", async () => {
+  const before = { a: "1", "etcd/default/log/1": "entry" };
+  for (const [key, value] of Object.entries(before)) await client.put(key, value);
+  const entries = toJsonLines({ key: "b", value: "2" }, { key: "etcd/default/log/2", value: "x" });
+  const changes: readonly (readonly [argv: readonly string[], input?: string])[] = [
+    [["import", "-"], entries],
+    [["import", "-", "--dest-prefix", "etcd/"], toJsonLines({ key: "x", value: "x" })],
+    [["put", "etcd/default/log/3", "x"]],
+    [["txn", "-"], '{"else":[{"put":{"key":"etcd/x","value":"x"}}]}'],
+    [["txn", "-"], "\ndel etcd/default/log/3\n"],
+    [["del", "etcd/default/log/2"]],
+    [["del", "--prefix", "etcd/default/"]],
+    [["del", "--prefix", "et"]],
+    [["del", "--prefix", "", "--yes"]],
+  ];
+  for (const [argv, input] of changes) {
+    expect(await run(argv, input)).toMatchObject({ code: 3, stderr: expect.stringContaining("--allow-etcd-keys") });
+  }
+  expect(await readStoredKeys()).toEqual(before);
+  expect(await importJson(entries, "--skip-invalid")).toMatchObject({ written: 1, skippedInvalid: 1 });
+  for (const [argv, input] of changes) expect((await run([...argv, "--allow-etcd-keys"], input)).code).toBe(0);
+  expect(await readStoredKeys()).toEqual({});
+  expect((await run(["del", "--prefix", "", "--yes"])).code).toBe(0);
 });

@@ -18,6 +18,7 @@ export interface ImportFlags extends MappingFlags {
   readonly format?: Format;
   readonly ifExists: IfExists;
   readonly dryRun?: true;
+  readonly allowPartial?: true;
 }
 
 /** Input that has passed validation. */
@@ -65,6 +66,7 @@ export async function validateInput(
     onProgress(stats.count);
   }
   const { count, largest, expiring, commonPrefix = "" } = stats;
+  if (flags.allowPartial !== true) checkComplete(reader, stats);
   // An older node rejects a conditional write with a TTL. Probe for that now, before any key is written.
   if (expiring !== undefined && flags.ifExists !== "overwrite")
     await probeWrite(client, expiring.key, "", expiring.ttlMs);
@@ -75,10 +77,6 @@ export async function validateInput(
   if (!stats.isSorted || limit !== undefined) await checkDistinctKeys(writes, count);
   const warnings = [
     count === 0 && `${input.name} has no keys to import${flags.prefix ? ` with prefix ${quoteKey(flags.prefix)}` : ""}`,
-    reader.isPartial && "etcd's output is partial: it was created with --limit, and the range has more keys",
-    reader.format === "etcd" &&
-      largest?.value.length === 0 &&
-      "all values are empty; was etcdctl run with --keys-only?",
   ].filter((warning) => warning !== false);
   return { format: reader.format, total: count, commonPrefix, warnings, writes };
 }
@@ -91,6 +89,14 @@ function checkNotBlank({ name, isBlank, isPiped }: Input, format: Format | undef
   if (!isBlank || format === "jsonl" || (format === undefined && !isPiped)) return;
   const next = "check the command that exports the keys; if it succeeded and there are no keys, pass --format jsonl";
   throw new InvalidInput(`${name} is empty, so the export has probably failed`, next);
+}
+
+/** etcdctl's flags can omit keys or values, and the import would look complete. */
+function checkComplete({ format, isPartial, hasValues }: EntryReader, { count }: WriteStats): void {
+  const next = "export again without that flag, or pass --allow-partial to import the input as it is";
+  if (isPartial) throw new InvalidInput("etcd's output was cut off by --limit, and the range has more keys", next);
+  if (format === "etcd" && count > 0 && !hasValues)
+    throw new InvalidInput("all values in etcd's output are empty, as they are with --keys-only", next);
 }
 
 /** A {@link BadRecord} that the cluster's state causes. It keeps the reason that a node would report. */
