@@ -76,6 +76,8 @@ export interface Progress {
   readonly remainingMs?: number;
   /** The names of the requested members. */
   readonly target: readonly NodeId[];
+  /** Set on the coordinator while the phases COMMITTING and ADOPTING restore the old members. */
+  readonly isAborting?: true;
   /** In the phase DONE, the new members that have not adopted the configuration yet, if any. */
   readonly silent?: readonly NodeId[];
   /** In the phase DONE of a dry run that the host has assessed, what the change would do. */

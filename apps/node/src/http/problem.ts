@@ -23,8 +23,9 @@ export const problemSchema: v.GenericSchema = v.object({
   ),
 });
 
-/** Programs send a bearer token; a browser prompts for it as a password. Chromium reads one challenge per header line. */
-const challenges = ['Bearer realm="quorate"', 'Basic realm="quorate", charset="UTF-8"'];
+const bearerChallenge = 'Bearer realm="quorate"';
+/** A browser prompts for the token as a password. Chromium reads one challenge per header line. */
+const challenges = [bearerChallenge, 'Basic realm="quorate", charset="UTF-8"'];
 
 /** An error of the HTTP layer, raised before any operation runs. */
 export class HttpError extends Error {
@@ -63,7 +64,10 @@ export function sendServiceError(reply: FastifyReply, error: ServiceError): Fast
   const { http, retryAfterSeconds } = wireStatus[error.reason];
   const revision = error.metadata["currentRevision"];
   if (revision !== undefined) reply.header("etag", formatEntityTag(revision));
-  if (error.reason === "UNAUTHENTICATED") reply.header("www-authenticate", challenges);
+  if (error.reason === "UNAUTHENTICATED") {
+    // By convention this header marks a script, such as the console, that would never see the error behind a prompt.
+    reply.header("www-authenticate", "x-requested-with" in reply.request.headers ? bearerChallenge : challenges);
+  }
   if (retryAfterSeconds !== undefined) reply.header("retry-after", String(retryAfterSeconds));
   return sendProblem(reply, http, error.reason, error.message, error.outcome, problemExtensionsOf(error));
 }

@@ -363,10 +363,14 @@ export function progressOf({ stage }: ChangeState): Progress {
       return makeProgress("JOINT", stage.joint.epoch, nodeNamesOf(stage.joint.new), zeroCounters);
     case "joint": {
       const { configuration } = stage.link;
-      return makeProgress(jointPhases[stage.task.kind], configuration.epoch, nodeNamesOf(configuration.new), stage);
+      const { kind } = stage.task;
+      const progress = makeProgress(jointPhases[kind], configuration.epoch, nodeNamesOf(configuration.new), stage);
+      return kind === "abort" ? { ...progress, isAborting: true } : progress;
     }
-    case "leaving":
-      return makeProgress("ADOPTING", stage.link.configuration.epoch, nodeNamesOf(stage.joint.new), stage);
+    case "leaving": {
+      const progress = makeProgress("ADOPTING", stage.link.configuration.epoch, nodeNamesOf(stage.joint.new), stage);
+      return stage.aborted === undefined ? progress : { ...progress, isAborting: true };
+    }
     case "upgrading": {
       const { current, next, task } = stage;
       const { epoch } = task.kind === "adopt" ? next : current.configuration;

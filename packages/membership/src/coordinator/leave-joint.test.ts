@@ -2,7 +2,7 @@ import type { ProposerId } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { enterJoint, leaveJoint } from "../index.ts";
 import { toConfigurationId, parseMembers, createStableConfig, storeOf } from "../roles.test-support.ts";
-import type { ChangeState } from "./change-state.ts";
+import { type ChangeState, progressOf } from "./change-state.ts";
 import { FakeCluster, createStableEntry, limits, members } from "./fake-cluster.test-support.ts";
 import { Scenario } from "./scenario.test-support.ts";
 import { advanceLeaving, beginLeaving, handleLeavingEvent } from "./leave-joint.ts";
@@ -26,6 +26,17 @@ it("a change waits for a removed member that seemed silent, once it answers a he
   const state = { nowMs: 0, limits: { graceMs: 100 } } as ChangeState;
   const reached = handleLeavingEvent(state, retiring, { kind: "reached", store: storeOf("c") });
   expect(advanceLeaving(state, reached)).toBe(reached);
+});
+
+it("the progress of the last phase tells an abort from a commit", () => {
+  const old = createStableConfig("a b c");
+  const joint = enterJoint(old, parseMembers("a b d"), toConfigurationId("c8"));
+  const ballot = { epoch: 8, counter: 1, proposer: "p" as ProposerId };
+  const committed = leaveJoint(joint, toConfigurationId("c9"));
+  const progressAt = (configuration: typeof committed) =>
+    progressOf({ stage: beginLeaving(joint, { configuration, ballot }, "on request") } as ChangeState);
+  expect(progressAt({ ...committed, members: old.members })).toMatchObject({ phase: "ADOPTING", isAborting: true });
+  expect(progressAt(committed)).not.toHaveProperty("isAborting");
 });
 
 it("R11: members that have reached a later epoch count towards the majority", () => {

@@ -14,6 +14,7 @@ import { machineRoutes } from "./machines.ts";
 import { type OperatorOptions, monitoringRoutes, statusRoutes } from "./operator.ts";
 import { txnRoute } from "./txn.ts";
 import { watchRoute } from "./watch.ts";
+import { whoAmIRoute } from "./whoami.ts";
 
 /** Every route of the REST API. The static files of the UI are served separately. */
 export function allRoutes(options: OperatorOptions): readonly Route[] {
@@ -46,6 +47,7 @@ export function allRoutes(options: OperatorOptions): readonly Route[] {
   const routes: readonly Route[] = [
     ...monitoringRoutes(options),
     ...statusRoutes,
+    whoAmIRoute,
     autopilotRoute,
     backlogRoute,
     ...deploymentRoutes,

@@ -47,6 +47,7 @@ const progress = v.object({
   bytesPerSecond: v.exactOptional(integer("The recent growth of `bytesDone`, during the catch-up.")),
   remainingMs: v.exactOptional(integer("How long the remaining keys take at the recent rate.")),
   target: names,
+  isAborting: v.exactOptional(boolean("Whether this node is undoing the change, so that the old members remain.")),
   silent: v.exactOptional(arrayOf(string(), "New members that have not adopted the configuration yet.")),
 });
 

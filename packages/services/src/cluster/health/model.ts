@@ -103,7 +103,9 @@ export function assessHealth(facts: HealthFacts): Health {
   const redundancy = findRedundancyProblems(facts).map((cause) => ({ ...cause, unhealthy: true }));
   if (configuration === undefined || stage.kind !== "member") {
     // A standby needs neither its disk nor its sandbox to relay calls.
-    const causes = [describeDisk(name, condition.disk, false), describeSandbox(name, condition)];
+    // A node outside any cluster has no deployed code to load.
+    const code = facts.members.length === 0 ? { ...condition, deployment: undefined } : condition;
+    const causes = [describeDisk(name, condition.disk, false), describeSandbox(name, code)];
     const problems = [...redundancy, ...causes.flatMap((cause) => (cause ? [{ ...cause, unhealthy: false }] : []))];
     return { problems, failuresTolerated: undefined, unreachable: [] };
   }
@@ -180,8 +182,10 @@ export function describeDisk(member: string, fault: DiskFault | undefined, isFul
 function describeSandbox(member: string, { sandbox, deployment }: NodeCondition): Cause | undefined {
   if (deployment?.problem !== undefined) {
     const message = `${member} serves no state machines, because ${deployment.problem}`;
-    const advice =
-      "the node keeps trying, which requires a quorum; if the code itself fails to load, fix it or run `quorate machines rollback`";
+    // A rollback changes the code of the whole cluster, and helps only if a deployment has failed to load.
+    const advice = deployment.failedHash
+      ? "the node keeps trying; fix the cause, or run `quorate machines rollback`"
+      : "the node keeps trying, which requires a quorum";
     return { kind: "code-not-loaded", member, message, advice };
   }
   if (sandbox === undefined) return undefined;
