@@ -11,9 +11,9 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { orderHandlers } from "../../examples/shop/src/handlers.ts";
 import { httpPayments } from "../../examples/shop/src/http-payments.ts";
 import { article, order } from "../../examples/shop/src/shop.ts";
-import { expectText } from "./support/assertions.ts";
+import { expectReadable, expectText } from "./support/assertions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
-import { measureContrasts } from "./support/contrast.ts";
+import { signIn } from "./support/console.ts";
 import { button, panelText, press, region } from "./support/page-actions.ts";
 
 // Operates the shop from the console of a standby that has no machines of its own, with authentication enabled.
@@ -120,10 +120,10 @@ it("the console shows a backlog with its limit, pauses and resumes, and cancels 
   await page.getByRole("link", { name: "Failures" }).click();
   await region(page, "Paused").getByRole("link", { name: "order/2001" }).click();
   await press(page, "Status", "Resume");
+  await expectOutcome(page, /Resumed the instance/);
   await expectText(page, "Status", /^live/);
 
   await button(page, "Pending work", "Cancel effect: charge").dblclick();
-  await press(page, "Pending work", "Cancel effect: charge");
   expect((await client.machine(order, "2001").get()).state.status).toBe("paying");
   await press(page, "Pending work", "Confirm cancel: charge");
   await expectText(page, "Timeline", /declined .*"paying" → "open"/);
@@ -141,7 +141,7 @@ it("the console replaces a state only at the revision that it has shown", async 
   await button(page, "State", "Replace state").dblclick();
   await mug.execute("supply", { count: 1, priceCents: 900 });
   await expectText(page, "State", "stock: 1 → 7 The instance has changed");
-  for (const name of ["Replace state", "Confirm replace"]) await press(page, "State", name);
+  await press(page, "State", "Confirm replace");
   await expectOutcome(page, /The node returned an error: .*revision/);
   expect((await mug.get()).state.stock).toBe(2);
   await expectReadable(page);
@@ -187,10 +187,11 @@ it("the timeline shows the events and states of an XState machine", async () => 
   await expectReadable(page);
 });
 
-function open(hash: string): Promise<Page> {
-  return browserFixture.open(`${cluster.node("s1").info.httpUrl}/ui/${hash}`, {
-    httpCredentials: { username: "ada", password: token },
-  });
+async function open(hash: string): Promise<Page> {
+  browserFixture.ignoreErrors(/status of 401/);
+  const page = await browserFixture.open(`${cluster.node("s1").info.httpUrl}/ui/${hash}`);
+  await signIn(page, token);
+  return page;
 }
 
 /** Runs the shop's handlers against a payment service on this port. Only an operator can end their backoff in time. */
@@ -209,17 +210,4 @@ async function placeAndPay(id: string): Promise<void> {
 
 async function expectOutcome(page: Page, text: RegExp): Promise<void> {
   await eventually(async () => expect(await page.locator("[role=status]:focus").innerText()).toMatch(text));
-}
-
-/** Checks the contrast in both themes, and that the page fits a phone and a desktop. */
-async function expectReadable(page: Page): Promise<void> {
-  for (const [colorScheme, width] of [
-    ["dark", 360],
-    ["light", 1280],
-  ] as const) {
-    await page.emulateMedia({ colorScheme });
-    await page.setViewportSize({ width, height: 800 });
-    expect((await measureContrasts(page)).filter(({ ratio }) => ratio < 4.5)).toEqual([]);
-    expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);
-  }
 }

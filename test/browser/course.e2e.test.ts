@@ -10,6 +10,7 @@ const clicksMax = 40;
 
 it.each([
   { width: 1280, height: 720 },
+  { width: 1280, height: 600 },
   { width: 390, height: 844 },
   { width: 390, height: 664 },
 ])("the first course takes at most 40 clicks, and every step fits a $width x $height window", async (viewport) => {

@@ -3,11 +3,12 @@ import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { createTempDirectory, type ManagedProcess, resolveCliScript, spawnProcess } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
-import type { BrowserContextOptions, Locator, Page } from "playwright-core";
+import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { region } from "./support/page-actions.ts";
 import { useBrowser } from "./support/browser-fixture.ts";
 import { expectText } from "./support/assertions.ts";
+import { signIn } from "./support/console.ts";
 
 // Tests the instances and failures on the console of `quorate dev`, with authentication enabled.
 
@@ -161,11 +162,55 @@ it("the console retries a failure, and discards one only after confirmation", as
   await eventually(async () => expect(await visibleIds()).toEqual(["order/f/2"]));
 
   await panel.getByRole("button", { name: /^Discard/ }).dblclick();
-  await panel.getByRole("button", { name: /^Discard/ }).click();
   expect((await request("failures"))["failures"]).toHaveLength(1);
   await panel.getByRole("button", { name: /^Confirm discard/ }).click();
   await expectText(page, "Failures", "No failures.");
   expect((await request("failures"))["failures"]).toEqual([]);
+});
+
+it.each([
+  { kind: "a slow double click", clickCount: 2 },
+  { kind: "two quick taps", clickCount: 1 },
+])("Retry and Resume act once on $kind", async ({ clickCount }) => {
+  const ids = [1, 2].map((row) => `twice${clickCount}-${row}`);
+  for (const id of ids) await execute("order", id, "ship");
+  const page = await open("ada", "Failures");
+  const panel = region(page, "Failures");
+  await eventually(async () => expect(await panel.getByRole("rowheader").count()).toBe(2));
+  for (const id of ids) await execute("stock", id, "add");
+  const posts: string[] = [];
+  page.on("request", (sent) => sent.method() === "POST" && posts.push(sent.url().split("/").at(-1) ?? ""));
+  const pressTwice = async (first: Locator, second: Locator): Promise<void> => {
+    // The second press lands on the button that the first one moves there. A tap does so before any timer fires.
+    if (clickCount === 1) await page.clock.pauseAt((await page.evaluate(() => Date.now())) + 60_000);
+    await first.click();
+    if (clickCount === 2) await eventually(async () => expect(await first.count()).toBe(0));
+    await second.dispatchEvent("click", { detail: clickCount });
+    if (clickCount === 1) await page.clock.resume();
+  };
+  const [one, two] = ids.map((id) => panel.getByRole("button", { name: `Retry: message take of order/${id}` }));
+  await pressTwice(one, two);
+  await eventually(async () => expect(await panel.getByRole("rowheader").allInnerTexts()).toEqual([`order/${ids[1]}`]));
+
+  await panel.getByRole("link").click();
+  await page.getByRole("button", { name: "Pause" }).click();
+  await page.getByText("Paused the instance.").waitFor();
+  await pressTwice(page.getByRole("button", { name: "Resume" }), region(page, "Status").getByRole("button"));
+  await page.getByText("Resumed the instance.").waitFor();
+  await expectText(page, "Status", /^live/);
+  expect(posts).toEqual(["retry", "pause", "resume"]);
+  for await (const { failureId } of admin.failures.list()) await admin.failures.discard(failureId);
+});
+
+it("the console says when it cuts a long state, and shows all of it on request", async () => {
+  await execute("order", "long", "touch");
+  const { revision: ifRevision } = await request("instances/order/long");
+  await request("instances/order/long/replace-state", { state: { status: `${"x".repeat(30_000)}end` }, ifRevision });
+  const page = await open("ada");
+  await page.goto(page.url().replace("/machines", "/instance?machine=order&id=long"));
+  await expectText(page, "State", /Showing the first 20,000 of 30,0\d\d characters/);
+  await region(page, "State").getByRole("button", { name: "Show all" }).click();
+  await expectText(page, "State", 'xend"');
 });
 
 it("the console shows the node's error when the user lacks a permission", async () => {
@@ -193,8 +238,10 @@ function printedUrl(label: string): string {
 }
 
 async function open(username: keyof typeof tokens, name = "Machines"): Promise<Page> {
-  const options: BrowserContextOptions = { httpCredentials: { username, password: tokens[username] } };
-  const page = await browserFixture.open(printedUrl("Live"), options);
+  browserFixture.ignoreErrors(/status of 401/);
+  const page = await browserFixture.open(printedUrl("Live"));
+  await signIn(page, tokens[username]);
+  await region(page, "This node").waitFor();
   await pressWithKeyboard(page.getByRole("link", { name, exact: true }));
   return page;
 }

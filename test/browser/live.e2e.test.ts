@@ -63,15 +63,15 @@ it("the console shows members, registers and operation rates, and a change from 
   try {
     await client.put("colour/sea", "blue");
     const registers = region(page, "Registers in this node's store");
-    await registers.getByRole("searchbox", { name: "Key prefix" }).fill("kv/colour/");
-    const row = registers.getByRole("row", { name: /kv\/colour\/sea/ });
+    await registers.getByRole("searchbox", { name: "Prefix" }).fill("colour/");
+    const row = registers.getByRole("row", { name: /colour\/sea/ });
     await eventually(async () => expect(await row.count()).toBe(1));
     const written = await row.innerText();
     const load = startWriteLoop(() => client.put("colour/sky", "grey"));
     await eventually(async () => expect(await plottedRate(page, "writes")).toBeGreaterThan(0));
     await client.put("colour/sea", "green");
     await eventually(async () => expect(await row.innerText()).not.toBe(written));
-    await eventually(async () => expect(await registers.getByRole("row", { name: /kv\/colour\/sky/ }).count()).toBe(1));
+    await eventually(async () => expect(await registers.getByRole("row", { name: /colour\/sky/ }).count()).toBe(1));
     await load.stop();
     await eventually(async () => expect(await plottedRate(page, "writes")).toBe(0));
 

@@ -9,7 +9,8 @@ import { launchChromium } from "./support/chromium.ts";
 import { isGoalReached } from "./support/lesson.ts";
 import { recompressPng } from "./support/png.ts";
 import { startSite } from "./support/site.ts";
-import { withClient } from "../cluster/support/cluster-fixture.ts";
+import { signIn } from "./support/console.ts";
+import { addAdministrator, withClient } from "../cluster/support/cluster-fixture.ts";
 
 // Writes the screenshots for the documentation: each view on a desktop and on a phone.
 
@@ -38,6 +39,7 @@ try {
     await site.close();
   }
   await captureLiveView("live", { names: ["n1", "n2", "n3"], flags: [] }, setUpLiveView);
+  await captureLiveView("keys", { names: ["n1"], flags: [] }, setUpKeysView);
   await captureLiveView("instances", { names: ["n1"], flags: ["--machines", shop] }, setUpInstancesView);
 } finally {
   await browser.close();
@@ -153,6 +155,26 @@ async function setUpLiveView(page: Page, cluster: Cluster): Promise<void> {
   await region(page, "Members")
     .getByText(/stable: quorum is 3 of 5/)
     .waitFor();
+}
+
+/** Shows keys of several kinds to a user who has signed in. */
+async function setUpKeysView(page: Page, cluster: Cluster): Promise<void> {
+  const endpoints = cluster.endpoints("n1");
+  const token = await withClient({ endpoints }, addAdministrator);
+  await withClient({ endpoints, token }, async (client) => {
+    await client.put("config/checkout", '{"currency":"EUR","retries":3,"providers":["card","invoice"]}');
+    await client.put("config/motd", "The shop closes at noon on Friday.");
+    await client.put("flags/new-search", "true");
+    await client.put("greeting", "hello");
+    await client.put("images/logo", Buffer.from("89504e470d0a1a0a0000000d4948445200000040", "hex"));
+    for (const zone of ["a", "b", "c"])
+      await client.put(`services/api/${zone}`, `{"url":"https://api-${zone}.example.com"}`);
+    await client.auth.change({ enabled: true });
+  });
+  await signIn(page, token);
+  await page.getByRole("link", { name: "Keys", exact: true }).click();
+  await page.getByRole("link", { name: "greeting" }).waitFor();
+  await page.mouse.move(0, 0);
 }
 
 /** Shows an order whose payment service is down. */

@@ -5,6 +5,7 @@ import { CodePage } from "./code/CodePage.tsx";
 import { LandingPage } from "./code/panels/LandingPage.tsx";
 import { Page } from "./code/page.ts";
 import { type ClusterLessonEntry, clusterLessons } from "./lessons/cluster-lessons.ts";
+import { Account } from "./live/sign-in/Account.tsx";
 import { Lazy } from "./ui/Lazy.tsx";
 import { HelpSheet, Shell } from "./ui/Shell.tsx";
 import { showToast } from "./ui/announce.ts";
@@ -37,7 +38,13 @@ export function App(): JSX.Element {
   }, []);
   const onShare = () => void shareRoute(page, route, sharing);
   return (
-    <Shell route={route} hasLive={live === "there"} onShare={onShare} onHelp={() => setHelpOpen(true)}>
+    <Shell
+      route={route}
+      hasLive={live === "there"}
+      account={<Account />}
+      onShare={onShare}
+      onHelp={() => setHelpOpen(true)}
+    >
       <Section live={live} page={page} route={route} sharing={sharing} />
       <HelpSheet isCourse={route.kind === "course"} isOpen={isHelpOpen} onClose={() => setHelpOpen(false)} />
     </Shell>
@@ -53,7 +60,8 @@ interface SectionProps {
 
 function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
   const lesson = clusterLessonOf(route);
-  if (lesson !== undefined) return <Lazy key={lesson.id} load={loadClusterLesson} props={{ lesson }} />;
+  if (lesson !== undefined && route.kind === "lesson")
+    return <Lazy key={lesson.id} load={loadClusterLesson} props={{ lesson, route }} />;
   switch (route.kind) {
     case "start":
       return live === "asking" ? <p class="notice">{labels.loading}</p> : <LandingPage />;
@@ -84,23 +92,26 @@ function showCluster(state: string): void {
 }
 
 async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<void> {
-  if (clusterLessonOf(route) !== undefined) return copyShareLink(location.hash);
+  if (clusterLessonOf(route) !== undefined) return copyShareLink(location.hash, "step");
   switch (route.kind) {
     case "code":
     case "run":
     case "lesson":
       return copyShareLink(
         await page.createLink(),
+        "run",
         page.session.problems.peek().length > 0 ? labels.sharedWithoutDraft : "",
       );
     case "cluster":
       return copyShareLink(
         sharing.current === undefined ? location.hash : hashOf({ ...route, state: await sharing.current() }),
+        "run",
       );
-    case "start":
     case "course":
+      return copyShareLink(location.hash, "step");
+    case "start":
     case "lessons":
-      return copyShareLink(location.hash);
+      return copyShareLink(location.hash, "page");
     case "trace":
     case "console":
       return showToast(labels.shareNothing);
@@ -113,18 +124,18 @@ const probeTimeoutMs = 2000;
 /** Whether a node serves this page. */
 type LiveStatus = "asking" | "there" | "absent";
 
-/** Probes the status endpoint to detect whether a node serves this page under `/ui/`. */
+/** Detects whether a node serves this page under `/ui/`, with a request that needs no credentials. */
 function useLiveStatus(): LiveStatus {
   const [live, setLive] = useState<LiveStatus>(() => (location.pathname.endsWith("/ui/") ? "asking" : "absent"));
   useEffect(() => {
     if (live !== "asking") return;
-    // The request continues after the timeout, because aborting it would close the browser's login dialog.
+    // The request continues after the timeout, so that a slow node still gets its console.
     const timer = setTimeout(() => setLive("absent"), probeTimeoutMs);
     const finishProbe = (found: LiveStatus): void => {
       clearTimeout(timer);
       setLive(found);
     };
-    fetch("../v1/status").then(
+    fetch("../livez").then(
       ({ ok }) => finishProbe(ok ? "there" : "absent"),
       () => finishProbe("absent"),
     );

@@ -2,7 +2,7 @@ import type { StageOptions } from "@quorate/simulator/stage";
 import { stageLimits } from "@quorate/simulator/stage";
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { Button, Panel, Select } from "../ui/controls.tsx";
+import { Button, Panel, Select, SubmitButton } from "../ui/controls.tsx";
 import { ClientPanel } from "./panels/ClientPanel.tsx";
 import { type Controller, defaultOptions } from "./controller.ts";
 import { DiagramPanel } from "./panels/DiagramPanel.tsx";
@@ -210,9 +210,7 @@ function NewClusterPanel({ state: { controller }, onKeys }: NewClusterPanelProps
           textOf={(birth) => labels.births[birth]}
           onValue={(birth) => setOptions({ ...options, birth })}
         />
-        <button type="submit" class="button button-primary">
-          {labels.begin}
-        </button>
+        <SubmitButton label={labels.begin} />
       </form>
     </Panel>
   );

@@ -1,13 +1,24 @@
 import type { FrameView, Wall } from "@quorate/simulator/stage";
 import { type Point, pointsOnCircle, interpolate } from "../ui/rings.ts";
 
-/** The size of the drawing, in view box units. */
-export const stageSize = { width: 600, height: 500 } as const;
+/** The size of the drawing and the circle of its nodes, in view box units. */
+export interface StageLayout {
+  readonly width: number;
+  readonly height: number;
+  readonly centreY: number;
+  readonly radius: number;
+}
+
+export const stageSize: StageLayout = { width: 600, height: 500, centreY: 258, radius: 178 };
 /** The radius of a node. */
 export const nodeRadius = 33;
 
-const centre: Point = { x: stageSize.width / 2, y: stageSize.height / 2 + 8 };
-const circleRadius = 178;
+/** The layout for a small screen. It shortens the links, because scaling would make the labels unreadable. */
+export function compactLayoutOf(nodeCount: number): StageLayout {
+  return nodeCount <= 3
+    ? { width: 350, height: 300, centreY: 176, radius: 104 }
+    : { width: 370, height: 400, centreY: 200, radius: 128 };
+}
 
 /** A straight line of the drawing. */
 export interface Line {
@@ -16,8 +27,9 @@ export interface Line {
 }
 
 /** The node positions: clockwise on a circle, in the given order. */
-export function nodePositions(names: readonly string[]): ReadonlyMap<string, Point> {
-  const positions = pointsOnCircle(names.length, centre, names.length === 1 ? 0 : circleRadius);
+export function nodePositions(names: readonly string[], layout: StageLayout = stageSize): ReadonlyMap<string, Point> {
+  const centre = { x: layout.width / 2, y: layout.centreY };
+  const positions = pointsOnCircle(names.length, centre, names.length === 1 ? 0 : layout.radius);
   return new Map(names.map((name, index) => [name, positions[index] as Point]));
 }
 
@@ -108,11 +120,12 @@ export function partitionLines(
 export function pointerPosition(
   pointer: Pick<PointerEvent, "clientX" | "clientY">,
   box: Pick<DOMRect, "left" | "top" | "width" | "height">,
+  { width, height }: StageLayout = stageSize,
 ): Point {
   // The drawing keeps its aspect ratio and is centred in its box.
-  const scale = Math.min(box.width / stageSize.width, box.height / stageSize.height);
-  const left = box.left + (box.width - stageSize.width * scale) / 2;
-  const top = box.top + (box.height - stageSize.height * scale) / 2;
+  const scale = Math.min(box.width / width, box.height / height);
+  const left = box.left + (box.width - width * scale) / 2;
+  const top = box.top + (box.height - height * scale) / 2;
   return { x: (pointer.clientX - left) / scale, y: (pointer.clientY - top) / scale };
 }
 

@@ -33,10 +33,10 @@ interface Props {
 export function CodePage({ page, route, requested }: Props): JSX.Element {
   useEffect(() => {
     if (route.kind === "run") void page.openLink(route.text);
-    if (requested !== undefined) page.beginLesson(requested);
-    else if (route.kind === "lesson") showToast(labels.noLesson(route.id));
-    if (route.kind === "code") page.leaveLesson();
-    if (route.kind !== "run") page.restoreDraft();
+    if (route.kind === "code") void page.openCode();
+    if (route.kind !== "lesson") return;
+    if (requested === undefined) showToast(labels.noLesson(route.id));
+    else void page.openLesson(requested, route).then(() => page.restoreDraft());
   }, [page, route]);
   useLayoutEffect(() => {
     const onPageKeyDown = (event: KeyboardEvent) => onKey(page, event);
@@ -46,7 +46,7 @@ export function CodePage({ page, route, requested }: Props): JSX.Element {
       page.player.stop();
     };
   }, [page]);
-  useSignalEffect(() => page.scheduleUrlUpdate(page.session.run.value));
+  useSignalEffect(() => page.scheduleUrlUpdate());
   useSignalEffect(() => page.saveDraft());
   const lesson = page.lessonProgress.lesson.value;
   if (lesson !== undefined) return <Lazy load={loadLessonView} props={{ page, lesson }} />;

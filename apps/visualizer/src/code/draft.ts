@@ -10,6 +10,7 @@ export interface Draft {
 export type DraftStore = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 
 const storageKey = "quorate-draft";
+const runStorageKey = "quorate-run";
 /** The maximum length of a saved draft. */
 const lengthMax = 100_000;
 
@@ -33,6 +34,20 @@ export function loadDraft(store: DraftStore | undefined = getSessionStorage()): 
   } catch {
     return undefined;
   }
+}
+
+/** Saves an encoded run for a reload at a URL that does not contain it. */
+export function saveRun(text: string): void {
+  try {
+    getSessionStorage()?.setItem(runStorageKey, text);
+  } catch {
+    // The run is not saved if storage is full or blocked.
+  }
+}
+
+/** The encoded run saved in this tab, if any. */
+export function loadRun(): string | undefined {
+  return getSessionStorage()?.getItem(runStorageKey) ?? undefined;
 }
 
 function isDraft(stored: unknown): stored is Draft {

@@ -4,14 +4,14 @@ import type { Lesson } from "../lessons/index.ts";
 import { type Run, RunLinkError, decodeRun, encodeRun } from "../run/index.ts";
 import { type Preset, findPreset, presets } from "../texts/presets.ts";
 import { announce, showToast } from "../ui/announce.ts";
-import { type Route, hashOf, replaceHash } from "../ui/routes.ts";
+import { type LessonRoute, type Route, hashOf, replaceHash } from "../ui/routes.ts";
 import { type Chosen, type Scenario, type Texts, findChosenValues } from "../world/index.ts";
 import { Commands } from "./commands.ts";
 import { LessonProgress, initialScenarioOf } from "./lesson-progress.ts";
 import { performInstruction } from "./perform-instruction.ts";
 import { ViolationSearch } from "./violation-search.ts";
 import { Player } from "./player.ts";
-import { type Draft, saveDraft, loadDraft } from "./draft.ts";
+import { type Draft, saveDraft, loadDraft, loadRun, saveRun } from "./draft.ts";
 import { type SessionSnapshot, Session, areSourcesEqual } from "./session.ts";
 import { labels } from "./labels.ts";
 
@@ -43,6 +43,8 @@ export class Page {
   readonly #defaultRun: Run;
   /** The run that a lesson replaced; undefined if that was the unmodified default run. */
   #beforeLesson: SessionSnapshot | undefined;
+  /** The run with which the active lesson began, which needs no place in the URL. */
+  #lessonStart: Run | undefined;
   #draft: Draft | undefined = loadDraft();
 
   constructor(showHelp: () => void) {
@@ -100,15 +102,21 @@ export class Page {
     this.session.undoEdit();
   }
 
-  /** Starts a lesson from the beginning and updates the URL. */
+  /** Starts a lesson from the beginning. */
   beginLesson(lesson: Lesson): void {
     if (this.lessonProgress.lesson.peek() === undefined) this.#beforeLesson = this.#snapshotIfModified();
     this.lessonProgress.leave();
     this.#chosen.value = findPreset(lesson.preset) ?? this.#chosen.peek();
     this.startRun(initialScenarioOf(lesson));
     this.session.selected.value = 0;
+    this.#lessonStart = this.session.run.peek();
     this.lessonProgress.begin(lesson);
-    replaceHash(hashOf({ kind: "lesson", id: lesson.id }));
+  }
+
+  /** Opens a lesson at the position, and with the run, that its link names. */
+  async openLesson(lesson: Lesson, { position = 0, run }: LessonRoute): Promise<void> {
+    this.beginLesson(lesson);
+    if ((await this.#replayLesson(position)) && run !== undefined) await this.#showRun(run);
   }
 
   /** Performs the next action of the lesson. */
@@ -119,17 +127,24 @@ export class Page {
 
   /** Restarts the lesson and replays its first `position` actions, which also discards any deviation from them. */
   rewindLesson(position: number): void {
-    const { lesson, hint } = this.lessonProgress;
-    const active = lesson.peek();
+    const active = this.lessonProgress.lesson.peek();
     if (active === undefined) return;
     this.beginLesson(active);
-    for (
-      let next = hint.peek();
-      next !== undefined && this.lessonProgress.position.peek() < position;
-      next = hint.peek()
-    ) {
-      if (!performInstruction(this, next)) return;
+    void this.#replayLesson(position);
+  }
+
+  /** Performs the lesson's actions up to `target`. Resolves with false if the user has left the lesson meanwhile. */
+  async #replayLesson(target: number): Promise<boolean> {
+    const { lesson, hint, position } = this.lessonProgress;
+    const start = this.#lessonStart;
+    for (let next = hint.peek(); next !== undefined && position.peek() < target; next = hint.peek()) {
+      if (!performInstruction(this, next)) break;
+      if (this.violationSearch.state.peek().kind !== "running") continue;
+      // The next action needs the counterexample.
+      await this.violationSearch.ended;
+      if (this.#lessonStart !== start || lesson.peek() === undefined) return false;
     }
+    return true;
   }
 
   /** Returns to the start of the current step, or from there to the start of the previous one. */
@@ -170,15 +185,33 @@ export class Page {
     location.hash = hashOf(route);
   }
 
+  /** Opens an encoded run in the Code view. */
   async openLink(text: string): Promise<void> {
+    await this.#showRun(text, () => {
+      this.leaveLesson();
+      this.violationSearch.reset();
+    });
+  }
+
+  /** Opens the Code view with the current run, or after a reload with the one that this tab saved. */
+  async openCode(): Promise<void> {
+    this.leaveLesson();
+    const saved = this.session.run.peek() === this.#defaultRun ? loadRun() : undefined;
+    if (saved !== undefined) await this.#showRun(saved);
+    this.restoreDraft();
+  }
+
+  async #showRun(text: string, onDecoded?: () => void): Promise<void> {
     this.player.stop();
     try {
       const run = await decodeRun(text);
-      this.leaveLesson();
-      this.violationSearch.reset();
+      onDecoded?.();
+      const shown = this.session.run.peek();
       // If the run is already shown, as after the browser's Back button, keep its state.
-      if (text === (await encodeRun(this.session.run.peek()))) return;
-      const problems = this.session.replaceRun(run);
+      if (text === (await encodeRun(shown))) return;
+      // A new scenario object would discard the result of a lesson's search.
+      const isSame = JSON.stringify(run.scenario) === JSON.stringify(shown.scenario);
+      const problems = this.session.replaceRun(isSame ? { ...run, scenario: shown.scenario } : run);
       if (problems.length > 0) showToast(labels.brokenLink(problems[0]?.message ?? ""));
       this.restoreDraft();
     } catch (error) {
@@ -202,26 +235,44 @@ export class Page {
   }
 
   /**
-   * Writes the run to the URL after a debounce delay, so that a reload restores it. Does nothing during a lesson.
-   * Returns a function that cancels the write.
+   * Keeps the URL and the tab's storage up to date, so that a reload restores the run and the lesson's position. Call
+   * it in an effect. Returns a function that cancels the pending write.
    */
-  scheduleUrlUpdate(run: Run): () => void {
+  scheduleUrlUpdate(): () => void {
+    const run = this.session.run.value;
+    const lesson = this.lessonProgress.lesson.value;
+    const position = this.lessonProgress.position.value;
     if (run === this.#defaultRun) return () => {};
-    const timer = setTimeout(() => void this.#updateUrl(run), urlDebounceMs);
-    return () => clearTimeout(timer);
+    const pending = new AbortController();
+    const writeRun = async (): Promise<void> => {
+      const text = await encodeRun(run);
+      if (!pending.signal.aborted) replaceHash(hashOf(this.#routeOf(text.length <= hashLengthMax ? text : undefined)));
+    };
+    const writeAtOnce = async (): Promise<void> => {
+      if (lesson !== undefined) return replaceHash(hashOf({ kind: "lesson", id: lesson.id, position }));
+      const text = await encodeRun(run);
+      if (run === this.session.run.peek()) saveRun(text);
+    };
+    // One timer covers all actions of a replay, because browsers limit how often the URL may change.
+    const timers = [setTimeout(() => void writeAtOnce()), setTimeout(() => void writeRun(), urlDebounceMs)];
+    return () => {
+      pending.abort();
+      for (const timer of timers) clearTimeout(timer);
+    };
   }
 
-  async #updateUrl(run: Run): Promise<void> {
-    const text = await encodeRun(run);
-    if (run !== this.session.run.peek() || this.lessonProgress.lesson.peek() !== undefined) return;
-    // A stale URL would restore an older run after a reload.
-    replaceHash(hashOf(text.length <= hashLengthMax ? { kind: "run", text } : { kind: "code" }));
+  /** The route of the current view, with its run if that is given in encoded form. */
+  #routeOf(text: string | undefined): Route {
+    const lesson = this.lessonProgress.lesson.peek();
+    if (lesson === undefined) return text === undefined ? { kind: "code" } : { kind: "run", text };
+    const route = { kind: "lesson", id: lesson.id, position: this.lessonProgress.position.peek() } as const;
+    return text === undefined || this.session.run.peek() === this.#lessonStart ? route : { ...route, run: text };
   }
 
-  /** Applies pending edits, then returns a link that encodes the whole run. */
+  /** Applies pending edits, then returns a link that encodes the whole run, and the position in the lesson. */
   async createLink(): Promise<string> {
     this.session.applyDrafts();
-    return hashOf({ kind: "run", text: await encodeRun(this.session.run.peek()) });
+    return hashOf(this.#routeOf(await encodeRun(this.session.run.peek())));
   }
 
   /** Selects the client process at this index, if it exists. */

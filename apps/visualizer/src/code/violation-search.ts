@@ -25,6 +25,8 @@ export type SearchState =
 /** Searches the scenario of a session for a violation, and loads the counter-example. */
 export class ViolationSearch {
   readonly state: Signal<SearchState> = signal<SearchState>({ kind: "idle" });
+  /** Resolves when the latest search has ended. */
+  ended: Promise<void> = Promise.resolve();
   readonly #session: Session;
   readonly #player: Player;
   readonly #correctEngine: () => string;
@@ -50,7 +52,7 @@ export class ViolationSearch {
   /** Starts a search, or cancels the running one. */
   toggle(): void {
     if (this.#cancel !== undefined) return this.cancel();
-    void this.#search();
+    this.ended = this.#search();
   }
 
   /** Cancels the running search. */

@@ -73,7 +73,12 @@ export function CoursePage({ route, onHelp }: CoursePageProps): JSX.Element {
         onChoice={(choice) => setPosition({ index, frame, isRight: choice.isRight })}
       />
       <div class="course-actions">
-        <Button label={labels.back} reason={index === 0 ? labels.atStart : undefined} onPress={() => goTo(index - 1)} />
+        <Button
+          label={labels.back}
+          repeats
+          reason={index === 0 ? labels.atStart : undefined}
+          onPress={() => goTo(index - 1)}
+        />
         {prefersReducedMotion() || (
           <Button
             label={labels.replay}
@@ -83,6 +88,7 @@ export function CoursePage({ route, onHelp }: CoursePageProps): JSX.Element {
         )}
         <Button
           kind="primary"
+          repeats
           label={
             next === undefined ? labels.advanced : next.chapter === slide.chapter ? labels.next : labels.nextChapter
           }

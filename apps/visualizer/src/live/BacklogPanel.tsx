@@ -11,11 +11,11 @@ import { describeLimit } from "./work-text.ts";
 const text = labels.backlog;
 
 /** The effects that wait to start, with their limits. */
-export function BacklogPanel({ value, problem }: Polled<Backlog>): JSX.Element {
+export function BacklogPanel({ value, problem, isStale }: Polled<Backlog>): JSX.Element {
   return (
     <Panel label={text.title} class="live-panel">
       <p class="live-note">{text.subtitle}</p>
-      <Problem problem={problem} />
+      <Problem problem={problem} isStale={isStale} />
       {value?.effects.length === 0 && <p>{text.none}</p>}
       {value !== undefined && value.effects.length > 0 && (
         <Table label={text.title} columns={[text.effect, text.waiting, text.longest, text.limit]}>

@@ -15,6 +15,12 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
   return (
     <Panel label={text.title} class="live-panel">
       {change === null ? <p>{membership?.joint === true ? text.unheard : text.none}</p> : <Progress change={change} />}
+      {status?.lastChange !== undefined && (
+        <>
+          <h3>{text.last}</h3>
+          <p class="live-sentence">{status.lastChange}.</p>
+        </>
+      )}
       {seen.length > 0 && (
         <>
           <h3>{text.seen}</h3>
@@ -34,6 +40,7 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
 }
 
 function Progress({ change }: { readonly change: ChangeProgress }): JSX.Element {
+  if (change.isAborting === true) return <p class="live-warn">{text.aborting(change.target.join(", "))}</p>;
   const keys = describeKeysCopied(change);
   const transfer = describeTransfer(change);
   return (

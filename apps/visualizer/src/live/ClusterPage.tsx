@@ -4,12 +4,20 @@ import { ChangePanel } from "./ChangePanel.tsx";
 import { MembersPanel } from "./MembersPanel.tsx";
 import { PlotsPanel } from "./PlotsPanel.tsx";
 import { RegistersPanel } from "./RegistersPanel.tsx";
+import type { Identity } from "./sign-in/session.ts";
 import type { LiveState } from "./state.ts";
 import { StatusPanel } from "./StatusPanel.tsx";
 
+interface ClusterPageProps {
+  readonly base: string;
+  readonly state: LiveState;
+  readonly identity: Identity | undefined;
+}
+
 /** The cluster as one node sees it. It works without a quorum. */
-export function ClusterPage({ base, state }: { readonly base: string; readonly state: LiveState }): JSX.Element {
+export function ClusterPage({ base, state, identity }: ClusterPageProps): JSX.Element {
   const { status } = state;
+  const mayInspect = identity?.permissions.some(({ right }) => right === "admin") === true;
   // A node that proxies requests does not know whether autopilot is enabled, so the page queries a voter through it.
   const showsAutopilot = state.runsAutopilot || (status?.role !== undefined && status.role !== "voter");
   return (
@@ -21,7 +29,7 @@ export function ClusterPage({ base, state }: { readonly base: string; readonly s
       </div>
       <MembersPanel state={state} />
       <PlotsPanel track={state.track} />
-      {status !== undefined && <RegistersPanel base={base} status={status} />}
+      {status !== undefined && mayInspect && <RegistersPanel base={base} status={status} />}
     </>
   );
 }

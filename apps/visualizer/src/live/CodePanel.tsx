@@ -18,10 +18,10 @@ interface CodePanelProps {
 
 /** The versions of the node's machines, and the deployments that the cluster stores. */
 export function CodePanel({ base, voterMachines }: CodePanelProps): JSX.Element {
-  const { value, problem } = usePolledRequest(base, (signal) => fetchDeployment(base, signal));
+  const { value, problem, isStale } = usePolledRequest(base, (signal) => fetchDeployment(base, signal));
   return (
     <Panel label={text.title} class="live-panel">
-      <Problem problem={problem ?? value?.problem} />
+      <Problem problem={problem ?? value?.problem} isStale={isStale} />
       {value !== undefined && <Versions {...value} voterMachines={voterMachines} />}
       {value !== undefined && value.deployments.length > 0 && <Deployments {...value} />}
     </Panel>

@@ -2,7 +2,7 @@ import { Fragment, type JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Button, Panel, Select } from "../ui/controls.tsx";
 import { consoleHash } from "../ui/routes.ts";
-import { Outcome, newActionSignal, useAction } from "./actions.tsx";
+import { Outcome, busyReason, newActionSignal, useAction } from "./actions.tsx";
 import { InstanceLink, RelativeTime } from "./details.tsx";
 import { FailuresPanel } from "./FailuresPanel.tsx";
 import { labels } from "./labels.ts";
@@ -54,25 +54,26 @@ function ConditionPanel({
   const {
     value: page,
     problem,
+    isStale,
     refresh,
   } = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchByCondition(base, query, signal));
   const { title, none, time } = text[condition];
   const isRetrying = condition === "retrying";
   const hasPages = cursors.length > 0 || page?.next !== undefined;
   const columns = [labels.failures.instance, ...(isRetrying ? [text.effect, text.error] : []), ...(time ? [time] : [])];
-  const { outcome, isBusy, run } = useAction(refresh);
+  const { outcome, run } = useAction(refresh);
   const { label, request, done } = text.retryAll;
   const retryAll = isRetrying && (page?.items.length ?? 0) > 0 && (
     <Button
       label={label}
-      reason={isBusy ? labels.busy : undefined}
+      reason={busyReason()}
       onPress={() => void run(request, () => retryAllEffects(base, machine, newActionSignal), done)}
     />
   );
   return (
     <Panel label={title} head={retryAll} class={isRetrying ? "live-panel live-wide" : "live-panel"}>
       <Outcome outcome={outcome} />
-      <Problem problem={problem} />
+      <Problem problem={problem} isStale={isStale} />
       {page === undefined && problem === undefined && <p class="live-note">{labels.pages.loading}</p>}
       {page?.items.length === 0 && <p>{hasPages ? labels.pages.empty : none}</p>}
       {page !== undefined && page.items.length > 0 && (

@@ -27,7 +27,12 @@ export function FailuresPanel({ base, machine, id = "" }: FailuresPanelProps): J
   const [cursors, setCursors] = useState<readonly string[]>([]);
   const query = { machine, id, kind, limit, after: cursors.at(-1) };
   const queryKey = JSON.stringify([base, query]);
-  const { value: page, problem, refresh } = usePolledRequest(queryKey, (signal) => fetchFailures(base, query, signal));
+  const {
+    value: page,
+    problem,
+    isStale,
+    refresh,
+  } = usePolledRequest(queryKey, (signal) => fetchFailures(base, query, signal));
   const { outcome, run } = useAction(refresh);
   const applyAction = (failure: WorkFailure, action: FailureAction): Promise<boolean> =>
     run(
@@ -48,7 +53,7 @@ export function FailuresPanel({ base, machine, id = "" }: FailuresPanelProps): J
     <Panel label={text.title} class="live-panel live-wide" head={id === "" && filter}>
       <p class="live-note">{text.subtitle}</p>
       <Outcome outcome={outcome} />
-      <Problem problem={problem} />
+      <Problem problem={problem} isStale={isStale} />
       {page === undefined && problem === undefined && <p class="live-note">{labels.pages.loading}</p>}
       {page?.items.length === 0 && (
         <p>{cursors.length > 0 || page.next !== undefined ? labels.pages.empty : text.none}</p>

@@ -28,9 +28,11 @@ export function InstancesPanel({ base, route, machines }: InstancesPanelProps): 
     setCursors([]);
   }, [route]);
   const query = { ...filter, after: cursors.at(-1) };
-  const { value: page, problem } = usePolledRequest(JSON.stringify([base, query]), (signal) =>
-    fetchInstances(base, query, signal),
-  );
+  const {
+    value: page,
+    problem,
+    isStale,
+  } = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchInstances(base, query, signal));
   const updateFilter = (changes: Partial<typeof filter>): void => {
     const next = { ...filter, ...changes };
     setFilter(next);
@@ -58,7 +60,7 @@ export function InstancesPanel({ base, route, machines }: InstancesPanelProps): 
         {/* A finished instance is not in the list. */}
         {prefix !== "" && <a href={consoleHash("instance", machine, prefix)}>{text.open}</a>}
       </form>
-      <Problem problem={problem} />
+      <Problem problem={problem} isStale={isStale} />
       {page === undefined && problem === undefined && <p class="live-note">{labels.pages.loading}</p>}
       {page?.items.length === 0 && (
         <p>{cursors.length > 0 || page.next !== undefined ? labels.pages.empty : text.none(machine, prefix)}</p>

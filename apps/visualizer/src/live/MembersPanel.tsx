@@ -5,11 +5,12 @@ import { RingsDrawing } from "./RingsDrawing.tsx";
 import type { LiveState } from "./state.ts";
 import { describeConfiguration, buildMemberRows, formatRole, buildStandbyRows } from "./views.ts";
 import { labels } from "./labels.ts";
-import { Table } from "./list-controls.tsx";
+import { Problem, Table } from "./list-controls.tsx";
 
 /** Shows the members and standbys, their reachability from this node, and the quorum sets. */
 export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Element {
-  const { membership } = state;
+  const { membership, membershipProblem, status, failure } = state;
+  const problem = membershipProblem && labels.members.unavailable(membershipProblem);
   const rows = buildMemberRows(state);
   const all = [...rows, ...buildStandbyRows(state)];
   const hasZones = all.some(({ zone }) => zone !== undefined);
@@ -18,9 +19,10 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
   return (
     <Panel label={text.title} class="live-panel">
       {membership === undefined ? (
-        <p>{text.none}</p>
+        <p>{status?.clusterId === null ? text.none : (problem ?? labels.pages.loading)}</p>
       ) : (
         <>
+          {failure === undefined && <Problem problem={problem && `${problem} ${labels.outdatedMembers}`} isStale />}
           <p>{describeConfiguration(membership)}</p>
           <RingsDrawing membership={membership} rows={rows} />
           <Table label={text.title} columns={columns}>

@@ -1,90 +1,80 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Button, Panel, Select } from "../ui/controls.tsx";
-import { PrefixField, Problem, Table } from "./list-controls.tsx";
-import { type ApiResponse, type NodeStatus, type RegisterPage, type PageQuery, fetchRegisters } from "./node-api.ts";
+import { Panel, Select } from "../ui/controls.tsx";
+import { consoleHash } from "../ui/routes.ts";
+import { revealControls } from "./keys/value.ts";
+import { Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
+import { type NodeStatus, fetchRegisters } from "./node-api.ts";
 import { type RegisterRow, buildRegisterRow } from "./views.ts";
 import { labels } from "./labels.ts";
-import { usePolling } from "./use-polled.ts";
+import { usePolledRequest } from "./use-polled.ts";
 
 const text = labels.registers;
-const intervalMs = 2_000;
-const timeoutMs = 5_000;
 const limits = [25, 50, 100, 250];
+const namespaces = ["kv/", "machine/", ""] as const;
+type Namespace = (typeof namespaces)[number];
 
-/** A paginated list of the registers in the node's store. */
+/** A paginated list of the registers in the node's store. Keys and instances appear under their own names. */
 export function RegistersPanel({ base, status }: { readonly base: string; readonly status: NodeStatus }): JSX.Element {
-  const [query, setQuery] = useState<PageQuery>({ prefix: "", after: undefined, limit: 25 });
-  const [answer, setAnswer] = useState<ApiResponse<RegisterPage>>();
-  usePolling([base, query], {
-    intervalMs,
-    timeoutMs,
-    request: (signal) => fetchRegisters(base, query, signal),
-    onResponse: setAnswer,
-    // The notice at the top of the page already reports that the node is unreachable.
-    onFailure: () => {},
-  });
-  const page = answer?.kind === "ok" ? answer.value : undefined;
-  const next = page?.next ?? undefined;
+  const [filter, setFilter] = useState({ namespace: "kv/" as Namespace, prefix: "", limit: 25 });
+  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const { namespace, prefix, limit } = filter;
+  const query = { prefix: namespace + prefix, after: cursors.at(-1), limit };
+  const {
+    value: page,
+    problem,
+    isStale,
+  } = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchRegisters(base, query, signal));
+  const updateFilter = (changes: Partial<typeof filter>): void => {
+    setFilter({ ...filter, ...changes });
+    setCursors([]);
+  };
   return (
     <Panel label={text.title} class="live-panel live-wide">
       <p class="live-note">{text.subtitle}</p>
-      <QueryForm query={query} onQuery={setQuery} />
-      <Problem problem={answer?.kind === "refused" ? labels.refused(answer.detail) : undefined} />
-      {page !== undefined && page.registers.length === 0 && (
-        <p>{query.prefix === "" ? text.none : text.noneWith(query.prefix)}</p>
-      )}
+      <form class="live-query" onSubmit={(event) => event.preventDefault()}>
+        <Select
+          label={text.namespace}
+          value={namespace}
+          values={namespaces}
+          textOf={(value) => text.namespaces[value]}
+          onValue={(value) => updateFilter({ namespace: value })}
+        />
+        <PrefixField label={text.prefix} value={prefix} onValue={(value) => updateFilter({ prefix: value })} />
+        <Select
+          label={labels.pages.limit}
+          value={limit}
+          values={limits}
+          onValue={(value) => updateFilter({ limit: value })}
+        />
+      </form>
+      <Problem problem={problem} isStale={isStale} />
+      {page?.registers.length === 0 && <p>{prefix === "" ? text.none : text.noneWith(prefix)}</p>}
       {page !== undefined && page.registers.length > 0 && (
-        <RegisterTable rows={page.registers.map((register) => buildRegisterRow(register, status))} />
+        <RegisterTable namespace={namespace} rows={page.registers.map((each) => buildRegisterRow(each, status))} />
       )}
-      <div class="live-pages">
-        <span>{text.page(query.after)}</span>
-        <Button
-          label={labels.pages.first}
-          reason={query.after === undefined ? labels.pages.isFirst : undefined}
-          onPress={() => setQuery({ ...query, after: undefined })}
-        />
-        <Button
-          label={labels.pages.next}
-          reason={next === undefined ? labels.pages.isLast : undefined}
-          onPress={() => setQuery({ ...query, after: next })}
-        />
-      </div>
+      <Pager cursors={cursors} next={page?.next ?? undefined} onCursors={setCursors} />
     </Panel>
   );
 }
 
-interface QueryFormProps {
-  readonly query: PageQuery;
-  readonly onQuery: (query: PageQuery) => void;
+function RegisterName({ name, namespace }: { readonly name: string; readonly namespace: Namespace }): JSX.Element {
+  const shown = revealControls(name.slice(namespace.length));
+  return name.startsWith("kv/") ? <a href={consoleHash("key", "", name.slice("kv/".length))}>{shown}</a> : <>{shown}</>;
 }
 
-function QueryForm({ query, onQuery }: QueryFormProps): JSX.Element {
-  return (
-    <form class="live-query" onSubmit={(event) => event.preventDefault()}>
-      <PrefixField
-        label={text.prefix}
-        value={query.prefix}
-        hint={text.prefixHint}
-        onValue={(prefix) => onQuery({ ...query, prefix, after: undefined })}
-      />
-      <Select
-        label={labels.pages.limit}
-        value={query.limit}
-        values={limits}
-        onValue={(limit) => onQuery({ ...query, limit })}
-      />
-    </form>
-  );
+interface RegisterTableProps {
+  readonly namespace: Namespace;
+  readonly rows: readonly RegisterRow[];
 }
 
-function RegisterTable({ rows }: { readonly rows: readonly RegisterRow[] }): JSX.Element {
+function RegisterTable({ namespace, rows }: RegisterTableProps): JSX.Element {
   return (
     <Table label={text.title} columns={[text.key, text.kind, text.version, text.promised, text.accepted, text.size]}>
       {rows.map(({ key, kind, note, version, promised, accepted, size }) => (
         <tr role="row" key={key}>
           <th scope="row" role="rowheader" class="mono">
-            {key}
+            <RegisterName name={key} namespace={namespace} />
           </th>
           <td role="cell" data-name={text.kind}>
             {kind}

@@ -1,16 +1,18 @@
 import type { JSX } from "preact";
 import { type Point, pointsOnCircle, ringPath } from "../ui/rings.ts";
 import type { Membership } from "./node-api.ts";
-import { type MemberRow, describeConfiguration, quorumSetsOf } from "./views.ts";
+import { type MemberRow, describeConfiguration, needsNumbers, quorumSetsOf } from "./views.ts";
 import { labels } from "./labels.ts";
 
-const width = 320;
-const height = 220;
+const width = 420;
+const height = 268;
 const centre: Point = { x: width / 2, y: height / 2 };
 const radius = 72;
 const dotRadius = 15;
 /** Different distances keep rings around the same members apart. */
-const distances = [24, 36];
+const distances = [24, 34];
+/** Names stand outside the rings. */
+const nameRadius = radius + 46;
 
 interface RingsDrawingProps {
   readonly membership: Membership;
@@ -21,6 +23,7 @@ interface RingsDrawingProps {
 export function RingsDrawing({ membership, rows }: RingsDrawingProps): JSX.Element {
   const places = rows.length === 1 ? [centre] : pointsOnCircle(rows.length, centre, radius);
   const rings = quorumSetsOf(membership);
+  const isNumbered = needsNumbers(rows.map(({ name }) => name));
   return (
     <figure class="live-rings">
       <svg
@@ -38,7 +41,7 @@ export function RingsDrawing({ membership, rows }: RingsDrawingProps): JSX.Eleme
             )}
           />
         ))}
-        {rows.map(({ storeId, name, reach, isFaulty }, index) => {
+        {rows.map(({ storeId, reach, isFaulty }, index) => {
           const { x, y } = places[index] ?? centre;
           return (
             <g
@@ -47,10 +50,11 @@ export function RingsDrawing({ membership, rows }: RingsDrawingProps): JSX.Eleme
               transform={`translate(${x} ${y})`}
             >
               <circle r={dotRadius} />
-              <text>{name.length > 5 ? `${name.slice(0, 4)}…` : name}</text>
+              {isNumbered && <text>{index + 1}</text>}
             </g>
           );
         })}
+        {!isNumbered && <Names rows={rows} />}
       </svg>
       <figcaption class="live-legend">
         {rings.map(({ label }, index) => (
@@ -59,7 +63,31 @@ export function RingsDrawing({ membership, rows }: RingsDrawingProps): JSX.Eleme
             {label}
           </span>
         ))}
+        {isNumbered &&
+          rows.map(({ storeId, name }, index) => (
+            <span key={storeId}>
+              <strong>{index + 1}</strong> {name}
+            </span>
+          ))}
       </figcaption>
     </figure>
+  );
+}
+
+function Names({ rows }: Pick<RingsDrawingProps, "rows">): JSX.Element {
+  const places = pointsOnCircle(rows.length, centre, rows.length === 1 ? nameRadius - radius : nameRadius);
+  return (
+    <g class="live-names">
+      {places.map(({ x, y }, index) => (
+        <text
+          key={index}
+          x={x}
+          y={y}
+          text-anchor={Math.abs(x - centre.x) < 1 ? "middle" : x < centre.x ? "end" : "start"}
+        >
+          {rows[index]?.name}
+        </text>
+      ))}
+    </g>
   );
 }

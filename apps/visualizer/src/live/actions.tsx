@@ -1,3 +1,4 @@
+import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Button } from "../ui/controls.tsx";
@@ -6,6 +7,17 @@ import type { ApiResponse } from "./node-api.ts";
 
 /** Longer than the node's default request timeout, so that the node reports the cause. */
 const timeoutMs = 10_000;
+
+/** The usual limit between the clicks of a double click. Not every browser counts taps and key presses as such. */
+const doublePressMs = 500;
+
+/** An action moves rows and buttons anywhere on the page, so only one runs at a time. */
+const isBusy = signal(false);
+
+/** Why no action can start now. A component that calls this renders again when it changes. */
+export function busyReason(): string | undefined {
+  return isBusy.value ? labels.busy : undefined;
+}
 
 /** The signal that ends one request of an action. */
 export function newActionSignal(): AbortSignal {
@@ -19,7 +31,6 @@ interface ActionOutcome {
 
 interface Action {
   readonly outcome: ActionOutcome | undefined;
-  readonly isBusy: boolean;
   /** Sends a request once, and resolves with whether it succeeded. `description` completes "The request to". */
   readonly run: <Value>(
     description: string,
@@ -31,10 +42,13 @@ interface Action {
 /** Runs requests that change the cluster, and keeps the last outcome. */
 export function useAction(onSettled: () => void): Action {
   const [outcome, setOutcome] = useState<ActionOutcome>();
-  const [isBusy, setBusy] = useState(false);
   const run: Action["run"] = async (description, send, describeResult) => {
-    setBusy(true);
-    const response = await send(newActionSignal()).catch(() => undefined);
+    if (isBusy.peek()) return false;
+    isBusy.value = true;
+    const [response] = await Promise.all([
+      send(newActionSignal()).catch(() => undefined),
+      new Promise((resolve) => setTimeout(resolve, doublePressMs)),
+    ]);
     const isDone = response?.kind === "ok";
     if (isDone) setOutcome({ isDone, message: describeResult(response.value) });
     else {
@@ -42,11 +56,11 @@ export function useAction(onSettled: () => void): Action {
       const isUnknown = response === undefined || response.mayBeApplied === true;
       setOutcome({ isDone, message: isUnknown ? `${cause} ${labels.unknownOutcome(description)}` : cause });
     }
-    setBusy(false);
+    isBusy.value = false;
     onSettled();
     return isDone;
   };
-  return { outcome, isBusy, run };
+  return { outcome, run };
 }
 
 /** Reports an outcome and takes the focus, because the button that had it may disappear. */
@@ -77,20 +91,19 @@ interface RepairButtonsProps {
 
 /** Retries a piece of work, or removes it after confirmation. */
 export function RepairButtons({ text, subject, retryReason, onRetry, onRemove }: RepairButtonsProps): JSX.Element {
-  const [step, setStep] = useState<"idle" | "confirming" | "busy">("idle");
+  const [isConfirming, setConfirming] = useState(false);
   const run = (action: () => Promise<unknown>): void => {
-    setStep("busy");
-    void action().then(() => setStep("idle"));
+    setConfirming(false);
+    void action();
   };
-  const busy = step === "busy" ? labels.busy : undefined;
+  const busy = busyReason();
   const named = (label: string) => ({ label, name: `${label}: ${subject}` });
   // Confirmation swaps the buttons' positions, so that a double click cannot remove the work.
-  const isConfirming = step === "confirming";
   return (
     <>
       <Button
         {...named(isConfirming ? text.confirm : text.retry)}
-        reason={isConfirming ? undefined : (busy ?? retryReason)}
+        reason={isConfirming ? busy : (busy ?? retryReason)}
         kind={isConfirming ? "danger" : "plain"}
         onPress={() => run(isConfirming ? onRemove : onRetry)}
       />
@@ -98,7 +111,7 @@ export function RepairButtons({ text, subject, retryReason, onRetry, onRemove }:
         {...named(isConfirming ? text.keep : text.remove)}
         reason={busy}
         kind={isConfirming ? "plain" : "danger"}
-        onPress={() => setStep(isConfirming ? "idle" : "confirming")}
+        onPress={() => setConfirming(!isConfirming)}
       />
       {isConfirming && text.warning !== undefined && (
         <p role="alert" class="live-note">

@@ -1,6 +1,8 @@
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Button } from "../ui/controls.tsx";
 import { consoleHash } from "../ui/routes.ts";
-import { formatRelativeTime } from "./format.ts";
+import { abbreviate, formatRelativeTime } from "./format.ts";
 import { labels } from "./labels.ts";
 import { browserHost } from "./polling.ts";
 
@@ -22,12 +24,26 @@ export function RelativeTime({ atMs, isPast }: { readonly atMs: number; readonly
   );
 }
 
-/** Preformatted text. It is focusable, so that the keyboard can scroll it. */
+/** Laying out a megabyte of text at every poll would make the page slow. */
+const shownLengthMax = 20_000;
+
+/** Preformatted text, of which a long one shows only the start until the user asks for all. */
 export function CodeBlock({ label, text }: { readonly label: string; readonly text: string }): JSX.Element {
+  const [showsAll, setShowsAll] = useState(false);
+  const isCut = !showsAll && text.length > shownLengthMax;
   return (
-    <pre class="mono live-code" tabIndex={0} role="group" aria-label={label}>
-      {text}
-    </pre>
+    <>
+      {isCut && (
+        <p class="live-cut">
+          {labels.cut(shownLengthMax, text.length)}
+          <Button label={labels.showAll} onPress={() => setShowsAll(true)} />
+        </p>
+      )}
+      {/* It is focusable, so that the keyboard can scroll it. */}
+      <pre class="mono live-code" tabIndex={0} role="group" aria-label={label}>
+        {isCut ? abbreviate(text, shownLengthMax) : text}
+      </pre>
+    </>
   );
 }
 

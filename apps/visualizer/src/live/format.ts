@@ -41,11 +41,19 @@ export function formatRelativeTime(inMs: number): string {
   return inMs > 0 ? `in ${text}` : `${text} ago`;
 }
 
-/** A value as JSON, truncated to `lengthMax` characters. Undefined becomes the empty string. */
-export function formatJson(value: unknown, lengthMax: number, layout: "line" | "block" = "line"): string {
-  const block = JSON.stringify(value, undefined, 2) ?? "";
+/** A value as indented JSON. Undefined becomes the empty string. */
+export function formatJsonBlock(value: unknown): string {
+  return JSON.stringify(value, undefined, 2) ?? "";
+}
+
+/** A value as JSON on one line, abbreviated to `lengthMax` characters. */
+export function formatJson(value: unknown, lengthMax: number): string {
   // The spaces let a line wrap between fields.
-  const text = layout === "block" ? block : block.replaceAll(/\n */g, " ");
+  return abbreviate(formatJsonBlock(value).replaceAll(/\n */g, " "), lengthMax);
+}
+
+/** Cuts a text after `lengthMax` characters, but not inside one, and marks the cut. */
+export function abbreviate(text: string, lengthMax: number): string {
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, "")}…`;
 }
 

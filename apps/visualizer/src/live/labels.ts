@@ -1,4 +1,4 @@
-import { formatElapsed, formatTimeOfDay } from "./format.ts";
+import { formatElapsed, formatQuantity, formatTimeOfDay } from "./format.ts";
 import type { Instance, WorkFailure } from "./machine-api.ts";
 import type { MemberInSets } from "./state.ts";
 
@@ -10,7 +10,8 @@ export const labels = {
   otherNodes: "Every node serves this page at /ui/ on its --listen-http-url.",
   silent: (sinceMs: number, nowMs: number): string =>
     `No response from this node since ${formatTimeOfDay(sinceMs)} (${formatElapsed(nowMs - sinceMs)}).`,
-  silentBefore: "The data below is from its last response.",
+  outdated: (atMs: number): string => `The data below is from ${formatTimeOfDay(atMs)}.`,
+  outdatedMembers: "These are the last known members.",
   stranger: "This page is not served by a quorate node.",
   strangerHelp: "Start a node and open the page that it serves: http://127.0.0.1:4280/ui/",
   refused: (detail: string): string => `The node returned an error: ${detail}.`,
@@ -20,6 +21,15 @@ export const labels = {
     warn: (node: string): string => `${node} is healthy, but the cluster needs attention.`,
     bad: (node: string): string => `${node} is not healthy.`,
   },
+  /** By the stage of a node that is neither a member nor a standby. */
+  outsideVerdicts: {
+    blank: (node) => `${node} is waiting to join a cluster.`,
+    forming: (node) => `${node} is forming a cluster.`,
+    joining: (node) => `${node} is joining the cluster.`,
+    retired: (node) => `${node} was removed from the cluster.`,
+  } as Readonly<Record<string, (node: string) => string>>,
+  notReady: (node: string): string =>
+    `${node} does not reach a quorum, so its reads and writes fail; run \`quorate doctor\` for the cause`,
   noMajority: (reached: number, count: number, needed: number, set: string): string =>
     `No majority${set === "" ? "" : ` of the ${set} set`}: ${reached} of ${count} reachable, ${needed} needed. Reads and writes are unavailable.`,
   behind: (names: string): string =>
@@ -27,7 +37,8 @@ export const labels = {
   suspended: (name: string, survivor: string): string =>
     `${name} is suspended, and ${survivor} has the only current copy of the data. Do not stop ${survivor}.`,
   insecure:
-    "This node listens on a non-loopback address without TLS. Any client that can reach its ports can read and write all data.",
+    "This node listens on a non-loopback address without TLS, so its traffic can be read and changed on the network.",
+  unprotected: "Authentication is disabled: any client that can reach its ports can read and write all data.",
 
   facts: {
     title: "This node",
@@ -67,6 +78,7 @@ export const labels = {
   members: {
     title: "Members",
     none: "This node is not part of a cluster yet.",
+    unavailable: (why: string): string => `Cannot list the members: ${why}.`,
     node: "Node",
     part: "Role",
     zone: "Zone",
@@ -127,6 +139,9 @@ export const labels = {
     title: "Membership change",
     none: "No change is in progress.",
     unheard: "A change is in progress. This node has not received a progress report.",
+    aborting: (names: string): string => `Aborting the change to ${names}. The cluster keeps its previous members.`,
+    abortedTo: (names: string): string => `${names} (change aborted)`,
+    last: "Last change that this node coordinated",
     target: (names: string): string => `Target members: ${names}`,
     keys: (done: number, all: number): string => `${done} of about ${all} keys copied`,
     bytes: (size: string): string => `${size} copied`,
@@ -253,6 +268,9 @@ export const labels = {
     due: "due",
   },
 
+  cut: (shown: number, all: number): string =>
+    `Showing the first ${formatQuantity(shown)} of ${formatQuantity(all)} characters.`,
+  showAll: "Show all",
   stack: "Stack trace",
   causedBy: (cause: string): string => `Caused by: ${cause}`,
   busy: "The request is in progress",
@@ -281,10 +299,11 @@ export const labels = {
 
   registers: {
     title: "Registers in this node's store",
-    subtitle: "The local state of this node. An accepted value is not necessarily chosen. Values are not shown.",
-    prefix: "Key prefix",
-    prefixHint: "kv/ or machine/",
-    key: "Key",
+    subtitle: "The local state of this node. An accepted value is not necessarily chosen.",
+    namespace: "Show",
+    namespaces: { "kv/": "keys", "machine/": "instances", "": "all registers" },
+    prefix: "Prefix",
+    key: "Name",
     kind: "State",
     promised: "Promised",
     accepted: "Accepted",
@@ -292,7 +311,6 @@ export const labels = {
     size: "Size",
     none: "No registers.",
     noneWith: (prefix: string): string => `No registers with the prefix ${prefix}.`,
-    page: (from: string | undefined): string => (from === undefined ? "From the beginning" : `After ${from}`),
     kinds: { value: "value", deleted: "deleted", promise: "promise only" } as Readonly<Record<string, string>>,
     collections: {
       unseen: "not yet queued for collection",

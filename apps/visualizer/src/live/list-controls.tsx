@@ -17,9 +17,10 @@ export function Pager({ cursors, next, onCursors }: PagerProps): JSX.Element {
     <div class="live-pages">
       <span aria-live="polite">{text.number(cursors.length + 1)}</span>
       <Button label={text.first} reason={isFirst} onPress={() => onCursors([])} />
-      <Button label={text.previous} reason={isFirst} onPress={() => onCursors(cursors.slice(0, -1))} />
+      <Button label={text.previous} repeats reason={isFirst} onPress={() => onCursors(cursors.slice(0, -1))} />
       <Button
         label={text.next}
+        repeats
         reason={next === undefined ? text.isLast : undefined}
         onPress={() => onCursors([...cursors, next ?? ""])}
       />
@@ -30,19 +31,17 @@ export function Pager({ cursors, next, onCursors }: PagerProps): JSX.Element {
 interface PrefixFieldProps {
   readonly label: string;
   readonly value: string;
-  readonly hint?: string;
   readonly onValue: (value: string) => void;
 }
 
 /** A labelled search field for the prefix of a key or ID. */
-export function PrefixField({ label, value, hint, onValue }: PrefixFieldProps): JSX.Element {
+export function PrefixField({ label, value, onValue }: PrefixFieldProps): JSX.Element {
   return (
     <label class="field">
       {label}
       <input
         type="search"
         value={value}
-        placeholder={hint}
         autocomplete="off"
         autocapitalize="off"
         spellcheck={false}
@@ -84,11 +83,17 @@ export function formatFilterValue(value: string): string {
   return value === "" ? text.all : value;
 }
 
-/** Reports why a list is missing or out of date. */
-export function Problem({ problem }: { readonly problem: string | undefined }): JSX.Element | null {
+interface ProblemProps {
+  readonly problem: string | undefined;
+  /** Whether the content after it is out of date, and therefore dimmed. */
+  readonly isStale?: boolean;
+}
+
+/** Reports why data is missing or out of date. */
+export function Problem({ problem, isStale = false }: ProblemProps): JSX.Element | null {
   if (problem === undefined) return null;
   return (
-    <p class="live-warn" role="status">
+    <p class={isStale ? "live-warn live-wide live-outdated" : "live-warn live-wide"} role="status">
       {problem}
     </p>
   );

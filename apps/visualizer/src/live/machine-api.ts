@@ -158,13 +158,14 @@ export function resolveFailure(
     : sendRequest(url, signal, ignoreBody, "DELETE");
 }
 
-function toSearchParams(query: Readonly<Record<string, string | number | undefined>>): URLSearchParams {
+/** Omits the parameters that are empty or undefined. */
+export function toSearchParams(query: Readonly<Record<string, string | number | undefined>>): URLSearchParams {
   return new URLSearchParams(
     Object.entries(query).flatMap(([name, value = ""]) => (value === "" ? [] : [[name, String(value)]])),
   );
 }
 
-function decodePage<Item>(fields: Fields, name: string, decodeItem: (item: Fields) => Item): ListPage<Item> {
+export function decodePage<Item>(fields: Fields, name: string, decodeItem: (item: Fields) => Item): ListPage<Item> {
   return { items: fields.list(name).map(decodeItem), next: readOptionalText(fields, "next") };
 }
 

@@ -1,4 +1,5 @@
 import { type Fields, StrangeAnswer, fieldsOf } from "./decode.ts";
+import { type Identity, currentToken, recordRejection } from "./sign-in/session.ts";
 
 /** The status of the node that serves this page (`/v1/status`). */
 export interface NodeStatus {
@@ -30,6 +31,8 @@ export interface NodeStatus {
   /** The replication lag of each member; empty in a joint configuration. */
   readonly standings: readonly ReplicationStatus[];
   readonly change: ChangeProgress | null;
+  /** How the last change that this node coordinated ended. */
+  readonly lastChange: string | undefined;
   readonly problems: readonly HealthProblem[];
 }
 
@@ -63,6 +66,7 @@ export interface ChangeProgress {
   readonly bytesPerSecond?: number | undefined;
   readonly remainingMs?: number | undefined;
   readonly target: readonly string[];
+  readonly isAborting?: boolean;
 }
 
 /** The membership known to the node that serves this page (`/v1/members`). */
@@ -133,7 +137,6 @@ export type ApiResponse<Value> =
 /** The responses from one poll of a node. */
 export interface PollResult {
   readonly status: ApiResponse<NodeStatus>;
-  readonly membership: ApiResponse<Membership>;
   /** In the text format of Prometheus. */
   readonly metrics: ApiResponse<string>;
 }
@@ -143,12 +146,26 @@ export interface PollResult {
  * node, and with the `fetch` error if there is no response.
  */
 export async function pollNode(base: string, signal: AbortSignal): Promise<PollResult> {
-  const [status, membership, metrics] = await Promise.all([
+  const [status, metrics] = await Promise.all([
     fetchJson(`${base}v1/status`, signal, decodeStatus),
-    fetchJson(`${base}v1/members`, signal, decodeMembership),
     sendRequest(`${base}metrics`, signal, (response) => response.text()),
   ]);
-  return { status, membership, metrics };
+  return { status, metrics };
+}
+
+/** Fetches the membership, for which a standby asks a voter. Rejects as {@link pollNode} does. */
+export function fetchMembership(base: string, signal: AbortSignal): Promise<ApiResponse<Membership>> {
+  return fetchJson(`${base}v1/members`, signal, decodeMembership);
+}
+
+/** Asks who the caller with this token is. Rejects as {@link pollNode} does. */
+export function fetchIdentity(
+  base: string,
+  token: string | undefined,
+  signal: AbortSignal,
+): Promise<ApiResponse<Identity>> {
+  const read = async (response: Response) => decodeIdentity(fieldsOf(await readJson(response)));
+  return sendWithToken(token, `${base}v1/whoami`, { method: "GET", signal }, read);
 }
 
 /** Fetches a page of the registers in the node's store. Rejects as {@link pollNode} does. */
@@ -176,28 +193,39 @@ export function fetchJson<Value>(
   return sendRequest(url, signal, async (response) => decode(fieldsOf(await readJson(response))));
 }
 
-/** Sends one request, and decodes its response with `read`. Rejects as {@link pollNode} does. */
-export async function sendRequest<Value>(
+/** Sends one request of the session, and decodes its response with `read`. Rejects as {@link pollNode} does. */
+export function sendRequest<Value>(
   url: string,
   signal: AbortSignal,
   read: (response: Response) => Promise<Value>,
   method = "GET",
   json?: string,
 ): Promise<ApiResponse<Value>> {
-  const content = json === undefined ? {} : { body: json, headers: { "content-type": "application/json" } };
-  const response = await fetch(url, { ...content, method, signal, cache: "no-store", redirect: "error" });
+  return sendWithToken(currentToken(), url, { method, signal, body: json ?? null }, read);
+}
+
+async function sendWithToken<Value>(
+  token: string | undefined,
+  url: string,
+  request: Pick<RequestInit, "method" | "signal" | "body">,
+  read: (response: Response) => Promise<Value>,
+): Promise<ApiResponse<Value>> {
+  const headers = {
+    // Without this header, a 401 would open the browser's own login prompt.
+    "x-requested-with": "fetch",
+    ...(token !== undefined && { authorization: `Bearer ${token}` }),
+    ...(typeof request.body === "string" && { "content-type": "application/json" }),
+  };
+  const response = await fetch(url, { ...request, headers, cache: "no-store", redirect: "error" });
   if (response.ok) return { kind: "ok", value: await read(response) };
   if (response.headers.get("content-type") !== "application/problem+json") {
     throw new StrangeAnswer(`${url} returned status ${response.status} with a body that is not a quorate response`);
   }
   const problem = fieldsOf(await readJson(response));
-  const mayBeApplied = method !== "GET" && problem.json("outcome") !== "not-applied";
-  return {
-    kind: "refused",
-    reason: problem.text("reason"),
-    detail: problem.text("detail"),
-    ...(mayBeApplied && { mayBeApplied }),
-  };
+  const [reason, detail] = [problem.text("reason"), problem.text("detail")];
+  if (reason === "UNAUTHENTICATED") recordRejection(token, detail);
+  const mayBeApplied = request.method !== "GET" && problem.json("outcome") !== "not-applied";
+  return { kind: "refused", reason, detail, ...(mayBeApplied && { mayBeApplied }) };
 }
 
 /** Parses the body. Throws {@link StrangeAnswer} if it is not JSON. */
@@ -251,8 +279,20 @@ export function decodeStatus(fields: Fields): NodeStatus {
       bytesPerSecond: readOptionalNumber(change, "bytesPerSecond"),
       remainingMs: readOptionalNumber(change, "remainingMs"),
       target: change.texts("target"),
+      isAborting: change.has("isAborting"),
     },
+    lastChange: readOptionalText(fields, "lastChange"),
     problems: fields.list("problems").map(decodeProblem),
+  };
+}
+
+function decodeIdentity(fields: Fields): Identity {
+  if (!fields.flag("enabled")) return { user: undefined, permissions: [{ right: "admin", on: "", isPrefix: true }] };
+  return {
+    user: fields.text("user"),
+    permissions: fields
+      .list("permissions")
+      .map((each) => ({ right: each.text("right"), on: each.text("on"), isPrefix: each.flag("prefix") })),
   };
 }
 

@@ -66,16 +66,17 @@ const statusText = {
   problems: [],
 };
 const status: NodeStatus = decodeStatus(fieldsOf(statusText));
-const metrics = 'quorate_network_peer_up{peer="http://n2:1"} 1\nquorate_network_peer_up{peer="http://n3:1"} 0';
+const metrics = `quorate_node_ready 1
+quorate_network_peer_up{peer="http://n2:1"} 1
+quorate_network_peer_up{peer="http://n3:1"} 0`;
 
-const createPollResult = (parts: Partial<PollResult> = {}): PollResult => ({
-  status: okResponse(status),
-  membership: okResponse(stableMembership(1, "n1", "n2", "n3", "n4")),
-  metrics: okResponse(metrics),
-  ...parts,
-});
-const applyPoll = (state: LiveState, atMs: number, parts: Partial<PollResult> = {}) =>
-  reduceLiveState(state, { kind: "looked", look: createPollResult(parts), atMs });
+type PollParts = Partial<PollResult & { readonly membership: ApiResponse<Membership> }>;
+
+function applyPoll(state: LiveState, atMs: number, parts: PollParts = {}): LiveState {
+  const { membership: response = okResponse(stableMembership(1, "n1", "n2", "n3", "n4")), ...rest } = parts;
+  const look = { status: okResponse(status), metrics: okResponse(metrics), ...rest };
+  return reduceLiveState(reduceLiveState(state, { kind: "looked", look, atMs }), { kind: "members", response, atMs });
+}
 const applyFailure = (state: LiveState, atMs: number, error: unknown = new TypeError("no connection")) =>
   reduceLiveState(state, { kind: "failed", error, atMs });
 
@@ -160,8 +161,25 @@ describe("live page state", () => {
   it("keeps the status and shows the node's error if only the membership request fails", () => {
     const detail = "n1 belongs to no cluster yet";
     const state = applyPoll(initialState, 1_000, { membership: { kind: "refused", reason: "NOT_READY", detail } });
-    expect(state).toMatchObject({ status, membership: undefined, refusal: detail, failure: undefined });
-    expect(applyPoll(state, 2_000).refusal).toBeUndefined();
+    expect(state).toMatchObject({ status, membership: undefined, refusal: undefined, failure: undefined });
+    expect(state.membershipProblem).toContain(detail);
+    expect(applyPoll(state, 2_000).membershipProblem).toBeUndefined();
+  });
+
+  it("keeps the time of the last status while the node refuses to report a newer one", () => {
+    const refused = { kind: "refused", reason: "NOT_READY", detail: "no users" } as const;
+    const state = applyPoll(applyPoll(initialState, 1_000), 2_000, { status: refused });
+    expect(state).toMatchObject({ status, answeredAtMs: 1_000, refusal: "no users" });
+  });
+
+  it("marks a configuration that aborts a change", () => {
+    const during = applyPoll(initialState, 1, { membership: okResponse(joint) });
+    const describeEnd = (members: Membership["members"]) =>
+      applyPoll(during, 2, { membership: okResponse({ ...stableMembership(3), members }) })
+        .seen.map(describeObservedConfiguration)
+        .at(0);
+    expect(describeEnd(joint.members)).toBe("n1, n2, n3 (change aborted)");
+    expect(describeEnd(joint.joining)).toBe("n2, n3, n4, n5, n1");
   });
 
   it("lists the observed configurations newest first, up to 20", () => {
@@ -300,7 +318,7 @@ describe("status response decoding", () => {
 describe("the health summary", () => {
   const hung = { kind: "disk-stalled", member: "n1", message: "hung", advice: "check it", unhealthy: true };
   const down = { kind: "unreachable", member: "n3", message: "down", advice: "restart it", unhealthy: false };
-  const stateWith = (problems: readonly object[], parts: Partial<PollResult> = {}) =>
+  const stateWith = (problems: readonly object[], parts: PollParts = {}) =>
     applyPoll(initialState, 0, { status: okResponse(decodeStatus(fieldsOf({ ...statusText, problems }))), ...parts });
 
   it("gives the verdict, and the most severe problem first", () => {
@@ -317,6 +335,21 @@ describe("the health summary", () => {
     expect(summarizeHealth(stateWith([down], { membership: okResponse(stableMembership(1, "n1", "n3")) }))?.level).toBe(
       "bad",
     );
+  });
+
+  it("is bad while the node cannot serve requests, also for a standby", () => {
+    const standby = okResponse({ ...status, stage: "blank", role: "standby" });
+    const summaryWith = (ready: number) =>
+      summarizeHealth(stateWith([], { status: standby, metrics: okResponse(`quorate_node_ready ${ready}`) }));
+    expect(summaryWith(1)?.level).toBe("good");
+    expect(summaryWith(0)).toMatchObject({ level: "bad", problems: [expect.stringContaining("not reach a quorum")] });
+  });
+
+  it("says what a node outside the cluster is doing", () => {
+    const verdictOf = (stage: string) =>
+      summarizeHealth(stateWith([], { status: okResponse({ ...status, stage }) }))?.verdict;
+    expect(verdictOf("blank")).toBe("n1 is waiting to join a cluster.");
+    expect(verdictOf("retired")).toBe("n1 was removed from the cluster.");
   });
 
   it("keeps a member with a hung disk from showing as up to date", () => {

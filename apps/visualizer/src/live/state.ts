@@ -1,13 +1,17 @@
 import { messageOf } from "@quorate/primitives";
 import { StrangeAnswer } from "./decode.ts";
 import { type Metrics, parseMetrics } from "./metrics.ts";
-import type { PollResult, Member, Membership, NodeStatus } from "./node-api.ts";
+import type { ApiResponse, PollResult, Member, Membership, NodeStatus } from "./node-api.ts";
 import { type MetricsHistory, emptyHistory, appendReading, extractReading } from "./readings.ts";
 
 /** The displayed state of a node, as of its last response. */
 export interface LiveState {
   readonly status: NodeStatus | undefined;
   readonly membership: Membership | undefined;
+  /** Why the last request for the membership failed. */
+  readonly membershipProblem: string | undefined;
+  /** Whether the node can serve requests, itself or through a voter. */
+  readonly isReady: boolean;
   /** Whether this node's stream to each other member is up, by the member's URL. */
   readonly peers: ReadonlyMap<string, boolean>;
   /** Whether this node runs autopilot. Only a voter does. */
@@ -16,7 +20,7 @@ export interface LiveState {
   /** The most recent configurations that this page has observed, newest first. */
   readonly seen: readonly SeenConfiguration[];
   readonly answeredAtMs: number | undefined;
-  /** The node's reason why some data is currently unavailable. */
+  /** The node's reason for not reporting its status or metrics. */
   readonly refusal: string | undefined;
   readonly failure: Failure | undefined;
 }
@@ -32,10 +36,13 @@ export interface Failure {
 /** A configuration and the time at which the page first observed it. */
 export interface SeenConfiguration extends Membership {
   readonly atMs: number;
+  /** Whether it ended a joint configuration by restoring the old members. */
+  readonly isAbort: boolean;
 }
 
 export type LiveEvent =
   | { readonly kind: "looked"; readonly look: PollResult; readonly atMs: number }
+  | { readonly kind: "members"; readonly response: ApiResponse<Membership> | undefined; readonly atMs: number }
   | { readonly kind: "failed"; readonly error: unknown; readonly atMs: number };
 
 const seenMax = 20;
@@ -43,6 +50,8 @@ const seenMax = 20;
 export const initialState: LiveState = {
   status: undefined,
   membership: undefined,
+  membershipProblem: undefined,
+  isReady: false,
   peers: new Map(),
   runsAutopilot: false,
   track: emptyHistory,
@@ -55,30 +64,40 @@ export const initialState: LiveState = {
 /** The state after an event. Reported values are kept until the node reports newer ones. */
 export function reduceLiveState(state: LiveState, event: LiveEvent): LiveState {
   if (event.kind === "looked") return applyPollResult(state, event.look, event.atMs);
+  if (event.kind === "members") return applyMembership(state, event.response, event.atMs);
   const { error, atMs } = event;
   const kind = error instanceof StrangeAnswer ? "stranger" : "silent";
   const sinceMs = state.failure?.kind === kind ? state.failure.sinceMs : (state.answeredAtMs ?? atMs);
   return { ...state, failure: { kind, sinceMs, detail: messageOf(error) } };
 }
 
-function applyPollResult(state: LiveState, { status, membership, metrics }: PollResult, atMs: number): LiveState {
-  const refused = [status, membership, metrics].find(({ kind }) => kind === "refused");
-  const known = membership.kind === "ok" ? membership.value : state.membership;
+function applyPollResult(state: LiveState, { status, metrics }: PollResult, atMs: number): LiveState {
+  const refused = [status, metrics].find((response) => response.kind === "refused");
   return {
     ...state,
     ...(metrics.kind === "ok" && applyMetrics(state, parseMetrics(metrics.value), atMs)),
-    status: status.kind === "ok" ? status.value : state.status,
-    membership: known,
-    seen: known === undefined ? state.seen : recordConfiguration(state.seen, known, atMs),
-    answeredAtMs: atMs,
-    refusal: refused?.kind === "refused" ? refused.detail : undefined,
+    ...(status.kind === "ok" && { status: status.value, answeredAtMs: atMs }),
+    refusal: refused?.detail,
     failure: undefined,
+  };
+}
+
+/** `response` is undefined if there was none. */
+function applyMembership(state: LiveState, response: ApiResponse<Membership> | undefined, atMs: number): LiveState {
+  if (response?.kind !== "ok") return { ...state, membershipProblem: response?.detail ?? "no response" };
+  const membership = response.value;
+  return {
+    ...state,
+    membership,
+    membershipProblem: undefined,
+    seen: recordConfiguration(state.seen, membership, atMs),
   };
 }
 
 function applyMetrics({ track }: LiveState, metrics: Metrics, atMs: number): Partial<LiveState> {
   const peers = metrics.get("quorate_network_peer_up") ?? [];
   return {
+    isReady: metrics.get("quorate_node_ready")?.[0]?.value === 1,
     peers: new Map(peers.map(({ labels, value }) => [labels["peer"] ?? "", value === 1])),
     runsAutopilot: (metrics.get("quorate_autopilot_state") ?? []).length > 0,
     track: appendReading(track, extractReading(metrics, atMs)),
@@ -92,7 +111,12 @@ function recordConfiguration(
 ): readonly SeenConfiguration[] {
   const [latest] = seen;
   if (latest !== undefined && latest.epoch === membership.epoch && latest.joint === membership.joint) return seen;
-  return [{ ...membership, atMs }, ...seen].slice(0, seenMax);
+  const describe = (set: readonly Member[]) =>
+    String(set.map(({ storeId, role, peerUrl }) => [storeId, role, peerUrl]));
+  const members = describe(membership.members);
+  const followsJoint = latest?.joint === true && !membership.joint && membership.epoch === latest.epoch + 1;
+  const isAbort = followsJoint && members === describe(latest.members) && members !== describe(latest.joining);
+  return [{ ...membership, atMs, isAbort }, ...seen].slice(0, seenMax);
 }
 
 /** The union of both sets: leaving, staying and joining members. */

@@ -30,8 +30,10 @@ export function usePolling<Result>(
 export interface Polled<Value> {
   /** The last successful response for the current key. */
   readonly value: Value | undefined;
-  /** Why the last request failed. */
+  /** Why the last request failed, and how old the value is. */
   readonly problem: string | undefined;
+  /** Whether the value is from before a failed request. */
+  readonly isStale: boolean;
   /** Polls immediately. */
   readonly refresh: () => void;
 }
@@ -43,20 +45,26 @@ export function usePolledRequest<Value>(
 ): Polled<Value> {
   const [last, setLast] = useState<{
     readonly key: string;
-    readonly value?: Value | undefined;
-    readonly problem?: string;
+    readonly success?: { readonly value: Value; readonly atMs: number } | undefined;
+    readonly cause?: string;
   }>();
-  const fail = (problem: string): void =>
-    setLast((before) => ({ key, value: before?.key === key ? before.value : undefined, problem }));
+  const fail = (cause: string): void =>
+    setLast((before) => ({ key, success: before?.key === key ? before.success : undefined, cause }));
   const refresh = usePolling([key], {
     intervalMs,
     timeoutMs,
     pauseFactor,
     request,
-    onResponse: (response) =>
-      response.kind === "ok" ? setLast({ key, value: response.value }) : fail(labels.refused(response.detail)),
+    onResponse(response, atMs) {
+      if (response.kind === "ok") setLast({ key, success: { value: response.value, atMs } });
+      // The page must not go on showing what the user may no longer read.
+      else if (response.reason === "PERMISSION_DENIED") setLast({ key, cause: labels.refused(response.detail) });
+      else fail(labels.refused(response.detail));
+    },
     onFailure: () => fail(labels.noResponse),
   });
-  const current = last?.key === key ? last : undefined;
-  return { value: current?.value, problem: current?.problem, refresh };
+  const { success, cause } = last?.key === key ? last : {};
+  const isStale = success !== undefined && cause !== undefined;
+  const problem = isStale ? `${cause} ${labels.outdated(success.atMs)}` : cause;
+  return { value: success?.value, problem, isStale, refresh };
 }

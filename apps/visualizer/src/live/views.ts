@@ -102,7 +102,7 @@ function majorityOf(count: number): number {
 /** A warning for each member set whose majority is unreachable from this node; empty while reachability is unknown. */
 export function lostMajorityWarnings(state: LiveState): readonly string[] {
   const { membership } = state;
-  if (membership === undefined) return [];
+  if (membership === undefined || state.membershipProblem !== undefined) return [];
   const rows = buildMemberRows(state);
   const sets = canFailOver(membership) ? [{ name: "", set: membership.members }] : voterSetsOf(membership);
   return sets.flatMap(({ name, set }) => {
@@ -125,15 +125,19 @@ export interface HealthSummary {
 export function summarizeHealth(state: LiveState): HealthSummary | undefined {
   if (state.status === undefined) return undefined;
   const { name, stage, role, problems } = state.status;
-  const isServing = role === "standby" || (stage === "member" && lostMajorityWarnings(state).length === 0);
-  const isUnhealthy = !isServing || problems.some(({ unhealthy }) => unhealthy);
+  const described = problems
+    .toSorted((one, other) => Number(other.unhealthy) - Number(one.unhealthy))
+    .map(({ message, advice }) => `${message}; ${advice}`);
+  const outside = role === "standby" ? undefined : labels.outsideVerdicts[stage];
+  if (outside !== undefined) return { level: "warn", verdict: outside(name), problems: described };
+  const hasMajority = lostMajorityWarnings(state).length === 0;
+  const hasOwnCause = problems.some(({ unhealthy }) => unhealthy);
+  const isUnhealthy = !state.isReady || !hasMajority || hasOwnCause;
   const level = isUnhealthy ? "bad" : problems.length > 0 ? "warn" : "good";
   return {
     level,
     verdict: labels.verdicts[level](name),
-    problems: problems
-      .toSorted((one, other) => Number(other.unhealthy) - Number(one.unhealthy))
-      .map(({ message, advice }) => `${message}; ${advice}`),
+    problems: state.isReady || !hasMajority || hasOwnCause ? described : [labels.notReady(name), ...described],
   };
 }
 
@@ -157,10 +161,19 @@ export function describeConfiguration(membership: Membership): string {
 }
 
 /** Briefly describes an observed configuration. */
-export function describeObservedConfiguration({ joint, members, joining }: SeenConfiguration): string {
+export function describeObservedConfiguration({ joint, members, joining, isAbort }: SeenConfiguration): string {
   const formatNames = (set: Membership["members"]): string =>
     set.map(({ name, role = "voter" }) => (role === "voter" ? name : `${name} (${role})`)).join(", ");
-  return joint ? labels.change.jointOf(formatNames(members), formatNames(joining)) : formatNames(members);
+  if (joint) return labels.change.jointOf(formatNames(members), formatNames(joining));
+  return isAbort ? labels.change.abortedTo(formatNames(members)) : formatNames(members);
+}
+
+/** The longest name that fits beside a member in the drawing. */
+const drawnNameLengthMax = 12;
+
+/** Whether the drawing must number the members. Abbreviations could make two names equal. */
+export function needsNumbers(names: readonly string[]): boolean {
+  return names.some((name) => name.length > drawnNameLengthMax);
 }
 
 /** One phase of a membership change. Phases are listed in execution order. */

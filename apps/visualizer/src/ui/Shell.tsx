@@ -13,14 +13,18 @@ export interface ShellProps {
   readonly route: Route;
   /** Whether a node serves the page, so that the console is available. */
   readonly hasLive: boolean;
+  /** Shown among the tools of the console. */
+  readonly account: ComponentChildren;
   readonly onShare: () => void;
   readonly onHelp: () => void;
   readonly children: ComponentChildren;
 }
 
 /** The page frame: the top bar and the ARIA live regions. */
-export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps): JSX.Element {
+export function Shell({ route, hasLive, account, onShare, onHelp, children }: ShellProps): JSX.Element {
   const isConsole = route.kind === "console";
+  // The URL of these pages is their run, which the link to the page would discard.
+  const holdsRun = route.kind === "code" || route.kind === "run" || route.kind === "cluster";
   return (
     <>
       <header class="bar">
@@ -29,13 +33,18 @@ export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps)
         </a>
         <nav aria-label={labels.sections}>
           {(isConsole ? consoleLinks(route) : tutorialLinks(route, hasLive)).map(({ label, href, isCurrent }) => (
-            <a key={label} href={href} aria-current={isCurrent ? "page" : undefined}>
+            <a
+              key={label}
+              href={href}
+              aria-current={isCurrent ? "page" : undefined}
+              onClick={(event) => isCurrent && holdsRun && event.preventDefault()}
+            >
               {label}
             </a>
           ))}
         </nav>
         <div class="bar-tools">
-          {!isConsole && <Button label={labels.share} onPress={onShare} />}
+          {isConsole ? account : <Button label={labels.share} onPress={onShare} />}
           <Select
             label={labels.theme}
             isLabelHidden
@@ -79,10 +88,10 @@ function tutorialLinks({ kind }: Route, hasConsole: boolean): readonly Link[] {
 }
 
 function consoleLinks(route: ConsoleRoute): readonly Link[] {
-  const links = (["cluster", "machines", "failures"] as const).map((page) => ({
+  const links = (["cluster", "keys", "machines", "failures"] as const).map((page) => ({
     label: labels.consolePages[page],
     href: consoleHash(page),
-    isCurrent: page === route.page,
+    isCurrent: page === (route.page === "key" ? "keys" : route.page),
   }));
   return [...links, { label: labels.tutorial, href: hashOf({ kind: "lessons" }), isCurrent: false }];
 }

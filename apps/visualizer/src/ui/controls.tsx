@@ -13,6 +13,8 @@ export interface ButtonProps {
   readonly title?: string;
   /** Whether the lesson asks the user to press this button next. */
   readonly isHinted?: boolean;
+  /** Whether every click of a rapid series counts, as for stepping. Otherwise a double click acts once. */
+  readonly repeats?: boolean;
   readonly onPress: () => void;
 }
 
@@ -25,6 +27,7 @@ export function Button({
   isPressed,
   title,
   isHinted,
+  repeats = false,
   onPress,
 }: ButtonProps): JSX.Element {
   const isDisabled = reason !== undefined;
@@ -37,7 +40,22 @@ export function Button({
       aria-description={reason}
       aria-pressed={isPressed === undefined ? undefined : isPressed ? "true" : "false"}
       title={reason ?? title}
-      onClick={isDisabled ? undefined : onPress}
+      // The browser counts clicks by position, so this also covers a button that the first click moved there.
+      onClick={({ detail }) => !isDisabled && (repeats || detail <= 1) && onPress()}
+    >
+      {label}
+    </button>
+  );
+}
+
+/** Submits its form, once on a double click. */
+export function SubmitButton({ label, isBusy }: { readonly label: string; readonly isBusy?: boolean }): JSX.Element {
+  return (
+    <button
+      type="submit"
+      class="button button-primary"
+      aria-disabled={isBusy === true ? "true" : undefined}
+      onClick={(event) => event.detail > 1 && event.preventDefault()}
     >
       {label}
     </button>

@@ -9,7 +9,7 @@ export const labels = {
   trace: "Trace",
   console: "Console",
   consoleTagline: "console",
-  consolePages: { cluster: "Cluster", machines: "Machines", instance: "Instance", failures: "Failures" },
+  consolePages: { cluster: "Cluster", keys: "Keys", machines: "Machines", failures: "Failures" },
   tutorial: "Tutorial",
   share: "Share",
   help: "Help",
@@ -18,7 +18,11 @@ export const labels = {
   themes: { system: "Auto", light: "Light", dark: "Dark" },
   loading: "Loading…",
   loadFailed: (message: string): string => `Failed to load this view: ${message}. Reload the page.`,
-  shared: (letters: number): string => `Link copied. It contains the whole run (${letters} characters).`,
+  shared: {
+    run: "Link copied. It contains the whole run.",
+    step: "Link copied. It opens this step.",
+    page: "Link copied.",
+  },
   link: {
     empty: "the link contains no run",
     tooLong: (count: number): string => `the link is too long: ${count} characters`,

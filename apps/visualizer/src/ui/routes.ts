@@ -7,35 +7,56 @@ export type Route =
   /** A step of the first course. An unknown step selects the start of its chapter, or of the course. */
   | { readonly kind: "course"; readonly step: string }
   | { readonly kind: "lessons" }
-  | { readonly kind: "lesson"; readonly id: string }
+  | LessonRoute
   | { readonly kind: "cluster"; readonly state: string }
   | { readonly kind: "trace" }
   | ConsoleRoute;
+
+/** An advanced lesson. */
+export interface LessonRoute {
+  readonly kind: "lesson";
+  readonly id: string;
+  /** The number of scripted actions that are done. Default: 0. */
+  readonly position?: number;
+  /** The encoded run, which also has what the user did beside the script. */
+  readonly run?: string;
+}
 
 /** A page of the console. An empty parameter is not set. */
 export interface ConsoleRoute {
   readonly kind: "console";
   readonly page: (typeof consolePages)[number];
   readonly machine: string;
-  /** The ID of an instance. On the Machines page, a prefix of it. */
+  /** The ID of an instance, or a key. On the Machines and Keys pages, a prefix of it. */
   readonly id: string;
 }
 
-const consolePages = ["cluster", "machines", "instance", "failures"] as const;
+const consolePages = ["cluster", "keys", "key", "machines", "instance", "failures"] as const;
 
 export const consoleHome: ConsoleRoute = { kind: "console", page: "cluster", machine: "", id: "" };
 
 /** The hash of a page of the console, with `#`. */
 export function consoleHash(page: ConsoleRoute["page"], machine = "", id = ""): string {
-  const query = String(new URLSearchParams(Object.entries({ machine, id }).filter(([, value]) => value !== "")));
+  const parameters = Object.entries({ machine, [idParameterOf(page)]: id });
+  const query = String(new URLSearchParams(parameters.filter(([, value]) => value !== "")));
   return `#console/${page}${query === "" ? "" : "?"}${query}`;
 }
 
+function idParameterOf(page: ConsoleRoute["page"]): string {
+  return page === "keys" ? "prefix" : page === "key" ? "name" : "id";
+}
+
 function parseConsoleRoute(name: string | undefined, query: URLSearchParams): ConsoleRoute {
-  const [machine, id] = [query.get("machine") ?? "", query.get("id") ?? ""];
   const page = consolePages.find((each) => each === name) ?? "cluster";
+  const [machine, id] = [query.get("machine") ?? "", query.get(idParameterOf(page)) ?? ""];
+  if (page === "key" && id === "") return { ...consoleHome, page: "keys" };
   const isIncomplete = page === "instance" && (machine === "" || id === "");
   return { kind: "console", page: isIncomplete ? "machines" : page, machine, id };
+}
+
+function parseLessonRoute(text: string): LessonRoute {
+  const [id = "", position = "", run = ""] = text.split("/");
+  return { kind: "lesson", id, ...(/^\d+$/.test(position) && { position: Number(position) }), ...(run && { run }) };
 }
 
 /** Parses a hash, with or without `#`. An unknown hash selects code mode, and an empty one the landing page. */
@@ -51,7 +72,7 @@ export function parseRoute(hash: string): Route {
     case "course":
       return { kind: "course", step: rest };
     case "lesson":
-      return { kind: "lesson", id: rest };
+      return parseLessonRoute(rest);
     case "lessons":
     case "trace":
       return { kind: name };
@@ -75,8 +96,11 @@ export function hashOf(route: Route): string {
       return `#r=${route.text}`;
     case "course":
       return route.step === "" ? "#course" : `#course=${route.step}`;
-    case "lesson":
-      return `#lesson=${route.id}`;
+    case "lesson": {
+      const { id, position = 0, run } = route;
+      if (run !== undefined) return `#lesson=${id}/${position}/${run}`;
+      return position === 0 ? `#lesson=${id}` : `#lesson=${id}/${position}`;
+    }
     case "cluster":
       return route.state === "" ? "#cluster" : `#cluster=${route.state}`;
     case "lessons":

@@ -6,7 +6,7 @@ import { prefersReducedMotion } from "../../ui/motion.ts";
 import type { ClusterLessonEntry } from "../../lessons/cluster-lessons.ts";
 import { lessonAfter } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
-import { hashOf } from "../../ui/routes.ts";
+import { type LessonRoute, hashOf, replaceHash } from "../../ui/routes.ts";
 import type { Controller } from "../controller.ts";
 import { Operations } from "../panels/ClientPanel.tsx";
 import { FrameLegend, RingLegend, Stage } from "../panels/Stage.tsx";
@@ -36,13 +36,18 @@ const contents: Readonly<Record<ClusterLessonEntry["id"], LessonContent>> = {
   transactions: { script: transactionsScript, Disks: TransactionDisks },
 };
 
+interface ClusterLessonProps {
+  readonly lesson: ClusterLessonEntry;
+  readonly route: LessonRoute;
+}
+
 /** A lesson whose script drives the production replica in the simulator. */
-export function ClusterLesson({ lesson }: { readonly lesson: ClusterLessonEntry }): JSX.Element {
+export function ClusterLesson({ lesson, route }: ClusterLessonProps): JSX.Element {
   const { script, Disks } = contents[lesson.id];
   const { steps, summary } = script;
   const state = useMemo(newPageState, []);
   const { controller } = state;
-  const progress = useLessonProgress(controller, script);
+  const progress = useLessonProgress(controller, script, route);
   const view = controller.view.value;
   if (view === undefined) return <p class="notice">{labels.loading}</p>;
   const { done, isPlaying } = progress;
@@ -81,11 +86,12 @@ export function ClusterLesson({ lesson }: { readonly lesson: ClusterLessonEntry 
             {view.violation?.detail ?? controller.message.value}
           </p>
           <div class="lesson-main">
-            <Button kind="primary" {...mainActionOf(lesson, step, progress)} />
+            <Button kind="primary" repeats {...mainActionOf(lesson, step, progress)} />
           </div>
           <div class="lesson-others">
             <Button
               label={labels.stepBack}
+              repeats
               reason={isPlaying ? text.playing : done === 0 ? text.atStart : undefined}
               onPress={() => progress.goTo(done - 1)}
             />
@@ -125,10 +131,11 @@ interface LessonProgress {
   readonly goTo: (done: number) => void;
 }
 
-function useLessonProgress(controller: Controller, { options, steps }: Script): LessonProgress {
+function useLessonProgress(controller: Controller, { options, steps }: Script, route: LessonRoute): LessonProgress {
   const done = useSignal(0);
   const isPlaying = useSignal(false);
   const isAnimated = useRef(false);
+  const isMounted = useRef(true);
   const drawAt = async (ms: number): Promise<void> => {
     if (!isAnimated.current) return;
     controller.refreshDisplay();
@@ -142,6 +149,7 @@ function useLessonProgress(controller: Controller, { options, steps }: Script): 
       if (from === 0) await controller.startRun(options);
       for (const step of steps.slice(from, to)) await playStep(controller, step, drawAt);
       done.value = to;
+      if (isMounted.current) replaceHash(hashOf({ kind: "lesson", id: route.id, position: to }));
     } catch (error) {
       controller.message.value = labels.cannot(messageOf(error));
     } finally {
@@ -158,8 +166,12 @@ function useLessonProgress(controller: Controller, { options, steps }: Script): 
     void playSteps(done.peek(), done.peek() + 1);
   };
   useEffect(() => {
-    goTo(0);
-    return skip;
-  }, []);
+    isMounted.current = true;
+    goTo(Math.min(route.position ?? 0, steps.length));
+    return () => {
+      isMounted.current = false;
+      skip();
+    };
+  }, [route]);
   return { done: done.value, isPlaying: isPlaying.value, next: playNextStep, skip, goTo };
 }

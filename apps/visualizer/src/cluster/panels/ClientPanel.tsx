@@ -1,7 +1,7 @@
 import { type OperationView, type StageOperation, stageLimits } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Panel, Select } from "../../ui/controls.tsx";
+import { Panel, Select, SubmitButton } from "../../ui/controls.tsx";
 import type { PageState } from "../state.ts";
 import { selectRequestNode } from "../membership-commands.ts";
 import { describeOutcome, validateText, labels } from "../labels.ts";
@@ -64,9 +64,7 @@ export function ClientPanel({ state: { controller, viewState } }: { readonly sta
             {problem}
           </p>
         )}
-        <button type="submit" class="button button-primary">
-          {labels.askNow}
-        </button>
+        <SubmitButton label={labels.askNow} />
       </form>
       <Operations operations={view.operations} />
     </Panel>

@@ -18,6 +18,7 @@ export function MessagesPanel({ state }: { readonly state: PageState }): JSX.Ele
   const head = (
     <Button
       label={labels.deliverNext}
+      repeats
       reason={oldest === undefined ? labels.noMessages : undefined}
       onPress={() => void (oldest && controller.execute({ kind: "deliver", frame: oldest.id }))}
     />

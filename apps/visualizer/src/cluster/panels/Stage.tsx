@@ -1,11 +1,13 @@
 import type { NodeView, StageView } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { prefersReducedMotion } from "../../ui/motion.ts";
 import { ringPath } from "../../ui/rings.ts";
+import { useSize } from "../../ui/use-size.ts";
 import {
   type Line,
   type PositionedFrame,
+  compactLayoutOf,
   nodeRadius,
   groupsSeparatedBy,
   pointerPosition,
@@ -38,6 +40,8 @@ const ringDistance = { only: nodeRadius + 13, old: nodeRadius + 10, new: nodeRad
 const recordDistance = ringDistance.new + 4;
 /** The maximum number of keys shown under a node. */
 const keysMax = 8;
+/** In a narrower drawing or a lower window, in CSS pixels, the full layout would shrink its labels below 10 pixels. */
+const compactBelow = { width: 546, windowHeight: 735 };
 
 interface StageProps {
   readonly state: PageState;
@@ -50,16 +54,19 @@ export function Stage({ state, isScripted = false }: StageProps): JSX.Element | 
   const { controller, viewState } = state;
   const view = controller.view.value;
   const [drawn, setDrawn] = useState<Line | undefined>(undefined);
+  const drawing = useRef<SVGSVGElement>(null);
+  const isCompact = useSize(drawing, stageSize).width < compactBelow.width || innerHeight < compactBelow.windowHeight;
   if (view === undefined) return null;
   const names = view.nodes.map(({ name }) => name);
-  const positions = nodePositions(names);
+  const layout = isCompact ? compactLayoutOf(names.length) : stageSize;
+  const positions = nodePositions(names, layout);
   // With reduced motion, in-flight frames are drawn at fixed queue positions.
   const isStill = view.mode === "held" || prefersReducedMotion();
   const visible = isScripted ? view.frames.filter((each) => !isHeartbeat(each)) : view.frames;
   const frames = positionFrames(visible, positions, { ms: controller.drawnMs.value, isHeld: isStill });
 
   const positionOfEvent = (event: PointerEvent) =>
-    pointerPosition(event, (event.currentTarget as Element).getBoundingClientRect());
+    pointerPosition(event, (event.currentTarget as Element).getBoundingClientRect(), layout);
   const onPointerDown = (event: PointerEvent) => {
     // Touch scrolls the page unless drawing mode is on.
     if (!viewState.isDrawing.value && (event.pointerType !== "mouse" || event.target !== event.currentTarget)) return;
@@ -85,8 +92,9 @@ export function Stage({ state, isScripted = false }: StageProps): JSX.Element | 
 
   return (
     <svg
+      ref={drawing}
       class={`stage ${viewState.isDrawing.value ? "is-drawing" : ""}`}
-      viewBox={`0 0 ${stageSize.width} ${stageSize.height}`}
+      viewBox={`0 0 ${layout.width} ${layout.height}`}
       role="group"
       aria-label={labels.stage}
       aria-description={labels.stageHelp}
@@ -178,6 +186,7 @@ function drawNode(node: NodeView, view: StageView, positions: Positions, { viewS
   const select = () => (viewState.node.value = name);
   const keys = dataKeys(view);
   const isSelected = viewState.node.value === name;
+  const isAbove = y < [...positions.values()].reduce((sum, each) => sum + each.y, 0) / positions.size - 1;
   const role = roleOf(view, name);
   const isRunning = stage === "member" && !isPaused;
   const isPlain = isRunning && (role === undefined || role === "voter");
@@ -202,7 +211,7 @@ function drawNode(node: NodeView, view: StageView, positions: Positions, { viewS
         </text>
       )}
       {records !== undefined && (
-        <text class="node-record" y={y < stageSize.height / 2 ? -recordDistance : recordDistance + 10}>
+        <text class="node-record" y={isAbove ? -recordDistance : recordDistance + 10}>
           {summarizeRecords(records)}
         </text>
       )}

@@ -21,9 +21,9 @@ export function TimePanel({ state }: { readonly state: PageState }): JSX.Element
           label={isRunning ? labels.pause : labels.run}
           onPress={() => controller.togglePlayback()}
         />
-        <Button label={labels.stepBack} reason={atStart} onPress={() => void controller.goTo(step - 1)} />
-        <Button label={labels.step} onPress={() => void controller.advance({ kind: "event" })} />
-        <Button label={labels.nextArrival} onPress={() => void controller.advance({ kind: "arrival" })} />
+        <Button label={labels.stepBack} repeats reason={atStart} onPress={() => void controller.goTo(step - 1)} />
+        <Button label={labels.step} repeats onPress={() => void controller.advance({ kind: "event" })} />
+        <Button label={labels.nextArrival} repeats onPress={() => void controller.advance({ kind: "arrival" })} />
         <Button label={labels.untilQuiet} onPress={() => void controller.advance({ kind: "quiet" })} />
         <Button
           label={labels.hold}

@@ -108,8 +108,8 @@ function TraceView({ file }: { readonly file: TraceFile }): JSX.Element {
           label={labels.event}
           head={
             <>
-              <Button label={labels.back} onPress={() => moveToRow(row - 1)} />
-              <Button label={labels.step} onPress={() => moveToRow(row + 1)} />
+              <Button label={labels.back} repeats onPress={() => moveToRow(row - 1)} />
+              <Button label={labels.step} repeats onPress={() => moveToRow(row + 1)} />
             </>
           }
         >

@@ -1,7 +1,8 @@
 import type { JSX } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { fieldsOf } from "../../language/index.ts";
 import { ringPath } from "../../ui/rings.ts";
+import { useSize } from "../../ui/use-size.ts";
 import { type World, agreementVerb } from "../../world/index.ts";
 import type { Page } from "../page.ts";
 import { recentEvents } from "../panels/StageView.tsx";
@@ -9,7 +10,7 @@ import { agreementsOf, memberSets } from "../panels/stage-layout.ts";
 import { labels } from "../labels.ts";
 import { Messages } from "./Messages.tsx";
 import { AcceptorNodes, ProposerNodes } from "./Nodes.tsx";
-import { type Geometry, type Size, geometryOf } from "./geometry.ts";
+import { type Geometry, geometryOf } from "./geometry.ts";
 
 interface DiagramProps {
   readonly page: Page;
@@ -20,24 +21,12 @@ interface DiagramProps {
 /** The diagram of a lesson. It fills its container and highlights the target of the next action. */
 export function Diagram({ page, isFree }: DiagramProps): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
-  const [size, setSize] = useState<Size>({ width: 880, height: 560 });
-  useLayoutEffect(() => {
-    const element = frame.current;
-    if (element === null) return undefined;
-    const updateSize = () => {
-      const { clientWidth: width, clientHeight: height } = element;
-      if (width > 0 && height > 0) setSize({ width, height });
-    };
-    const observer = new ResizeObserver(updateSize);
-    observer.observe(element);
-    updateSize();
-    return () => observer.disconnect();
-  }, []);
+  const size = useSize(frame, { width: 880, height: 560 });
   const world = page.session.world.value;
   const sets = newestMemberSets(world);
   const geometry = geometryOf(size, world.generals.length, world.acceptors.length, sets.length > 0);
   return (
-    <div ref={frame} class="diagram-frame">
+    <div ref={frame} class="diagram-frame" style={{ minHeight: `${geometry.containerHeightMin}px` }}>
       <svg
         viewBox={`0 0 ${geometry.width} ${geometry.height}`}
         class={`diagram-drawing ${geometry.isNarrow ? "is-narrow" : ""}`}

@@ -127,7 +127,12 @@ function Actions({ page, lesson }: Props): JSX.Element {
                 onPress={() => page.rewindLesson(Math.max(0, position.peek() - (instruction === undefined ? 1 : 0)))}
               />
             ) : (
-              <Button kind="primary" label={isPlaying ? labels.skipAnimation : labels.playStep} onPress={play} />
+              <Button
+                kind="primary"
+                label={isPlaying ? labels.skipAnimation : labels.playStep}
+                repeats
+                onPress={play}
+              />
             )}
           </div>
         </>
@@ -135,6 +140,7 @@ function Actions({ page, lesson }: Props): JSX.Element {
       <div class="lesson-others">
         <Button
           label={labels.back}
+          repeats
           reason={position.value === 0 ? labels.reasons.atStart : undefined}
           onPress={() => page.rewindStep()}
         />
@@ -155,6 +161,7 @@ function Actions({ page, lesson }: Props): JSX.Element {
           <Button
             key="step"
             label={labels.nextAction}
+            repeats
             reason={isOffScript ? labels.stepLeft : isSearching ? labels.reasons.isSearching : undefined}
             onPress={() => page.performNextAction()}
           />

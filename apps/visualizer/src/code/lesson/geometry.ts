@@ -1,14 +1,11 @@
+import type { Size } from "../../ui/use-size.ts";
 import type { Layout } from "../panels/stage-layout.ts";
-
-/** The size of the diagram's container, in CSS pixels. */
-export interface Size {
-  readonly width: number;
-  readonly height: number;
-}
 
 /** Positions and sizes in the lesson diagram, in the units of its view box. */
 export interface Geometry extends Layout {
   readonly width: number;
+  /** The height in CSS pixels below which the labels would be too small to read. */
+  readonly containerHeightMin: number;
   /** Phones get smaller nodes and abbreviated message labels. */
   readonly isNarrow: boolean;
   /** The radius of an acceptor, and half the side of a proposer. */
@@ -17,7 +14,7 @@ export interface Geometry extends Layout {
   readonly disk: { readonly x: number; readonly width: number; readonly height: number };
 }
 
-const narrowBelowPx = 560;
+const narrowBelowPx = 710;
 /** The height reserved for the column headings. */
 const headHeight = 30;
 
@@ -41,6 +38,7 @@ export function geometryOf(size: Size, generals: number, acceptors: number, hasS
   return {
     width,
     height,
+    containerHeightMin: Math.ceil(heightMin * (isNarrow ? 0.96 : 0.91)),
     isNarrow,
     radius,
     // Proposers sit a little higher, because their name and status are written below them.

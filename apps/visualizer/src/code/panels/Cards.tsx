@@ -69,10 +69,10 @@ function CardButtons({ page, index }: { readonly page: Page; readonly index: num
   return (
     <div class="card-buttons">
       <Button {...buttonProps("start", reasons.start)} kind={buttonKindOf(reasons.start)} />
-      <Button {...buttonProps("step", reasons.step)} kind={buttonKindOf(reasons.step)} />
-      <Button {...buttonProps("stepOver", reasons.step)} />
+      <Button {...buttonProps("step", reasons.step)} repeats kind={buttonKindOf(reasons.step)} />
+      <Button {...buttonProps("stepOver", reasons.step)} repeats />
       <Button {...buttonProps("run", reasons.run)} label={isRunning ? labels.stop : labels.run} />
-      <Button {...buttonProps("toNextMessage", reasons.step)} />
+      <Button {...buttonProps("toNextMessage", reasons.step)} repeats />
       <Button {...buttonProps("finishCall", reasons.run)} title={labels.finishCallTitle} />
       <Button {...buttonProps("giveUp", reasons.giveUp)} />
       {general?.phase === "crashed" ? (

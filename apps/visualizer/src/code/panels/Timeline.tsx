@@ -60,7 +60,12 @@ interface MoveButtonProps extends Pick<ButtonProps, "label" | "name"> {
 
 function MoveButton({ page, offset, ...names }: MoveButtonProps): JSX.Element {
   return (
-    <Button {...names} reason={moveDisabledReason(page, offset)} onPress={() => page.commands.moveCursor(offset)} />
+    <Button
+      {...names}
+      repeats
+      reason={moveDisabledReason(page, offset)}
+      onPress={() => page.commands.moveCursor(offset)}
+    />
   );
 }
 
@@ -183,10 +188,16 @@ export function PhoneBar({ page }: { readonly page: Page }): JSX.Element {
           <Button
             kind={phase === "ready" ? "primary" : "plain"}
             label={labels.step}
+            repeats
             reason={reasons.step}
             onPress={() => commands.step(selected)}
           />
-          <Button label={labels.toNextMessage} reason={reasons.step} onPress={() => commands.toNextMessage(selected)} />
+          <Button
+            label={labels.toNextMessage}
+            repeats
+            reason={reasons.step}
+            onPress={() => commands.toNextMessage(selected)}
+          />
         </>
       ) : (
         <Button kind="primary" label={labels.start} reason={reasons.start} onPress={() => commands.start(selected)} />

@@ -52,6 +52,8 @@ export interface PlacedMessage {
 const requestFraction = 0.42;
 const responseFraction = 0.7;
 const fractions: readonly number[] = Array.from({ length: 29 }, (_, index) => 0.14 + 0.025 * index);
+/** The vertical offsets from a full path, in label heights. */
+const sidesteps: readonly number[] = [0.5, 1, 1.5, 2, 2.5].flatMap((rows) => [rows, -rows]);
 
 /** The text and size of message labels. */
 export interface LabelStyle {
@@ -87,10 +89,18 @@ export function layoutMessages(world: World, places: Layout, style: LabelStyle =
     const points = nearest
       .map((fraction) => interpolate(near, far, fraction))
       .filter(({ x }) => x >= near.x + margin && x <= far.x - margin);
-    const free = gaps.flatMap(
-      (gap) => points.find((point) => placed.every((other) => avoidsOverlap(other, point, half, gap))) ?? [],
-    );
-    const at = free[0] ?? points[0] ?? interpolate(near, far, wanted);
+    const findFree = (candidates: readonly Point[]) =>
+      gaps.flatMap(
+        (gap) => candidates.find((point) => placed.every((other) => avoidsOverlap(other, point, half, gap))) ?? [],
+      )[0];
+    const preferred = points[0] ?? interpolate(near, far, wanted);
+    // If its path is full, a label moves off it rather than cover another one.
+    const beside =
+      label === "" ? [] : sidesteps.map((rows) => ({ ...preferred, y: preferred.y + rows * style.height }));
+    const at =
+      findFree(points) ??
+      findFree(beside.filter(({ y }) => y > style.height && y < places.height - style.height)) ??
+      preferred;
     placed.push({ message, from: isRequest ? near : far, at, label, half });
   }
   return placed;

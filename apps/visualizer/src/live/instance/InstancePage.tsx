@@ -1,8 +1,9 @@
 import type { JSX } from "preact";
 import { Button } from "../../ui/controls.tsx";
-import { Outcome, useAction } from "../actions.tsx";
+import { Outcome, busyReason, useAction } from "../actions.tsx";
 import { CodeBlock, RelativeTime } from "../details.tsx";
 import { FailuresPanel } from "../FailuresPanel.tsx";
+import { formatJsonBlock } from "../format.ts";
 import { labels } from "../labels.ts";
 import { Problem } from "../list-controls.tsx";
 import { fetchInstances } from "../machine-api.ts";
@@ -23,9 +24,14 @@ export function InstancePage(address: Address): JSX.Element {
 
 function Panels(address: Address): JSX.Element {
   const key = JSON.stringify(address);
-  const { value: instance, problem, refresh } = usePolledRequest(key, (signal) => fetchDescription(address, signal));
+  const {
+    value: instance,
+    problem,
+    isStale,
+    refresh,
+  } = usePolledRequest(key, (signal) => fetchDescription(address, signal));
   const history = usePolledRequest(key, (signal) => fetchHistory(address, signal));
-  const { outcome, isBusy, run } = useAction(() => {
+  const { outcome, run } = useAction(() => {
     refresh();
     history.refresh();
   });
@@ -37,13 +43,9 @@ function Panels(address: Address): JSX.Element {
       (changed) => (changed ? done : unchanged),
     );
   };
-  const warning = problem !== undefined && (
-    <div class="live-wide">
-      <Problem problem={problem} />
-    </div>
-  );
+  const warning = problem !== undefined && <Problem problem={problem} isStale={isStale} />;
   if (instance === undefined) return warning || <p class="live-note">{labels.pages.loading}</p>;
-  const busy = isBusy ? labels.busy : undefined;
+  const busy = busyReason();
   const toggle = instance.pausedAtMs === undefined ? "pause" : "resume";
   const status = statusOf(instance);
   return (
@@ -77,16 +79,14 @@ function statusOf({ status, pausedAtMs, effects }: Description): string {
 
 /** Reads the state from the list of instances, which takes the ID as a query parameter. */
 function ListedState({ base, machine, id }: Address): JSX.Element {
-  const { value, problem } = usePolledRequest(base, (signal) =>
+  const { value, problem, isStale } = usePolledRequest(base, (signal) =>
     fetchInstances(base, { machine, prefix: id, after: undefined, limit: 1 }, signal),
   );
   const instance = value?.items.find((each) => each.id === id);
   return (
     <div class="live-wide">
-      <Problem problem={problem ?? text.notAddressable} />
-      {instance !== undefined && (
-        <CodeBlock label={text.state.title} text={JSON.stringify(instance.state, undefined, 2)} />
-      )}
+      <Problem problem={problem ?? text.notAddressable} isStale={isStale} />
+      {instance !== undefined && <CodeBlock label={text.state.title} text={formatJsonBlock(instance.state)} />}
     </div>
   );
 }

@@ -3,14 +3,13 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { CodeBlock } from "../details.tsx";
-import { formatJson } from "../format.ts";
+import { formatJsonBlock } from "../format.ts";
 import { Problem } from "../list-controls.tsx";
 import type { Description, RunRepair } from "./api.ts";
 import { text as pageText } from "./labels.ts";
 import { StateChanges } from "./StateChanges.tsx";
 
 const text = pageText.state;
-const lengthMax = 20_000;
 
 interface StatePanelProps {
   readonly instance: Description;
@@ -31,11 +30,11 @@ export function StatePanel(props: StatePanelProps): JSX.Element {
         <Editor {...props} onDone={() => setEditing(false)} />
       ) : (
         <div>
-          <CodeBlock label={text.title} text={formatJson(state, lengthMax, "block")} />
+          <CodeBlock label={text.title} text={formatJsonBlock(state)} />
           {output !== undefined && (
             <>
               <h3>{text.output}</h3>
-              <CodeBlock label={text.output} text={formatJson(output, lengthMax, "block")} />
+              <CodeBlock label={text.output} text={formatJsonBlock(output)} />
             </>
           )}
         </div>
@@ -52,7 +51,7 @@ export function StatePanel(props: StatePanelProps): JSX.Element {
 function Editor({ instance, busy, onRepair, onDone }: StatePanelProps & { readonly onDone: () => void }): JSX.Element {
   // Polling must not advance the condition: it is the revision whose state the user has seen.
   const [seen, setSeen] = useState(instance);
-  const [draft, setDraft] = useState(() => JSON.stringify(instance.state, undefined, 2));
+  const [draft, setDraft] = useState(() => formatJsonBlock(instance.state));
   const [isConfirming, setConfirming] = useState(false);
   const { state, problem } = useMemo(() => parseDraft(draft), [draft]);
   const field = useRef<HTMLTextAreaElement>(null);
@@ -89,7 +88,7 @@ function Editor({ instance, busy, onRepair, onDone }: StatePanelProps & { readon
       )}
       <p class="live-note">{text.warning}</p>
       <div class="live-actions instance-actions">
-        {isConfirming && <Button label={text.confirm} kind="danger" onPress={() => void replace()} />}
+        {isConfirming && <Button label={text.confirm} kind="danger" reason={busy} onPress={() => void replace()} />}
         <Button
           label={isConfirming ? text.back : text.replace}
           kind={isConfirming ? "plain" : "danger"}

@@ -2,7 +2,8 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { CodeBlock, InstanceLink, StackTrace } from "../details.tsx";
-import { formatJson } from "../format.ts";
+import { download } from "../download.ts";
+import { formatJson, formatJsonBlock } from "../format.ts";
 import { Problem } from "../list-controls.tsx";
 import type { Polled } from "../use-polled.ts";
 import type { Address, History, HistoryCall, HistoryCrash, HistoryEntry } from "./api.ts";
@@ -11,7 +12,6 @@ import { StateChanges } from "./StateChanges.tsx";
 
 const text = pageText.timeline;
 const inputLengthMax = 160;
-const detailsLengthMax = 20_000;
 const timeFormat = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium", hourCycle: "h23" });
 
 interface TimelinePanelProps {
@@ -20,7 +20,7 @@ interface TimelinePanelProps {
 }
 
 /** The recorded transitions and repairs of an instance, newest first. */
-export function TimelinePanel({ address, history: { value, problem } }: TimelinePanelProps): JSX.Element {
+export function TimelinePanel({ address, history: { value, problem, isStale } }: TimelinePanelProps): JSX.Element {
   const entries = value?.entries ?? [];
   const items = [
     ...entries.map((entry, index) => ({
@@ -35,14 +35,15 @@ export function TimelinePanel({ address, history: { value, problem } }: Timeline
     })),
   ].toSorted((one, other) => one.position - other.position);
   const dropped = (entries[0]?.sequence ?? 1) - 1;
-  const save = (): void => download(`${address.machine}-${address.id}.history.json`, value?.document);
+  const save = (): void =>
+    download(`${address.machine}-${address.id}.history.json`, `${formatJsonBlock(value?.document)}\n`);
   return (
     <Panel
       label={text.title}
       class="live-panel"
       head={items.length > 0 && <Button label={text.export} onPress={save} />}
     >
-      <Problem problem={problem} />
+      <Problem problem={problem} isStale={isStale} />
       {value?.isRecording === false && <p>{text.off}</p>}
       {value?.isRecording === true && items.length === 0 && <p>{text.empty}</p>}
       {items.length > 0 && <ol class="instance-timeline">{items.map(({ item }) => item).toReversed()}</ol>}
@@ -120,7 +121,7 @@ function Entry({ entry, before }: { readonly entry: HistoryEntry; readonly befor
       {repeats && <p class="live-note">{text.repeated(repeats.count, timeFormat.format(repeats.lastAtMs))}</p>}
       <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>{text.details}</summary>
-        {isOpen && <CodeBlock label={text.details} text={formatJson({ input, state }, detailsLengthMax, "block")} />}
+        {isOpen && <CodeBlock label={text.details} text={formatJsonBlock({ input, state })} />}
       </details>
     </li>
   );
@@ -131,10 +132,4 @@ function WorkName({ kind, name }: { readonly kind: string; readonly name: string
   const slash = name.indexOf("/");
   if (kind !== "message" || slash < 0) return <span>{name}</span>;
   return <InstanceLink machine={name.slice(0, slash)} id={name.slice(slash + 1)} />;
-}
-
-function download(name: string, value: unknown): void {
-  const href = URL.createObjectURL(new Blob([JSON.stringify(value, undefined, 2), "\n"], { type: "application/json" }));
-  Object.assign(document.createElement("a"), { href, download: name }).click();
-  URL.revokeObjectURL(href);
 }

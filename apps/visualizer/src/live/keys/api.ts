@@ -1,0 +1,37 @@
+import type { Fields } from "../decode.ts";
+import { type ListPage, decodePage, toSearchParams } from "../machine-api.ts";
+import { type ApiResponse, type PageQuery, fetchJson } from "../node-api.ts";
+import type { Value } from "./value.ts";
+
+/** A key and its chosen value (`/v1/kv`). */
+export interface KeyEntry {
+  readonly key: string;
+  readonly value: Value;
+  readonly revision: string;
+  readonly version: number;
+}
+
+/** Fetches a page of the keys that the user may read, or one key. A query can carry names that a URL path cannot. */
+export function fetchKeys(
+  base: string,
+  query: PageQuery | { readonly key: string },
+  signal: AbortSignal,
+): Promise<ApiResponse<ListPage<KeyEntry>>> {
+  const url = `${base}v1/kv?${toSearchParams({ ...query })}`;
+  return fetchJson(url, signal, (fields) => decodePage(fields, "entries", decodeEntry));
+}
+
+function decodeEntry(fields: Fields): KeyEntry {
+  const text = fields.has("value") ? fields.text("value") : undefined;
+  const bytes = text === undefined ? decodeBase64(fields.text("valueBase64")) : new TextEncoder().encode(text);
+  return {
+    key: fields.text("key"),
+    value: { bytes, text },
+    revision: fields.text("revision"),
+    version: fields.number("version"),
+  };
+}
+
+function decodeBase64(base64: string): Value["bytes"] {
+  return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+}

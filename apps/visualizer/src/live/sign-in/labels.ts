@@ -1,0 +1,20 @@
+/** The UI strings for signing in and out. */
+export const text = {
+  title: "Sign in",
+  intro: "The console acts with the permissions of the token's user.",
+  token: "Token",
+  submit: "Sign in",
+  checking: "Signing in…",
+  help: "An administrator creates a token with",
+  command: "quorate token add USER",
+  kept: "This tab keeps the token until you sign out or close it.",
+  unencrypted: "This connection is not encrypted, so anyone on the network can read the token.",
+  malformed: "A token is one word of ASCII characters that starts with quorate_. Paste the content of the token file.",
+  failed: (detail: string): string => `Could not sign in: ${detail}.`,
+  noResponse: "the node did not respond",
+  ended: (detail: string): string => `You were signed out: ${detail}.`,
+  signedInAs: "Signed in as ",
+  signOut: "Sign out",
+  changeUser: "Change user",
+  continueAs: (user: string): string => `Continue as ${user}`,
+} as const;
