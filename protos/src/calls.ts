@@ -45,3 +45,6 @@ export const services: { readonly [Name in Exclude<keyof Definitions, "Peer" | "
 
 /** The gRPC path of `Session.Operate`, for use with `writeRequest` and `readResponses`. */
 export const operatePath: string = all.Session.Operate.path;
+
+/** The metadata key, and HTTP header, with which a call names the only cluster that may serve it. */
+export const clusterIdKey = "quorate-cluster-id";

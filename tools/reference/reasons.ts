@@ -39,7 +39,7 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   UNKNOWN_TRANSITION: "The state machine on this node has no such transition",
   MACHINE_OUTDATED: "A newer machine version wrote this state. Update the node's file and reload it",
   NOT_A_MEMBER: "The node has left the cluster. Correct the endpoints",
-  CLUSTER_ID_MISMATCH: "The node belongs to another cluster. Correct the endpoints",
+  CLUSTER_ID_MISMATCH: "The node belongs to another cluster. Correct the endpoints, or connect a new client after a restore",
   STORE_MISMATCH: "The name belongs to another store, as after a wiped disk. Replace the member",
   MEMBER_EXISTS: "Check `member list`",
   MEMBER_NOT_FOUND: "Check `member list`",

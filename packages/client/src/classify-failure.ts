@@ -1,7 +1,7 @@
 import { unknownOutcomeAdvice } from "@quorate/primitives";
 import type { SessionFailure } from "@quorate/protos/contract";
 import type { Json } from "@quorate/machine";
-import { QuorateError, type MachineRefusal, type Outcome } from "./error.ts";
+import { QuorateError, type MachineRefusal, type Outcome, createError } from "./error.ts";
 import { status, statusName } from "./status.ts";
 
 /** Whether an operation can change data. A read is always safe to retry. */
@@ -11,8 +11,11 @@ export type OperationKind = "read" | "write";
 export interface FailureClassification {
   readonly error: QuorateError;
   readonly shouldRetry: boolean;
-  /** `failed`: avoid the endpoint for a while. `dropped`: avoid it until it serves again. `fine`: keep using it. */
-  readonly endpoint: "fine" | "failed" | "dropped";
+  /**
+   * `failed`: avoid the endpoint for a while. `dropped`: avoid it until it serves again. `foreign`: it belongs to another
+   * cluster. `fine`: keep using it.
+   */
+  readonly endpoint: "fine" | "failed" | "dropped" | "foreign";
   /** Whether to back off before retrying, even on another endpoint. */
   readonly pause: boolean;
   /** Whether the error came from the node, as opposed to a broken connection. */
@@ -78,6 +81,11 @@ export function classifyFailure(error: SessionFailure, kind: OperationKind, url:
   if (reason === "") return classifyTransportFailure(error, kind, url);
   if (isUnknownOperation(error))
     return classifyTransportFailure({ ...error, code: status.UNIMPLEMENTED, reason: "" }, kind, url);
+  // A membership change reports this reason without `expected`, about the new node.
+  if (reason === "CLUSTER_ID_MISMATCH" && "expected" in metadata) {
+    const facts = { metadata: { ...metadata, endpoint: url }, cause: error };
+    return classifyMismatch(createError(reason, `${message} (from ${url})`, facts));
+  }
   // A read changes nothing, even if the outcome of its consensus round is unknown.
   const outcome: Outcome = kind === "read" ? "not-applied" : parseOutcome(error.outcome);
   const transient = retryableReasons.has(reason) || (kind === "read" && reason === "OUTCOME_UNKNOWN");
@@ -102,6 +110,11 @@ export function classifyFailure(error: SessionFailure, kind: OperationKind, url:
     pause: contentionReasons.has(reason),
     fromServer: true,
   };
+}
+
+/** Classifies the error that a node of another cluster has applied nothing. Another endpoint may serve the call. */
+export function classifyMismatch(error: QuorateError): FailureClassification {
+  return { error, shouldRetry: true, endpoint: "foreign", pause: false, fromServer: true };
 }
 
 function parseRejection({ code, details }: Readonly<Record<string, string>>): MachineRefusal | undefined {

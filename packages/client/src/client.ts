@@ -86,8 +86,8 @@ export interface ConnectOptions {
   /** The default timeout of each operation, in milliseconds. Default: 10 seconds. */
   readonly timeoutMs?: number | undefined;
   /**
-   * The ID of the expected cluster. A response from another cluster fails with `CLUSTER_ID_MISMATCH`. Default: the
-   * first cluster that responds.
+   * The ID of the only cluster that may serve the client. A call that finds only other clusters fails with
+   * `CLUSTER_ID_MISMATCH`. Default: the cluster of most endpoints, when the client is first used.
    */
   readonly clusterId?: string | undefined;
   /** The bearer token to authenticate with, if the cluster has authentication enabled. */
@@ -369,8 +369,10 @@ function checkOptions(options: ConnectOptions): void {
       'endpoints must be a non-empty array, for example connect({ endpoints: ["http://127.0.0.1:4270"] })',
     );
   }
-  if (clusterId !== undefined && (typeof clusterId !== "string" || clusterId === "")) {
-    throw new TypeError(`clusterId must be a non-empty string, got ${describeValue(clusterId)}`);
+  if (clusterId !== undefined && (typeof clusterId !== "string" || !/^[\x21-\x7e]+$/.test(clusterId))) {
+    throw new TypeError(
+      `clusterId must be a non-empty string of printable ASCII characters without spaces, got ${describeValue(clusterId)}`,
+    );
   }
   // If a misspelled clusterId were ignored, the client would accept any cluster.
   const problem = findOptionsProblem(options, connectOptions, [/^clusterid$/]);

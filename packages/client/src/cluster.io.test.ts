@@ -129,7 +129,7 @@ describe("a membership change", () => {
     };
     const error = await rejectionOf(connectTo([first, second]).removeMember("n9"));
     expect(error).toMatchObject({ reason: "MEMBER_UNREACHABLE", outcome: "not-applied", retryable: false });
-    expect(second.calls).toEqual([]);
+    expect(second.callCount("MemberRemove")).toBe(0);
   });
 
   it("has an unknown outcome and may still be in progress if its stream breaks", async () => {
@@ -141,7 +141,7 @@ describe("a membership change", () => {
     const error = await rejectionOf(connectTo([first, second]).removeMember("n9"));
     expect(error).toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown", retryable: false });
     expect(error.message).toContain("may still be in progress");
-    expect(second.calls).toEqual([]);
+    expect(second.callCount("MemberRemove")).toBe(0);
   });
 
   it("succeeds if the stream breaks after the DONE phase", async () => {

@@ -144,7 +144,8 @@ export class FakeNode {
   private async listen(): Promise<void> {
     const { KV, Machine, Cluster, Maintenance } = services;
     for (const service of [KV, Machine, Cluster, Maintenance]) {
-      const handlers = Object.entries(service).map(([method, { responseStream }]) => [
+      const methods = Object.entries(service).filter(([method]) => method !== "MemberWatch");
+      const handlers = methods.map(([method, { responseStream }]) => [
         method,
         responseStream
           ? this.createStreamHandler(method)

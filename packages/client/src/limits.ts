@@ -66,6 +66,16 @@ export const backoffMsMax = 500;
 export const discoveryIntervalMs = 200;
 export const discoveryTimeoutMs = 2_000;
 
+/**
+ * How long a new client waits for its other endpoints after the first has responded, unless a majority agrees earlier.
+ * The longer wait applies while the cluster that responded is too small to be that of most endpoints.
+ */
+export const stragglerWaitMs = 200;
+export const smallClusterWaitMs = 1_000;
+
+/** How often an unchanged watch of the members is reopened, and the longest pause after it has failed on all nodes. */
+export const memberWatchMs = 15_000;
+
 /** The maximum number of discovered endpoints. */
 export const endpointsMax = 64;
 

@@ -177,7 +177,7 @@ export async function callNode<Request, Response>(
   return runner.runCancellable(name, options, async (timeoutMs, stop, interruption) => {
     if (stop.aborted) throw interruption("not-applied");
     const known = runner.pool.find(url);
-    const node = known ?? new Endpoint(url, runner.pool.transport);
+    const node = known ?? new Endpoint(url, runner.pool.transport, runner.pool.cluster);
     try {
       const deadline = runner.platform.now() + timeoutMs;
       const connection = await node.waitForConnection(timeoutMs, stop);

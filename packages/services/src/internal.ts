@@ -49,6 +49,7 @@ export { toClientError, toWireError } from "./api/failure.ts";
 export { backlogOperation } from "./api/backlog.ts";
 export type { AccessRule, Operation } from "./api/operation.ts";
 export { requestSizeOf, operationFor } from "./api/operations/session.ts";
+export { requireCluster } from "./api/expected-cluster.ts";
 export { Pipeline, authorize } from "./api/pipeline.ts";
 export { inProcessConnection } from "./api/rpc/in-process.ts";
 export { type Method, type RpcCall, RpcServer } from "./api/rpc/server.ts";

@@ -158,6 +158,8 @@ export type { MemberReplaceRequest, MemberReplaceRequest__Output as MemberReplac
 export type { MemberReplacement, MemberReplacement__Output as MemberReplacementReceived } from "./quorate/v1/MemberReplacement.ts";
 export type { MemberSet, MemberSet__Output as MemberSetReceived } from "./quorate/v1/MemberSet.ts";
 export type { MemberStanding, MemberStanding__Output as MemberStandingReceived } from "./quorate/v1/MemberStanding.ts";
+export type { MemberWatchRequest, MemberWatchRequest__Output as MemberWatchRequestReceived } from "./quorate/v1/MemberWatchRequest.ts";
+export type { MemberWatchResponse, MemberWatchResponse__Output as MemberWatchResponseReceived } from "./quorate/v1/MemberWatchResponse.ts";
 export type { Met, Met__Output as MetReceived } from "./quorate/v1/Met.ts";
 export type { NodeActivation, NodeActivation__Output as NodeActivationReceived } from "./quorate/v1/NodeActivation.ts";
 export type { Nothing, Nothing__Output as NothingReceived } from "./quorate/v1/Nothing.ts";

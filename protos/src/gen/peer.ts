@@ -50,6 +50,8 @@ import type { MemberRemoveRequest as _quorate_v1_MemberRemoveRequest, MemberRemo
 import type { MemberReplaceRequest as _quorate_v1_MemberReplaceRequest, MemberReplaceRequest__Output as _quorate_v1_MemberReplaceRequest__Output } from './quorate/v1/MemberReplaceRequest.ts';
 import type { MemberReplacement as _quorate_v1_MemberReplacement, MemberReplacement__Output as _quorate_v1_MemberReplacement__Output } from './quorate/v1/MemberReplacement.ts';
 import type { MemberSet as _quorate_v1_MemberSet, MemberSet__Output as _quorate_v1_MemberSet__Output } from './quorate/v1/MemberSet.ts';
+import type { MemberWatchRequest as _quorate_v1_MemberWatchRequest, MemberWatchRequest__Output as _quorate_v1_MemberWatchRequest__Output } from './quorate/v1/MemberWatchRequest.ts';
+import type { MemberWatchResponse as _quorate_v1_MemberWatchResponse, MemberWatchResponse__Output as _quorate_v1_MemberWatchResponse__Output } from './quorate/v1/MemberWatchResponse.ts';
 import type { Met as _quorate_v1_Met, Met__Output as _quorate_v1_Met__Output } from './quorate/v1/Met.ts';
 import type { Nothing as _quorate_v1_Nothing, Nothing__Output as _quorate_v1_Nothing__Output } from './quorate/v1/Nothing.ts';
 import type { Observed as _quorate_v1_Observed, Observed__Output as _quorate_v1_Observed__Output } from './quorate/v1/Observed.ts';
@@ -137,6 +139,8 @@ export interface ProtoGrpcType {
       MemberReplaceRequest: MessageTypeDefinition<_quorate_v1_MemberReplaceRequest, _quorate_v1_MemberReplaceRequest__Output>
       MemberReplacement: MessageTypeDefinition<_quorate_v1_MemberReplacement, _quorate_v1_MemberReplacement__Output>
       MemberSet: MessageTypeDefinition<_quorate_v1_MemberSet, _quorate_v1_MemberSet__Output>
+      MemberWatchRequest: MessageTypeDefinition<_quorate_v1_MemberWatchRequest, _quorate_v1_MemberWatchRequest__Output>
+      MemberWatchResponse: MessageTypeDefinition<_quorate_v1_MemberWatchResponse, _quorate_v1_MemberWatchResponse__Output>
       Met: MessageTypeDefinition<_quorate_v1_Met, _quorate_v1_Met__Output>
       Nothing: MessageTypeDefinition<_quorate_v1_Nothing, _quorate_v1_Nothing__Output>
       Observed: MessageTypeDefinition<_quorate_v1_Observed, _quorate_v1_Observed__Output>

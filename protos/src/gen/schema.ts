@@ -216,6 +216,7 @@ export const schema: Namespace = {
             "Cluster": {
               "methods": {
                 "MemberList": { "requestType": "MemberListRequest", "responseType": "MemberListResponse" },
+                "MemberWatch": { "requestType": "MemberWatchRequest", "responseType": "MemberWatchResponse", "responseStream": true },
                 "MemberAdd": { "requestType": "MemberAddRequest", "responseType": "ChangeProgress", "responseStream": true },
                 "MemberRemove": { "requestType": "MemberRemoveRequest", "responseType": "ChangeProgress", "responseStream": true },
                 "MemberReplace": { "requestType": "MemberReplaceRequest", "responseType": "ChangeProgress", "responseStream": true },
@@ -265,6 +266,17 @@ export const schema: Namespace = {
                 "diskFull": { "rule": "repeated", "type": "string", "id": 8 },
                 "usesRoles": { "type": "bool", "id": 9 },
                 "advertisedUrl": { "type": "string", "id": 10 }
+              }
+            },
+            "MemberWatchRequest": {
+              "fields": {}
+            },
+            "MemberWatchResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "members": { "rule": "repeated", "type": "Member", "id": 2 },
+                "joining": { "rule": "repeated", "type": "Member", "id": 3 },
+                "joint": { "type": "bool", "id": 4 }
               }
             },
             "ChangeOptions": {

@@ -3,6 +3,22 @@ import { type Mutant, byTest } from "../mutant.ts";
 /** Defects that callers could observe. */
 export const clients: readonly Mutant[] = [
   {
+    name: "expected-cluster-unchecked",
+    rule: "R16",
+    breaks: "a node applies a call that names another cluster",
+    rewrites: [{ file: "packages/services/src/api/expected-cluster.ts", from: "found === given", to: "true" }],
+    killer: byTest("apps/node/src/integration/request-headers.io.test.ts", "only if it names the node's cluster"),
+  },
+  {
+    name: "first-endpoint-followed",
+    rule: "R16",
+    breaks: "a new client follows its first endpoint, although the others belong to another cluster",
+    rewrites: [
+      { file: "packages/client/src/operations/discovery.ts", from: "this.pool.seeds.length === 1", to: "true" },
+    ],
+    killer: byTest("packages/client/src/operations/majority.io.test.ts", "follows the majority"),
+  },
+  {
     name: "acknowledged-write-overwritten",
     rule: "R15",
     breaks:

@@ -37,15 +37,6 @@ export async function openMergedBackup({ files, passphraseFile }: BackupFiles): 
   return { metadata: differential.metadata, entries: applyDifferential(full.entries, differential.entries) };
 }
 
-/** Finds one register. Reads the whole backup, so that a corrupt file never yields a value. */
-export async function findEntryInBackup(backup: BackupFiles, key: string): Promise<Entry | undefined> {
-  let found: Entry | undefined;
-  for await (const page of (await openMergedBackup(backup)).entries) {
-    found ??= page.find((entry) => entry.key === key);
-  }
-  return found;
-}
-
 /** Returns the changes in a cluster since an earlier full backup of it. Rejects with a BackupError. */
 export async function diffAgainstFullBackup(
   file: string,

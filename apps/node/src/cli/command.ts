@@ -30,6 +30,8 @@ export interface CommonOptions {
   readonly endpoints: string[];
   /** Whether the URLs that the members advertise are used in addition to the endpoints. */
   readonly discovery: boolean;
+  /** The only cluster that may serve the command; by default, that of most endpoints. */
+  readonly clusterId: string | undefined;
   readonly timeoutMs: number;
   /** Undefined if no TLS option is set. */
   readonly tls: TlsOptions | undefined;
@@ -66,6 +68,11 @@ export function defineCommand(name: string, description: string, examples: reado
     "connect only to --endpoints and not to other members, for example behind a proxy (env QUORATE_DISCOVERY=false)",
   );
   command.option(
+    "--cluster-id <id>",
+    "use only nodes of this cluster, as `member list -w json` shows it (env QUORATE_CLUSTER_ID; default: the cluster of most endpoints)",
+    parseClusterIdArgument,
+  );
+  command.option(
     "--timeout <duration>",
     "request timeout, such as 500ms or 1m (env QUORATE_TIMEOUT; default 5s, but 30s for export and import, 60s for membership changes and backup save, and none for lock, elect and wait)",
     parseDurationArgument,
@@ -92,6 +99,9 @@ export function resolveCommonOptions(command: Command, shell: Shell, kind: Comma
       ],
     discovery:
       !hasNoDiscovery(command) && (parseVariable(command, shell, "QUORATE_DISCOVERY", parseBooleanArgument) ?? true),
+    clusterId:
+      findOptionValue<string>(command, "clusterId") ??
+      parseVariable(command, shell, "QUORATE_CLUSTER_ID", parseClusterIdArgument),
     timeoutMs: explicitTimeout(command, shell) ?? kind.timeoutMs,
     tls,
     writeOut: findOptionValue<WriteOut>(command, "writeOut"),
@@ -118,6 +128,11 @@ function hasNoDiscovery(command: Command | null): boolean {
   return command !== null && (command.getOptionValue("discovery") === false || hasNoDiscovery(command.parent));
 }
 
+function parseClusterIdArgument(text: string): string {
+  if (/^[\x21-\x7e]+$/.test(text)) return text;
+  throw new InvalidArgumentError("It must be the clusterId that `quorate member list -w json` shows.");
+}
+
 function parseBooleanArgument(text: string): boolean {
   if (text === "true" || text === "1") return true;
   if (text === "false" || text === "0") return false;
@@ -140,12 +155,13 @@ export async function runWithClient(
   let client: ConnectedClient | undefined;
   try {
     checkEncoding(shell.argv);
-    const { endpoints, tls } = options;
+    const { endpoints, clusterId, tls } = options;
     const token = await resolveToken((name) => findOptionValue(command, name), shell);
     client = await connectClient(shell, {
       endpoints,
       timeoutMs: Math.min(connectMs, REQUEST_MS_MAX),
       ...(options.discovery ? {} : { discovery: false }),
+      ...(clusterId === undefined ? {} : { clusterId }),
       ...(tls === undefined ? {} : { tls }),
       ...(token === undefined ? {} : { token }),
     });

@@ -82,7 +82,7 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   KEY_EXISTS: "to overwrite the key, omit --if-absent or use --if-revision",
   STALE_EPOCH: "the membership has just changed; retry",
   EPOCH_MISMATCH: "run `quorate member list`, and retry with the epoch that it shows",
-  CLUSTER_ID_MISMATCH: "check --endpoints: they belong to different clusters",
+  CLUSTER_ID_MISMATCH: "check --endpoints and --cluster-id; a restored cluster has a new id",
   MEMBER_EXISTS: "choose another name, or use `quorate member replace`",
   MEMBER_NOT_FOUND: "run `quorate member list` to see the member names",
   MEMBER_UNREACHABLE:
@@ -276,6 +276,6 @@ function suggestAfterRejection(
   if (code !== "INSTANCE_FINISHED") {
     return `the state machine rejected the transition and is unchanged; \`quorate ${stateCommand}\` shows its state`;
   }
-  const waitCommand = stateCommand.replace(/^state/, "wait");
-  return `\`quorate ${waitCommand}\` shows the final result; \`quorate ${stateCommand} --delete\` discards it, so that the ID can be used again`;
+  const [waitCommand, deleteCommand] = ["wait", "state --delete"].map((words) => stateCommand.replace(/^state/, words));
+  return `\`quorate ${waitCommand}\` shows the final result; \`quorate ${deleteCommand}\` discards it, so that the ID can be used again`;
 }

@@ -1,23 +1,22 @@
 import type { Socket } from "node:net";
-import type { TLSSocket } from "node:tls";
+import { clusterIdKey } from "@quorate/protos/calls";
 import {
-  type Credentials,
   Pipeline,
   type RequestContext,
   type Services,
   authorize,
+  requireCluster,
   toClientError,
 } from "@quorate/services/internal";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { verifiedCommonName } from "../net/tls/certified-name.ts";
 import { connectionOf } from "./connection.ts";
+import { credentialsOf } from "./credentials.ts";
 import { checkDigest } from "./digest.ts";
 import { HttpError, sendHttpError, sendServiceError } from "./problem.ts";
 import { readQuery } from "./query.ts";
 import { isProxiable, encodeProxiedRequest } from "./proxied-requests.ts";
 import { type Decoded, type Route, methodsOf, accessRuleOf } from "./route.ts";
 import { decodeKeyFromPath } from "./target.ts";
-import { remoteAddressOf } from "../net/connection-limiter.ts";
 
 /** Registers the routes. Whatever a handler throws reaches the server's error handler. */
 export function addRoutes(server: FastifyInstance, services: Services, routes: readonly Route[]): void {
@@ -25,17 +24,21 @@ export function addRoutes(server: FastifyInstance, services: Services, routes: r
   for (const route of routes) {
     const rule = accessRuleOf(route);
     const contextOf = (request: FastifyRequest): RequestContext =>
-      pipeline.contextFor(rule, { credentials: () => credentialsOf(request) });
-    // An unauthorized client must not make the node read a body.
-    const authorizeBeforeBody = async (request: FastifyRequest): Promise<void> =>
-      await authorize(contextOf(request), rule, paramsOf(request), { name: formatRouteName(request) });
+      pipeline.contextFor(rule, { credentials: () => credentialsOf(request, services.access) });
+    const checkBeforeBody = async (request: FastifyRequest): Promise<void> => {
+      const expected = request.headers[clusterIdKey];
+      if (expected !== undefined) requireCluster(contextOf(request), String(expected));
+      // An unauthorized client must not make the node read a body.
+      if (route.method !== "GET" || "handle" in route)
+        await authorize(contextOf(request), rule, paramsOf(request), { name: formatRouteName(request) });
+    };
     server.route({
       method: route.method,
       url: route.path,
       config: { route },
       bodyLimit: route.bodyLimit ?? services.valueBytesMax,
       exposeHeadRoute: methodsOf(route).includes("HEAD"),
-      onRequest: route.method !== "GET" || "handle" in route ? authorizeBeforeBody : [],
+      onRequest: checkBeforeBody,
       handler: (request, reply) =>
         "handle" in route
           ? route.handle(contextOf(request), decode(route, request), reply)
@@ -99,14 +102,9 @@ async function serveOperation(
 
 /** Warns about query parameters that pass validation but have no effect. */
 function warnOfIgnoredQuery(pipeline: Pipeline, route: Route, request: FastifyRequest): void {
-  const query = request.query as Readonly<Record<string, unknown>>;
-  for (const name in query) {
-    if (name === "" || !route.path.startsWith("/v1/")) continue;
-    if (route.query === undefined) pipeline.warnOfIgnored(`${formatRouteName(request)} ignores its query`);
-    // An empty `?ttl=` may come from an unset variable.
-    else if (route.method !== "GET" && query[name] === "")
-      pipeline.warnOfIgnored(`${formatRouteName(request)} ignores the empty parameter ${name}`);
-  }
+  if (route.query !== undefined || !route.path.startsWith("/v1/")) return;
+  if (Object.keys(request.query as object).some((name) => name !== ""))
+    pipeline.warnOfIgnored(`${formatRouteName(request)} ignores its query`);
 }
 
 function decode(route: Route, request: FastifyRequest): Decoded<Record<string, unknown>, never> {
@@ -129,14 +127,6 @@ function paramsOf(request: FastifyRequest): Decoded["params"] {
 
 function formatRouteName({ method, routeOptions }: FastifyRequest): string {
   return `${method} ${routeOptions.url ?? ""}`;
-}
-
-function credentialsOf({ headers, raw: { socket } }: FastifyRequest): Credentials {
-  return {
-    authorization: headers.authorization,
-    certified: () => verifiedCommonName(socket as TLSSocket),
-    from: () => remoteAddressOf(socket),
-  };
 }
 
 const closeSignals = new WeakMap<Socket, AbortSignal>();

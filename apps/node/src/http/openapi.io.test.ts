@@ -70,6 +70,7 @@ describe("the OpenAPI document", () => {
       "If-Match",
       "If-None-Match",
       "Idempotency-Key",
+      "Quorate-Cluster-Id",
     ]);
     expect(responses?.["412"]?.description).toContain("KEY_EXISTS");
     expect(responses?.["201"]?.headers).toHaveProperty("ETag");

@@ -11,6 +11,7 @@ const requestHeaders = {
   "If-None-Match":
     "Proceed only if the revision is none of these entity tags; `*` requires that the resource is absent.",
   "Idempotency-Key": "Up to 255 bytes. A retry with the same key is not applied again, and returns the first result.",
+  "Quorate-Cluster-Id": "The `clusterId` of `GET /v1/members`. A node of another cluster rejects the request.",
   "Last-Event-ID": "The id of the last event received. It overrides `after`.",
 };
 
@@ -56,9 +57,11 @@ function describeOperation(route: Route, path: string): object {
       .filter(([name]) => path.includes(`{${name}}`))
       .map(([name, description]) => ({ name, in: "path", required: true, description, schema: string })),
     ...Object.entries(query).map(([name, { description, schema }]) => ({ name, in: "query", description, schema })),
-    ...[...headers, ...(isIdempotent ? (["Idempotency-Key"] as const) : [])].map((name) => {
-      return { name, in: "header", description: requestHeaders[name], schema: string };
-    }),
+    ...[...headers, ...(isIdempotent ? (["Idempotency-Key"] as const) : []), "Quorate-Cluster-Id" as const].map(
+      (name) => {
+        return { name, in: "header", description: requestHeaders[name], schema: string };
+      },
+    ),
   ];
   const content = body?.json
     ? { "application/json": { schema: toOpenApiSchema(body.json.schema), example: body.json.example } }
@@ -93,6 +96,7 @@ function successResponsesOf({ statuses, result, hasEtag }: Route): object {
 function errorResponsesOf(route: Route, isPublic: boolean): object {
   const reasons = new Set<ErrorReason>([
     ...(isPublic ? [] : (["INVALID_ARGUMENT", "UNAUTHENTICATED", "PERMISSION_DENIED"] as const)),
+    "CLUSTER_ID_MISMATCH",
     ...("operation" in route ? operationErrors : []),
     ...(route.method === "GET" ? [] : writeErrors),
     ...(route.errors ?? []),

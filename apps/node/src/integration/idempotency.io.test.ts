@@ -1,7 +1,7 @@
 import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/contract";
 import { hangMs } from "@quorate/harness/wait";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { notAppliedProblem, createRestFixture } from "../http/rest.test-support.ts";
 import { MemoryReplica, memoryNode, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import { runAsTransaction, transactOnce } from "@quorate/services/store/idempotency/idempotency";
@@ -157,25 +157,5 @@ describe("Idempotency-Key over HTTP", () => {
     await request("DELETE", "/v1/kv/k");
     expect(await create("b")).toMatchObject(notAppliedProblem(412, "KEY_EXISTS"));
     expect(await create("b", {})).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
-  });
-
-  it("is ignored by the routes of leases and locks, with one warning each", async () => {
-    const warn = vi.fn<() => void>();
-    const { request } = createRestFixture({ log: { ...createRestFixture().node.log, warn } });
-    for (let round = 0; round < 2; round++) {
-      const granted = await request("POST", "/v1/leases", { headers, payload: '{"ttlMs":5000}' });
-      const { lease } = JSON.parse(granted.text) as { lease: string };
-      const payload = JSON.stringify({ lease });
-      const responses = [
-        await request("POST", `/v1/leases/${lease}/keep-alive`, { headers }),
-        await request("POST", "/v1/locks/a/acquire", { headers, payload }),
-        await request("POST", "/v1/locks/a/release", { headers, payload }),
-        await request("DELETE", `/v1/leases/${lease}`, { headers }),
-      ];
-      expect(responses.map(({ status }) => status)).toEqual([200, 200, 200, 204]);
-    }
-    expect(warn.mock.calls).toEqual(
-      Array.from({ length: 5 }, () => [expect.stringContaining("ignores idempotency keys")]),
-    );
   });
 });

@@ -22,7 +22,10 @@ export interface BackupEntry {
   /** Empty for a deleted state machine instance that still has undelivered messages. */
   readonly value: Uint8Array;
   readonly version: number;
-  /** For a key, the ID of its lease. For a state machine instance, the metadata stored with its state. */
+  /**
+   * For a key, the ID of its lease, or `~ttl:MILLISECONDS` if it expires that long after the time of the backup. For a
+   * state machine instance, the metadata stored with its state.
+   */
   readonly tag?: string | undefined;
 }
 

@@ -1,3 +1,4 @@
+import { operatePath } from "@quorate/protos/calls";
 import type { SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import type { OperationKind } from "../classify-failure.ts";
@@ -6,9 +7,10 @@ import { type Platform, nodePlatform } from "../platform.ts";
 import { status } from "../status.ts";
 import { waitWithTimeout } from "../wait.ts";
 import { type Call, type CallEvents, createFailure, nodeTimeoutMs } from "./call.ts";
+import { type ExpectedCluster, withClusterId } from "./expected-cluster.ts";
 import type { CallResult, Method } from "./method.ts";
 import { type CallFailure, SessionCall, mayBeUnsupported } from "./session-call.ts";
-import { Session } from "./session.ts";
+import { Session, type SessionEvents } from "./session.ts";
 import { traceHeadersOf } from "./tracing.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
 import { type OperationResponse, callUnary } from "./unary-call.ts";
@@ -21,11 +23,14 @@ export class Endpoint {
   lastMessageAt: number = Number.NEGATIVE_INFINITY;
   /** Whether the node has reported the expected cluster id on this connection. */
   isClusterVerified = false;
+  /** Whether the node belonged to another cluster when it last responded on this connection. */
+  isForeign = false;
   /** Other endpoints are preferred until this time. Infinity means until an operation succeeds here. */
   avoidUntil: number = Number.NEGATIVE_INFINITY;
   /** The node's latest hint about which member owns the keys that it writes. Cleared when it is consumed. */
   ownerUrl: string | undefined;
   private readonly transport: Transport;
+  private readonly cluster: ExpectedCluster;
   private connection: Connection | undefined;
   private opening: ConnectAttempt | undefined;
   /** Cancels the attempt to replace a connection that is suspected to be dead. */
@@ -40,7 +45,8 @@ export class Endpoint {
   /** The kinds of operation of which the node's sessions lack the newer forms. */
   private readonly outdatedKinds = new Set<string>();
 
-  constructor(url: string, transport: Transport) {
+  constructor(url: string, transport: Transport, cluster: ExpectedCluster = { id: undefined }) {
+    this.cluster = cluster;
     this.url = url;
     this.transport = transport;
     this.platform = transport.platform ?? nodePlatform;
@@ -65,6 +71,7 @@ export class Endpoint {
   /** Records that the node belongs to a different cluster. */
   recordClusterMismatch(): void {
     this.isClusterVerified = false;
+    this.isForeign = true;
     this.avoidUntil = Math.max(this.avoidUntil, this.platform.now() + avoidForeignMs);
   }
 
@@ -168,7 +175,8 @@ export class Endpoint {
           else finish(how.kind === "unsent" ? how : { kind: "refused", error: how });
         },
       };
-      const call = connection.call(path, nodeTimeoutMs(limitMs), events, traceHeadersOf(request));
+      const metadata = withClusterId(this.cluster, path, traceHeadersOf(request));
+      const call = connection.call(path, nodeTimeoutMs(limitMs), events, metadata);
       const abortCall = (kind: "late" | "stopped"): void => {
         finish(kind === "late" ? { kind } : { kind, sent: true });
         call.cancel();
@@ -208,7 +216,7 @@ export class Endpoint {
   /** Starts a bidirectional streaming call without a deadline. Returns undefined if there is no connection. */
   startBidiCall(path: string, events: CallEvents): Call | undefined {
     const { connection } = this;
-    return connection === undefined || this.retired ? undefined : connection.call(path, undefined, events);
+    return this.retired ? undefined : connection?.call(path, undefined, events, withClusterId(this.cluster, path));
   }
 
   /** Closes the connection immediately and ends all its calls. */
@@ -281,6 +289,7 @@ export class Endpoint {
   /** Resets what is known about the node, because a new connection may reach a different process. */
   private resetNodeState(): void {
     this.isClusterVerified = false;
+    this.isForeign = false;
     this.isDraining = false;
     this.hasSessions = true;
     this.outdatedKinds.clear();
@@ -290,7 +299,7 @@ export class Endpoint {
     if (this.session !== undefined) return this.session;
     // Events from the session of a previous connection do not apply to the current one.
     const isCurrent = (): boolean => connection === this.connection;
-    const session: Session = new Session(this.platform, connection, {
+    const events: SessionEvents = {
       heard: () => (this.lastMessageAt = this.platform.now()),
       hinted: (url) => (this.ownerUrl = url),
       silent: () => {
@@ -314,7 +323,8 @@ export class Endpoint {
         if (how === "broken" || (this.isDraining && connection.isProxied)) this.resetNodeState();
         if (how === "unsupported") this.hasSessions = false;
       },
-    });
+    };
+    const session = new Session(this.platform, connection, events, withClusterId(this.cluster, operatePath));
     this.session = session;
     return session;
   }

@@ -5,6 +5,7 @@ import {
   type IncomingHttpHeaders,
 } from "node:http2";
 import type { LookupFunction } from "node:net";
+import { services } from "@quorate/protos/calls";
 import type { Call, CallEvents, Ended } from "./call.ts";
 import { Http2Call } from "./http2-call.ts";
 import { hostAndPortOf } from "../input/url.ts";
@@ -12,8 +13,7 @@ import { flowControlWindowBytes, keepaliveMs, keepaliveTimeoutMs } from "../limi
 import type { Encryption } from "../tls/renewal.ts";
 import { explainRejection, noTls, secure } from "../tls/secure.ts";
 import { timeoutHeader } from "./timeout-header.ts";
-import type { TraceHeaders } from "./tracing.ts";
-import type { ConnectAttempt, Connection } from "./transport.ts";
+import type { CallMetadata, ConnectAttempt, Connection } from "./transport.ts";
 
 /** Why a connection attempt failed. */
 export interface ConnectFailure {
@@ -126,12 +126,12 @@ export class Http2Connection implements Connection {
     return !this.session.closed && !this.session.destroyed;
   }
 
-  call(path: string, timeoutMs: number | undefined, events: CallEvents, trace?: TraceHeaders): Call {
-    this.calls++;
-    if (this.calls === 1) this.session.ref();
-    this.timer ??= setTimeout(() => this.keepAlive(), keepaliveMs).unref();
+  call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: CallMetadata): Call {
+    // No caller waits for a watch of the members, so it keeps neither the process nor a retired connection alive.
+    const isActive = path !== services.Cluster.MemberWatch.path;
+    if (isActive) this.retainCall();
     const onEnded = (how: Ended): void => {
-      this.releaseCall();
+      if (isActive) this.releaseCall();
       events.ended(how);
     };
     // A node sends neither header, so either one reveals a proxy.
@@ -146,7 +146,7 @@ export class Http2Connection implements Connection {
       te: "trailers",
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       ...timeoutHeader(timeoutMs),
-      ...trace,
+      ...metadata,
     };
     return new Http2Call(this.session, headers, { ...events, responded: onHeaders, ended: onEnded });
   }
@@ -166,6 +166,12 @@ export class Http2Connection implements Connection {
 
   private get receivedBytes(): number {
     return this.session.socket.bytesRead;
+  }
+
+  private retainCall(): void {
+    this.calls++;
+    if (this.calls === 1) this.session.ref();
+    this.timer ??= setTimeout(() => this.keepAlive(), keepaliveMs).unref();
   }
 
   private releaseCall(): void {

@@ -15,6 +15,7 @@ export function http2Transport(
   lookupFor?: (url: string) => LookupFunction,
 ): Transport {
   return {
+    hasBackgroundCalls: true,
     connect: (url) => connect(() => dial(url, encryption, lookupFor?.(url))),
     diagnose: (urls) => diagnoseUrls(urls, encryption),
   };

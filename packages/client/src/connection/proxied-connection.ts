@@ -1,8 +1,7 @@
 import { services } from "@quorate/protos/calls";
 import { spareConnectionIdleMs } from "../limits.ts";
 import type { Call, CallEvents } from "./call.ts";
-import type { TraceHeaders } from "./tracing.ts";
-import type { ConnectAttempt, Connection } from "./transport.ts";
+import type { CallMetadata, ConnectAttempt, Connection } from "./transport.ts";
 
 /** The methods that wait for something other than the node, and of which a client may have any number in progress. */
 const blockingPaths: ReadonlySet<string> = new Set(
@@ -43,20 +42,20 @@ export class ProxiedConnection implements Connection {
     return this.#main.isOpen;
   }
 
-  call(path: string, timeoutMs: number | undefined, events: CallEvents, trace?: TraceHeaders): Call {
-    if (!blockingPaths.has(path)) return this.#main.call(path, timeoutMs, events, trace);
+  call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: CallMetadata): Call {
+    if (!blockingPaths.has(path)) return this.#main.call(path, timeoutMs, events, metadata);
     if (this.#blockingCalls < Math.floor(this.#streamsMax / 2)) {
       this.#blockingCalls++;
       return this.#main.call(
         path,
         timeoutMs,
         beforeEnd(events, () => this.#blockingCalls--),
-        trace,
+        metadata,
       );
     }
     const spare = this.#takeSpare();
     const counted = beforeEnd(events, () => this.#releaseSpare(spare));
-    const start = (connection: Connection): Call => connection.call(path, timeoutMs, counted, trace);
+    const start = (connection: Connection): Call => connection.call(path, timeoutMs, counted, metadata);
     return typeof spare.connection === "object"
       ? start(spare.connection)
       : startWhenOpen(spare.attempt, start, counted);

@@ -1,8 +1,8 @@
 import { WireWriter, elementsMax, elementsOf, operatePath, readResponses, writeRequest } from "@quorate/protos/calls";
 import type { ReceivedResponse, SessionAnswer, SessionFailure, SessionHeader } from "@quorate/protos/contract";
 import type { Platform, Timer } from "../platform.ts";
-import { createFailure, type Call, type Ended, nodeTimeoutMs } from "./call.ts";
-import type { Connection } from "./transport.ts";
+import { createFailure, type Call, type CallEvents, type Ended, nodeTimeoutMs } from "./call.ts";
+import type { CallMetadata, Connection } from "./transport.ts";
 import { isUnknownOperation } from "../classify-failure.ts";
 import {
   pingAfterMs,
@@ -75,20 +75,21 @@ export class Session {
   private livenessTimer: Timer | undefined;
   private wakeAt: number = Number.POSITIVE_INFINITY;
 
-  constructor(platform: Platform, connection: Connection, events: SessionEvents) {
+  constructor(platform: Platform, connection: Connection, events: SessionEvents, metadata?: CallMetadata) {
     this.platform = platform;
     this.openedAt = platform.now();
     this.usedAt = this.openedAt;
     this.connection = connection;
     this.events = events;
-    this.stream = connection.call(operatePath, undefined, {
+    const streamEvents: CallEvents = {
       message: (bytes) => this.receive(bytes),
       drained: () => {
         this.blocked = false;
         this.flush();
       },
       ended: (how) => this.handleStreamEnd(how),
-    });
+    };
+    this.stream = connection.call(operatePath, undefined, streamEvents, metadata);
     this.scheduleTimeoutCheck(this.usedAt + sessionIdleMs);
   }
 

@@ -1,3 +1,4 @@
+import type { clusterIdKey } from "@quorate/protos/calls";
 import type { Platform } from "../platform.ts";
 import type { Call, CallEvents } from "./call.ts";
 import type { TraceHeaders } from "./tracing.ts";
@@ -6,6 +7,8 @@ import type { TraceHeaders } from "./tracing.ts";
 export interface Transport {
   /** The clocks, timers and randomness of the client. Default: those of Node.js. */
   readonly platform?: Platform;
+  /** Whether a watch of the members may stay open in the background. It must not keep the process alive. */
+  readonly hasBackgroundCalls?: true;
   /** Starts connecting to the node at `url`. */
   connect(url: string): ConnectAttempt;
   /**
@@ -14,6 +17,9 @@ export interface Transport {
    */
   diagnose(urls: readonly string[]): Promise<string>;
 }
+
+/** The metadata of a call, besides the credentials that the connection adds. */
+export type CallMetadata = Partial<TraceHeaders> & { readonly [clusterIdKey]?: string };
 
 /** A connection attempt in progress. */
 export interface ConnectAttempt {
@@ -33,7 +39,7 @@ export interface Connection {
    */
   readonly isProxied: boolean;
   /** Starts a call of the gRPC method at `path`. The node is given `timeoutMs` to respond; undefined means no deadline. */
-  call(path: string, timeoutMs: number | undefined, events: CallEvents, trace?: TraceHeaders): Call;
+  call(path: string, timeoutMs: number | undefined, events: CallEvents, metadata?: CallMetadata): Call;
   /** Sends a ping and invokes `onAlive` if the node responds. */
   ping(onAlive: () => void): void;
   /** Closes the connection immediately, which ends all its calls. */

@@ -15,8 +15,8 @@ export const significant: Readonly<
   all: [/^/],
   write: [condition, expiry, idempotency],
   delete: [condition, idempotency],
-  expiry: [expiry],
-  condition: [condition],
+  expiry: [expiry, idempotency],
+  condition: [condition, idempotency],
   // For calls that select data, any unknown name could be meant as a filter, except the write options that a shared
   // options object may carry.
   selection: [{ test: (name) => ![condition, expiry, idempotency].some((family) => family.test(name)) }],
@@ -47,6 +47,8 @@ export function findOptionsProblem(
     const valid = names.length === 0 ? "this call takes no options" : `valid options are ${names.join(", ")}`;
     const normalized = name.toLowerCase().replaceAll(/[-_]/g, "");
     if (rejected.some((family) => family.test(normalized))) return `unknown option ${name}; ${valid}`;
+    // A read is safe to repeat without this option, and the runner rejects it for a write that cannot honour it.
+    if (name === "idempotencyKey") continue;
     const shown = name.slice(0, 64);
     warnOnce(`unknown option ${shown} is ignored; ${valid}`, shown);
   }

@@ -1,10 +1,12 @@
-import { safeInteger, services } from "@quorate/protos/calls";
+import { type MemberWatchResponseReceived, safeInteger, services } from "@quorate/protos/calls";
 import type { MemberReceived, SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
 import { type QuorateError, createError } from "../error.ts";
 import { isFromServer, type OperationKind } from "../classify-failure.ts";
 import { healthCheck } from "../connection/health.ts";
 import { connectMs, discoveryIntervalMs, discoveryTimeoutMs, livenessCheckTimeoutMs } from "../limits.ts";
+import { collectVotes, rankClusters } from "./majority.ts";
+import { watchMembers } from "./member-watch.ts";
 import type { EndpointPool } from "./pool.ts";
 import { parseEndpoint } from "../input/url.ts";
 import { decodeHeader } from "../connection/unary-call.ts";
@@ -19,20 +21,37 @@ export type LivenessResult =
 export class Discovery {
   private readonly pool: EndpointPool;
   private readonly closing: AbortSignal;
-  private cluster: string | undefined;
+  private identifying: Promise<void> | undefined;
   private epoch = -1;
+  private isWatching = false;
   private discovering: Promise<void> | undefined;
   private readonly livenessChecks = new Map<Endpoint, Promise<LivenessResult>>();
   private discoveredAt: number = Number.NEGATIVE_INFINITY;
 
-  constructor(pool: EndpointPool, cluster: string | undefined, closing: AbortSignal) {
+  constructor(pool: EndpointPool, closing: AbortSignal) {
     this.pool = pool;
-    this.cluster = cluster;
     this.closing = closing;
   }
 
   /**
-   * Records a response header. The first header pins the cluster ID unless the caller set one, and a newer epoch starts
+   * Resolves when the client has pinned the cluster of most of its endpoints, or none has named a cluster. Returns
+   * undefined if there is nothing to choose. Concurrent callers share the requests.
+   */
+  identifyCluster(connected: Endpoint, waitMsMax: number): Promise<void> | undefined {
+    if (this.pool.cluster.id !== undefined || this.pool.seeds.length === 1) return undefined;
+    return (this.identifying ??= this.followMajority(connected, waitMsMax).finally(() => (this.identifying = undefined)));
+  }
+
+  private async followMajority(connected: Endpoint, waitMsMax: number): Promise<void> {
+    const [best = [], ...others] = rankClusters(await collectVotes(this.pool, connected, waitMsMax, this.closing));
+    this.pool.cluster.id ??= best[0]?.header?.clusterId;
+    for (const { url } of others.flat()) this.pool.find(url)?.recordClusterMismatch();
+    const header = best.find(({ url }) => url === connected.url)?.header;
+    if (header !== undefined) this.recordResponse(connected, header, "read");
+  }
+
+  /**
+   * Records a response header. The first header pins the cluster ID unless it is already known, and a newer epoch starts
    * member discovery in the background. Returns an error if the response is from another cluster.
    */
   recordResponse(endpoint: Endpoint, header: SessionHeader | null, kind: OperationKind): QuorateError | undefined {
@@ -42,12 +61,13 @@ export class Discovery {
     if (primary !== undefined) void this.tryFailback(primary);
     // A node that has not joined a cluster has no cluster ID and knows no members.
     if (header === null || header.clusterId === "") return undefined;
-    this.cluster ??= header.clusterId;
-    if (header.clusterId !== this.cluster) {
+    const expected = (this.pool.cluster.id ??= header.clusterId);
+    if (header.clusterId !== expected) {
       endpoint.recordClusterMismatch();
-      return clusterMismatchError(endpoint.url, header.clusterId, this.cluster, kind);
+      return clusterMismatchError(endpoint.url, header.clusterId, expected, kind);
     }
     endpoint.isClusterVerified = true;
+    endpoint.isForeign = false;
     const isOutdated = this.pool.discovery && header.epoch > this.epoch;
     if (
       isOutdated &&
@@ -108,8 +128,16 @@ export class Discovery {
     const result = await endpoint.unary(services.Cluster.MemberList, {}, discoveryTimeoutMs, this.closing);
     this.discovering = undefined;
     if (result.kind !== "answered") return;
-    const { header, members, joining } = result.response;
-    const epoch = header?.clusterId === this.cluster ? (safeInteger(header?.epoch ?? "") ?? -1) : -1;
+    this.adoptMembers(result.response);
+    if (this.isWatching || this.pool.transport.hasBackgroundCalls !== true) return;
+    this.isWatching = true;
+    void watchMembers(this.pool, this.closing, (response) => this.adoptMembers(response)).then(() => {
+      this.isWatching = false;
+    });
+  }
+
+  private adoptMembers({ header, members, joining }: MemberWatchResponseReceived): void {
+    const epoch = header?.clusterId === this.pool.cluster.id ? (safeInteger(header?.epoch ?? "") ?? -1) : -1;
     if (epoch <= this.epoch || this.closing.aborted) return;
     this.epoch = epoch;
     // A witness or a suspended voter only proxies requests, so it is used only if no voter is reachable.
@@ -125,7 +153,7 @@ function urlsOf(members: readonly MemberReceived[]): readonly string[] {
 
 function clusterMismatchError(url: string, found: string, expected: string, kind: OperationKind): QuorateError {
   const message = `${url} belongs to cluster ${found}, expected cluster ${expected}; check the client's endpoints`;
-  // The cluster ID is checked before a write is sent. If another cluster still responds, it may have applied the write.
+  // A node of an older release does not check the cluster ID of a call, so it may have applied the write.
   const outcome = kind === "read" ? "not-applied" : "unknown";
   return createError("CLUSTER_ID_MISMATCH", message, { outcome, metadata: { expected, found, endpoint: url } });
 }

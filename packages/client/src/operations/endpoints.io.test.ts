@@ -57,7 +57,7 @@ describe("endpoint selection", () => {
   it("fails a read over from a hung node within two seconds, and skips that node for the next read", async () => {
     const [first, second] = await startFakeNodes(2);
     first.paused = true;
-    const client = connectTo([first, second]);
+    const client = connectTo([first, second], { clusterId: "c1" });
     expect(await measureMs(client.get("k"))).toBeLessThan(2_000);
     expect(await measureMs(client.get("k"))).toBeLessThan(900);
     expect(first.callCount("Get")).toBe(1);
@@ -329,7 +329,7 @@ describe("the cluster ID check", () => {
     expect(node.callCount("Put")).toBe(0);
   });
 
-  it("pins the first cluster that responds if clusterId is not set", async () => {
+  it("pins the cluster of the first endpoint if clusterId is not set and no cluster has a majority", async () => {
     const [first, second] = await startFakeNodes(2);
     second.clusterId = "c2";
     const client = connectTo([first, second]);

@@ -131,3 +131,21 @@ describe("a write with an idempotency key", () => {
     },
   );
 });
+
+it("a write that cannot honour an idempotency key rejects it", async () => {
+  const [node] = await startFakeNodes(1);
+  const client = connectTo([node]);
+  const options = { idempotencyKey: "k", timeoutMs: undefined };
+  const calls = [
+    client.leases.grant(1_000, options),
+    client.lease(options),
+    client.lock("l", options),
+    client.failures.retry("f", options),
+    client.auth.change({ addToken: "root" }, options),
+    client.autopilot.pause(options),
+    client.removeMember("n1", options),
+    client.abortReconfiguration(options),
+  ];
+  for (const error of await Promise.all(calls.map(rejectionOf))) expect(error.message).toContain("idempotencyKey");
+  expect(node.calls).toEqual([]);
+});

@@ -7,6 +7,7 @@ import {
   type FailureClassification,
   type OperationKind,
   classifyFailure,
+  classifyMismatch,
   isMachineMissing,
 } from "../classify-failure.ts";
 import { parseMembers } from "../input/url.ts";
@@ -85,7 +86,7 @@ export async function runWithFailover<Response>(
     firstAttempt?.answer === undefined ? undefined : { endpoint: firstAttempt.endpoint, answer: firstAttempt.answer };
   for (let round = 0; ; round++) {
     const tried = new Set<Endpoint>();
-    const rejections: FailureClassification[] = [];
+    const failures: AttemptOutcome<Response>[] = [];
     for (
       let endpoint = first?.endpoint ?? network.pool.nextUntriedEndpoint(tried);
       endpoint !== undefined;
@@ -115,13 +116,14 @@ export async function runWithFailover<Response>(
       rejection = pickBestError(rejection, last, deadline - attemptedAt);
       // A connection attempt that was interrupted by the deadline does not show that any endpoint is reachable.
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
+      failures.push(last);
       if (last.kind !== "refused") continue;
-      rejections.push(last.classification);
       if (last.classification.pause) await sleepWithBackoff(platform, round, startBy, stop);
       if (isMachineMissing(last.classification.error) && network.pool.nextUntriedEndpoint(tried) === undefined)
         await waitWithTimeout(platform, network.directory.refreshMembers(endpoint), startBy - platform.now(), stop);
     }
-    throwIfMachineUnknown(rejections);
+    throwIfMachineUnknown(failures);
+    throwIfClusterReplaced(failures);
     // Diagnose in the background, so that the diagnosis cannot delay the error.
     if (round === 0 && onlyUnreachable)
       void network.pool.transport.diagnose(network.pool.urls()).then((found) => (diagnosis = found));
@@ -133,10 +135,25 @@ export async function runWithFailover<Response>(
  * Ends the search for a state machine once every endpoint was tried. It waits for a node that is busy or is being
  * updated, but not for one that is unavailable, so that a misspelled name fails promptly.
  */
-function throwIfMachineUnknown(rejections: readonly FailureClassification[]): void {
+function throwIfMachineUnknown(failures: readonly AttemptOutcome<unknown>[]): void {
+  const rejections = rejectionsAmong(failures);
   if (rejections.some(({ pause, error }) => pause || error.reason === "MACHINE_OUTDATED")) return;
   const missing = rejections.find(({ error }) => isMachineMissing(error));
   if (missing !== undefined) throw missing.error;
+}
+
+/**
+ * Ends the search for the client's cluster if every endpoint that accepts connections belongs to another one, as after
+ * a restore. A slow or silent endpoint may still be of this cluster.
+ */
+function throwIfClusterReplaced(failures: readonly AttemptOutcome<unknown>[]): void {
+  const foreign = rejectionsAmong(failures).filter(({ endpoint }) => endpoint === "foreign");
+  const reachable = failures.filter(({ kind }) => kind !== "unreachable");
+  if (foreign[0] !== undefined && foreign.length === reachable.length) throw foreign[0].error;
+}
+
+function rejectionsAmong(failures: readonly AttemptOutcome<unknown>[]): readonly FailureClassification[] {
+  return failures.flatMap((failure) => (failure.kind === "refused" ? [failure.classification] : []));
 }
 
 /**
@@ -159,6 +176,7 @@ function pickBestError(
   // The error of a node that has the state machine says more than that of a node that lacks it.
   if (before?.fromServer === true && classification !== undefined && isMachineMissing(classification.error))
     return before;
+  if (before?.fromServer === true && classification?.endpoint === "foreign") return before;
   return before?.fromServer === true && classification?.fromServer !== true ? before : classification;
 }
 
@@ -203,6 +221,15 @@ async function tryEndpoint<Response>(
     // deadline.
     return { kind: limitMs < connectMs ? "cut-off" : "silent" };
   }
+  const leftMs = startBy - endpoint.platform.now();
+  const identifying = network.directory.identifyCluster(endpoint, Math.max(1, leftMs / 2));
+  if (identifying !== undefined) {
+    const { avoidUntil } = endpoint;
+    const { kind } = await waitWithTimeout(endpoint.platform, identifying, leftMs, stop);
+    if (kind === "stopped") return { kind: "over", error: interruption("not-applied") };
+    // The endpoint has turned out to be silent, or to belong to a minority.
+    if (kind === "late" || endpoint.avoidUntil > avoidUntil) return { kind: "silent" };
+  }
   if (operation.kind === "write" || (operation.isIdempotentWrite === true && !endpoint.isClusterVerified)) {
     const checkFailure = await checkBeforeWrite(network, endpoint, context);
     if (checkFailure !== undefined) return checkFailure;
@@ -231,7 +258,7 @@ async function checkBeforeWrite(
     case "alive":
       return undefined;
     case "foreign":
-      return { kind: "over", error: liveness.error };
+      return { kind: "refused", classification: classifyMismatch(liveness.error) };
     case "silent":
       endpoint.recordFailure();
       return { kind: "silent" };
@@ -264,6 +291,7 @@ function classifyResult<Response>(
   switch (answer.kind) {
     case "answered": {
       const error = network.directory.recordResponse(endpoint, header(answer.response), kind);
+      if (error?.outcome === "not-applied") return { kind: "refused", classification: classifyMismatch(error) };
       if (error !== undefined) return { kind: "over", error };
       network.pool.recordSuccess(endpoint);
       return { kind: "done", response: answer.response };
@@ -299,6 +327,7 @@ export function recordNodeError(pool: EndpointPool, endpoint: Endpoint, classifi
   if (classification.fromServer) endpoint.lastMessageAt = endpoint.platform.now();
   if (classification.endpoint === "failed") endpoint.recordFailure();
   if (classification.endpoint === "dropped") endpoint.recordOutOfService();
+  if (classification.endpoint === "foreign") endpoint.recordClusterMismatch();
   const { members } = classification.error.metadata;
   if (classification.endpoint === "dropped" && members !== undefined) pool.addFallbackUrls(parseMembers(members));
 }

@@ -85,7 +85,7 @@ describe("a node's hint that another member is the preferred proposer (owner) of
   it("is ignored by default", async () => {
     const { home: preferred, owner } = await startCluster();
     await putMany(connectTo([preferred, owner]));
-    expect(owner.calls).toEqual([]);
+    expect(owner.callCount("Put")).toBe(0);
   });
 
   it("is followed only to a configured endpoint if discovery is disabled", async () => {

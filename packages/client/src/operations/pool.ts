@@ -1,4 +1,5 @@
 import { Endpoint } from "../connection/endpoint.ts";
+import type { ExpectedCluster } from "../connection/expected-cluster.ts";
 import type { Transport } from "../connection/transport.ts";
 import { failbackIntervalMs, endpointsMax } from "../limits.ts";
 import { type Platform, nodePlatform } from "../platform.ts";
@@ -10,7 +11,9 @@ export class EndpointPool {
   readonly platform: Platform;
   /** Whether URLs that the cluster advertises are used in addition to the configured ones. */
   readonly discovery: boolean;
-  private readonly seeds: readonly string[];
+  readonly cluster: ExpectedCluster;
+  /** The configured URLs. */
+  readonly seeds: readonly string[];
   private members: readonly string[] = [];
   private fallback: readonly string[] = [];
   private readonly endpoints = new Map<string, Endpoint>();
@@ -19,7 +22,8 @@ export class EndpointPool {
   /** The time of the next failback check. */
   private failbackAt: number = Number.POSITIVE_INFINITY;
 
-  constructor(seeds: readonly string[], transport: Transport, discovery: boolean) {
+  constructor(seeds: readonly string[], transport: Transport, discovery: boolean, clusterId?: string) {
+    this.cluster = { id: clusterId };
     this.discovery = discovery;
     this.transport = transport;
     this.platform = transport.platform ?? nodePlatform;
@@ -124,7 +128,7 @@ export class EndpointPool {
     const before = new Map(this.endpoints);
     this.endpoints.clear();
     for (const url of new Set([...this.members, ...this.fallback, ...this.seeds])) {
-      this.endpoints.set(url, before.get(url) ?? new Endpoint(url, this.transport));
+      this.endpoints.set(url, before.get(url) ?? new Endpoint(url, this.transport, this.cluster));
       before.delete(url);
     }
     for (const endpoint of before.values()) {

@@ -14,7 +14,7 @@ import type { Transport } from "../connection/transport.ts";
 import { type OperationResponse, decodeHeader } from "../connection/unary-call.ts";
 import { QuorateError, createError } from "../error.ts";
 import { type FailureClassification, type OperationKind, classifyFailure } from "../classify-failure.ts";
-import { requireSignal, requireTimeout } from "../input/validate.ts";
+import { invalidArgument, requireSignal, requireTimeout } from "../input/validate.ts";
 import { changeTimeoutMsDefault, operationBytesMax, operationsMax, readAttemptMs } from "../limits.ts";
 import type { Platform } from "../platform.ts";
 import { type ResolvedOptions, type DirectCallOwner, DirectCall } from "./direct-call.ts";
@@ -115,9 +115,9 @@ export class Runner implements DirectCallOwner, Operator {
     discovery = true,
     directWrites = false,
   ) {
-    this.pool = new EndpointPool(endpoints, transport, discovery);
+    this.pool = new EndpointPool(endpoints, transport, discovery, clusterId);
     this.platform = this.pool.platform;
-    this.network = { pool: this.pool, directory: new Discovery(this.pool, clusterId, this.closing.signal) };
+    this.network = { pool: this.pool, directory: new Discovery(this.pool, this.closing.signal) };
     this.route = directWrites ? new OwnerRoute(this.network, this.closing.signal) : undefined;
     this.timeoutMs = timeoutMs;
   }
@@ -258,6 +258,8 @@ export class Runner implements DirectCallOwner, Operator {
     options: CallOptions,
     { attemptMs, onAttempt }: UnaryAttempts<Response> = {},
   ): Promise<Response> {
+    if (kind !== "read" && (options as { readonly idempotencyKey?: unknown }).idempotencyKey !== undefined)
+      return Promise.reject(invalidArgument(`the ${name} does not support the option idempotencyKey; omit it`));
     const run = (): Promise<Response> =>
       this.runCall<Response>(name, options, {
         kind,
@@ -346,13 +348,14 @@ export class Runner implements DirectCallOwner, Operator {
   ): Promise<Stream> {
     let opened: Stream | undefined;
     try {
+      // The stream of an attempt is already open if it is rejected because its header names a different cluster.
       return await this.runLongPoll(name, options, async (endpoint, limitMs, stop) => {
+        opened?.close();
         const result = await attempt(endpoint, limitMs, stop);
         if (result.kind === "answered") opened = result.response;
         return result;
       });
     } catch (error) {
-      // The stream is already open if it was rejected because its header names a different cluster.
       opened?.close();
       throw error;
     }

@@ -39,11 +39,8 @@ export class NetworkSource implements Source, StreamEvents {
   private retries = 0;
   /** The URLs of nodes that do not support watches. */
   private readonly unsupportedUrls = new Set<string>();
-  /**
-   * The endpoints that have responded for a different cluster since this cluster last responded, and when the first of
-   * them did.
-   */
-  private foreign: { readonly since: number; readonly urls: Set<string | undefined> } | undefined;
+  /** The start of the first search that found only a different cluster, since this cluster last responded. */
+  private foreignSince: number | undefined;
   private readonly poll: ProgressPoll;
 
   constructor(runner: Runner) {
@@ -64,7 +61,7 @@ export class NetworkSource implements Source, StreamEvents {
     if (this.listeners.size > 0) return;
     // The next watch should not inherit the backoff of earlier ones.
     this.round = 0;
-    this.foreign = undefined;
+    this.foreignSince = undefined;
     this.search?.abort();
     this.stream?.close();
     this.stream = undefined;
@@ -157,6 +154,7 @@ export class NetworkSource implements Source, StreamEvents {
   }
 
   private async findStream(signal: AbortSignal): Promise<WatchStream | undefined> {
+    const startedAt = this.runner.platform.now();
     const waiting = [...this.listeners].filter(({ hasStarted }) => !hasStarted);
     const timeoutMs =
       waiting.length === 0
@@ -164,12 +162,12 @@ export class NetworkSource implements Source, StreamEvents {
         : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - this.runner.platform.now());
     try {
       const stream = await this.runner.openStream("watch", { timeoutMs, signal }, this.openStreamAt.bind(this));
-      if (stream.header?.clusterId) this.foreign = undefined;
+      if (stream.header?.clusterId) this.foreignSince = undefined;
       return stream;
     } catch (error) {
       if (signal.aborted) return undefined;
       if (!(error instanceof QuorateError)) throw error;
-      const isFinal = error.reason === "CLUSTER_ID_MISMATCH" ? this.isClusterReplaced(error) : !error.retryable;
+      const isFinal = error.reason === "CLUSTER_ID_MISMATCH" ? this.isClusterReplaced(startedAt) : !error.retryable;
       for (const listener of this.listeners) {
         const isLate = !listener.hasStarted && listener.deadline <= this.runner.platform.now();
         if (isFinal || (!listener.hasStarted && !error.retryable)) listener.end(error);
@@ -183,12 +181,12 @@ export class NetworkSource implements Source, StreamEvents {
    * Whether a different cluster has replaced this one, as after a restore. A single address may also have been
    * reassigned, so the remaining endpoints get some time to respond.
    */
-  private isClusterReplaced({ metadata }: QuorateError): boolean {
-    this.foreign ??= { since: this.runner.platform.now(), urls: new Set() };
-    const { since, urls } = this.foreign;
-    urls.add(metadata["endpoint"]);
+  private isClusterReplaced(searchStartedAt: number): boolean {
+    const { platform, pool } = this.runner;
+    this.foreignSince ??= searchStartedAt;
     return (
-      this.runner.platform.now() - since >= otherClusterGraceMs || this.runner.pool.urls().every((url) => urls.has(url))
+      platform.now() - this.foreignSince >= otherClusterGraceMs ||
+      pool.urls().every((url) => pool.find(url)?.isForeign === true)
     );
   }
 

@@ -60,7 +60,7 @@ describe("Pipeline", () => {
   it("passes an idempotency key only to an operation that accepts one", async () => {
     const { node, pipeline, operation, call } = setUp();
     const keyed = call({ idempotencyKey: "k" });
-    await expect(pipeline.invoke(node, operation, {}, keyed)).resolves.toEqual({});
+    await expect(pipeline.invoke(node, operation, {}, keyed)).rejects.toThrow("does not support an idempotency key");
     const accepting = { ...operation, acceptsIdempotencyKey: true } as const;
     await expect(pipeline.invoke(node, accepting, {}, keyed)).resolves.toEqual({ idempotencyKey: "k" });
   });

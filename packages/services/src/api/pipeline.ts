@@ -7,7 +7,7 @@ import { anyUser } from "../store/auth/required-permissions.ts";
 import { denialReasonFor } from "../store/auth/rights.ts";
 import { type ByteBudget, smallBytes } from "../store/base/byte-budget.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../store/base/deadline.ts";
-import type { ServiceError } from "../store/base/error.ts";
+import { type ServiceError, invalidArgument } from "../store/base/error.ts";
 import { isPriorityCall } from "../store/base/priority.ts";
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
 import { toClientError } from "./failure.ts";
@@ -200,6 +200,8 @@ export class Pipeline {
     call: PendingCall<Output>,
   ): Promise<Output> {
     try {
+      if (call.idempotencyKey !== undefined && operation.acceptsIdempotencyKey !== true)
+        throw unsupportedKeyError(call);
       const relayed = context.role.relays ? proxyToVoter(context, operation, input, call) : undefined;
       if (relayed !== undefined) return relayed;
       if (operation.isLocal?.(input) !== true) rejectStalledDisk(context);
@@ -308,11 +310,11 @@ function runOperation<Input, Output>(
   call: Call,
 ): Promise<Output> {
   const { idempotencyKey } = call;
-  if (idempotencyKey === undefined) return operation.run(context, input, call);
-  if (operation.acceptsIdempotencyKey === true) return operation.run(context, { ...input, idempotencyKey }, call);
-  warnAboutIgnoredInput(
-    context,
-    `${call.name} ignores idempotency keys; only writes of keys and machines, and transactions, use them`,
-  );
-  return operation.run(context, input, call);
+  return operation.run(context, idempotencyKey === undefined ? input : { ...input, idempotencyKey }, call);
+}
+
+/** A caller that sends a key expects that a retry is not applied again (R28). */
+function unsupportedKeyError({ name }: Call): ServiceError {
+  const supported = "only writes of keys and state machines, and transactions, take one";
+  return invalidArgument("idempotency_key", `${name} does not support an idempotency key; ${supported}`);
 }

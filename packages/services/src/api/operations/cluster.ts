@@ -53,7 +53,7 @@ export const listMembers: Operation<unknown, MemberList> = {
   },
 };
 
-export const Cluster: Service<"Cluster"> = {
+export const Cluster: Omit<Service<"Cluster">, "MemberWatch"> = {
   MemberList: {
     ...listMembers,
     run: async (context, request, call) => ({
@@ -61,7 +61,10 @@ export const Cluster: Service<"Cluster"> = {
       advertisedUrl: context.host.advertisedUrl?.(),
     }),
   },
-  MemberAdd: membershipOperation(({ name, peerUrl }) => ({ kind: "add", name, peerUrl })),
+  MemberAdd: {
+    ...membershipOperation(({ name, peerUrl }) => ({ kind: "add", name, peerUrl })),
+    permission: ({ peerUrl }) => ({ kind: "administrator", joinUrl: peerUrl }),
+  },
   MemberRemove: membershipOperation(({ name }) => ({ kind: "remove", name })),
   MemberReplace: membershipOperation(({ oldName, newName, peerUrl }) => ({
     kind: "replace",
@@ -73,6 +76,7 @@ export const Cluster: Service<"Cluster"> = {
     ...membershipOperation(parseChangeWithRoles, (context, { add, replace, set }) =>
       rejectNewZones(context, set?.members ?? [add ?? replace?.member]),
     ),
+    permission: ({ add }) => ({ kind: "administrator", joinUrl: add?.peerUrl }),
     isLocal: ({ set }) => set !== undefined && set !== null,
   },
   Reconfigure: {

@@ -1,5 +1,6 @@
 import {
   type RelayCallRequestReceived,
+  clusterIdKey,
   isMalformed,
   lenient,
   operateMethod,
@@ -11,8 +12,8 @@ import { withCaller } from "../../store/auth/context.ts";
 import { anyUser } from "../../store/auth/required-permissions.ts";
 import { deadlineOf } from "../../store/base/deadline.ts";
 import { headerOf } from "../../cluster/header.ts";
+import { requireCluster } from "../expected-cluster.ts";
 import { malformedError } from "../failure.ts";
-import { warnAboutIgnoredInput } from "../ignored-input.ts";
 import type { AccessRule, Call, Operation, Stream, StreamOperation } from "../operation.ts";
 import { Auth } from "../operations/auth.ts";
 import { Autopilot } from "../operations/autopilot.ts";
@@ -30,6 +31,7 @@ import { Standby } from "../operations/standby.ts";
 import { Pipeline, authorize, invalidRequestOperation } from "../pipeline.ts";
 import { type ReceivedOperation, isProxied } from "../proxied.ts";
 import { decodeProxiedRpc, proxyStream, encodeProxiedRpc } from "./proxied-rpc.ts";
+import { MemberWatches } from "./member-watches.ts";
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
@@ -58,6 +60,7 @@ export class RpcServer {
   /** All RPCs by path. */
   readonly methods: ReadonlyMap<string, Method>;
   readonly #sessions = new Set<Session>();
+  readonly #memberWatches: MemberWatches;
   #state: "open" | "draining" | "closed" = "open";
 
   readonly #receiveHttp: ReceiveHttp | undefined;
@@ -67,6 +70,7 @@ export class RpcServer {
     this.services = services;
     this.#receiveHttp = receiveHttp;
     this.pipeline = new Pipeline(services);
+    this.#memberWatches = new MemberWatches(services);
     // Each operation of a session, and each watch, is authorized separately.
     const Operate: StreamOperation<unknown, Buffer, Buffer> = {
       permission: () => anyUser,
@@ -83,7 +87,7 @@ export class RpcServer {
       Watch: { Watch },
       Lease,
       Lock,
-      Cluster,
+      Cluster: { ...Cluster, MemberWatch: this.#memberWatches.operation },
       Maintenance,
       Auth,
       Autopilot,
@@ -106,7 +110,8 @@ export class RpcServer {
 
   /** Serves a unary call. `bytes` is the size of the request, unless the transport has reserved memory for it. */
   async unary(method: Method, request: unknown, rpc: RpcCall, bytes = 0): Promise<object> {
-    const error = validateRequest(this.services, method, request, rpc);
+    this.#checkCluster(rpc);
+    const error = validateRequest(method, request, rpc);
     const { services, pipeline } = this;
     if (error === undefined && method.operation === Standby.Call && rpc.metadata(proxiedForKey).length > 0) {
       return await this.#serveProxied(request as RelayCallRequestReceived, rpc, bytes);
@@ -118,6 +123,10 @@ export class RpcServer {
     const call = { name: method.path, toRelayed };
     const output = await this.#invoke(context, operation, error ?? request, call, rpc, bytes);
     return { header: headerOf(services), ...output };
+  }
+
+  #checkCluster(rpc: RpcCall): void {
+    for (const id of rpc.metadata(clusterIdKey)) requireCluster(this.pipeline.contextFor({}, rpc), id);
   }
 
   /** Runs an operation for the client of a node that is not a voter (G2). */
@@ -194,10 +203,12 @@ export class RpcServer {
 
   async #serveStream(method: Method, request: unknown, rpc: RpcCall): Promise<void> {
     const { path } = method;
-    const error = validateRequest(this.services, method, request, rpc);
+    this.#checkCluster(rpc);
+    const error = validateRequest(method, request, rpc);
     const operation = method.operation as StreamOperation<unknown, unknown, unknown>;
-    // A session stays on this node, and its operations are proxied one by one.
-    if (error === undefined && path !== operateMethod.path && isProxied(this.services, operation, request)) {
+    // A session stays on this node, and its operations are proxied one by one. Every node knows the members.
+    const staysHere = path === operateMethod.path || path === definitions.Cluster.MemberWatch.path;
+    if (error === undefined && !staysHere && isProxied(this.services, operation, request)) {
       return await proxyStream(this.#streamContext(rpc), method, request, rpc);
     }
     const rule = (error === undefined ? operation : invalidRequestOperation) as AccessRule<unknown>;
@@ -221,12 +232,14 @@ export class RpcServer {
   /** Notifies the clients of all current and future sessions that they must move to another node. */
   drain(): void {
     if (this.#state === "open") this.#state = "draining";
+    this.#memberWatches.drain();
     for (const session of this.#sessions) session.drain();
   }
 
   /** Ends all current and future sessions. */
   close(): void {
     this.#state = "closed";
+    this.#memberWatches.drain();
     for (const session of this.#sessions) session.close();
   }
 
@@ -244,20 +257,18 @@ function peerVerificationOf({ caller }: RequestContext, rpc: RpcCall): Call["pee
   return caller instanceof ProxiedClient ? undefined : rpc.peer;
 }
 
-/** The RPCs that change data, which a retry would apply again. */
-const writePathPattern = /\.(KV\/(Put|Delete|CompareAndSet|Write|Txn)|Machine\/(Execute|Delete)|Lease\/Put)$/;
+/** The RPCs that change nothing, so that repeating them is harmless. */
+const readPathPattern =
+  /\/(Get|\w*List|\w*Status|\w*Watch|Alarms|Pending|TimeToLive|Holder|Describe|History|WhoAmI|Fetch|Inspect|Examine|Backup)$/;
 
-function validateRequest(services: Services, { path }: Method, request: unknown, rpc: RpcCall): Error | undefined {
+function validateRequest({ path }: Method, request: unknown, rpc: RpcCall): Error | undefined {
   if (isMalformed(request)) return malformedError(request.malformed);
-  if (rpc.metadata("idempotency-key").length === 0) return undefined;
   // Older nodes ignore this metadata, so honouring it would be unsafe in a mixed cluster.
-  const { idempotencyKey } = Object(request) as Pick<Call, "idempotencyKey">;
-  if (path === operateMethod.path || (writePathPattern.test(path) && idempotencyKey === undefined)) {
-    return invalidArgument(
-      "idempotency_key",
-      "idempotency-key is not supported as gRPC metadata; call KV.Write or KV.TxnOnce",
-    );
-  }
-  warnAboutIgnoredInput(services, `${path} ignores the metadata idempotency-key`);
-  return undefined;
+  const isHonoured = (key: string): boolean =>
+    readPathPattern.test(path) || key === (Object(request) as Pick<Call, "idempotencyKey">).idempotencyKey;
+  if (rpc.metadata("idempotency-key").every(isHonoured)) return undefined;
+  return invalidArgument(
+    "idempotency_key",
+    "idempotency-key is not supported as gRPC metadata; call KV.Write or KV.TxnOnce",
+  );
 }

@@ -11,6 +11,8 @@ import type { MemberListRequest as _quorate_v1_MemberListRequest, MemberListRequ
 import type { MemberListResponse as _quorate_v1_MemberListResponse, MemberListResponse__Output as _quorate_v1_MemberListResponse__Output } from '../../quorate/v1/MemberListResponse.ts';
 import type { MemberRemoveRequest as _quorate_v1_MemberRemoveRequest, MemberRemoveRequest__Output as _quorate_v1_MemberRemoveRequest__Output } from '../../quorate/v1/MemberRemoveRequest.ts';
 import type { MemberReplaceRequest as _quorate_v1_MemberReplaceRequest, MemberReplaceRequest__Output as _quorate_v1_MemberReplaceRequest__Output } from '../../quorate/v1/MemberReplaceRequest.ts';
+import type { MemberWatchRequest as _quorate_v1_MemberWatchRequest, MemberWatchRequest__Output as _quorate_v1_MemberWatchRequest__Output } from '../../quorate/v1/MemberWatchRequest.ts';
+import type { MemberWatchResponse as _quorate_v1_MemberWatchResponse, MemberWatchResponse__Output as _quorate_v1_MemberWatchResponse__Output } from '../../quorate/v1/MemberWatchResponse.ts';
 import type { ReconfigurationStatusRequest as _quorate_v1_ReconfigurationStatusRequest, ReconfigurationStatusRequest__Output as _quorate_v1_ReconfigurationStatusRequest__Output } from '../../quorate/v1/ReconfigurationStatusRequest.ts';
 import type { ReconfigurationStatusResponse as _quorate_v1_ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as _quorate_v1_ReconfigurationStatusResponse__Output } from '../../quorate/v1/ReconfigurationStatusResponse.ts';
 import type { ReconfigureRequest as _quorate_v1_ReconfigureRequest, ReconfigureRequest__Output as _quorate_v1_ReconfigureRequest__Output } from '../../quorate/v1/ReconfigureRequest.ts';
@@ -55,6 +57,11 @@ export interface ClusterClient extends grpc.Client {
   memberReplace(argument: _quorate_v1_MemberReplaceRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_ChangeProgress__Output>;
   memberReplace(argument: _quorate_v1_MemberReplaceRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_ChangeProgress__Output>;
   
+  MemberWatch(argument: _quorate_v1_MemberWatchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_MemberWatchResponse__Output>;
+  MemberWatch(argument: _quorate_v1_MemberWatchRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_MemberWatchResponse__Output>;
+  memberWatch(argument: _quorate_v1_MemberWatchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_MemberWatchResponse__Output>;
+  memberWatch(argument: _quorate_v1_MemberWatchRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_MemberWatchResponse__Output>;
+  
   ReconfigurationStatus(argument: _quorate_v1_ReconfigurationStatusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_ReconfigurationStatusResponse__Output>): grpc.ClientUnaryCall;
   ReconfigurationStatus(argument: _quorate_v1_ReconfigurationStatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_ReconfigurationStatusResponse__Output>): grpc.ClientUnaryCall;
   ReconfigurationStatus(argument: _quorate_v1_ReconfigurationStatusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_ReconfigurationStatusResponse__Output>): grpc.ClientUnaryCall;
@@ -89,6 +96,8 @@ export interface ClusterHandlers extends grpc.UntypedServiceImplementation {
   
   MemberReplace: grpc.handleServerStreamingCall<_quorate_v1_MemberReplaceRequest__Output, _quorate_v1_ChangeProgress>;
   
+  MemberWatch: grpc.handleServerStreamingCall<_quorate_v1_MemberWatchRequest__Output, _quorate_v1_MemberWatchResponse>;
+  
   ReconfigurationStatus: grpc.handleUnaryCall<_quorate_v1_ReconfigurationStatusRequest__Output, _quorate_v1_ReconfigurationStatusResponse>;
   
   Reconfigure: grpc.handleServerStreamingCall<_quorate_v1_ReconfigureRequest__Output, _quorate_v1_ChangeProgress>;
@@ -104,6 +113,7 @@ export interface ClusterDefinition extends grpc.ServiceDefinition {
   MemberList: MethodDefinition<_quorate_v1_MemberListRequest, _quorate_v1_MemberListResponse, _quorate_v1_MemberListRequest__Output, _quorate_v1_MemberListResponse__Output>
   MemberRemove: MethodDefinition<_quorate_v1_MemberRemoveRequest, _quorate_v1_ChangeProgress, _quorate_v1_MemberRemoveRequest__Output, _quorate_v1_ChangeProgress__Output>
   MemberReplace: MethodDefinition<_quorate_v1_MemberReplaceRequest, _quorate_v1_ChangeProgress, _quorate_v1_MemberReplaceRequest__Output, _quorate_v1_ChangeProgress__Output>
+  MemberWatch: MethodDefinition<_quorate_v1_MemberWatchRequest, _quorate_v1_MemberWatchResponse, _quorate_v1_MemberWatchRequest__Output, _quorate_v1_MemberWatchResponse__Output>
   ReconfigurationStatus: MethodDefinition<_quorate_v1_ReconfigurationStatusRequest, _quorate_v1_ReconfigurationStatusResponse, _quorate_v1_ReconfigurationStatusRequest__Output, _quorate_v1_ReconfigurationStatusResponse__Output>
   Reconfigure: MethodDefinition<_quorate_v1_ReconfigureRequest, _quorate_v1_ChangeProgress, _quorate_v1_ReconfigureRequest__Output, _quorate_v1_ChangeProgress__Output>
   Upgrade: MethodDefinition<_quorate_v1_UpgradeRequest, _quorate_v1_ChangeProgress, _quorate_v1_UpgradeRequest__Output, _quorate_v1_ChangeProgress__Output>
