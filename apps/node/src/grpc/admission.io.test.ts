@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { type OutgoingHttpHeaders, connect } from "node:http2";
+import { gzipSync } from "node:zlib";
 import { status } from "@grpc/grpc-js";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos/codecs";
@@ -21,7 +22,8 @@ async function start() {
   const clock = new ManualClock();
   const arriving = new ByteBudget(clock, { bytesMax, waitingMax: 10 });
   const changes = { clock, arriving, valueBytesMax: bytes, requestTimeoutMs: 100 * hangMs };
-  const { port } = await startGrpcServer(memoryNode(new MemoryReplica(), changes));
+  const replica = new MemoryReplica();
+  const { port } = await startGrpcServer(memoryNode(replica, changes));
   const connection = connect(`http://127.0.0.1:${port}`);
   onTestFinished(() => connection.destroy());
   await once(connection, "connect");
@@ -46,7 +48,7 @@ async function start() {
       await clock.settle();
       expect([arriving.usage.bytes, arriving.hasWaiters]).toEqual([held, false]);
     });
-  return { clock, arriving, open, expectHeld };
+  return { clock, replica, arriving, open, expectHeld };
 }
 
 /** Returns a function that expires the deadline of a call with a timeout of an hour. grpc-js uses a global timer. */
@@ -125,5 +127,43 @@ describe("the memory of a large unary request whose stream stays open", () => {
       await clock.advance(30_000);
     }
     await expectHeld(0);
+  });
+});
+
+describe("a request that is complete while it waits for memory", () => {
+  const compressed = gzipSync(Put.requestSerialize({ key: "k", value: Buffer.from("v") }));
+  const whole = Buffer.concat([Buffer.of(1, 0, 0, 0, compressed.length), compressed]);
+
+  async function startWaiting() {
+    const started = await start();
+    const { arriving, open } = started;
+    arriving.tryTake(bytesMax);
+    const { stream, code } = open({ "grpc-encoding": "gzip" });
+    stream.end(whole);
+    await eventually(() => expect(arriving.hasWaiters).toBe(true));
+    // Messages are inflated on the thread pool, so the request would have run by the time that two later ones are inflated and refused.
+    for (let count = 0; count < 2; count++) {
+      const later = open({ "grpc-encoding": "gzip" });
+      later.stream.end(Buffer.of(1, 0, 0, 0, 1, 0));
+      expect(await later.code).toBe(status.INTERNAL);
+    }
+    await started.clock.settle();
+    return { ...started, code };
+  }
+
+  it("is not applied if it is refused", async () => {
+    const { clock, replica, code } = await startWaiting();
+    await clock.advance(100 * hangMs);
+    expect(await code).toBe(status.RESOURCE_EXHAUSTED);
+    expect(replica.deadlines).toEqual([]);
+  });
+
+  it("is applied once it is admitted", async () => {
+    const { arriving, replica, code, expectHeld } = await startWaiting();
+    expect(replica.deadlines).toEqual([]);
+    arriving.give(bytesMax);
+    await expectHeld(0);
+    expect(await code).toBe(status.OK);
+    expect(replica.deadlines).toHaveLength(1);
   });
 });

@@ -47,7 +47,11 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
       };
       if (admission === undefined) return onAdmitted();
       stream.pause();
-      admission.then(onAdmitted, fail);
+      const resumeReads = suspendReads(call);
+      admission.then(() => {
+        onAdmitted();
+        resumeReads();
+      }, fail);
     });
     const send = call.sendMessage.bind(call);
     const sendAndCount: typeof send = (message, callback) => {
@@ -58,6 +62,20 @@ export function createAdmissionInterceptor(node: Services): ServerInterceptor {
     };
     call.sendMessage = sendAndCount;
     return call as ServerInterceptingCall;
+  };
+}
+
+/**
+ * Keeps a call from reaching its handler, because a request that may still be refused must not run. Pausing the stream
+ * is not enough: the first chunk can hold the whole message, after which grpc-js resumes the stream to read its end.
+ */
+function suspendReads(call: { startRead: () => void }): () => void {
+  const startRead = call.startRead.bind(call);
+  let isWanted = false;
+  call.startRead = () => void (isWanted = true);
+  return () => {
+    call.startRead = startRead;
+    if (isWanted) startRead();
   };
 }
 
