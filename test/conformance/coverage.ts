@@ -70,6 +70,8 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
   "apps/node/src/integration/results.io.test.ts": ["GET /v1/machines/:machine/:id/wait"],
   "test/cluster/witness/operations.e2e.test.ts": ["Cluster/MemberChange"],
   "test/released/upgrade.e2e.test.ts": ["Cluster/Upgrade"],
+  "test/cluster/cluster-identity.e2e.test.ts": ["Cluster/MemberWatch"],
+  "apps/node/src/http/routes/whoami.io.test.ts": ["GET /v1/whoami"],
   "test/browser/console-shop.e2e.test.ts": ["GET /v1/backlog"],
   "apps/node/src/integration/effects.io.test.ts": [
     "Effect/Poll",

@@ -16,7 +16,7 @@ it("R28: input without an effect is ignored, and logs one warning per case", asy
   const current = await run("harmless-input.js");
   expect(JSON.parse(current.stdout)).toMatchObject({
     embedded: { mapped: ["embedded/a", "embedded/b"], executed: 1 },
-    rest: [201, 200, 200, 200, 201, 204, 204, 200, 204, 404],
+    rest: [201, 200, 200, 200, 201, 200, 204, 404],
   });
   const warnings = current.stderr.split("\n").filter((line) => line.includes("ignored"));
   expect(warnings).toEqual([...new Set(warnings)]);

@@ -64,7 +64,7 @@ export const featureLevels = {
   historyDetails: 7,
   /** The ID that ties the failed alarms and effects of an instance to it. Older releases would drop it from the instance. */
   failureOwners: 8,
-  /** The remaining time of a TTL or lease. Older releases would start it again. */
+  /** The revision from which a kept TTL counts, in a key's tag. Older releases would not parse that TTL. */
   expiryTimes: 8,
   /** The right to take backups. Older releases would not recognize it. */
   backupRight: 8,

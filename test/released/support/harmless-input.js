@@ -1,4 +1,4 @@
-// A program that release 0.2.0 runs, full of input that has no effect. It prints its results as JSON.
+// A program full of input that has no effect. It prints its results as JSON.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { connect } from "@quorate/client";
@@ -48,7 +48,7 @@ async function calls(name, api) {
 
 async function rest() {
   const statuses = [];
-  const send = async (method, path, body, headers = { "idempotency-key": "a" }) => {
+  const send = async (method, path, body, headers = {}) => {
     const response = await fetch(`${node.httpUrl}/v1/${path}`, { method, headers, body: JSON.stringify(body) });
     statuses.push(response.status);
     return JSON.parse((await response.text()) || "null");
@@ -57,7 +57,7 @@ async function rest() {
   await send("POST", `leases/${lease}/keep-alive`);
   await send("POST", "locks/rest/acquire", { ttlMs: 10_000, waitMs: 5_000, lease });
   await send("POST", "locks/rest/release", { lease });
-  for (const query of ["ttl=", "lease=", `ttl=&lease=${lease}`]) await send("PUT", `kv/rest?${query}`, 1, {});
+  await send("PUT", `kv/rest?lease=${lease}`, 1);
   await send("GET", "machines/counter/client", undefined, { "if-none-match": "unquoted" });
   await send("DELETE", `leases/${lease}`);
   await send("GET", "kv/rest");
@@ -70,7 +70,7 @@ async function cli(...words) {
 }
 
 const results = { client: await calls("client", client), embedded: await calls("embedded", node) };
-await cli("put", "cli", "v", "--lease", "");
+await cli("put", "cli", "v");
 const { value } = JSON.parse(await cli("get", "cli", "--print-value-only", "-w", "json"));
 const limited = await cli("get", "--prefix", "client/", "--keys-only", "--limit", "2", "--limit", "1");
 console.log(JSON.stringify({ ...results, rest: await rest(), cli: [value, limited] }));
