@@ -58,10 +58,14 @@ it("a position beyond the end of a lesson opens its end", async () => {
 it("the run survives a reload after a click on the Code tab, and on another page", async () => {
   const page = await browserFixture.visit("#code");
   const tab = (name: string) => page.getByRole("navigation").getByRole("link", { name, exact: true });
+  const openLesson = async () => {
+    await page.goto(`${browserFixture.baseUrl()}#lesson=conflict`);
+    await mainButton(page).waitFor();
+  };
   for (const name of ["Start", "To next message"]) await press(page, "Lee", name);
   await eventually(() => expect(page.url()).toContain("#r="));
-  for (const name of ["Code", "Lessons"]) {
-    await tab(name).click();
+  for (const leave of [() => tab("Code").click(), () => tab("Lessons").click(), openLesson]) {
+    await leave();
     await page.reload();
     await tab("Code").click();
     await eventually(async () => expect(await messagesInFlight(page)).toHaveLength(3));

@@ -195,8 +195,10 @@ export class Page {
 
   /** Opens the Code view with the current run, or after a reload with the one that this tab saved. */
   async openCode(): Promise<void> {
+    const isInLesson = this.lessonProgress.lesson.peek() !== undefined;
+    const hasOwnRun = isInLesson ? this.#beforeLesson !== undefined : this.session.run.peek() !== this.#defaultRun;
+    const saved = hasOwnRun ? undefined : loadRun();
     this.leaveLesson();
-    const saved = this.session.run.peek() === this.#defaultRun ? loadRun() : undefined;
     if (saved !== undefined) await this.#showRun(saved);
     this.restoreDraft();
   }
