@@ -215,7 +215,9 @@ function createMemberFileWriter(
   return () =>
     (saved = saved
       .then(async () => recordMembership(name, dataDirectory, (await opening()).status()))
-      .catch((error: unknown) => log.warn({ err: error }, "failed to write quorate-member.json to the data directory")));
+      .catch((error: unknown) =>
+        log.warn({ err: error }, "failed to write quorate-member.json to the data directory"),
+      ));
 }
 
 /** Reports the store's error, and why the store cannot be replaced automatically. */
