@@ -16,7 +16,13 @@ import { watchMemory } from "../start/memory/watch-memory.ts";
 import { readOptions } from "../start/settings/options.ts";
 import { restoreFailpoint } from "../start/joining/restore.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
-import { type CommandLine, type Environment, UsageError, mergeFlagSources } from "../start/settings/sources.ts";
+import {
+  type CommandLine,
+  type Environment,
+  UsageError,
+  mergeFlagSources,
+  waitForConfigFile,
+} from "../start/settings/sources.ts";
 import { isEmptyDirectory, requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
 
 // Re-exported because the bundled CLI has its own copy of this class, and `start` throws this one.
@@ -33,6 +39,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
     process.stdout.write(failpoints.map((name) => `${name}\n`).join(""));
     return;
   }
+  await waitForConfigFile(commandLine, environment);
   const flags = mergeFlagSources(commandLine, environment);
   const given = readOptions(flags);
   // Only joining needs the token, and its file is often deleted afterwards.
