@@ -8,6 +8,8 @@ export interface PeerCaller {
   readonly credential: string | undefined;
   /** The common names in the peer's TLS certificate, if it presented one. */
   readonly commonNames: readonly string[];
+  /** That certificate, in DER. */
+  readonly certificate?: Uint8Array | undefined;
 }
 
 /** Authenticates peer streams. The transport does not interpret credentials itself. */
@@ -31,11 +33,12 @@ export function withCredential(metadata: Metadata, credential: string | undefine
 }
 
 export function callerOf(call: ServerDuplexStream<Buffer, Buffer>): PeerCaller {
-  const certificate: { readonly subject?: { readonly CN?: string | string[] } } | undefined =
+  const certificate: { readonly subject?: { readonly CN?: string | string[] }; readonly raw: Uint8Array } | undefined =
     call.getAuthContext().sslPeerCertificate;
   return {
     address: call.getPeer(),
     credential: call.metadata.get(credentialKey)[0]?.toString(),
     commonNames: [certificate?.subject?.CN ?? []].flat(),
+    certificate: certificate?.raw,
   };
 }

@@ -28,10 +28,11 @@ interface PeerStream {
   readonly close: () => void;
 }
 
-function openStream(url: string, hello: Hello | undefined): PeerStream {
+function openStream(url: string, hello: Hello | undefined, credential?: string): PeerStream {
   const client = createGrpcClient(url);
   const metadata = new Metadata();
   if (hello !== undefined) metadata.set("quorate-hello-bin", Buffer.from(helloType.serialize(hello)));
+  if (credential !== undefined) metadata.set("quorate-peer-credential", credential);
   const { path, requestSerialize, responseDeserialize } = exchangeMethod;
   const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata);
   const close = (): void => {
@@ -45,9 +46,9 @@ function openStream(url: string, hello: Hello | undefined): PeerStream {
 export function exchangeBytes(
   url: string,
   frames: readonly Buffer[],
-  { hello = true, expectsEnd = false }: { readonly hello?: boolean; readonly expectsEnd?: boolean } = {},
+  { hello = true, expectsEnd = false, credential }: { readonly hello?: boolean; readonly expectsEnd?: boolean; readonly credential?: string } = {},
 ): Promise<StreamEnd> {
-  const { call, close } = openStream(url, hello ? firstRelease : undefined);
+  const { call, close } = openStream(url, hello ? firstRelease : undefined, credential);
   const ended = new Promise<StreamEnd>((resolve) => {
     call.on("data", () => undefined);
     call.on("error", (error: ServiceError) => {

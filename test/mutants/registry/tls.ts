@@ -64,6 +64,13 @@ export const tls: readonly Mutant[] = [
     killer: byTest(peerRules, "withPeerKeys creates a key only from format level 4, and never reuses one"),
   },
   {
+    name: "removed-node-keeps-peer-key",
+    rule: "R27",
+    breaks: "a removed member can still connect as a peer",
+    rewrites: [{ file: "packages/services/src/store/auth/peer-keys.ts", from: "...(!isKept && rotated), ", to: "" }],
+    killer: byTest(peerRules, "withKeyHolders replaces the key when a node has left, but not for a new node or an outdated view"),
+  },
+  {
     name: "unchosen-peer-key-required",
     rule: "R27",
     breaks: "a member requires a peer key that only its own store has accepted, and is locked out",

@@ -3,8 +3,9 @@ import type { Logger } from "../base/log.ts";
 import type { NodeComponents } from "./compose.ts";
 import { becomeMember } from "./joining/bootstrap.ts";
 import { maintainPeerUrl } from "./joining/peer-url-update.ts";
-import { standbyFile } from "./metadata-files.ts";
+import { removedFile, standbyFile } from "./metadata-files.ts";
 import type { RunningNode } from "./open.ts";
+import { waitUntilLockedOut } from "./security/missed-key.ts";
 import { eraseRemovedStore, shouldReturnAsStandby } from "./standby/return-as-standby.ts";
 import { type Contacts, type StandbyNode, serveAsStandby } from "./standby/serve.ts";
 
@@ -26,6 +27,7 @@ export async function runLifecycle(
     if (!isReady) onReady();
     isReady = true;
   };
+  stopIfLockedOut(self, exits).catch((error: unknown) => void (stopping.aborted || exits.fail(error)));
   try {
     for (let contacts = standbyContactsOf(self); ; contacts = await eraseRemovedStore(self)) {
       if (!isRemoved(self))
@@ -39,6 +41,17 @@ export async function runLifecycle(
     // Stopping during a wait is not a failure.
     if (!stopping.aborted) throw error;
   }
+}
+
+/** Stops a member that was removed while it was down, and cannot learn that from its peers. */
+async function stopIfLockedOut(self: StandbyNode, exits: NodeComponents["exits"]): Promise<void> {
+  const { replica, options, services, signal, log } = self;
+  await waitUntilLockedOut(services, signal);
+  log.warn(
+    `the credentials of ${options.name} were revoked with its removal; to add it again, start it with an empty data directory and an administrator's token`,
+  );
+  await removedFile.write(options.dataDirectory, { node: options.name, store: replica.status().store });
+  exits.stopAfterRemoval(Number.POSITIVE_INFINITY);
 }
 
 /** Returns the nodes that a standby registers with; undefined if this node does not start as a standby. */

@@ -7,7 +7,7 @@ import type { CallOptions, Runner } from "../operations/runner.ts";
 
 /** A right that a role grants on keys or state machine instances. */
 export interface Permission {
-  /** `read`, `write`, `execute`, or `admin`, which includes the other three. */
+  /** `read`, `write`, `execute`, `backup`, or `admin`, which includes the others. */
   readonly right: string;
   /** The resource: `kv/KEY` or `machine/NAME/ID`. */
   readonly on: string;

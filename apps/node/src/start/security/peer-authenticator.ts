@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import { membersOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import type { PeerAuthentication, PeerCaller } from "@quorate/transport-grpc";
@@ -73,7 +72,9 @@ export class PeerAuthenticator implements PeerAuthentication {
   accepted({ credential }: PeerCaller, cluster: string | undefined): void {
     const own = this.#options.status();
     const isVoter = own?.stage.kind === "member" && (own.role ?? "voter") === "voter";
-    if (own === undefined || isVoter || this.#ownKeys?.current !== undefined) return;
+    // The key may change again before such a node has read the users.
+    const isSettled = this.#ownKeys?.current !== undefined && this.#options.access.isConfirmed;
+    if (own === undefined || isVoter || isSettled) return;
     if (cluster === undefined || (own.cluster !== undefined && own.cluster !== cluster)) return;
     const offered = decodePeerKeys(credential, cluster);
     if (offered !== undefined && this.#adoptKeys(offered)) this.#options.onChange(false);
@@ -88,7 +89,8 @@ export class PeerAuthenticator implements PeerAuthentication {
   }
 
   #adoptKeys(keys: PeerKeys | undefined): boolean {
-    if (isDeepStrictEqual(keys, this.#keys)) return false;
+    const [given, own] = [keys, this.#keys].map((each) => each && `${each.cluster} ${encodePeerKeys(each)}`);
+    if (given === own) return false;
     this.#keys = keys;
     this.#options.file.save(keys);
     return true;
@@ -99,8 +101,8 @@ export class PeerAuthenticator implements PeerAuthentication {
     if (required === undefined) return this.#checkGuard(caller);
     if (presentsKey(caller.credential, required)) return undefined;
     return (
-      "authentication is enabled, and the stream lacks the current peer key; a member learns it once another member " +
-      `connects to it. If this persists on a member, stop it and delete ${peerKeyFileName} from its data directory`
+      "authentication is enabled, and the stream lacks the current peer key; a member learns it from the others, " +
+      `unless it was removed. If this persists on a member, stop it and delete ${peerKeyFileName} from its data directory`
     );
   }
 

@@ -1,8 +1,7 @@
-import { levelOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import { commonNamesOf } from "@quorate/client/tls";
 import type { Certificates } from "../../net/tls/certificates.ts";
-import { type Services, operator, updateUsers, withPeerKeys } from "@quorate/services/internal";
+import { type Services, operator, updateUsers } from "@quorate/services/internal";
 import { PeerAuthenticator, type PeerAuthenticatorOptions } from "./peer-authenticator.ts";
 import { PeerKeyFile } from "./peer-key-file.ts";
 
@@ -15,13 +14,13 @@ export interface PeerSecurityOptions extends Pick<PeerAuthenticatorOptions, "ver
   readonly reauthenticate: () => void;
 }
 
-/** Connects a node's {@link PeerAuthenticator} to its transport, and creates the peer key where it is missing. */
+/** Connects a node's {@link PeerAuthenticator} to its transport, and keeps the peer key up to date. */
 export class PeerSecurity {
   readonly authenticator: PeerAuthenticator;
   readonly #node: Services;
   readonly #options: PeerSecurityOptions;
   readonly #file: PeerKeyFile;
-  #isCreating = false;
+  #isBusy = false;
   #hasWarned = false;
 
   constructor(node: Services, options: PeerSecurityOptions) {
@@ -30,6 +29,7 @@ export class PeerSecurity {
     this.#node = node;
     this.#options = options;
     this.#file = new PeerKeyFile(directory, clock, log);
+    node.directory.onChange(() => void this.#maintainKey());
     this.authenticator = new PeerAuthenticator({
       access,
       file: this.#file,
@@ -49,7 +49,7 @@ export class PeerSecurity {
   }
 
   /**
-   * Reauthenticates the peer streams and creates the peer key if needed. Call it when the store is attached, and
+   * Reauthenticates the peer streams and updates the peer key if needed. Call it when the store is attached, and
    * whenever it adopts a configuration.
    */
   refresh(): void {
@@ -59,7 +59,7 @@ export class PeerSecurity {
       const warning = this.#node.access.peerWarning();
       if (warning !== undefined && !this.#hasWarned) this.#node.log.warn(`${warning.found}: ${warning.todo}`);
       this.#hasWarned = warning !== undefined;
-      void this.#createKey();
+      void this.#maintainKey();
     });
   }
 
@@ -67,24 +67,25 @@ export class PeerSecurity {
     return this.#file.close();
   }
 
-  /** Creates the peer key if authentication is enabled without one, as after an upgrade or a restore. */
-  async #createKey(): Promise<void> {
-    const { access, clock, leaseExpiry, log, requestTimeoutMs } = this.#node;
-    const { cluster, configuration, stage } = this.#options.status() ?? {};
-    if (this.#isCreating || leaseExpiry.isStopped || !access.isConfirmed) return;
-    if (cluster === undefined || configuration === undefined || stage?.kind !== "member" || this.#node.role.relays)
-      return;
-    const { users } = access.userIndex;
-    if (withPeerKeys(users, { cluster, level: levelOf(configuration) }, "") === users) return;
-    this.#isCreating = true;
+  /** Creates the peer key where it is missing, as after a restore, and replaces it after a removal. */
+  async #maintainKey(hasWaited = false): Promise<void> {
+    const { access, clock, leaseExpiry, log, requestTimeoutMs, role } = this.#node;
+    const { stage, progress } = this.#options.status() ?? {};
+    if (this.#isBusy || leaseExpiry.isStopped || !access.isConfirmed || stage?.kind !== "member" || role.relays) return;
+    const plan = this.#node.directory.planPeerKey();
+    if (plan === undefined) return;
+    this.#isBusy = true;
+    // The removed node may be coordinating its own removal, and needs the old key to finish.
+    const isChanging = progress !== undefined && progress.phase !== "DONE" && progress.phase !== "ABORTED";
     try {
-      await updateUsers(this.#node, { kind: "peerKeys" }, operator, clock.now() + requestTimeoutMs);
+      if (!plan.isRotation || (hasWaited && !isChanging))
+        await updateUsers(this.#node, plan.change, operator, clock.now() + requestTimeoutMs);
     } catch (error) {
-      log.debug({ err: error }, "could not create the peer key; retrying");
+      log.debug({ err: error }, "could not update the peer key; retrying");
     }
     clock.after(retryMs, () => {
-      this.#isCreating = false;
-      void this.#createKey();
+      this.#isBusy = false;
+      void this.#maintainKey(plan.isRotation);
     });
   }
 }

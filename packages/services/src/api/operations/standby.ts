@@ -64,7 +64,7 @@ export const Standby: Service<"Standby"> = {
       if (!isNode && invitation?.tokenHash !== hash) {
         if (!isCurrent)
           throw new ServiceError("NOT_READY", `${context.name} cannot identify the caller without a quorum`);
-        requirePermission(context, "/quorate.v1.Standby/Heartbeat", everything);
+        requireAdministrator(context, readUsers ? storeId : undefined);
       }
       if (isRegistered()) directory.heard(storeId);
       const { version, entries } = directory;
@@ -79,7 +79,7 @@ export const Standby: Service<"Standby"> = {
         invited: invitation !== undefined,
         directory: isNode ? { version, payload: isNewer ? encodeDirectory(cluster, entries) : undefined } : null,
         users:
-          isNode && users !== undefined && users.version > Number(usersVersion)
+          users !== undefined && users.version > Number(usersVersion)
             ? { version: users.version, payload: users.payload }
             : null,
       };
@@ -94,6 +94,18 @@ export const Standby: Service<"Standby"> = {
       ),
   },
 };
+
+/** After a quorum read, the error also tells a former member that it has been removed, which its peers no longer can. */
+function requireAdministrator(context: RequestContext, store: string | undefined): void {
+  const { access, caller, replica } = context;
+  const error = access.judge({ caller, call: "/quorate.v1.Standby/Heartbeat", required: everything });
+  if (error === undefined) return;
+  const { cluster = "", configuration } = replica().status();
+  const { members, joining } = membershipOf(configuration);
+  if (store === undefined || [...members, ...joining].some((member) => member.store === store)) throw error;
+  // The hash means something only to a caller that knows the cluster's id.
+  throw new ServiceError(error.reason, error.message, { notMemberOf: hashOf(cluster + store) });
+}
 
 const [yes, no] = [() => true, () => false];
 

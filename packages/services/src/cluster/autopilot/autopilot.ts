@@ -11,6 +11,7 @@ import {
   decidersOf,
   hasReached,
   findMember,
+  nodeHealthOf,
   membersOf,
   findPromotionObstacle,
   recordSurvey,
@@ -211,7 +212,7 @@ export class Autopilot {
     const after = attempt === undefined ? state : withAttempt(state, attempt);
     if (isSameState(before, after)) return;
     const result = await updateState(this.#node, deadline, (latest) => (isSameState(latest, before) ? after : latest));
-    if (attempt !== undefined && isSameState(result, after)) void this.#runChange(attempt, configuration);
+    if (attempt !== undefined && isSameState(result, after)) void this.#runChange(attempt, view);
   }
 
   #reset(): void {
@@ -335,8 +336,9 @@ export class Autopilot {
   }
 
   /** Coordinates the change of an attempt, and records its outcome. Never rejects. */
-  async #runChange({ id, action }: StoredAttempt, configuration: Configuration): Promise<void> {
+  async #runChange({ id, action }: StoredAttempt, view: AutopilotView): Promise<void> {
     const { clock, log, replica, directory, requestTimeoutMs } = this.#node;
+    const { configuration } = view;
     const fields = { cause: action.cause, add: action.add?.node, remove: action.remove?.node };
     const description = describeAction(action);
     let result: Parameters<typeof withOutcome>[2];
@@ -344,7 +346,11 @@ export class Autopilot {
     log.info(fields, `autopilot: starting to ${description}`);
     try {
       const removed = action.remove && findMember(configuration, action.remove.store);
-      if (removed !== undefined) await directory.invite(removed, clock.now() + requestTimeoutMs);
+      if (removed !== undefined) {
+        // A voter that is gone or leaving loses its access. One that keeps running only changes its role.
+        const stays = nodeHealthOf(view, removed.store).state !== "unreachable" && !view.leaving.includes(removed.store);
+        await directory.invite(removed, clock.now() + requestTimeoutMs, stays);
+      }
       await replica().reconfigure(autopilotRequestOf(action, configuration), () => {}, Number.POSITIVE_INFINITY);
       result = { outcome: "done" };
       log.info(fields, `autopilot: completed the change to ${description}`);

@@ -23,6 +23,7 @@ import {
   markSuspectStandbys,
   withoutStandbys,
 } from "./content.ts";
+import { type PeerKeyPlan, planPeerKey } from "./peer-key-plan.ts";
 
 /** While the directory has entries, a voter reads it and removes stale ones at this interval. */
 export const sweepMs = 5_000;
@@ -98,6 +99,11 @@ export class Directory {
     if (entry?.kind !== "member") return entry?.store;
     const { configuration } = this.#node.replica().status();
     return configuration && findMember(configuration, entry.store as Member["store"])?.store;
+  }
+
+  /** The change that the peer key needs for the current members and standbys, if any. */
+  planPeerKey(): PeerKeyPlan | undefined {
+    return planPeerKey(this.#node.access().userIndex.users, this.#node.replica().status(), this);
   }
 
   /** Reads the directory from a quorum. Concurrent callers share a read, which starts after their calls. */
@@ -182,13 +188,16 @@ export class Directory {
     return await this.#update(remove, deadline);
   }
 
-  /** Lets a member return as a standby, with its own token (G8). Call it just before the change that replaces it. */
-  async invite(member: Member, deadline: number): Promise<void> {
+  /**
+   * Lets a member return as a standby (G8). Call it just before the change that replaces it. Unless it `keepsToken`, it
+   * needs the credentials of a new node for that.
+   */
+  async invite(member: Member, deadline: number, keepsToken = true): Promise<void> {
     const { users } = this.#node.access().userIndex;
     const memberToken = users.nodes?.find(({ store }) => store === member.store)?.hash;
     await this.#update((entries) => {
       const tokenHash = memberToken ?? entries.find(({ store }) => store === member.store)?.tokenHash;
-      return withInvitation(entries, member, users.isEnabled ? tokenHash : undefined, this.#nowMs());
+      return withInvitation(entries, member, users.isEnabled && keepsToken ? tokenHash : undefined, this.#nowMs());
     }, deadline);
   }
 

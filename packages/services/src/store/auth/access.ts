@@ -238,7 +238,8 @@ export class Access {
       return { user: known?.name, from: caller.from(), call, on };
     };
     if (reason === undefined) {
-      if (required.kind === "administrator" && isEnabled) this.audit.allowed(auditEntry());
+      const isAudited = required.kind === "administrator" || (required.kind === "each" && required.isAudited === true);
+      if (isAudited && isEnabled) this.audit.allowed(auditEntry());
       return undefined;
     }
     this.audit.refused(auditEntry(), reason);
@@ -317,7 +318,7 @@ function permissionDeniedError(caller: Caller, required: RequiredPermission): Se
   const wanted = required.kind === "each" ? firstMissingPermission(caller, required.wanted) : undefined;
   const [right, on] =
     required.kind === "some" ? [required.right, required.within] : [wanted?.right ?? "", wanted?.on ?? ""];
-  return deniedError(`does not have ${right} permission on ${JSON.stringify(on)}`);
+  return deniedError(`does not have ${right} permission on ${on === "" ? "everything" : JSON.stringify(on)}`);
 }
 
 function firstMissingPermission(caller: Caller, wanted: readonly PermissionCheck[]): PermissionCheck | undefined {

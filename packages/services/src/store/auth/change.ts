@@ -1,6 +1,7 @@
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { machinePrefix } from "../base/instance-register.ts";
 import {
+  type KeyHolders,
   type MemberToken,
   type Restriction,
   type Role,
@@ -19,7 +20,7 @@ import { type Grant, rightNames } from "./rights.ts";
 export type UsersChange =
   | { readonly kind: "enable" | "disable" }
   /** Changes no user. It only triggers the update of the peer keys that follows every change. */
-  | { readonly kind: "peerKeys" }
+  | { readonly kind: "peerKeys"; readonly holders?: KeyHolders }
   | { readonly kind: "restrict"; readonly restriction: Restriction | undefined }
   | { readonly kind: "addUser" | "deleteUser"; readonly user: string; readonly id: string }
   | { readonly kind: "giveRole" | "takeRole"; readonly user: string; readonly role: string }
@@ -204,6 +205,8 @@ function validateGrant({ right, on, isPrefix }: Grant): Grant {
   const grantError = (detail: string): ServiceError => invalidArgument("permission", detail);
   if (!rightNames.includes(right))
     throw grantError(`permission must be one of ${rightNames.join(", ")}, got ${JSON.stringify(right.slice(0, 80))}`);
+  if (right === "backup" && !(isPrefix && on === ""))
+    throw grantError(`a backup contains all data, so its permission must apply to everything, got ${JSON.stringify(on.slice(0, 80))}`);
   const isValidTarget = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === machinePrefix));
   if (!isValidTarget || !on.isWellFormed() || Buffer.byteLength(on) > 2_048) {
     throw grantError(

@@ -44,6 +44,15 @@ export interface PeerKeys {
   readonly current?: string;
   /** Earlier keys, newest first. They are presented but not accepted: a member that was down may still require one. */
   readonly previous: readonly string[];
+  /** The nodes that may know `current`. Absent if that was not recorded. */
+  readonly holders?: KeyHolders;
+}
+
+/** The stores of the members and standbys, as of a configuration and a version of the node directory. */
+export interface KeyHolders {
+  readonly epoch: number;
+  readonly directoryVersion: number;
+  readonly stores: readonly string[];
 }
 
 /**

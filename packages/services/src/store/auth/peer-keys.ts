@@ -1,7 +1,7 @@
 import { supports } from "@quorate/membership";
 import type { BackupEntry } from "@quorate/replica";
 import { hashOf } from "./caller.ts";
-import { type PeerKeys, type Users, accessRegister, decodeUsers, encodeUsers } from "./content.ts";
+import { type KeyHolders, type PeerKeys, type Users, accessRegister, decodeUsers, encodeUsers } from "./content.ts";
 
 // The life cycle and the wire form of peer keys, the secrets with which members authenticate to each other (R27). Pure.
 
@@ -38,6 +38,22 @@ export function withPeerKeys(users: Users, { cluster, level }: ClusterFacts, fre
     return { ...users, peerKeys: { cluster, previous: [current, ...previous].slice(0, previousMax) } };
   }
   return users;
+}
+
+/**
+ * Records who may know the current peer key, and replaces it if one of them is no longer a node of the cluster, or if
+ * they are unknown. Returns `users` itself if nothing has changed, or if `holders` is older than the record.
+ */
+export function withKeyHolders(users: Users, holders: KeyHolders, freshKey: string): Users {
+  const { peerKeys: keys } = users;
+  if (keys?.current === undefined) return users;
+  const { current, previous, holders: recorded } = keys;
+  if (recorded !== undefined && (holders.epoch < recorded.epoch || holders.directoryVersion < recorded.directoryVersion))
+    return users;
+  const isKept = recorded?.stores.every((store) => holders.stores.includes(store)) ?? current === freshKey;
+  if (isKept && recorded?.stores.length === holders.stores.length) return users;
+  const rotated = { previous: [current, ...previous].slice(0, previousMax), current: freshKey };
+  return { ...users, peerKeys: { ...keys, ...(!isKept && rotated), holders } };
 }
 
 /**

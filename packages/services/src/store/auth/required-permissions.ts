@@ -13,6 +13,14 @@ export const anyWriter: RequiredPermission = { kind: "some", right: "write", wit
 /** Full permissions, for rechecking an administrative operation that was already audited when it started. */
 export const everything: RequiredPermission = { kind: "each", wanted: [{ right: "admin", on: "", isWhole: true }] };
 
+const wholeBackup = { right: "backup", on: "", isWhole: true } as const;
+
+/** The permission to start a backup, and to continue it without another entry in the audit log. */
+export const backupPermission: Readonly<Record<"start" | "page", RequiredPermission>> = {
+  start: { kind: "each", wanted: [wholeBackup], isAudited: true },
+  page: { kind: "each", wanted: [wholeBackup] },
+};
+
 export function keyPermission(right: Right, key: string): RequiredPermission {
   return { kind: "each", wanted: [{ right, on: `kv/${key}` }] };
 }

@@ -2,10 +2,10 @@ import { compareKeys, findFirstIndex } from "@quorate/replica";
 
 // The permissions of a user, and whether they allow a request (R27). Pure, and shared by all interfaces.
 
-export const rightNames = ["read", "write", "execute", "admin"] as const;
+export const rightNames = ["read", "write", "execute", "backup", "admin"] as const;
 
 /**
- * A kind of permission. `admin` includes the other three. If it is granted on everything, it allows cluster
+ * A kind of permission. `admin` includes the others. If it is granted on everything, it allows cluster
  * administration.
  */
 export type Right = (typeof rightNames)[number];
@@ -29,8 +29,8 @@ export type RequiredPermission =
   | { readonly kind: "user" }
   /** `joinUrl` is set if the request only adds the node at that URL, which a restriction may allow. */
   | { readonly kind: "administrator"; readonly joinUrl?: string | undefined }
-  /** All of these permissions. */
-  | { readonly kind: "each"; readonly wanted: readonly PermissionCheck[] }
+  /** All of these permissions. `isAudited` logs an allowed request too, as for an administrator. */
+  | { readonly kind: "each"; readonly wanted: readonly PermissionCheck[]; readonly isAudited?: true }
   /** This permission on anything under the prefix. The response omits what the caller may not access. */
   | { readonly kind: "some"; readonly right: Right; readonly within: string };
 
@@ -59,6 +59,7 @@ export class Rights {
       read: spansOf("read"),
       write: spansOf("write"),
       execute: spansOf("execute"),
+      backup: spansOf("backup"),
       admin: spansOf("admin"),
     };
   }

@@ -1,4 +1,4 @@
-import { levelOf, supports } from "@quorate/membership";
+import { levelOf, membersOf, supports } from "@quorate/membership";
 import type { Change } from "@quorate/replica";
 import { type Author, type UsersChange, changeUsers, type operator } from "./change.ts";
 import { accessRegister, decodeUsers, encodeUsers } from "./content.ts";
@@ -6,7 +6,7 @@ import type { BaseContext } from "../base/context.ts";
 import type { AuthContext } from "./context.ts";
 import { ServiceError, withErrorAsOutput } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
-import { withPeerKeys } from "./peer-keys.ts";
+import { withKeyHolders, withPeerKeys } from "./peer-keys.ts";
 
 /** Applies a change to the users with one compare-and-set. */
 export async function updateUsers(
@@ -24,9 +24,16 @@ export async function updateUsers(
   }
   const facts = { cluster, level: configuration === undefined ? 0 : levelOf(configuration) };
   const freshKey = randomId(node.random, 32);
+  const members = configuration && {
+    epoch: configuration.epoch,
+    directoryVersion: 0,
+    stores: membersOf(configuration).map(({ store }) => store),
+  };
   const update: Change<Uint8Array> = (current) => {
     const before = decodeUsers(current?.payload);
-    const after = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
+    const keyed = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
+    const holders = (change.kind === "peerKeys" ? change.holders : undefined) ?? (keyed.peerKeys?.current === freshKey && members);
+    const after = holders ? withKeyHolders(keyed, holders, freshKey) : keyed;
     const payload = encodeUsers(after);
     return after === before ? { kind: "keep", output: payload } : { kind: "write", payload, output: payload };
   };

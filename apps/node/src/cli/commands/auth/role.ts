@@ -98,16 +98,18 @@ function permissionCommand(shell: Shell, name: "grant" | "revoke"): Command {
     `role ${name} reader read --prefix config/`,
     `role ${name} reader write config/colour`,
     `role ${name} reader execute --machine counter visits`,
+    `role ${name} archiver backup`,
   ]).alias(`${name}-permission`);
   return command
     .argument("<role>", "the role name")
-    .argument("<right>", "read, write, readwrite, execute, or admin (all rights)")
+    .argument("<right>", "read, write, readwrite, execute, backup, or admin (all rights; with --everything, also users and members)")
     .argument("[key]", "a single key, or with --machine a single instance ID")
     .option("--prefix <prefix>", "select all keys that start with this prefix (instance IDs if --machine is given)")
     .option("--machine <name>", "apply to instances of this state machine instead of keys")
     .option("--everything", "all keys and all state machines")
     .action(async (role: string, right: string, key: string | undefined, target: TargetFlags) => {
-      const on = parsePermissionTarget(command, key, target);
+      const isBareBackup = right.toLowerCase() === "backup" && (key ?? target.prefix ?? target.machine) === undefined;
+      const on = parsePermissionTarget(command, key, isBareBackup ? { everything: true } : target);
       const rights = right.toLowerCase() === "readwrite" ? ["read", "write"] : [right.toLowerCase()];
       if (isGranted && on.prefix && /[\p{L}\p{N}]$/u.test(on.on)) {
         const wider = `${target.prefix}s`;
