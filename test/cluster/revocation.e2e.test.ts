@@ -27,7 +27,10 @@ async function enableAuthentication(cluster: Cluster): Promise<{ client: Client;
 
 function credentialsOf(cluster: Cluster, name: string): { keys: string; token: string } {
   const read = (file: string): string => readFileSync(join(cluster.node(name).directory, file), "utf8");
-  return { keys: (JSON.parse(read("quorate-peers.json")) as { keys: string }).keys, token: read("quorate-pass").trim() };
+  return {
+    keys: (JSON.parse(read("quorate-peers.json")) as { keys: string }).keys,
+    token: read("quorate-pass").trim(),
+  };
 }
 
 async function expectRevoked(cluster: Cluster, name: string, { keys, token } = credentialsOf(cluster, name)) {
@@ -103,7 +106,11 @@ it("the backup right allows backups and nothing else", async () => {
     expect(await cli(token, "role", "grant", "archiver", "backup")).toMatchObject({ code: 0 });
     for (const as of [own, token]) expect(await save(as, `saved-${as === own}`)).toMatchObject({ code: 0 });
     const archiver = clientOf(cluster.endpoints(), own);
-    for (const call of [() => archiver.put("a", "b"), () => archiver.get("a"), () => archiver.auth.change({ addUser: "eve" })])
+    for (const call of [
+      () => archiver.put("a", "b"),
+      () => archiver.get("a"),
+      () => archiver.auth.change({ addUser: "eve" }),
+    ])
       await expect(call()).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
   });
 });

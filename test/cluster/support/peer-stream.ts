@@ -46,7 +46,11 @@ function openStream(url: string, hello: Hello | undefined, credential?: string):
 export function exchangeBytes(
   url: string,
   frames: readonly Buffer[],
-  { hello = true, expectsEnd = false, credential }: { readonly hello?: boolean; readonly expectsEnd?: boolean; readonly credential?: string } = {},
+  {
+    hello = true,
+    expectsEnd = false,
+    credential,
+  }: { readonly hello?: boolean; readonly expectsEnd?: boolean; readonly credential?: string } = {},
 ): Promise<StreamEnd> {
   const { call, close } = openStream(url, hello ? firstRelease : undefined, credential);
   const ended = new Promise<StreamEnd>((resolve) => {

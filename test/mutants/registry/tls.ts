@@ -68,7 +68,10 @@ export const tls: readonly Mutant[] = [
     rule: "R27",
     breaks: "a removed member can still connect as a peer",
     rewrites: [{ file: "packages/services/src/store/auth/peer-keys.ts", from: "...(!isKept && rotated), ", to: "" }],
-    killer: byTest(peerRules, "withKeyHolders replaces the key when a node has left, but not for a new node or an outdated view"),
+    killer: byTest(
+      peerRules,
+      "withKeyHolders replaces the key when a node has left, but not for a new node or an outdated view",
+    ),
   },
   {
     name: "unchosen-peer-key-required",

@@ -11,7 +11,13 @@ import {
   emptyUsers,
 } from "@quorate/services/store/auth/content";
 import { PeerAuthenticator } from "./peer-authenticator.ts";
-import { encodePeerKeys, decodePeerKeys, withKeyHolders, withPeerKeys, withoutPeerKeys } from "@quorate/services/store/auth/peer-keys";
+import {
+  encodePeerKeys,
+  decodePeerKeys,
+  withKeyHolders,
+  withPeerKeys,
+  withoutPeerKeys,
+} from "@quorate/services/store/auth/peer-keys";
 import { systemClock } from "@quorate/transport-grpc/system";
 
 const enabled: Users = { ...emptyUsers, isEnabled: true };
@@ -63,7 +69,11 @@ it("withPeerKeys keeps at most 64 previous keys, so that they fit in a credentia
 
 it("withKeyHolders replaces the key when a node has left, but not for a new node or an outdated view", () => {
   const at = (epoch: number, ...stores: string[]) => ({ epoch, directoryVersion: 0, stores });
-  const grown = withKeyHolders(withKeyHolders(withPeerKeys(enabled, facts, "a"), at(1, "x"), "a"), at(3, "x", "y"), "b");
+  const grown = withKeyHolders(
+    withKeyHolders(withPeerKeys(enabled, facts, "a"), at(1, "x"), "a"),
+    at(3, "x", "y"),
+    "b",
+  );
   expect(grown.peerKeys).toMatchObject({ current: "a", previous: [] });
   expect(withKeyHolders(grown, at(1, "x"), "b")).toBe(grown);
   expect(withKeyHolders(grown, at(4, "y", "x"), "b")).toBe(grown);

@@ -348,7 +348,8 @@ export class Autopilot {
       const removed = action.remove && findMember(configuration, action.remove.store);
       if (removed !== undefined) {
         // A voter that is gone or leaving loses its access. One that keeps running only changes its role.
-        const stays = nodeHealthOf(view, removed.store).state !== "unreachable" && !view.leaving.includes(removed.store);
+        const stays =
+          nodeHealthOf(view, removed.store).state !== "unreachable" && !view.leaving.includes(removed.store);
         await directory.invite(removed, clock.now() + requestTimeoutMs, stays);
       }
       await replica().reconfigure(autopilotRequestOf(action, configuration), () => {}, Number.POSITIVE_INFINITY);

@@ -206,7 +206,9 @@ function validateGrant({ right, on, isPrefix }: Grant): Grant {
   if (!rightNames.includes(right))
     throw grantError(`permission must be one of ${rightNames.join(", ")}, got ${JSON.stringify(right.slice(0, 80))}`);
   if (right === "backup" && !(isPrefix && on === ""))
-    throw grantError(`a backup contains all data, so its permission must apply to everything, got ${JSON.stringify(on.slice(0, 80))}`);
+    throw grantError(
+      `a backup contains all data, so its permission must apply to everything, got ${JSON.stringify(on.slice(0, 80))}`,
+    );
   const isValidTarget = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === machinePrefix));
   if (!isValidTarget || !on.isWellFormed() || Buffer.byteLength(on) > 2_048) {
     throw grantError(

@@ -48,7 +48,10 @@ export function withKeyHolders(users: Users, holders: KeyHolders, freshKey: stri
   const { peerKeys: keys } = users;
   if (keys?.current === undefined) return users;
   const { current, previous, holders: recorded } = keys;
-  if (recorded !== undefined && (holders.epoch < recorded.epoch || holders.directoryVersion < recorded.directoryVersion))
+  if (
+    recorded !== undefined &&
+    (holders.epoch < recorded.epoch || holders.directoryVersion < recorded.directoryVersion)
+  )
     return users;
   const isKept = recorded?.stores.every((store) => holders.stores.includes(store)) ?? current === freshKey;
   if (isKept && recorded?.stores.length === holders.stores.length) return users;

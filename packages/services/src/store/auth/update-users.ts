@@ -32,7 +32,8 @@ export async function updateUsers(
   const update: Change<Uint8Array> = (current) => {
     const before = decodeUsers(current?.payload);
     const keyed = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
-    const holders = (change.kind === "peerKeys" ? change.holders : undefined) ?? (keyed.peerKeys?.current === freshKey && members);
+    const holders =
+      (change.kind === "peerKeys" ? change.holders : undefined) ?? (keyed.peerKeys?.current === freshKey && members);
     const after = holders ? withKeyHolders(keyed, holders, freshKey) : keyed;
     const payload = encodeUsers(after);
     return after === before ? { kind: "keep", output: payload } : { kind: "write", payload, output: payload };

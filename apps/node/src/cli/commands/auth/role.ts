@@ -102,7 +102,10 @@ function permissionCommand(shell: Shell, name: "grant" | "revoke"): Command {
   ]).alias(`${name}-permission`);
   return command
     .argument("<role>", "the role name")
-    .argument("<right>", "read, write, readwrite, execute, backup, or admin (all rights; with --everything, also users and members)")
+    .argument(
+      "<right>",
+      "read, write, readwrite, execute, backup, or admin (all rights; with --everything, also users and members)",
+    )
     .argument("[key]", "a single key, or with --machine a single instance ID")
     .option("--prefix <prefix>", "select all keys that start with this prefix (instance IDs if --machine is given)")
     .option("--machine <name>", "apply to instances of this state machine instead of keys")
