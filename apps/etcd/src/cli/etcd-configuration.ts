@@ -1,3 +1,5 @@
+import { waitForPipes } from "@quorate/client/tls";
+import { editDistance, expandHome } from "@quorate/node/internal";
 import { getOrInsert, messageOf } from "@quorate/primitives";
 import type { Option } from "commander";
 import type { Setting } from "./config-file.ts";
@@ -78,7 +80,9 @@ export async function readEtcdConfiguration(
   const options = new Map(supported.map((option) => [option.name(), option]));
   const values: Record<string, unknown> = {};
   const ignored = new Map<string, string[]>();
-  for (const setting of await mergeSources(options, args, environment, warn)) {
+  const settings = [...(await mergeSources(options, args, environment, warn))];
+  rejectMisspelled(options, settings);
+  for (const setting of settings) {
     const { name, value, origin } = setting;
     const [option, foreign] = [options.get(name), foreignFlags.get(name)];
     if (setting.isSection && (option ?? foreign) !== undefined)
@@ -92,7 +96,23 @@ export async function readEtcdConfiguration(
     else getOrInsert(ignored, foreign?.reason ?? "unknown setting", () => []).push(origin);
   }
   for (const [reason, origins] of ignored) warn(`ignoring ${origins.join(", ")}: ${reason}`);
+  // The node's thread inherits the content of a pipe only if it is read before the thread starts.
+  await waitForPipes(settings.flatMap(({ name, value }) => (options.has(name) && name.endsWith("-file") ? [value] : [])));
   return values;
+}
+
+/**
+ * Unknown settings are ignored as in etcd, because images and scripts define their own. But a near miss of a setting
+ * that is otherwise unset would leave it at its default, such as a data directory outside the volume.
+ */
+function rejectMisspelled(options: Options, settings: readonly Setting[]): void {
+  const lettersOf = (name: string): string => name.replaceAll(/[^a-z\d]/g, "");
+  const unset = [...options.keys()].filter((name) => !settings.some((setting) => setting.name === name));
+  for (const { name, value, origin } of settings) {
+    if (value === "" || options.has(name) || foreignFlags.has(name) || isSecuritySetting(name)) continue;
+    const meant = unset.find((candidate) => editDistance(lettersOf(name), lettersOf(candidate)) <= 1);
+    if (meant !== undefined) throw new UsageError(`${origin} is unknown; did you mean ${meant}? Correct or remove it`);
+  }
 }
 
 /** As in etcd, flags override variables, and a file replaces both. */
@@ -109,6 +129,7 @@ async function mergeSources(
   const file = merged.get("config-file")?.value;
   if (file) {
     const { readConfigFile } = await import("./config-file.ts");
+    await waitForPipes([file]);
     const kept = [...merged].filter(([name]) => name === "config-file" || ownFlags.includes(name));
     merged = new Map([...byName(readConfigFile(file, warn).filter(({ value }) => value !== "")), ...kept]);
   }
@@ -153,6 +174,7 @@ function readFlags(options: Options, args: readonly string[]): readonly Setting[
 
 function normalize(options: Options, setting: Setting): Setting {
   const name = canonicalName(setting.name);
+  if (name === "data-dir" || name.endsWith("-file")) return { ...setting, name, value: expandHome(setting.value) };
   return { ...setting, name, ...(isBoolean(options, name) && { value: String(parseValue(setting, parseBoolean)) }) };
 }
 

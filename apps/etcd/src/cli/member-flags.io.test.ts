@@ -1,5 +1,5 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { readToken } from "./cluster-flags.ts";
@@ -225,4 +225,14 @@ it("treats an empty token file as no token", async () => {
 
 it("treats an empty path as no token file", async () => {
   expect(await readToken({ namespace: "n", discovery: true, tokenFile: "" }, {})).toBeUndefined();
+});
+
+it("rejects a near miss of a setting that is unset, and ignores other unknown settings", async () => {
+  await expect(read("--name=a", { ETCD_DATADIR: "/data" })).rejects.toThrow("did you mean data-dir?");
+  await expect(read(configFile("data_dir: /data"))).rejects.toThrow("did you mean data-dir?");
+  expect((await read("--data-dir=d", { ETCD_DATADIR: "d", ETCD_VERSION: "3" })).flags.dataDir).toBe("d");
+});
+
+it("expands ~ in a path", async () => {
+  expect((await read(configFile("data-dir: ~/m1"))).flags.dataDir).toBe(join(homedir(), "m1"));
 });

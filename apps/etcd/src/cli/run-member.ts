@@ -1,5 +1,5 @@
 import { limitWorkerMemory, processMemoryBytes } from "@quorate/node/memory";
-import { toError } from "@quorate/primitives";
+import { shellQuote, toError } from "@quorate/primitives";
 import { NodeThread } from "../member/node-thread.ts";
 import type { NodeLog } from "../member/open-node.ts";
 import { type NodeSettings, StartRefusal } from "../member/settings.ts";
@@ -26,7 +26,7 @@ export async function runMember(args: readonly string[]): Promise<void> {
   // The staged settings are deleted after the load, so later starts depend on the flags alone.
   rejectIf(
     flags.name !== given.name || settings.url !== advertisedUrlOf(given),
-    `the snapshot was restored for another member; start with --name ${flags.name} --initial-advertise-peer-urls ${settings.url}`,
+    `the snapshot was restored for another member; start with --name ${shellQuote(flags.name)} --initial-advertise-peer-urls ${settings.url}`,
   );
   if (staged !== undefined) await requireStoreOfSnapshot(flags.dataDir);
   const lifetime = new Lifetime(flags);

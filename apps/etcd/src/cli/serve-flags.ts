@@ -1,7 +1,6 @@
 import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
-import { lacksUsage } from "@quorate/client/tls";
+import { lacksUsage, readPem } from "@quorate/client/tls";
 import { durationMs } from "@quorate/primitives";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Compaction, Loss } from "../gateway/api.ts";
@@ -235,7 +234,7 @@ export function memberCertificateFilesOf(flags: ServeFlags): GatewayCertificateF
 
 function allowsClientAuth(file: string | undefined): boolean {
   try {
-    return file !== undefined && !lacksUsage(new X509Certificate(readFileSync(file)), "clientAuth");
+    return file !== undefined && !lacksUsage(new X509Certificate(readPem(file, "--cert-file").text), "clientAuth");
   } catch {
     // Loading the certificate reports the cause.
     return true;

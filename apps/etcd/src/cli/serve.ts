@@ -1,4 +1,5 @@
 import { MetricRegistry, encodeGatewayReport } from "@quorate/node/internal";
+import { waitForPipes } from "@quorate/client/tls";
 import { ampleMemoryBytes, checkHeapSettings, collectUnusedBuffers, processMemoryBytes } from "@quorate/node/memory";
 import type { Logger } from "pino";
 import { collectDefaultMetrics } from "prom-client";
@@ -42,6 +43,7 @@ export async function serve(flags: ServeFlags): Promise<void> {
   const [ignored, files] = [ignoredVariablesOf(process.env), certificateFilesOf(flags)];
   checkAdvertisedUrls(flags);
   const budget = divideMemory(processMemoryBytes(), "standalone");
+  await waitForPipes([files.server, files.peer].flatMap(({ cert, key, ca, crl }) => [cert, key, ca, crl]));
   const [client, lifetime] = [await connectCluster(flags), new Lifetime(flags)];
   if (ignored.length > 0)
     lifetime.log.warn(

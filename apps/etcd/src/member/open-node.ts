@@ -2,7 +2,9 @@ import { mkdir } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, type Members, QuorateError, connect } from "@quorate/client";
 import { type EmbeddedNode, type OpenOptions, open } from "@quorate/node";
-import { messageOf } from "@quorate/primitives";
+import { fromSnapshot } from "@quorate/node/internal";
+import { messageOf, shellQuote } from "@quorate/primitives";
+import { readStagedSettings } from "../snapshot/staging.ts";
 import { inspectDataDirectory, isLearnerDirectory, readPeerUrls } from "./data-directory.ts";
 import { forceNewCluster } from "./force-new-cluster.ts";
 import { Roster, type RosterView, hasRoomForVoter } from "./roster.ts";
@@ -54,9 +56,10 @@ async function openWith({ settings, log: write, signal }: NodeContext, options: 
   const role: OpenOptions = settings.isWitness ? { role: "witness", zone: witnessZone } : { zone: settings.zone };
   // The member's flags have been checked for --insecure.
   const network = { listen, advertise, tls, token, insecure: true, peersOnly: tls?.clientCertAuth };
+  const origin = { [fromSnapshot]: readStagedSettings(settings.dataDir) !== undefined };
   await mkdir(dir, { recursive: true, mode: 0o700 });
   const log: NodeLog = (entry) => write({ ...entry, message: translateFlags(entry.message, settings) });
-  return await open({ name, dir, failoverTimeoutMs, log, logLevel, signal, ...network, ...role, ...options });
+  return await open({ name, dir, failoverTimeoutMs, log, logLevel, signal, ...network, ...role, ...origin, ...options });
 }
 
 function restart(context: NodeContext): Promise<EmbeddedNode> {
@@ -221,9 +224,10 @@ async function hasQuorum(settings: NodeSettings, url: string): Promise<boolean> 
 }
 
 /** Replaces the advice of `open`, which names its options, with advice for this command. */
-function explain(error: unknown, settings: NodeSettings): unknown {
+export function explain(error: unknown, settings: NodeSettings): unknown {
   if (!(error instanceof QuorateError || error instanceof TypeError)) return error;
   const reason = error instanceof QuorateError ? error.reason : "INVALID_ARGUMENT";
+  if (error instanceof QuorateError && "claimedBy" in error.metadata) return claimedRefusal(error.metadata, settings);
   if (reason === "NOT_A_MEMBER") return removedRefusal(settings);
   const owner = reason === "STORE_MISMATCH" ? /belongs to member (\S+) \(store/.exec(error.message)?.[1] : undefined;
   if (owner !== undefined) return renamedRefusal(settings, owner);
@@ -251,6 +255,14 @@ export function removedRefusal(settings: NodeSettings): StartRefusal {
   );
 }
 
+/** Another cluster has a member at this peer URL, whose data this member lacks (R56). */
+function claimedRefusal({ claimedBy }: QuorateError["metadata"], settings: NodeSettings): StartRefusal {
+  return new StartRefusal(
+    `cluster ${claimedBy} has a member at ${settings.url}, but --data-dir does not have its data; if that cluster is obsolete, ` +
+      `stop its members and empty --data-dir; otherwise run \`etcdctl member remove ID\`, empty --data-dir, ${rejoinAdvice(settings)}`,
+  );
+}
+
 function renamedRefusal({ dataDir, name }: NodeSettings, owner: string): StartRefusal {
   return new StartRefusal(
     `${dataDir} has the data of member ${owner}, but --name is ${name}; start it with --name ${owner}, and use that name ` +
@@ -270,5 +282,5 @@ function rejoinAdvice(settings: NodeSettings): string {
 }
 
 function addCommand({ name, url }: Peer): string {
-  return `\`etcdctl member add ${name} --peer-urls=${url}\``;
+  return `\`etcdctl member add ${shellQuote(name)} --peer-urls=${url}\``;
 }

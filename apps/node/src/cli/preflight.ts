@@ -7,7 +7,7 @@ import { withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { explainListenError } from "../net/listen-error.ts";
 import { initialAddress } from "../start/joining/address.ts";
-import { hasUnexpandedHome } from "../start/other-directories.ts";
+import { hasUnexpandedHome, rejectRenamedHost } from "../start/other-directories.ts";
 import { createLogger } from "../base/log.ts";
 import { firstLineOf } from "../base/text.ts";
 import { openCertificates } from "../net/tls/open.ts";
@@ -96,11 +96,17 @@ function checkBootstrapFlags(findings: Findings, options: StartOptions): void {
   }
 }
 
-function checkDataDirectory(findings: Findings, { dataDirectory }: StartOptions): void {
+function checkDataDirectory(findings: Findings, options: StartOptions): void {
+  const { dataDirectory } = options;
   const reportOk = (what: string): void => findings.ok("directory", `${dataDirectory} ${what}`);
   if (hasUnexpandedHome(dataDirectory)) {
     const found = `${dataDirectory} is in a folder named "~", which only a shell expands`;
     findings.note("directory", found, "give the absolute path, and move any existing data there");
+  }
+  try {
+    rejectRenamedHost(options);
+  } catch (error) {
+    return findings.fail("directory", firstLineOf(error), "pass the --name that the node had, or a new one");
   }
   if (!existsSync(dataDirectory)) return reportOk("does not exist yet and will be created");
   try {

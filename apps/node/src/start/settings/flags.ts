@@ -17,7 +17,7 @@ const nodeHelp = {
   "role <role>":
     "voter, standby (relays requests, stores no data) or witness (breaks ties of two voters) (default: voter)",
   "zone <name>": "failure domain of this node, such as a rack or an availability zone",
-  "leave-on-stop": "on SIGTERM or SIGINT, first hand this node's vote to a standby; requires autopilot",
+  "leave-on-stop": "on SIGTERM or SIGINT, first hand this node's vote to a standby, or else remove it from the cluster",
   "never-promote": "with --role standby, keep this node from becoming a member, by autopilot or by command",
   "initial-cluster <members>": "on first start, create a cluster of n1=URL,n2=URL…; use the same list on every node",
   "initial-cluster-token <token>": "token that distinguishes clusters during bootstrap (default: quorate)",
