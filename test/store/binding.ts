@@ -63,6 +63,11 @@ export class WrappedBinding {
     if (this.#database !== undefined) await this.#original.db_compact_range(this.#database, start, end);
   }
 
+  /** Deletes LevelDB keys that the store does not use. */
+  async writeDeletions(keys: readonly Buffer[]): Promise<void> {
+    for (const key of keys) await this.#original.db_del(this.#database!, key, { sync: true });
+  }
+
   /** Returns the number of tables in each level. */
   countTables(): number[] {
     return levels.map((level) => Number(this.#getProperty(`leveldb.num-files-at-level${level}`)));

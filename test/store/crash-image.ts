@@ -1,4 +1,4 @@
-import { linkSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { copyFileSync, linkSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /**
@@ -13,6 +13,13 @@ export function takeCrashImage(directory: string, image: string): void {
     if (copyFiles(directory, image) && statSync(manifest).size === size) return;
     rmSync(image, { recursive: true });
   }
+}
+
+/** Copies the files of a closed store. Unlike a crash image, the copy does not share its tables. */
+export function copyClosedStore(directory: string, image: string): void {
+  mkdirSync(image);
+  for (const name of readdirSync(directory).filter((each) => each !== "RESERVE"))
+    copyFileSync(join(directory, name), join(image, name));
 }
 
 /** Returns false if a file disappeared meanwhile. */

@@ -67,9 +67,29 @@ export class Driver implements ModeledStore {
 
   /** Makes the next restart continue from the files as they are now. */
   crash(): void {
-    const directory = join(this.#options.root, `image-${++this.#images}`);
+    this.continueFrom(this.takeImage());
+  }
+
+  /** Copies the files of the open store, and returns the copy's directory. */
+  takeImage(): string {
+    const directory = this.newImagePath();
     takeCrashImage(this.directory, directory);
+    return directory;
+  }
+
+  newImagePath(): string {
+    return join(this.#options.root, `image-${++this.#images}`);
+  }
+
+  /** Makes the next restart continue from a copy of the files, which has the current state. */
+  continueFrom(directory: string): void {
     this.#image = { directory, states: this.history.possibleStates() };
+  }
+
+  /** Opens the closed store, without a comparison with the model. */
+  async openUnchecked(): Promise<void> {
+    this.store = this.#createStore();
+    await this.store.open();
   }
 
   /** Runs operations concurrently under a fault. Resolves with whether the store may have failed or crashed. */

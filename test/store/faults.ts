@@ -13,6 +13,7 @@ export const faultNames = [
   "open fails",
   "log is unreadable",
   "crash during a write",
+  "bit flips while open",
 ] as const;
 
 export type FaultName = (typeof faultNames)[number];
@@ -92,6 +93,15 @@ export function drawReadError(random: Random, reads: number, isFatal: boolean): 
 export function createOpenError(): Fault {
   const schedule = { name: "open fails", operation: "open", isFatal: true, skip: 0, times: 1 } as const;
   return createFault(schedule, failWith("Too many open files", false));
+}
+
+/** Calls `flip` when LevelDB opens, after the store has verified its files. */
+export function createBitFlip(flip: () => void): Fault {
+  const schedule = { name: "bit flips while open", operation: "open", isFatal: false, skip: 0, times: 1 } as const;
+  return createFault(schedule, ({ proceed }) => {
+    flip();
+    return proceed();
+  });
 }
 
 /** Replaces the newest log with a dangling link while LevelDB opens, after the store has verified the log. */

@@ -1,7 +1,8 @@
 import { cleanUpOnSignals } from "../../packages/harness/src/cleanup.ts";
-import { parseFlags, parseIntegerFlag, runCommand } from "../../tools/arguments.ts";
+import { UsageError, parseFlags, parseIntegerFlag, runCommand } from "../../tools/arguments.ts";
 import { formatFailure, formatSummary } from "./report.ts";
 import { type RunOptions, type SeedResult, runSeed } from "./run.ts";
+import { disruptions } from "./steps.ts";
 import { currentStore, loadReleasedStore } from "./subject.ts";
 
 // The npm script gives this process a small young generation, which frees the buffers of large values sooner.
@@ -12,8 +13,8 @@ Runs random operations on the LevelDB store, and compares every result with a mo
 
   --seed N              the first seed (default: 1)
   --seeds N             the number of seeds (default: 1 with --seed, otherwise 100)
-  --release VERSION     test the store of a release in test/released, from 0.6.0 on
-  --no-unreadable-logs  never hide a log from LevelDB while it opens
+  --release VERSION     test the store of a release in test/released, from 0.7.0 on
+  --step NAME           use only this fault or restart, such as "flip a bit and compact"
   --trace               print each step, and the tables after it`;
 
 async function main(args: readonly string[]): Promise<number> {
@@ -21,14 +22,19 @@ async function main(args: readonly string[]): Promise<number> {
     seed: { type: "string" },
     seeds: { type: "string" },
     release: { type: "string" },
-    "no-unreadable-logs": { type: "boolean" },
+    step: { type: "string" },
     trace: { type: "boolean" },
   });
   const first = parseIntegerFlag("--seed", flags.seed ?? "1", 0, 2 ** 32 - 1);
   const count = parseIntegerFlag("--seeds", flags.seeds ?? (flags.seed === undefined ? "100" : "1"), 1);
+  const disruption = disruptions.find(({ name }) => name === flags.step);
+  if (flags.step !== undefined && disruption === undefined) {
+    const names = disruptions.map(({ name }) => JSON.stringify(name)).join(", ");
+    throw new UsageError(`--step must be one of ${names}, got ${JSON.stringify(flags.step)}`);
+  }
   const options: RunOptions = {
+    disruption,
     subject: flags.release === undefined ? currentStore : await loadReleasedStore(flags.release),
-    hasUnreadableLogs: flags["no-unreadable-logs"] !== true,
     trace: flags.trace === true ? console.log : undefined,
   };
   const results: SeedResult[] = [];

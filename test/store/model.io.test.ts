@@ -11,7 +11,7 @@ const firstSeed = chooseSeed(process.env["SEED"]);
 const seeds = 2 * disruptions.length;
 
 it(`agrees with the model in ${seeds} seeds from ${firstSeed}, which reach three levels and every fault`, async () => {
-  const options = { subject: currentStore, hasUnreadableLogs: true };
+  const options = { subject: currentStore };
   const results: SeedResult[] = [];
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const result = await runSeed(seed, options);

@@ -1,34 +1,33 @@
-import { beforeAll, describe, expect, it } from "vitest";
+import { join } from "node:path";
+import { spawnProcess } from "@quorate/harness";
+import { expect, it, onTestFinished } from "vitest";
 import { chooseSeed } from "../../tools/seed.ts";
-import { runSeed } from "./run.ts";
-import { disruptions, unreadableLogStep } from "./steps.ts";
-import { type Subject, loadReleasedStore } from "./subject.ts";
-import type { ViolationKind } from "./violation.ts";
+import { root } from "../../tools/workspace.ts";
+import { mutantVariable } from "../mutants/rewriting.ts";
+import { bitFlipStep, failedManifestStep } from "./steps.ts";
 
 const firstSeed = chooseSeed(process.env["SEED"]);
 
-describe("the model test, on the store of release 0.6.0,", () => {
-  let subject: Subject;
-  beforeAll(async () => {
-    subject = await loadReleasedStore("0.6.0");
-  });
+/** Runs seeds until one fails in the expected way. They run in a process of their own, because LevelDB may abort. */
+async function findFailure(failure: RegExp, flags: readonly string[], mutant?: string): Promise<string> {
+  const preload = mutant === undefined ? [] : ["--import", join(root, "test/mutants/preload.ts")];
+  const seeds = ["--seed", String(firstSeed), "--seeds", "1000"];
+  const args = ["--conditions=@quorate/source", ...preload, join(root, "test/store/main.ts"), ...seeds, ...flags];
+  const child = spawnProcess(process.execPath, args, { env: mutant === undefined ? {} : { [mutantVariable]: mutant } });
+  onTestFinished(async () => void (await child.stop()));
+  return (await child.waitFor(failure, 400_000))[0];
+}
 
-  it("finds a stale get, and a deleted key that returns in a listing", async () => {
-    const missing = new Set<ViolationKind>(["stale get", "deleted key listed"]);
-    // About one seed in 20 finds the first, and one in 100 the second.
-    for (let seed = firstSeed; seed < firstSeed + 1_000 && missing.size > 0; seed++) {
-      const { failure } = await runSeed(seed, { subject, hasUnreadableLogs: false });
-      if (failure !== undefined) missing.delete(failure.violation.kind);
-    }
-    expect([...missing]).toEqual([]);
-  });
-
-  it("finds that a log is dropped if LevelDB cannot open it", async () => {
-    let isFound = false;
-    for (let seed = firstSeed; seed < firstSeed + 10 * disruptions.length && !isFound; seed++) {
-      const { failure } = await runSeed(seed, { subject, hasUnreadableLogs: true });
-      isFound = failure?.violation.kind === "wrong head" && failure.step.includes(unreadableLogStep.name);
-    }
-    expect(isFound).toBe(true);
-  });
+it("the model test finds that release 0.7.0 opens a store whose flipped bit a compaction has copied", async () => {
+  const wrongRead = new RegExp(`\\(${bitFlipStep.name}\\): (stale get|wrong page|wrong head|deleted key listed).*`);
+  expect(await findFailure(wrongRead, ["--release", "0.7.0", "--step", bitFlipStep.name])).toMatch(wrongRead);
 });
+
+it("the model test finds that release 0.7.0 cannot open its store after a failed write to the manifest", async () => {
+  const unusable = /A file of the store is damaged|Assertion|overlapping ranges/;
+  expect(await findFailure(unusable, ["--release", "0.7.0", "--step", failedManifestStep.name])).toMatch(unusable);
+});
+
+it("the model test finds a stale get if an iterator holds a snapshot of LevelDB", async () => {
+  expect(await findFailure(/: stale get.*/, [], "iterator-keeps-snapshot")).toContain("stale get");
+}, 420_000);

@@ -6,7 +6,7 @@ export function formatFailure({ seed, failure }: SeedResult, options: RunOptions
   if (failure === undefined) return undefined;
   const flags = [`--seed ${seed}`];
   if (options.subject.release !== undefined) flags.push(`--release ${options.subject.release}`);
-  if (!options.hasUnreadableLogs) flags.push("--no-unreadable-logs");
+  if (options.disruption !== undefined) flags.push(`--step "${options.disruption.name}"`);
   return `seed ${seed}, ${failure.step}: ${failure.violation.message}\n  replay: npm run store-model -- ${flags.join(" ")} --trace`;
 }
 

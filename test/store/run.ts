@@ -9,15 +9,15 @@ import { WrappedBinding } from "./binding.ts";
 import type { Situation } from "./coverage.ts";
 import { Driver } from "./driver.ts";
 import { checkScans } from "./reads.ts";
-import { type Step, disruptions, loadStep, ordinarySteps, unreadableLogStep } from "./steps.ts";
+import { type Step, disruptions, loadStep, ordinarySteps } from "./steps.ts";
 import type { Subject } from "./subject.ts";
 import { Violation } from "./violation.ts";
 import { Workload } from "./workload.ts";
 
 export interface RunOptions {
   readonly subject: Subject;
-  /** Whether to include logs that LevelDB cannot open. Releases up to 0.6.0 lose them. */
-  readonly hasUnreadableLogs: boolean;
+  /** The only disruption to use. Default: all in turn. */
+  readonly disruption?: Step | undefined;
   /** Receives each step, and the tables after it. */
   readonly trace?: ((line: string) => void) | undefined;
 }
@@ -32,7 +32,7 @@ export interface SeedResult {
 const ordinaryStepsPerSeed = 36;
 
 /** Runs the operations of one seed on a new store. Only one seed at a time can run in a process. */
-export async function runSeed(seed: number, { subject, hasUnreadableLogs, trace }: RunOptions): Promise<SeedResult> {
+export async function runSeed(seed: number, { subject, disruption, trace }: RunOptions): Promise<SeedResult> {
   const random = createSeededRandom(seed).fork();
   const root = mkdtempSync(join(chooseParentDirectory(), "quorate-store-model-"));
   const remove = (): void => rmSync(root, { recursive: true, force: true });
@@ -42,10 +42,13 @@ export async function runSeed(seed: number, { subject, hasUnreadableLogs, trace 
   let step = "the first open";
   const runSteps = async (): Promise<void> => {
     await driver.restart();
-    for (const [index, drawn] of drawSteps(seed, random).entries()) {
+    for (const [index, drawn] of drawSteps(
+      seed,
+      random,
+      disruption === undefined ? disruptions : [disruption],
+    ).entries()) {
       // With a generator per step, an outcome that depends on timing does not change the later steps.
       const own = random.fork();
-      if (drawn === unreadableLogStep && !hasUnreadableLogs) continue;
       step = `step ${index + 1} (${drawn.name})`;
       await drawn.run(driver, own);
       recordLevels(driver);
@@ -68,11 +71,11 @@ export async function runSeed(seed: number, { subject, hasUnreadableLogs, trace 
 }
 
 /** One disruption is assigned in turn, so that any short range of seeds has all of them. */
-function drawSteps(seed: number, random: Random): readonly Step[] {
+function drawSteps(seed: number, random: Random, allowed: readonly Step[]): readonly Step[] {
   const weighted = ordinarySteps.flatMap(([weight, step]) => Array<Step>(weight).fill(step));
   const ordinary = Array.from({ length: ordinaryStepsPerSeed }, () => random.pick(weighted));
-  const extra = random.chance(0.25) ? [random.pick(disruptions)] : [];
-  const assigned = disruptions.filter((_, index) => index === seed % disruptions.length);
+  const extra = random.chance(0.25) ? [random.pick(allowed)] : [];
+  const assigned = allowed.filter((_, index) => index === seed % allowed.length);
   return [loadStep, ...random.shuffled([...ordinary, ...assigned, ...extra])];
 }
 

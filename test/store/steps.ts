@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Random } from "../chaos/random.ts";
+import { failFlushInCompaction, flipBitAndCompact, flipBitWhileClosed } from "./damage-steps.ts";
 import type { Driver } from "./driver.ts";
 import {
   type Fault,
@@ -141,10 +142,8 @@ export const ordinarySteps: readonly (readonly [weight: number, step: Step])[] =
   [12, { name: "close a snapshot", run: closeSnapshot }],
 ];
 
-export const unreadableLogStep: Step = {
-  name: "restart with an unreadable log",
-  run: (driver) => driver.restart(createUnreadableLog),
-};
+export const bitFlipStep: Step = { name: "flip a bit and compact", run: flipBitAndCompact };
+export const failedManifestStep: Step = { name: "fail a write to the manifest", run: failFlushInCompaction };
 
 /** An erase marks the store, deletes the records, and formats the store. */
 const writesPerErase = 3;
@@ -180,7 +179,7 @@ export const disruptions: readonly Step[] = [
     },
   },
   { name: "fail a read", run: writeUnder((random) => drawReadError(random, 3, true)) },
-  unreadableLogStep,
+  { name: "restart with an unreadable log", run: (driver) => driver.restart(createUnreadableLog) },
   {
     name: "interrupt an erase",
     run(driver, random) {
@@ -192,4 +191,7 @@ export const disruptions: readonly Step[] = [
   },
   { name: "fill the disk", run: writeUnder((random, writes) => drawFullDisk(random, writes, true)) },
   { name: "fail a read during an open", run: (driver, random) => driver.restart(() => drawReadError(random, 5, true)) },
+  bitFlipStep,
+  failedManifestStep,
+  { name: "flip a bit while closed", run: flipBitWhileClosed },
 ];

@@ -25,8 +25,8 @@ export const currentStore: Subject = {
 export async function loadReleasedStore(release: string): Promise<Subject> {
   // Loaded on demand, because its modules would make every garbage collection of a run slower.
   const { createProject, releases } = await import("../released/support/release.ts");
-  // The model needs the index, which earlier stores lack.
-  const supported = releases.slice(releases.indexOf("0.6.0"));
+  // The packages of earlier releases are not kept.
+  const supported = releases.slice(releases.indexOf("0.7.0"));
   if (!supported.includes(release)) {
     throw new UsageError(`--release must be one of ${supported.join(", ")}, got ${JSON.stringify(release)}`);
   }

@@ -14,6 +14,7 @@ import { type OpenedStore, decodeRegisterOrThrow } from "./records/head.ts";
 import { allRegisters, assertPageLimits, rangeAbove, readPage } from "./records/page.ts";
 import { decodeTextKey } from "./records/record.ts";
 import { tryDecode, salvageHead } from "./records/salvage.ts";
+import { directoryMode } from "./permissions.ts";
 import { dataFilePattern, keptLogSuffix, manifestNumberOf } from "./files/names.ts";
 
 const mebibyte = 1024 * 1024;
@@ -170,7 +171,7 @@ function toStoreCopy(
 
 /** Links the tables, which are immutable, and copies the logs, which are small. */
 async function populateScratch(path: string, scratch: string, tables: readonly string[]): Promise<void> {
-  await mkdir(scratch);
+  await mkdir(scratch, { mode: directoryMode });
   for (const name of await readdir(path)) {
     if (/^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.log(\.\d+\.kept)?|UNWRITTEN-\d+)$/.test(name))
       await copyFile(join(path, name), join(scratch, name));

@@ -2,11 +2,13 @@ import { access, constants, mkdir, readFile, readdir, realpath, rm, stat } from 
 import { dirname, join } from "node:path";
 import { isHousekeepingEntry } from "@quorate/primitives";
 import { StoreError } from "./error.ts";
+import { appendRecords } from "./files/append.ts";
 import type { DatabaseFiles } from "./files/check.ts";
 import { FileDamage, ForeignDatabase } from "./files/damage.ts";
-import { dataFilePattern, keptSuffix, tableFilePattern } from "./files/names.ts";
+import { allowedEntryPattern, dataFilePattern, keptSuffix, tableFilePattern } from "./files/names.ts";
 import { syncDirectory } from "./files/sync-directory.ts";
 import { Database } from "./leveldb/database.ts";
+import { Permissions, directoryMode } from "./permissions.ts";
 
 /**
  * Checks a locked directory before LevelDB opens it: it must be unused or hold a database whose files pass `check`.
@@ -29,6 +31,8 @@ export async function inspectDirectory(
     return files;
   } catch (error) {
     if (await Database.isLocked(path)) throw lockedError(path, error);
+    // A damaged store may stay here for long.
+    if (error instanceof FileDamage) await new Permissions(path).restrict();
     throw toFileCheckError(path, error);
   }
 }
@@ -47,10 +51,13 @@ export function toFileCheckError(path: string, error: unknown): unknown {
  */
 async function removeOrphanedTables(path: string, { manifest }: DatabaseFiles): Promise<void> {
   const live = new Set(manifest.tables.map(({ name }) => name));
-  for (const name of await readdir(path)) {
-    // An interrupted background check leaves second names.
-    if (tableFilePattern.test(name.replace(keptSuffix, "")) && !live.has(name)) await rm(join(path, name));
-  }
+  // An interrupted background check leaves second names.
+  const isOrphan = (name: string): boolean => tableFilePattern.test(name.replace(keptSuffix, "")) && !live.has(name);
+  const orphans = (await readdir(path)).filter(isOrphan);
+  if (orphans.length === 0) return;
+  // After a power loss, the manifest could otherwise lack its last entries, or regain the ignored ones (R60).
+  await appendRecords(path, manifest.file, []);
+  for (const name of orphans) await rm(join(path, name));
 }
 
 /**
@@ -104,7 +111,7 @@ export async function createDirectory(directory: string): Promise<string> {
 /** Node.js reports every failure of a recursive mkdir as ENOENT, which hides the cause. */
 async function makeDirectory(directory: string): Promise<string | undefined> {
   try {
-    return await mkdir(directory, { recursive: true });
+    return await mkdir(directory, { recursive: true, mode: directoryMode });
   } catch (error) {
     let parent = dirname(directory);
     while ((await stat(parent).catch(() => undefined)) === undefined && parent !== dirname(parent)) {
@@ -114,9 +121,6 @@ async function makeDirectory(directory: string): Promise<string | undefined> {
     throw error;
   }
 }
-
-/** Matches the other entries allowed in a store's directory, such as damaged stores and the node's own files. */
-const allowedEntryPattern = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a-z]+\.json)(\.new)?)$/;
 
 /**
  * Checks that a directory without a LevelDB CURRENT file is safe to format. `names` are its entries. Throws a {@link

@@ -21,7 +21,8 @@ export async function retryWhileOutOfDescriptors<Result>(read: () => Promise<Res
 }
 
 export function isOutOfDescriptorsError(error: unknown): boolean {
-  return /Too many open files|EMFILE|ENFILE/.test(rootMessageOf(error));
+  // The second text is that of musl.
+  return /Too many open files|No file descriptors available|EMFILE|ENFILE/.test(rootMessageOf(error));
 }
 
 /** Wraps a LevelDB or file system error in a {@link StoreError}, unless it is one. */

@@ -44,11 +44,12 @@ import { kinds, RecordCodec, decodeTextKey, digestKey, encodeDigest, encodeTextK
 import { type CompactRange, SpaceReclaimer, compactRecentWrites } from "./disk-space/reclaim.ts";
 import { Compactor } from "./disk-space/compactor.ts";
 import { DiskReserve, spacePollMs } from "./disk-space/reserve.ts";
+import { Permissions } from "./permissions.ts";
 import { createSnapshot } from "./snapshot.ts";
 
 /** Options for {@link openLevelStore}. */
 export interface LevelStoreOptions {
-  /** The data directory, which the store uses exclusively. It is created if it does not exist. */
+  /** The data directory, which the store uses exclusively. It is created if necessary, and made private to its owner. */
   readonly directory: string;
   /**
    * The size of LevelDB's write buffer (memtable), in bytes. Up to two are in memory at once, and open snapshots keep
@@ -79,6 +80,7 @@ export function openLevelStore({ directory, ...options }: LevelStoreOptions): Ac
 
 interface OpenState {
   readonly lock: DirectoryLock;
+  readonly permissions: Permissions;
   readonly reserve: DiskReserve;
   readonly reclaimer: SpaceReclaimer;
   /** Replaced when LevelDB is reopened. */
@@ -298,6 +300,8 @@ class LevelStore implements AcceptorStore {
       // Opening needs disk space. Only an open store can serve reads, so the ballast file may be deleted to make room.
       if (!(await reserve.recover(0, false))) throw diskFullError(this.#directory, undefined);
       engine = await this.#openEngine(lock, reserve, files);
+      const permissions = new Permissions(lock.path);
+      await permissions.restrict();
       const { database, codec, head } = engine;
       this.#largestBytesAtOpen = files?.largestBlockBytes ?? 0;
       const { sequence } = head;
@@ -305,6 +309,7 @@ class LevelStore implements AcceptorStore {
       reserve.onBatchWritten();
       this.#opened = {
         lock,
+        permissions,
         reserve,
         reclaimer: new SpaceReclaimer(),
         engine,
@@ -376,6 +381,7 @@ class LevelStore implements AcceptorStore {
         this.#compactInBackground(opened);
         reserve.growBallast();
         this.#scrubInBackground(opened);
+        await opened.permissions.restrict();
       };
       runChecks().then(
         () => this.#scheduleCheck(opened),

@@ -3,16 +3,14 @@ import { join } from "node:path";
 import { messageOf } from "@quorate/primitives";
 import { lockDirectory } from "./directory-lock.ts";
 import { createDirectory, lockedError } from "./directory.ts";
+import { storeFilePattern } from "./files/names.ts";
 import { syncDirectory } from "./files/sync-directory.ts";
 import { Database } from "./leveldb/database.ts";
 import { StoreError } from "./error.ts";
+import { directoryMode } from "./permissions.ts";
 
 /** The name prefix of the subdirectories that hold damaged stores. */
 export const asidePrefix = "damaged-";
-
-/** Matches LevelDB's files, including those that its repair leaves behind. */
-const storeFilePattern =
-  /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)|\d{6,}\..+\.kept|UNWRITTEN-\d+|lost)$/;
 
 /**
  * Moves a closed store's files, unmodified, into the subdirectory `folder`, so that a new store can be created in
@@ -27,7 +25,7 @@ export async function setAsideStore(directory: string, folder: string): Promise<
     if ((await readdir(path)).includes("CURRENT") && (await Database.isLocked(path)))
       throw lockedError(directory, undefined);
     const names = (await readdir(path)).filter((name) => storeFilePattern.test(name));
-    await mkdir(join(path, folder), { recursive: true });
+    await mkdir(join(path, folder), { recursive: true, mode: directoryMode });
     for (const name of names) await rename(join(path, name), join(path, folder, name));
     await syncDirectory(join(path, folder));
     await syncDirectory(path);

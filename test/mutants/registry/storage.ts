@@ -17,6 +17,7 @@ const heal = inFile("files/heal");
 const digest = inFile("records/digest");
 const runningDigest = (test: string) => byTest(`${source}/records/digest.test.ts`, test);
 const scrub = inFile("files/scrubber");
+const manifest = inFile("files/manifest");
 const kept = inFile("files/kept-logs");
 
 const snapshots = mutantsOf("R51", [
@@ -107,14 +108,6 @@ const snapshots = mutantsOf("R51", [
     "    await file.truncate(end);\n    await file.sync();\n    let at = end;",
     "    let at = (await file.stat()).size;",
     heal("continues a log that ends in a torn batch"),
-  ],
-  [
-    "earlier-release-not-audited",
-    "a store is not healed if the last run of an earlier release made no compaction",
-    "files/check.ts",
-    " && (hasDigest || isLogDigested)",
-    "",
-    heal("also follows a run of the earlier release without a compaction"),
   ],
   [
     "rescue-unhealed",
@@ -224,12 +217,12 @@ const digests = mutantsOf("R52", [
     digest("is computed again after an earlier release"),
   ],
   [
-    "compaction-not-audited",
-    "a large store opens without a comparison of its digest after a compaction",
-    "files/check.ts",
-    "!files.manifest.hasCompaction && ",
-    "",
-    digest("fails the open of a large store"),
+    "future-entry-counted",
+    "an entry that reads skip, because of its damaged sequence number, counts toward the digest",
+    "files/audit.ts",
+    "cursor.sequence > this.#sequenceMax",
+    "false",
+    digest("into the future"),
   ],
   [
     "scrubber-loses-tables",
@@ -300,6 +293,49 @@ const logs = mutantsOf("R53", [
   ],
 ]);
 
+const tornFiles = mutantsOf("R60", [
+  [
+    "repeated-flush-replayed",
+    "a memtable that was flushed twice after a failed write to the manifest is in two live tables",
+    "files/manifest.ts",
+    "if (repeatsFlush(edit, draft)) {",
+    "if (false) {",
+    manifest("is complete"),
+  ],
+  [
+    "failed-manifest-write-is-damage",
+    "a store does not open if an entry of its manifest follows a torn one",
+    "files/manifest.ts",
+    "damage !== undefined && !isComplete",
+    "logDamage !== undefined",
+    manifest("is torn"),
+  ],
+  [
+    "value-taken-for-batch",
+    "a torn batch is reported as damage if its value contains a log",
+    "files/torn-batch.ts",
+    "return begins(payload, distance);",
+    "return true;",
+    inFile("files/check")("if its start is missing"),
+  ],
+  [
+    "plausible-value-taken-for-batch",
+    "a torn batch is reported as damage if its value contains a log with the next sequence numbers",
+    "files/torn-batch.ts",
+    "enclosing !== undefined && ",
+    "false && ",
+    inFile("files/check")("if it is cut short"),
+  ],
+  [
+    "damaged-length-hides-batches",
+    "a damaged length makes the following batches look like part of a torn one",
+    "files/torn-batch.ts",
+    " && lacksOperations(enclosing)",
+    "",
+    inFile("files/check")("is not confused with a flipped bit"),
+  ],
+]);
+
 const compactions = mutantsOf("R18", [
   [
     "write-beside-tight-compaction",
@@ -312,4 +348,4 @@ const compactions = mutantsOf("R18", [
 ]);
 
 /** Mutants of the rules that protect a store from LevelDB's faults. */
-export const storage: readonly Mutant[] = [...snapshots, ...digests, ...logs, ...compactions];
+export const storage: readonly Mutant[] = [...snapshots, ...digests, ...logs, ...tornFiles, ...compactions];

@@ -2,7 +2,7 @@ import { DecodeError } from "../records/bytes.ts";
 import { addHash, hashEntry, isDigested } from "../records/digest.ts";
 import { type DigestRecord, decodeDigest, digestKey, kinds, sequenceInBatchRecord } from "../records/record.ts";
 import { FileDamage } from "./damage.ts";
-import type { Table } from "./manifest.ts";
+import type { Manifest, Table } from "./manifest.ts";
 import { TableCursor, type TableSource } from "./table-cursor.ts";
 
 /** The newest version of a key that LevelDB reads wrongly, or may after its next compaction. */
@@ -30,21 +30,9 @@ export interface Audit {
  * which must be the one that a get finds (R51), and adds these up for comparison with the stored digest (R52). The logs
  * are not needed: a flush moves whole batches to a table, so the tables are the store as of an earlier batch.
  */
-export async function auditTables(tables: readonly Table[], source: TableSource): Promise<Audit> {
-  return (await mergeTables(tables, source, () => false)) as Audit;
-}
-
-/**
- * Like {@link auditTables}, but verifies only the checksums and resolves with undefined if `isKnown` returns true. It is
- * told whether the last batch in the tables stored a digest.
- */
-export async function mergeTables(
-  tables: readonly Table[],
-  source: TableSource,
-  isKnown: (hasDigest: boolean) => boolean,
-): Promise<Audit | undefined> {
+export async function auditTables({ tables, lastSequence }: Manifest, source: TableSource): Promise<Audit> {
   const cursors = sortedRuns(tables).map((run, rank) => new TableCursor(rank, run, source));
-  const auditor = new Auditor();
+  const auditor = new Auditor(lastSequence);
   try {
     const queue: TableCursor[] = [];
     for (const cursor of cursors) {
@@ -53,11 +41,6 @@ export async function mergeTables(
       reorderFirst(queue);
     }
     while (queue[0] !== undefined) {
-      // The digest and the batch records precede all others.
-      if (isDigested(queue[0].key) && isKnown(auditor.hasDigest)) {
-        for (const cursor of queue) await cursor.skipRest();
-        return undefined;
-      }
       if (await mergeUntilRefill(queue, auditor).refill()) reorderFirst(queue);
       else queue.shift();
     }
@@ -103,6 +86,7 @@ function reorderFirst(queue: TableCursor[]): void {
 
 /** Receives all entries, by key and then from the newest version to the oldest. */
 class Auditor {
+  readonly #sequenceMax: number;
   readonly #misplaced = new Map<string, MisplacedVersion>();
   #lastSequence = 0;
   #sum = 0;
@@ -117,13 +101,22 @@ class Auditor {
   /** Negative for a deletion. */
   #recordLength = 0;
 
+  constructor(sequenceMax: number) {
+    this.#sequenceMax = sequenceMax;
+  }
+
   visit(cursor: TableCursor): void {
+    // Reads skip an entry from the future, although it would count toward the digest.
+    if (cursor.sequence > this.#sequenceMax) {
+      const detail = `an entry has the sequence number ${cursor.sequence}, but the last one is ${this.#sequenceMax}`;
+      throw new FileDamage(cursor.table.name, detail);
+    }
     if (this.#replaceKey(cursor)) this.#visitNewest(cursor);
     else if (cursor.rank <= this.#rank && cursor.table !== this.#table) this.#noteMisplaced(cursor.rank < this.#rank);
   }
 
   /** False if a release that keeps no digest has written the last batch. */
-  get hasDigest(): boolean {
+  get #hasDigest(): boolean {
     return this.#digest !== undefined && this.#digest.sequence >= this.#lastBatch;
   }
 
@@ -180,7 +173,7 @@ class Auditor {
   }
 
   #findMismatch(): FileDamage | undefined {
-    if (this.#digest === undefined || !this.hasDigest || this.#digest.sum === this.#sum) return undefined;
+    if (this.#digest === undefined || !this.#hasDigest || this.#digest.sum === this.#sum) return undefined;
     const { file, sequence } = this.#digest;
     return new FileDamage(
       file,

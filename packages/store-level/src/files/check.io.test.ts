@@ -4,6 +4,8 @@ import { describe, expect, it } from "vitest";
 import { openLevelStore } from "../index.ts";
 import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } from "../level-store.test-support.ts";
 import { writeFailedBatchMarker } from "../disk-space/failed-write-marker.ts";
+import { checkManifestAndLogs } from "./check.ts";
+import { encodeLogBatch, operationsInBatch, sequenceOfBatch } from "./log-batch.ts";
 import { writeLog } from "./log-file.test-support.ts";
 import { readLogFile } from "./log-file.ts";
 import { TableReader } from "./table.ts";
@@ -88,6 +90,47 @@ describe("LevelDB log verification on open", () => {
     await store.close();
     await writeFile(join(directory, "000001.log"), "what a crash left behind");
     expect((await createTestStore(directory).open()).sequence).toBe(batches);
+  });
+});
+
+describe("a torn batch whose value contains a LevelDB log", () => {
+  /** `skipped` is how far the sequence number of the embedded batch is beyond that of the torn one. */
+  async function tearBatch(skipped: number, tear: (log: Buffer, start: number) => Buffer): Promise<string> {
+    const { directory, log, records } = await createStoreWithLog();
+    const last = records.at(-1) as Buffer;
+    const next = sequenceOfBatch(last) + operationsInBatch(last);
+    const embedded = writeLog([encodeLogBatch(next + skipped, [Buffer.from("k"), undefined])]).bytes;
+    const value = Buffer.concat([Buffer.alloc(100), embedded, Buffer.alloc(100)]);
+    const { bytes, ends } = writeLog([...records, encodeLogBatch(next, [Buffer.from("key"), value])]);
+    await writeFile(log, tear(bytes, ends.at(-2) as number));
+    return directory;
+  }
+
+  it.each([-10, 0, 1, 1e6])(
+    "is dropped if it is cut short, with sequence numbers that differ by %i",
+    async (skipped) => {
+      const directory = await tearBatch(skipped, (log) => log.subarray(0, -50));
+      expect((await createTestStore(directory).open()).sequence).toBe(batches);
+    },
+  );
+
+  it.each([-10, 1e6])(
+    "is dropped if its start is missing, with sequence numbers that differ by %i",
+    async (skipped) => {
+      const directory = await tearBatch(skipped, (log, start) => log.fill(0, start, start + 50));
+      expect((await createTestStore(directory).open()).sequence).toBe(batches);
+    },
+  );
+
+  it("is not confused with a flipped bit in the batch before the last", async () => {
+    const { directory, log, records } = await createStoreWithLog();
+    const { bytes, ends } = writeLog(records);
+    for (let bit = 8 * (ends.at(-3) as number); bit < 8 * (ends.at(-3) as number) + 8 * 30; bit++) {
+      const damaged = Buffer.from(bytes);
+      damaged.writeUInt8(damaged.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3);
+      await writeFile(log, damaged);
+      await expect(checkManifestAndLogs(directory), `bit ${bit}`).rejects.toThrow("is followed by a valid one");
+    }
   });
 });
 

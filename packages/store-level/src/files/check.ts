@@ -1,15 +1,15 @@
 import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { failedOperationsIn } from "../disk-space/failed-write-marker.ts";
-import { digestKey } from "../records/record.ts";
-import { type MisplacedVersion, mergeTables } from "./audit.ts";
+import { type MisplacedVersion, auditTables } from "./audit.ts";
 import { FileDamage } from "./damage.ts";
-import { batchHeaderBytes, decodeLogBatch, operationsInBatch, sequenceOfBatch } from "./log-batch.ts";
+import { batchHeaderBytes, operationsInBatch, sequenceOfBatch } from "./log-batch.ts";
 import { type LogFile, readLogFile } from "./log-file.ts";
 import { type Manifest, type Table, readManifest } from "./manifest.ts";
 import { fileName, keptLogSuffix, manifestNumberOf } from "./names.ts";
 import { openTableFile } from "./table-file.ts";
 import type { Chunk } from "./table.ts";
+import { mayBeLaterBatch } from "./torn-batch.ts";
 
 /** The verified files of a closed database. */
 export interface DatabaseFiles {
@@ -18,7 +18,7 @@ export interface DatabaseFiles {
   readonly logs: readonly Log[];
   /** LevelDB's sequence number for the next operation in the logs. */
   readonly nextSequence: number;
-  /** By key, in Latin-1. Empty unless the tables were merged. */
+  /** By key, in Latin-1. Empty unless the tables were read. */
   readonly misplaced: ReadonlyMap<string, MisplacedVersion>;
   /** No record in the tables is larger, because a block holds whole records. Undefined unless the tables were read. */
   readonly largestBlockBytes?: number;
@@ -37,40 +37,27 @@ const chunkBytes = 1024 ** 2;
 export async function checkDatabaseFiles(directory: string): Promise<DatabaseFiles> {
   const files = await checkManifestAndLogs(directory);
   const batches = files.logs.flatMap(({ records }) => records);
-  // Whatever wrote the first batch had opened the tables that exist now, or flushed them.
-  const isLogDigested = batches[0] !== undefined && storesDigest(batches[0]);
   let largestBlockBytes = 0;
   const onChunk = ({ blockSizes }: Chunk): void => {
     for (const size of blockSizes) largestBlockBytes = Math.max(largestBlockBytes, size);
   };
   const source = { open: (table: Table) => openTableFile(directory, table), chunkBytes, onChunk };
-  // Only a compaction loses or misplaces a version, and this release has audited the tables that it began the manifest
-  // with.
-  const audit = await mergeTables(
-    files.manifest.tables,
-    source,
-    (hasDigest) => !files.manifest.hasCompaction && (hasDigest || isLogDigested),
-  );
-  if (audit === undefined) return { ...files, largestBlockBytes };
+  const audit = await auditTables(files.manifest, source);
   // After a failed recovery, the tables can have later batches without earlier ones until the logs are replayed.
   const isReplayed = batches[0] !== undefined && sequenceOfBatch(batches[0]) <= audit.lastSequence;
   if (audit.mismatch !== undefined && !isReplayed) throw audit.mismatch;
   return { ...files, misplaced: audit.misplaced, largestBlockBytes };
 }
 
-function storesDigest(batch: Buffer): boolean {
-  return decodeLogBatch(batch).some(([key, record]) => record !== undefined && key.equals(digestKey));
-}
-
 /** Like {@link checkDatabaseFiles}, but only checks that the tables exist. */
 export async function checkManifestAndLogs(directory: string): Promise<DatabaseFiles> {
   const names = await readdir(directory);
-  const manifest = await readCurrentManifest(directory, names);
+  const manifest = await readCurrentManifest(directory);
   const present = new Set(names);
   const missing = manifest.tables.find(({ name }) => !present.has(name));
   if (missing !== undefined) throw new FileDamage(missing.name, "the table is missing");
   const { logNumber, lastSequence } = manifest;
-  const live = await readLogs(directory, names, "", (number) => number >= logNumber);
+  const live = await readLogs(directory, names, manifest, "", (number) => number >= logNumber);
   // LevelDB creates a log before its manifest names it, and deletes it only after the manifest names a later one.
   if (logNumber > 0 && live[0]?.number !== logNumber) {
     throw new FileDamage(fileName(logNumber, "log"), "the log is missing");
@@ -84,34 +71,42 @@ export async function checkManifestAndLogs(directory: string): Promise<DatabaseF
   if (live.some(isUsed)) return files;
   // The last open has not confirmed that LevelDB recovered these. If the newest is gone, it had begun to remove them.
   const suffix = keptLogSuffix(manifestNumberOf(manifest.file.name));
-  const kept = await readLogs(directory, names, suffix, (number) => number < logNumber);
+  const kept = await readLogs(directory, names, manifest, suffix, (number) => number < logNumber);
   const nextSequence = checkBatches(kept, manifest);
   const isCurrent = nextSequence !== undefined && reachesManifest(nextSequence);
   return isCurrent ? { ...files, logs: [...kept, ...live], nextSequence } : files;
 }
 
-/** Reads the manifest that CURRENT names. `names` are the entries of the directory. */
-export async function readCurrentManifest(directory: string, names: readonly string[]): Promise<Manifest> {
+/** Reads the manifest that CURRENT names. */
+export async function readCurrentManifest(directory: string): Promise<Manifest> {
   const current = (await readStoreFile(directory, "CURRENT")).toString("latin1");
   if (!/^MANIFEST-\d{6,}\n$/.test(current))
     throw new FileDamage("CURRENT", "it does not contain the name of a manifest file");
   const name = current.trimEnd();
-  return readManifest(readLogFile(name, await readStoreFile(directory, name)), new Set(names));
+  const bytes = await readStoreFile(directory, name);
+  // In an open database, a listing that preceded the read could lack the newest files.
+  return readManifest(name, bytes, new Set(await readdir(directory)));
 }
 
 async function readLogs(
   directory: string,
   names: readonly string[],
+  { lastSequence }: Manifest,
   suffix: string,
   isWanted: (number: number) => boolean,
 ): Promise<readonly Log[]> {
   const logs: Log[] = [];
-  for (const name of names) {
+  let firstMax = lastSequence + 1;
+  for (const name of names.toSorted((a, b) => (Number.parseInt(a, 10) || 0) - (Number.parseInt(b, 10) || 0))) {
     const number = Number.parseInt(name, 10);
     if (name !== fileName(number, "log") + suffix || !isWanted(number)) continue;
-    logs.push({ number, ...readLogFile(name, await readStoreFile(directory, name)) });
+    const bytes = await readStoreFile(directory, name);
+    const bound = firstMax;
+    logs.push({ number, ...readLogFile(name, bytes, (candidate) => mayBeLaterBatch(candidate, bound)) });
+    // Each operation takes at least a byte.
+    firstMax += bytes.length;
   }
-  return logs.toSorted((a, b) => a.number - b.number);
+  return logs;
 }
 
 /** Whether anything was written to a log. A restart starts a log, which may remain empty. */

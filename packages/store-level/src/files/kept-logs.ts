@@ -47,7 +47,7 @@ export async function hasRecoveredLogs(
   { logs, nextSequence }: DatabaseFiles,
 ): Promise<boolean> {
   // Only this reveals the loss of a healing batch, which rewrites a record that a get may find anyway.
-  const { lastSequence } = await readCurrentManifest(directory, await readdir(directory));
+  const { lastSequence } = await readCurrentManifest(directory);
   if (lastSequence < nextSequence - 1) return false;
   const changes = findLastChanges(logs.filter(({ records }) => records.length > 0));
   for (let at = 0; at < changes.length; at += keysPerGet) {

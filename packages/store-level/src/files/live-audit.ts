@@ -1,4 +1,4 @@
-import { link, readdir } from "node:fs/promises";
+import { link } from "node:fs/promises";
 import { join } from "node:path";
 import { type Audit, auditTables } from "./audit.ts";
 import { readCurrentManifest } from "./check.ts";
@@ -25,10 +25,11 @@ class Interruption extends Error {}
  * replaces meanwhile. Resolves with undefined if it needed one that it could not keep.
  */
 export async function auditLiveTables(path: string, { hasSpace, pace }: LiveAuditOptions): Promise<Audit | undefined> {
-  const tables = await readLiveTables(path);
+  const manifest = await readCurrentManifest(path);
+  const { tables } = manifest;
   try {
     const isKept = hasSpace() && (await keepTables(path, tables));
-    return await auditTables(tables, {
+    return await auditTables(manifest, {
       chunkBytes,
       open: (table) => openLiveTable(path, table, isKept),
       async pace(bytes) {
@@ -42,10 +43,6 @@ export async function auditLiveTables(path: string, { hasSpace, pace }: LiveAudi
   } finally {
     await removeKeptFiles(path);
   }
-}
-
-async function readLiveTables(path: string): Promise<readonly Table[]> {
-  return (await readCurrentManifest(path, await readdir(path))).tables;
 }
 
 /** Resolves to false if a table is gone already, or the file system has no hard links. */
@@ -66,6 +63,6 @@ async function openLiveTable(path: string, table: Table, isKept: boolean): Promi
     if (!(error instanceof FileDamage)) throw error;
     // Somebody may have removed the second name, and a compaction may have removed the table.
     if (isKept) return await openLiveTable(path, table, false);
-    throw (await readLiveTables(path)).some(({ name }) => name === table.name) ? error : new Interruption();
+    throw (await readCurrentManifest(path)).tables.some(({ name }) => name === table.name) ? error : new Interruption();
   }
 }

@@ -29,36 +29,85 @@ interface Fragment {
   readonly end: number;
 }
 
+/** A valid record that begins in the same block as a damaged one, behind it. */
+export interface Candidate {
+  /** Its first fragment. */
+  readonly payload: Buffer;
+  /** Whether that is all of it. */
+  readonly isWhole: boolean;
+  /** The last record before the damage. */
+  readonly previous: Buffer | undefined;
+  /** The number of bytes between those two. */
+  readonly distance: number;
+  /** If the candidate lies within the damaged record according to that one's header, the part that precedes it. */
+  readonly enclosing: Buffer | undefined;
+}
+
+/** The records of a log file up to its first damage. */
+export interface LogPrefix {
+  readonly records: readonly Buffer[];
+  /** The offset at which each record ends. */
+  readonly ends: readonly number[];
+  /** Whether anything follows the records. */
+  readonly isTorn: boolean;
+  /** Set if that is more than a torn record. */
+  readonly damage?: string | undefined;
+}
+
 /**
  * Reads a log file and rejects what LevelDB would skip: a corrupt record followed by a valid one. Only the end may be
- * torn, as after a crash during a write. Corruption of the last record is indistinguishable from that.
+ * torn, as after a crash during a write. Corruption of the last record is indistinguishable from that. `isRecord` tells
+ * a later record from data in the torn one that looks like a record.
  */
-export function readLogFile(file: string, bytes: Buffer): LogFile {
+export function readLogFile(name: string, bytes: Buffer, isRecord?: (candidate: Candidate) => boolean): LogFile {
+  const { records, ends, isTorn, damage } = readLogPrefix(bytes, isRecord);
+  if (damage !== undefined) throw new FileDamage(name, damage);
+  return { name, records, end: ends.at(-1) ?? 0, isTorn };
+}
+
+/** Like {@link readLogFile}, but returns the damage with the records that precede it. */
+export function readLogPrefix(bytes: Buffer, isRecord: (candidate: Candidate) => boolean = () => true): LogPrefix {
   const records: Buffer[] = [];
+  const ends: number[] = [];
   let open: Buffer[] | undefined;
-  let end = 0;
-  let at = 0;
-  for (;;) {
-    at = skipTrailer(at);
-    if (at >= bytes.length) break;
+  for (let at = 0; at < bytes.length; ) {
     const fragment = readFragment(bytes, at);
     if (fragment === undefined) {
-      const next = findNextRecord(bytes, at);
-      if (next !== undefined) {
-        throw new FileDamage(file, `a damaged record at byte ${at} is followed by a valid one at byte ${next}`);
-      }
-      return { name: file, records, end, isTorn: true };
+      const [damagedAt, parts] = [at, open];
+      const next = findNextRecord(bytes, at, (start, { payload, type }) => {
+        const enclosing = readEnclosingRecord(bytes, damagedAt, parts, start);
+        const distance = start - (ends.at(-1) ?? 0);
+        return isRecord({ payload, isWhole: type === full, previous: records.at(-1), distance, enclosing });
+      });
+      const damage = `a damaged record at byte ${at} is followed by a valid one at byte ${next}`;
+      return { records, ends, isTorn: true, damage: next === undefined ? undefined : damage };
     }
-    const starts = startsRecord(fragment);
-    if (starts !== (open === undefined)) throw new FileDamage(file, `a record fragment is missing at byte ${at}`);
-    const parts: Buffer[] = [...(open ?? []), fragment.payload];
-    const ends = fragment.type === full || fragment.type === last;
-    if (ends) records.push(parts.length === 1 ? fragment.payload : Buffer.concat(parts));
-    open = ends ? undefined : parts;
-    at = fragment.end;
-    if (ends) end = at;
+    if (startsRecord(fragment) !== (open === undefined)) {
+      return { records, ends, isTorn: true, damage: `a record fragment is missing at byte ${at}` };
+    }
+    open = [...(open ?? []), fragment.payload];
+    if (fragment.type === full || fragment.type === last) {
+      records.push(open.length === 1 ? fragment.payload : Buffer.concat(open));
+      ends.push(fragment.end);
+      open = undefined;
+    }
+    at = skipTrailer(fragment.end);
   }
-  return { name: file, records, end, isTorn: open !== undefined };
+  return { records, ends, isTorn: open !== undefined };
+}
+
+/** Returns a damaged record up to the offset `until`, if its header says that it extends further. */
+function readEnclosingRecord(
+  bytes: Buffer,
+  damagedAt: number,
+  earlierParts: readonly Buffer[] | undefined,
+  until: number,
+): Buffer | undefined {
+  const types = earlierParts === undefined ? [full, first] : [middle, last];
+  const start = damagedAt + headerBytes;
+  if (!types.includes(bytes[damagedAt + 6] as number) || until >= start + bytes.readUInt16LE(damagedAt + 4))
+    return undefined;
+  return Buffer.concat([...(earlierParts ?? []), bytes.subarray(start, until)]);
 }
 
 /** Encodes a record that will be written at `offset` of a log file. */
@@ -102,13 +151,18 @@ function skipTrailer(at: number): number {
  * Finds the start of the next logical record after a corrupt offset, if any. A torn last record may be followed by its
  * own fragments, because disks reorder page writes, but never by the start of another record.
  */
-function findNextRecord(bytes: Buffer, damagedAt: number): number | undefined {
+function findNextRecord(
+  bytes: Buffer,
+  damagedAt: number,
+  isRecord: (at: number, fragment: Fragment) => boolean,
+): number | undefined {
   const blockEnd = Math.min(bytes.length, damagedAt - (damagedAt % blockBytes) + blockBytes);
   // The damaged header's length cannot be trusted, so every offset of this block is tried.
   for (let at = damagedAt + 1; at + headerBytes <= blockEnd; at++) {
     const fragment = readFragment(bytes, at);
-    if (fragment !== undefined && startsRecord(fragment)) return at;
+    if (fragment !== undefined && startsRecord(fragment) && isRecord(at, fragment)) return at;
   }
+  // Every block begins with a header, so no value is mistaken for a record from here on.
   for (let block = blockEnd; block < bytes.length; block += blockBytes) {
     const start = findRecordInBlock(bytes, block);
     if (start !== undefined) return start;

@@ -1,7 +1,7 @@
 import { ByteReader, DecodeError } from "../records/bytes.ts";
 import { FileDamage, ForeignDatabase } from "./damage.ts";
 import { encodeVarint } from "./log-batch.ts";
-import type { LogFile } from "./log-file.ts";
+import { type LogFile, readLogPrefix } from "./log-file.ts";
 import { fileName } from "./names.ts";
 
 /** The live files according to LevelDB's manifest. */
@@ -13,8 +13,7 @@ export interface Manifest {
   /** The number of the manifest that the next open creates. */
   readonly nextFileNumber: number;
   readonly tables: readonly Table[];
-  /** Whether a compaction has rewritten any table since LevelDB last opened the database. */
-  readonly hasCompaction: boolean;
+  /** Entries that are ignored count as torn. */
   readonly file: Pick<LogFile, "name" | "end" | "isTorn">;
 }
 
@@ -33,8 +32,15 @@ interface Draft {
   lastSequence: number | undefined;
   nextFileNumber: number;
   readonly tables: Map<number, Omit<Table, "name">>;
-  /** A table that only moves to another level is removed and added again. */
-  readonly removed: Set<number>;
+}
+
+/** An entry of the manifest. */
+interface Edit {
+  logNumber?: number;
+  lastSequence?: number;
+  nextFileNumber?: number;
+  readonly added: Omit<Table, "name">[];
+  readonly removed: number[];
 }
 
 const logNumberTag = 2;
@@ -44,42 +50,71 @@ const comparator = "leveldb.BytewiseComparator";
 /**
  * Replays a manifest file. `names` are the entries of its directory. Throws {@link FileDamage}, or {@link
  * ForeignDatabase} for another key order.
+ *
+ * After a failed write to the manifest, a running compaction flushes the same memtable again and appends further entries.
+ * LevelDB has stopped deleting files by then, so the manifest ends before those entries (R60).
  */
-export function readManifest({ name: file, records, end, isTorn }: LogFile, names: ReadonlySet<string>): Manifest {
+export function readManifest(file: string, bytes: Buffer, names: ReadonlySet<string>): Manifest {
+  const { records, ends, isTorn, damage: logDamage } = readLogPrefix(bytes);
   const draft: Draft = {
     logNumber: undefined,
     lastSequence: undefined,
     nextFileNumber: 0,
     tables: new Map(),
-    removed: new Set(),
   };
-  for (const record of records) {
-    try {
-      applyEdit(draft, new ByteReader(record));
-    } catch (error) {
-      if (error instanceof DecodeError) throw new FileDamage(file, `cannot decode a manifest entry: ${error.message}`);
-      throw error;
+  let [end, damage] = [0, logDamage];
+  for (const [index, record] of records.entries()) {
+    const edit = decodeEditIn(file, record);
+    if (repeatsFlush(edit, draft)) {
+      damage = `the entry at byte ${end} repeats a flush`;
+      break;
     }
+    applyEdit(draft, edit);
+    end = ends[index] as number;
   }
   const { logNumber, lastSequence, nextFileNumber } = draft;
   if (logNumber === undefined || lastSequence === undefined)
-    throw new FileDamage(file, "its first entries are missing");
+    throw new FileDamage(file, damage ?? "its first entries are missing");
   const tables = [...draft.tables.values()].map((table) => {
     // Early versions of LevelDB used the other extension.
     const oldName = fileName(table.number, "sst");
     return { ...table, name: names.has(oldName) ? oldName : fileName(table.number, "ldb") };
   });
+  // If a file is gone, LevelDB has acted on a later entry.
+  const isComplete = names.has(fileName(logNumber, "log")) && tables.every(({ name }) => names.has(name));
+  if (damage !== undefined && !isComplete) throw new FileDamage(file, damage);
   return {
     logNumber,
     lastSequence,
     nextFileNumber,
     tables,
-    hasCompaction: draft.removed.size > 0,
-    file: { name: file, end, isTorn },
+    file: { name: file, end, isTorn: isTorn || damage !== undefined },
   };
 }
 
-function applyEdit(draft: Draft, reader: ByteReader): void {
+/** Only a flush adds a table and removes none, and each memtable has a log of its own. */
+function repeatsFlush({ logNumber, added, removed }: Edit, before: Draft): boolean {
+  return added.length > 0 && removed.length === 0 && logNumber !== undefined && logNumber === before.logNumber;
+}
+
+function applyEdit(draft: Draft, { added, removed, ...numbers }: Edit): void {
+  Object.assign(draft, numbers);
+  // A table that only moves to another level is removed and added again.
+  for (const number of removed) draft.tables.delete(number);
+  for (const table of added) draft.tables.set(table.number, table);
+}
+
+function decodeEditIn(file: string, record: Buffer): Edit {
+  try {
+    return decodeEdit(new ByteReader(record));
+  } catch (error) {
+    if (error instanceof DecodeError) throw new FileDamage(file, `cannot decode a manifest entry: ${error.message}`);
+    throw error;
+  }
+}
+
+function decodeEdit(reader: ByteReader): Edit {
+  const edit: Edit = { added: [], removed: [] };
   while (reader.remaining > 0) {
     const tag = reader.varint();
     switch (tag) {
@@ -89,44 +124,40 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
         break;
       }
       case logNumberTag:
-        draft.logNumber = reader.varint();
+        edit.logNumber = reader.varint();
         break;
       case 3:
-        draft.nextFileNumber = reader.varint();
+        edit.nextFileNumber = reader.varint();
         break;
       case 9: // The previous log number, an obsolete field.
         reader.varint();
         break;
       case 4:
-        draft.lastSequence = reader.varint();
+        edit.lastSequence = reader.varint();
         break;
       case 5: // Where the next compaction of a level starts.
         reader.varint();
         reader.lengthPrefixed();
         break;
-      case 6:
-        applyRemovedTable(draft, reader);
+      case 6: // A level and a table.
+        reader.varint();
+        edit.removed.push(reader.varint());
         break;
       case 7:
-        applyNewTable(draft, reader);
+        edit.added.push(decodeNewTable(reader));
         break;
       default:
         throw new DecodeError(`unknown tag ${tag}`);
     }
   }
+  return edit;
 }
 
-function applyRemovedTable(draft: Draft, reader: ByteReader): void {
-  const [, number] = [reader.varint(), reader.varint()];
-  draft.tables.delete(number);
-  draft.removed.add(number);
-}
-
-function applyNewTable(draft: Draft, reader: ByteReader): void {
+function decodeNewTable(reader: ByteReader): Omit<Table, "name"> {
   const [level, number, size] = [reader.varint(), reader.varint(), reader.varint()];
-  draft.removed.delete(number);
-  draft.tables.set(number, { level, number, size, smallest: reader.lengthPrefixed() });
+  const smallest = reader.lengthPrefixed();
   reader.lengthPrefixed();
+  return { level, number, size, smallest };
 }
 
 /** Encodes a manifest entry that makes LevelDB replay the logs from this one on. */

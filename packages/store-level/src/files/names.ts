@@ -24,3 +24,10 @@ export function manifestNumberOf(name: string): number {
 export function fileName(number: number, extension: "log" | "ldb" | "sst"): string {
   return `${String(number).padStart(6, "0")}.${extension}`;
 }
+
+/** Matches LevelDB's files, including those that its repair leaves behind. */
+export const storeFilePattern: RegExp =
+  /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)|\d{6,}\..+\.kept|UNWRITTEN-\d+|lost)$/;
+
+/** Matches the other entries allowed in a store's directory, such as damaged stores and the node's own files. */
+export const allowedEntryPattern: RegExp = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a-z]+\.json)(\.new)?)$/;

@@ -100,11 +100,6 @@ export class TableCursor {
     return (this.keyLength - other.keyLength || other.sequence - this.sequence || this.rank - other.rank) < 0;
   }
 
-  /** Verifies the remaining chunks without visiting their entries. */
-  async skipRest(): Promise<void> {
-    while (!(await this.#chunks.next()).done);
-  }
-
   async close(): Promise<void> {
     await this.#chunks.return();
   }
