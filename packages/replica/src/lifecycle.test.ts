@@ -1,6 +1,7 @@
 import type { ProposerId } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { buildChangeEntries } from "./test-support/acceptor.test-support.ts";
+import { testLimits } from "./test-support/cluster.test-support.ts";
 import type { Change } from "./api/change.ts";
 import {
   type ScriptedMember,
@@ -145,7 +146,8 @@ describe("admission of client operations", () => {
     expect(drained).toBe(false);
     await acknowledgeWrite();
     await pending;
-    await node.clock.advance(20);
+    // The peers do not answer the last request of a drain.
+    await node.clock.advance(testLimits.roundMs);
     await draining;
   });
 

@@ -48,8 +48,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/acceptor-host.ts",
-        from: "    this.#durable = await store.write(batch);",
-        to: "    this.#durable = await store.write(batch).catch(() => this.#durable);",
+        from: "meta: [...batch.meta, seen] });",
+        to: "meta: [...batch.meta, seen] }).catch(() => this.#durable);",
       },
     ],
     killer: byTest("packages/replica/src/acceptor/acceptor-host.test.ts", "responds to no request of the failed batch"),
@@ -115,6 +115,63 @@ export const durability: readonly Mutant[] = [
       "packages/replica/src/membership/restart-check.test.ts",
       "does not vote until every other member has responded",
     ),
+  },
+  {
+    name: "idle-store-forgets-batches",
+    rule: "R19",
+    breaks: "an idle store keeps its peers' last batch numbers only in memory",
+    rewrites: [
+      {
+        file: "packages/replica/src/acceptor/acceptor-host.ts",
+        from: "if (this.#seen.isOverdue) await this.#writeSeenBatches();",
+        to: "",
+      },
+    ],
+    killer: byTest("packages/replica/src/reverted-disk.test.ts", "a power loss in an idle cluster"),
+  },
+  {
+    name: "idle-store-never-persists",
+    rule: "R19",
+    breaks: "no timer makes an idle store persist its peers' batch numbers",
+    rewrites: [
+      { file: "packages/replica/src/acceptor/seen-batches.ts", from: "      this.#isOverdue = true;\n", to: "" },
+    ],
+    killer: bySimulator(),
+  },
+  {
+    name: "stop-forgets-batches",
+    rule: "R19",
+    breaks: "a store that stops does not persist its peers' last batch numbers",
+    rewrites: [
+      {
+        file: "packages/replica/src/acceptor/acceptor-host.ts",
+        from: "!this.#stopped && this.#seen.isDirty",
+        to: "false",
+      },
+    ],
+    killer: byTest("packages/replica/src/reverted-disk.test.ts", "graceful stops"),
+  },
+  {
+    name: "stop-hides-last-batch",
+    rule: "R19",
+    breaks: "a member stops without telling the others its last batch number",
+    rewrites: [
+      { file: "packages/replica/src/membership/batch-numbers.ts", from: "others.length === 0 ||", to: "true ||" },
+    ],
+    killer: byTest("packages/replica/src/reverted-disk.test.ts", "graceful stops"),
+  },
+  {
+    name: "seen-batch-reported",
+    rule: "R19",
+    breaks: "a batch that only records the peers' numbers is reported, so an idle cluster keeps writing",
+    rewrites: [
+      {
+        file: "packages/replica/src/acceptor/acceptor-host.ts",
+        from: "    await this.#options.store.write({ registers: [],",
+        to: "    this.#durable = await this.#options.store.write({ registers: [],",
+      },
+    ],
+    killer: byTest("packages/replica/src/reverted-disk.test.ts", "snapshots of an idle cluster"),
   },
   {
     name: "seen-not-remembered",
@@ -265,7 +322,7 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/operations/bounded-change.ts",
-        from: "if (!hasSpace()) return",
+        from: "if (!hasSpace() && !renews(decision, current)) return",
         to: "if (false as boolean) return",
       },
     ],

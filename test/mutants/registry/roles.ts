@@ -66,7 +66,7 @@ export const roles: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/seen-batches.ts",
-        from: "    this.#isDirty ||= findMember(configuration, store)?.role === undefined;\n",
+        from: "    if (durable > 0 && !this.isDirty) this.#startTimer();\n",
         to: "",
       },
     ],

@@ -5,7 +5,7 @@ import type { Sighting } from "../api/frame.ts";
 import { mayShareEntry, startsMax } from "./start-history.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** The minimum interval between writes of the peers' batch numbers, which are persisted along with another batch. */
+/** The interval between writes of the peers' batch numbers, and how long a new one waits for a batch to carry it. */
 const persistMs = 1000;
 
 /**
@@ -17,19 +17,33 @@ const sightingsMax = startsMax + 1;
 
 /**
  * The highest durable batch number seen from each other member's store, by reporting process (R19). It is persisted
- * only periodically, because it is additional evidence of data loss, not a vote.
+ * within a second, not before a reply, because it is additional evidence of data loss, not a vote.
  */
 export class SeenBatches {
   readonly #seen: Map<StoreId, readonly Sighting[]>;
   readonly #clock: Clock;
+  readonly #onOverdue: () => void;
   #persistedAt: number;
-  /** Whether a voter has reported a batch that is not in the persisted record. */
-  #isDirty = false;
+  /** Set while a peer has reported a batch that is not in the persisted record. */
+  #cancelTimer: (() => void) | undefined;
+  #isOverdue = false;
 
-  constructor(seen: ReadonlyMap<StoreId, readonly Sighting[]>, clock: Clock) {
+  /** `onOverdue` is called once per interval for as long as no batch has taken a new number. */
+  constructor(seen: ReadonlyMap<StoreId, readonly Sighting[]>, clock: Clock, onOverdue: () => void) {
+    this.#onOverdue = onOverdue;
     this.#seen = new Map(seen);
     this.#clock = clock;
     this.#persistedAt = clock.now();
+  }
+
+  /** Whether a peer has reported a batch that is not in the persisted record. */
+  get isDirty(): boolean {
+    return this.#cancelTimer !== undefined;
+  }
+
+  /** Whether the record needs a batch of its own. */
+  get isOverdue(): boolean {
+    return this.#isOverdue;
   }
 
   batchesOf(store: StoreId): readonly Sighting[] {
@@ -50,21 +64,7 @@ export class SeenBatches {
         ? [sighting]
         : [sighting, ...others].toSorted((a, b) => b.durable - a.durable).slice(0, sightingsMax);
     this.#seen.set(store, highest);
-    this.#isDirty ||= findMember(configuration, store)?.role === undefined;
-  }
-
-  /**
-   * Whether the peers' batch numbers must be persisted now, in a batch of their own. A witness or suspended voter
-   * writes no data batches that could carry them, and may be the only member that can detect a rollback of the
-   * surviving voter's disk (R19). Returns true at most once per interval.
-   */
-  needsImmediateWrite(self: StoreId, configuration: Configuration | undefined): boolean {
-    if (!this.#isDirty || configuration === undefined || findMember(configuration, self)?.role === undefined)
-      return false;
-    const now = this.#clock.now();
-    if (now - this.#persistedAt < persistMs) return false;
-    this.#persistedAt = now;
-    return true;
+    if (durable > 0 && !this.isDirty) this.#startTimer();
   }
 
   /** Forgets the stores that are not members of a new configuration. */
@@ -85,7 +85,22 @@ export class SeenBatches {
   /** Returns the metadata record of the peers' batch numbers, which the caller must write. */
   takeRecord(): MetaEntry {
     this.#persistedAt = this.#clock.now();
-    this.#isDirty = false;
+    this.stop();
     return encodeSeenBatches(this.#seen);
+  }
+
+  /** Cancels the wait for a batch. */
+  stop(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+    this.#isOverdue = false;
+  }
+
+  #startTimer(): void {
+    this.#cancelTimer = this.#clock.after(persistMs, () => {
+      this.#isOverdue = true;
+      this.#startTimer();
+      this.#onOverdue();
+    });
   }
 }

@@ -1,5 +1,6 @@
 import { type Configuration, type Member, dataQuorum, findMember, membersOf, rejoinedAfter } from "@quorate/membership";
 import { isQuorum } from "@quorate/synod";
+import { StartHistory } from "../acceptor/start-history.ts";
 import type { StoreHead, StorePage } from "../api/ports.ts";
 import { type DurableState, adoptedConfiguration, readDurableState, stageOf } from "../encoding/durable-state.ts";
 import { formatMemberNames } from "../membership/reconfiguration-failures.ts";
@@ -42,7 +43,7 @@ export interface MemberStore<Store extends SurvivingStore> {
   readonly member: Member;
   /**
    * The number of durable write batches that peers saw but the store lacks, because it is an old copy or its disk lost
-   * writes (R19).
+   * writes (R19). It is a lower bound if the store has been started since.
    */
   readonly lostBatches: number;
 }
@@ -102,5 +103,8 @@ function countLostBatches(
   clusterStores: readonly { readonly state: DurableState }[],
 ): number {
   const seen = clusterStores.flatMap(({ state }) => state.seen.get(identity.store) ?? []);
-  return Math.max(0, ...seen.map(({ durable }) => durable - head.sequence));
+  // A node that was started on an old copy has reused the numbers of the lost batches.
+  const starts = new StartHistory(head, "rescue");
+  const lost = seen.filter(({ process, durable }) => durable > starts.batchLimitOf(process));
+  return Math.max(0, ...lost.map(({ durable }) => Math.max(1, durable - head.sequence)));
 }

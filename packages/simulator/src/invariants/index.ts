@@ -21,6 +21,7 @@ import { reportedPromisesAreKept } from "./reported-promises-are-kept.ts";
 import { resultsAreChosen } from "./results-are-chosen.ts";
 import { revisionsIncrease } from "./revisions-increase.ts";
 import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, witnessStoresNoData } from "./roles.ts";
+import { seenBatchesArePersisted } from "./seen-batches-are-persisted.ts";
 import { ticketsBlockOnlyCompetitors } from "./tickets.ts";
 import {
   commitsFollowTheChoice,
@@ -42,7 +43,7 @@ import {
 import { votesMatchAdoptedEpoch } from "./votes-match-adopted-epoch.ts";
 
 /** Creates a new instance of every invariant, for one run. */
-export function allInvariants(retainedLinks: number): readonly Invariant[] {
+export function allInvariants(retainedLinks: number, now: () => number): readonly Invariant[] {
   return [
     oneValuePerBallot(),
     conditionalAcceptsCompleteTheirPrepare(),
@@ -56,6 +57,7 @@ export function allInvariants(retainedLinks: number): readonly Invariant[] {
     oldBallotsOnAQuorumAreChosen(),
     oneClusterInvariant(),
     onlyMembersVote(),
+    seenBatchesArePersisted(now),
     responsesMatchAdoptedEpoch(),
     onlyReplicatedTombstonesAreCollected(),
     revisionsIncrease(),

@@ -1,5 +1,6 @@
 import type { Frame } from "@quorate/replica";
 import type { Configuration } from "@quorate/membership";
+import type { Disk } from "../world/disk.ts";
 import type { DurableStep, StoreView, ClusterObserver } from "./cluster-observer.ts";
 
 /** The state of a key that was returned to a client. */
@@ -28,7 +29,7 @@ export interface Invariant {
    */
   readonly onSent?: (frame: Frame, observer: ClusterObserver, isOlder: boolean) => string | undefined;
   /** Called when a frame arrives at a process that runs on a store. */
-  readonly onArrived?: (frame: Frame, store: StoreView) => void;
+  readonly onArrived?: (frame: Frame, store: StoreView, disk?: Disk) => void;
   /** Called when a membership change returns this configuration to an administrator. */
   readonly onReconfigured?: (configuration: Configuration, observer: ClusterObserver) => string | undefined;
   /** Called when a client receives a result. */

@@ -34,7 +34,7 @@ export class InvariantMonitor {
   #violation: Violation | undefined;
 
   constructor(trace: Trace, now: () => number, retainedLinks: number) {
-    this.#invariants = allInvariants(retainedLinks);
+    this.#invariants = allInvariants(retainedLinks, now);
     this.#onSent = this.#invariants.filter(({ onSent }) => onSent !== undefined);
     this.#onDurable = this.#invariants.filter(({ onDurable }) => onDurable !== undefined);
     this.#onArrived = this.#invariants.filter(({ onArrived }) => onArrived !== undefined);
@@ -100,7 +100,7 @@ export class InvariantMonitor {
     if (store === undefined) return;
     for (const { kind, body } of frame.messages)
       if (kind === "question") this.witness.transactions.onArrived(body, store.id);
-    for (const invariant of this.#onArrived) invariant.onArrived?.(frame, store);
+    for (const invariant of this.#onArrived) invariant.onArrived?.(frame, store, disk);
   }
 
   reconfigured(configuration: Configuration): void {
