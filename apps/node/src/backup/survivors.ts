@@ -2,8 +2,10 @@ import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { hasWitness } from "@quorate/membership";
 import { type Survey, findUndecidedTransactions, surveyStores } from "@quorate/replica";
-import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
+import { type StoreCopy, StoreError, openStoreCopy } from "@quorate/store-level";
 import { describeHealedRecords } from "../base/healed-records.ts";
+import { listDamagedStores } from "../base/damaged-stores.ts";
+import { addAsideStores } from "./aside-stores.ts";
 import { BackupError } from "./format/backup-error.ts";
 
 /** A surviving store and the time of its last write. */
@@ -34,11 +36,22 @@ export async function withSurvivors<Result>(
   // `mkdtemp` makes the directory private, and unique even where containers share a PID.
   const scratch = await mkdtemp(scratchPrefix);
   const stores: SurvivingStore[] = [];
+  let copies = 0;
+  const open = async (directory: string): Promise<SurvivingStore> => {
+    const writtenAt = await lastWriteTime(directory);
+    return { directory, writtenAt, ...(await openStoreCopy(directory, join(scratch, String(copies++)))) };
+  };
   try {
-    for (const [index, directory] of directories.entries()) {
-      const writtenAt = await lastWriteTime(directory);
-      stores.push({ directory, writtenAt, ...(await openStoreCopy(directory, join(scratch, String(index)))) });
+    for (const directory of directories) {
+      try {
+        stores.push(await open(directory));
+      } catch (error) {
+        // A node can stop after it has moved its store aside, and before it has created the next one.
+        const hasNoStore = error instanceof StoreError && error.code === "FOREIGN";
+        if (!hasNoStore || listDamagedStores(directory).length === 0) throw error;
+      }
     }
+    await addAsideStores(stores, directories, open);
     const survey = surveyStores(stores);
     if (typeof survey === "string") {
       throw new BackupError("BACKUPS_APART", survey, "pass data directories of members of the same cluster");

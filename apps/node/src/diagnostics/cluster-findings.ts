@@ -3,7 +3,14 @@ import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { type Finding, Findings, diagnoseCertificates, diagnoseHost } from "./finding.ts";
 import { diagnoseHealth, diagnoseStandbyCode } from "./health-findings.ts";
 import { diagnoseAutopilot, diagnoseQuorum, diagnoseStandbys, diagnoseZones } from "./layout-findings.ts";
-import { type ClusterCondition, canReconfigure, isVoter, memberRecoveryAdvice, namesOf } from "./recovery-advice.ts";
+import {
+  type ClusterCondition,
+  canReconfigure,
+  damagedStoreMetadata,
+  isVoter,
+  memberRecoveryAdvice,
+  namesOf,
+} from "./recovery-advice.ts";
 import { diagnoseMutualTrust, toSecurityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";
 
@@ -43,7 +50,8 @@ export function diagnoseCluster(survey: ClusterReport, localNodeName?: string): 
   const alive = runningStoreIds(survey, reports);
   const { newest, standbys = [], autopilot } = survey;
   const full = new Set(reports.filter(isDiskFull).map(({ storeId }) => storeId));
-  const condition = { members: newest.members, alive, full };
+  const damaged = damagedStoreIds(survey);
+  const condition = { members: newest.members, alive, full, damaged };
   // A standby does not count toward the majority of clocks that fires an alarm (R24), but it will after a promotion.
   const otherClocks = [
     ...reports.filter(isStandby),
@@ -56,7 +64,7 @@ export function diagnoseCluster(survey: ClusterReport, localNodeName?: string): 
     ...diagnoseHealth(reports.map(({ status }) => status)),
     ...diagnoseStandbyCode(survey.code ?? []),
     ...checkMembers(survey, reports, condition),
-    ...diagnoseQuorum(newest, alive, full, newest.joint ? undefined : Math.min(...tolerated)),
+    ...diagnoseQuorum(newest, alive, full, newest.joint ? undefined : Math.min(...tolerated), damaged),
     ...diagnoseZones(newest.joint ? newest.joining : newest.members),
     ...diagnoseStandbys(standbys, alive),
     ...(autopilot === undefined
@@ -71,7 +79,7 @@ export function diagnoseCluster(survey: ClusterReport, localNodeName?: string): 
     ),
     ...checkMatchingSoftware(reports),
     ...checkStoredMachines(reports),
-    ...allReports.flatMap((report) => checkNode(report, newest, reports)),
+    ...allReports.flatMap((report) => checkNode(report, newest, reports, damaged.size > 0)),
   ];
   const order = ["must", "note", "ok"];
   return all.toSorted((a, b) => order.indexOf(a.urgency) - order.indexOf(b.urgency));
@@ -113,6 +121,12 @@ function runningStoreIds({ newest, silent }: Survey<NodeReport>, reports: readon
     return reason === "UNIMPLEMENTED" || (reason === "UNREACHABLE" && isReached);
   });
   return new Set([...reports, ...presumedRunning].map(({ storeId }) => storeId));
+}
+
+function damagedStoreIds({ newest, silent }: Survey<NodeReport>): ReadonlySet<string> {
+  const waiting = silent.filter(({ error }) => error.metadata["store"] === damagedStoreMetadata.store);
+  const members = allMembers(newest).filter(({ peerUrl }) => waiting.some(({ endpoint }) => endpoint === peerUrl));
+  return new Set(members.map(({ storeId }) => storeId));
 }
 
 function checkMembers(
@@ -241,7 +255,12 @@ function checkStoredMachines(reports: readonly NodeReport[]): readonly Finding[]
   return findings.all;
 }
 
-function checkNode(report: NodeReport, newest: NodeReport, reports: readonly NodeReport[]): readonly Finding[] {
+function checkNode(
+  report: NodeReport,
+  newest: NodeReport,
+  reports: readonly NodeReport[],
+  hasDamagedMembers: boolean,
+): readonly Finding[] {
   const { member, clusterId, status, host, stage, isServing, room } = report;
   const findings = new Findings(member);
   if (clusterId !== newest.clusterId) {
@@ -261,7 +280,9 @@ function checkNode(report: NodeReport, newest: NodeReport, reports: readonly Nod
     findings.fail(
       "quorum",
       "the node cannot reach a quorum, or is shutting down",
-      "restart the members that are down, and check the network between the nodes",
+      hasDamagedMembers
+        ? "follow the advice for the cluster, and check the network between the nodes"
+        : "restart the members that are down, and check the network between the nodes",
     );
   }
   if (!isStandby(report)) addConnectivityFindings(findings, report, allMembers(newest), reports);

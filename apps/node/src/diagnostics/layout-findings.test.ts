@@ -65,7 +65,7 @@ describe("diagnoseQuorum", () => {
       ]);
       const [{ todo } = expect.unreachable()] = quorumFindingsFor(members, "w");
       expect(todo).toContain("restore a backup");
-      expect(todo).not.toContain("rescue");
+      expect(todo).not.toContain("on the data directories of");
     }
   });
 

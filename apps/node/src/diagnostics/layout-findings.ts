@@ -14,9 +14,10 @@ export function diagnoseQuorum(
   alive: ReadonlySet<string>,
   full: ReadonlySet<string> = new Set(),
   toleratedMax: number = Number.POSITIVE_INFINITY,
+  damaged?: ReadonlySet<string>,
 ): readonly Finding[] {
   const findings = new Findings("cluster");
-  const condition = { members, alive, full, toleratedMax };
+  const condition = { members, alive, full, toleratedMax, damaged };
   const voters = members.filter(isVoter);
   const [survivor] = voters;
   if (survivor !== undefined && voters.length === 1 && members.length > 1) {

@@ -10,7 +10,12 @@ export interface ClusterCondition {
   readonly alive: ReadonlySet<string>;
   /** The running members whose disk is full. */
   readonly full: ReadonlySet<string>;
+  /** The members that wait with a damaged store. */
+  readonly damaged?: ReadonlySet<string> | undefined;
 }
+
+/** The metadata of the NOT_READY error of a node that waits with a damaged store. */
+export const damagedStoreMetadata = { store: "damaged" } as const;
 
 /** Whether a member votes on data. Releases up to 0.2.0 have only voters, and report no role. */
 export function isVoter({ role = "voter" }: Pick<Member, "role">): boolean {
@@ -34,11 +39,18 @@ export function canServe(condition: Omit<ClusterCondition, "full">): boolean {
  * Returns the advice for a member that is down. `isEmpty` means that a node with a different store responds at its URL.
  */
 export function memberRecoveryAdvice(
-  { name, role, peerUrl }: Member,
+  { name, role, peerUrl, storeId }: Member,
   isEmpty: boolean,
   condition: ClusterCondition,
 ): string {
-  const restart = isEmpty ? "restart it on its own data directory" : "restart it";
+  if (condition.damaged?.has(storeId) === true) {
+    return canReconfigure(condition)
+      ? "wait: it replaces its store by itself; otherwise check its log"
+      : "keep its data directory, and follow the advice for the quorum; a restart does not help";
+  }
+  const restart = isEmpty
+    ? "if it has moved its store to damaged-DATE, keep that for `quorate rescue`; otherwise restart it on its own data directory"
+    : "restart it";
   if (!canReconfigure(condition)) {
     const why =
       role === "voter" && condition.members.filter(isVoter).length === 1
@@ -60,17 +72,26 @@ export function memberRecoveryAdvice(
 }
 
 /** The advice for a cluster that cannot replace the members that are down. */
-export function quorumLossAdvice({ members, alive }: Omit<ClusterCondition, "full">): string {
-  const running = members.filter(({ storeId }) => alive.has(storeId));
-  const down = members.filter((member) => !running.includes(member));
-  const restart = `restart ${namesOf(down)}; if the data there is permanently lost, stop all nodes`;
+export function quorumLossAdvice({ members, alive, damaged }: Omit<ClusterCondition, "full">): string {
+  const available = members.filter(({ storeId }) => alive.has(storeId) || damaged?.has(storeId) === true);
+  const down = members.filter((member) => !available.includes(member));
+  // A restart is pointless if the members that are down cannot complete a quorum.
+  const intact = new Set(members.map(({ storeId }) => storeId).filter((storeId) => damaged?.has(storeId) !== true));
+  const stop =
+    down.length > 0 && canReconfigure({ members, alive: intact })
+      ? `restart ${namesOf(down)}; if the data there is permanently lost, stop all nodes`
+      : "stop all nodes";
   const restore = "`quorate start --form --restore FILE`";
   const rejoin = "then add the other nodes with --join; every node needs an empty --data-dir";
-  if (running.every(({ role }) => role === "witness"))
-    return `${restart}, and restore a backup with ${restore}, ${rejoin}`;
-  const rescue = `run \`quorate rescue DIR... --unsafe --out FILE\` on the data directories of ${namesOf(running)}`;
-  const stale = running.some(isVoter) ? "" : " (or use a backup that is newer than the failover)";
-  return `${restart}, ${rescue}${stale}, and restore it with ${restore}, ${rejoin} (quorate-etcd: instead, run \`etcdctl snapshot save\` before you stop a survivor, and restart one with --force-new-cluster)`;
+  const command = "`quorate rescue DIR... --unsafe --out FILE`";
+  if (available.every(({ role }) => role === "witness")) {
+    const rescue = `if a voter's data directory remains, even a damaged one, ${command} creates a backup from it`;
+    return `${stop}, and restore a backup with ${restore}, ${rejoin}; ${rescue}`;
+  }
+  const others = down.length === 0 ? "" : ", and on any others that remain, even damaged ones";
+  const rescue = `run ${command} on the data directories of ${namesOf(available)}${others}`;
+  const stale = available.some(isVoter) ? "" : " (or use a backup that is newer than the failover)";
+  return `${stop}, ${rescue}${stale}, and restore it with ${restore}, ${rejoin} (quorate-etcd: instead, run \`etcdctl snapshot save\` before you stop a survivor, and restart one with --force-new-cluster)`;
 }
 
 export function namesOf(members: readonly Member[]): string {

@@ -1,11 +1,10 @@
-import { readdirSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { isReplaceable, findMember, membersOf } from "@quorate/membership";
 import { LostDataError, type ReplicaStatus } from "@quorate/replica";
 import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
 import type { Damage, Membership, NodeStore } from "../metadata-files.ts";
 import { damageFile, memberFile, removedFile, standbyFile } from "../metadata-files.ts";
-import { tryOrUndefined } from "../../base/try.ts";
+import { listDamagedStores } from "../../base/damaged-stores.ts";
 
 /** The maximum number of damaged stores that are kept, so that a failing disk does not fill up with them. */
 const keptMax = 3;
@@ -14,11 +13,6 @@ const keptMax = 3;
 export function isCorruptionError(error: unknown): boolean {
   if (error instanceof LostDataError) return true;
   return error instanceof StoreError && (error.code === "CORRUPT" || error.code === "INCOMPLETE");
-}
-
-/** The subdirectories that contain damaged stores. */
-export function listDamagedStores(directory: string): readonly string[] {
-  return tryOrUndefined(() => readdirSync(directory))?.filter((name) => name.startsWith(asidePrefix)) ?? [];
 }
 
 /** Explains why a damaged store cannot be replaced automatically, and what the operator can do. */
@@ -46,7 +40,8 @@ export async function recordDamage(directory: string, reason: string, blank?: No
     throw new Irreplaceable(
       `the cluster has ${others}, so the store cannot be replaced and was left in place. If ` +
         "another program changed its files, such as a copy or sync tool, undo the change and restart. " +
-        "Otherwise create a new cluster with --form in an empty --data-dir, and restore a backup with --restore. " +
+        "Otherwise create a new cluster with --form in an empty --data-dir, and restore a backup with --restore; " +
+        "`quorate rescue` creates one from the data directories of all members, even damaged ones. " +
         "A cluster of three members replaces a damaged store automatically, unless it is that of the only voter",
     );
   }
@@ -126,3 +121,4 @@ function membershipToRecover(earlier: Damage | undefined): Membership | undefine
   if (earlier === undefined || earlier.successor === null) return earlier?.lost;
   return { ...earlier.lost, stores: [...earlier.lost.stores, earlier.successor] };
 }
+export { listDamagedStores };

@@ -16,6 +16,8 @@ export interface BaseContext {
   readonly name: string;
   /** Returns the replica. Throws NOT_READY until the store is open. */
   readonly replica: () => Replica;
+  /** Sets the cause that NOT_READY reports until the store is open. Undefined means an ordinary start. */
+  readonly explainNotReady: (cause: { message: string; metadata: Record<string, string> } | undefined) => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;

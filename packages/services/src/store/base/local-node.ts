@@ -26,12 +26,14 @@ export interface LocalNode {
 /** Creates a node without a replica. */
 export function createLocalNode({ name, clock, random, log, requestTimeoutMs = 5_000 }: NodeOptions): LocalNode {
   let attached: Replica | undefined;
+  let cause: Parameters<BaseContext["explainNotReady"]>[0];
   const replica = (): Replica => {
-    if (attached === undefined) throw new ServiceError("NOT_READY", `${name} is starting`);
-    return attached;
+    if (attached !== undefined) return attached;
+    throw new ServiceError("NOT_READY", cause?.message ?? `${name} is starting`, cause?.metadata);
   };
+  const explainNotReady = (given: typeof cause): void => void (cause = given);
   return {
-    base: { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) },
+    base: { name, clock, random, log, replica, explainNotReady, requestTimeoutMs, deadlines: new DeadlineTimer(clock) },
     attached: () => attached,
     attach: (opened) => void (attached = opened),
   };
