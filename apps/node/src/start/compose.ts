@@ -40,7 +40,7 @@ import { allRoutes } from "../http/routes/all.ts";
 import { announceDeparture } from "./standby/depart.ts";
 import { ShutdownController } from "./shutdown-controller.ts";
 import type { Host } from "./host.ts";
-import { listDamagedStores } from "./recovery/recovery.ts";
+import { listDamagedStores } from "../base/damaged-stores.ts";
 import {
   needsSandbox,
   nodeMemoryBudget,

@@ -25,6 +25,8 @@ import {
   recordMembership,
   resumeRecovery,
 } from "./recovery/recovery.ts";
+import { awaitQuorumOfOthers } from "./recovery/await-quorum.ts";
+import { PeerClient } from "./joining/peer-client.ts";
 import { rejectCopiedDirectory } from "./joining/copied-directory.ts";
 
 /** How often a node with a full disk retries. */
@@ -56,7 +58,7 @@ export async function openStore(parts: NodeComponents, requested: OpenStoreOptio
   const { dataDirectory } = options;
   const { log } = parts.node;
   try {
-    const damage = await resumeRecovery(dataDirectory);
+    const damage = await resumeRecoveryWithQuorum(parts, options);
     if (damage !== undefined) return await openReplacement(parts, given, damage);
     try {
       const isRestored = await restore(parts, given);
@@ -66,7 +68,7 @@ export async function openStore(parts: NodeComponents, requested: OpenStoreOptio
       log.error({ reason: reasonOf(error), err: error }, "the store is damaged");
       await recordDamage(dataDirectory, firstLineOf(error)).catch((why: unknown) => throwIrreplaceable(error, why));
     }
-    const found = await resumeRecovery(dataDirectory);
+    const found = await resumeRecoveryWithQuorum(parts, options);
     if (found === undefined)
       throw new Error(
         "cannot replace the damaged store: the recovery's progress file, quorate-damage.json, disappeared from the data directory",
@@ -104,6 +106,13 @@ async function applyStandbyRegistration(
   const urls = [...new Set([...registration.seeds, ...(given.kind === "join" ? given.urls : [])])];
   const bootstrapMode = { kind: "registered", cluster: registration.cluster, urls } as const;
   return { ...options, bootstrapMode, advertiseUrl: addressOfMember(options, registration.url) };
+}
+
+async function resumeRecoveryWithQuorum(parts: NodeComponents, options: StartOptions): Promise<Damage | undefined> {
+  const caller = { signal: parts.exits.stopping, encryptionFor: createStartupEncryption(parts.certificates) };
+  const checkHealth = (url: string, token?: string) => new PeerClient(url, caller, token).checkHealth();
+  await awaitQuorumOfOthers(options, parts.node, { ...caller, checkHealth });
+  return await resumeRecovery(options.dataDirectory);
 }
 
 async function openReplacement(parts: NodeComponents, given: OpenStoreOptions, damage: Damage): Promise<OpenedStore> {

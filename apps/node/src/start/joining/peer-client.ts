@@ -3,7 +3,11 @@ import { type Connection, type Ended, Http2Connection, type Method } from "@quor
 import type { Encryption } from "@quorate/client/tls";
 import { withTimeout } from "@quorate/primitives";
 import { services } from "@quorate/protos/calls";
-import type { ChangeProgressReceived, MemberListResponseReceived } from "@quorate/protos/contract";
+import type {
+  ChangeProgressReceived,
+  MemberListResponseReceived,
+  StatusResponseReceived,
+} from "@quorate/protos/contract";
 import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../../base/log.ts";
 
@@ -64,6 +68,14 @@ export class PeerClient {
   async identify(): Promise<{ storeId: string; member: string; level: number; stage: string }> {
     const { storeId, header, level, stage } = await this.#callUnary(Maintenance.Status);
     return { storeId, member: header?.member ?? "", level: Number(level), stage };
+  }
+
+  /** Makes the node read from a quorum, and returns its status with the result. */
+  async checkHealth(): Promise<StatusResponseReceived> {
+    let status: StatusResponseReceived | undefined;
+    await this.#call(Maintenance.Status, { checkHealth: true }, (received) => (status = received), 3 * timeoutMs);
+    if (status === undefined) throw new PeerRequestError(undefined, `${this.#url} returned no response`);
+    return status;
   }
 
   addMember(name: string, peerUrl: string, onProgress: OnProgress, role?: "witness"): Promise<void> {
