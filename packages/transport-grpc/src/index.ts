@@ -11,6 +11,7 @@ export {
   type TransportLimits,
   peerServerOptions,
 } from "./options.ts";
+export { checkServerUsage } from "./peer-certificate.ts";
 export { type Encrypt, PeerCredentials } from "./peer-credentials.ts";
 export { widenServerWindows } from "./server-window.ts";
 export { type Place, placeOf, targetOf } from "./target.ts";

@@ -17,6 +17,7 @@ import {
 import { defaultTransportLimits } from "./default-limits.ts";
 import { describeOutdatedAddress, rejectForeignStore } from "./identity-checks.ts";
 import { type GrpcTransportOptions, type TransportEvent, peerServerOptions } from "./options.ts";
+import { byNodeCertificate } from "./peer-certificate.ts";
 import type { Encrypt } from "./peer-credentials.ts";
 import { systemClock, systemRandom } from "./system.ts";
 import { placeOf } from "./target.ts";
@@ -25,7 +26,7 @@ import { createWarningObservers } from "./warnings.ts";
 
 /** PEM-encoded credentials for mutual TLS between replicas. */
 export interface PeerTls {
-  /** The CA certificate. Every holder of a certificate that it signed is trusted as a peer. */
+  /** The CA certificate. Every holder of a server certificate that it signed is trusted as a peer. */
   readonly ca: string | Buffer;
   /** This replica's certificate. It must be valid for the host in its address, as a server and as a client. */
   readonly cert: string | Buffer;
@@ -102,6 +103,7 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
     },
     limits: transportLimits,
     encrypt,
+    ...(tls && { authentication: byNodeCertificate }),
     onEvent: options.onTransportEvent ?? warnings.onTransportEvent,
   };
   const transport = createGrpcTransport(transportOptions);

@@ -3,7 +3,7 @@ import { QuorateError } from "@quorate/client";
 import type { EmbeddedNode } from "@quorate/node";
 import { messageOf } from "@quorate/primitives";
 import { isUnsettled } from "./membership.ts";
-import { type NodeContext, openMemberNode, removedRefusal } from "./open-node.ts";
+import { type NodeContext, explain, openMemberNode, removedRefusal } from "./open-node.ts";
 import { Roster, type Seat, hasRoomForVoter } from "./roster.ts";
 
 export interface NodeObserver {
@@ -34,7 +34,9 @@ export async function runNode(context: NodeContext, observer: NodeObserver): Pro
     },
   );
   const end = await node.closed;
-  if (end.reason === "failed") throw new Error(`the node failed: ${messageOf(end.error)}`, { cause: end.error });
+  if (end.reason !== "failed") return;
+  if (end.error instanceof QuorateError && end.error.reason === "STORE_MISMATCH") throw explain(end.error, settings);
+  throw new Error(`the node failed: ${messageOf(end.error)}`, { cause: end.error });
 }
 
 /** Completes the node's admission, and then waits for its removal. */
