@@ -31,7 +31,8 @@ it("Prometheus scrapes a node with TLS and authentication, and notices when it i
       "--trusted-ca-file",
       pathOf("ca.pem"),
     ]);
-    const flags = ["--endpoints", node.info.grpcUrl, "--cacert", pathOf("ca.pem"), "--timeout", `${hangMs}ms`];
+    const own = ["--cert", pathOf("client.pem"), "--key", pathOf("client.key")];
+    const flags = ["--endpoints", node.info.grpcUrl, "--cacert", pathOf("ca.pem"), ...own, "--timeout", `${hangMs}ms`];
     await cli("user", "add", "prometheus", "--out", pathOf("prometheus.token"), ...flags);
     await cli("user", "add", "alice", "--role", "admin", "--out", pathOf("alice.token"), ...flags);
     await cli("auth", "enable", "--token-file", pathOf("alice.token"), ...flags);

@@ -189,7 +189,8 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
     ];
     const { grpcUrl } = (await cluster.start("n1", ["--form", ...flags])).info;
     for (const name of ["n2", "n3"]) await cluster.start(name, ["--join", grpcUrl, ...flags]);
-    const common = ["--endpoints", grpcUrl, "--cacert", pathOf("ca.pem"), "--timeout", `${hangMs}ms`];
+    const own = ["--cert", pathOf("client.pem"), "--key", pathOf("client.key")];
+    const common = ["--endpoints", grpcUrl, "--cacert", pathOf("ca.pem"), ...own, "--timeout", `${hangMs}ms`];
     await cli("user", "add", "alice", "--role", "admin", "--out", pathOf("alice.token"), ...common);
     await cli("auth", "enable", "--token-file", pathOf("alice.token"), ...common);
     token = readFileSync(pathOf("alice.token"), "utf8").trim();

@@ -27,7 +27,7 @@ export function useNodes() {
     },
     start: async (name: string, options: OpenOptions = {}): Promise<OpenNode> => {
       const [dir, anyPort] = [join(folder, name), `${hasTls ? "https" : "http"}://127.0.0.1:0`];
-      const tls = { certFile: `${dir}.pem`, keyFile: `${dir}.key`, trustedCaFile };
+      const tls = { certFile: `${dir}.pem`, keyFile: `${dir}.key`, trustedCaFile, clientCertAuth: false };
       const common = { listen: anyPort, http: anyPort, machines: [counter], valueBytesMax, timeoutMs: hangMs };
       const node = await open({ name, dir, log: () => {}, ...common, ...(hasTls && { tls }), ...options });
       nodes.unshift(node);
