@@ -156,7 +156,8 @@ it("requires etcd's root for a change, and a token to join a cluster with native
   await anonymous.run("auth", "enable");
   await expect(addMember(anonymous, second)).rejects.toThrow("user name is empty");
   const token = join(temporaryDirectory(), "token");
-  await runQuorate(m1, "user", "add", "root", "--role", "admin", "--out", token);
+  const own = `--token-file=${join(m1.dataDir, "node/quorate-pass")}`;
+  await eventually(() => runQuorate(m1, "user", "add", "root", "--role", "admin", "--out", token, own));
   await runQuorate(m1, "auth", "enable", "--token-file", token);
 
   const start = await addMember(root, second, "--learner");

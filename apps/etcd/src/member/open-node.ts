@@ -6,6 +6,7 @@ import { fromSnapshot } from "@quorate/node/internal";
 import { messageOf, shellQuote } from "@quorate/primitives";
 import { readStagedSettings } from "../snapshot/staging.ts";
 import { inspectDataDirectory, isLearnerDirectory, readPeerUrls } from "./data-directory.ts";
+import { restrictDataDirectory } from "./private-directory.ts";
 import { forceNewCluster } from "./force-new-cluster.ts";
 import { Roster, type RosterView, hasRoomForVoter } from "./roster.ts";
 import { type NodeSettings, type Peer, StartRefusal, witnessZone } from "./settings.ts";
@@ -31,6 +32,7 @@ const reminderMs = 5_000;
 export async function openMemberNode(context: NodeContext): Promise<EmbeddedNode> {
   const { settings } = context;
   const { initial, isWitness } = settings;
+  await restrictDataDirectory(settings.dataDir);
   try {
     const isReplaced = await forceNewCluster({
       ...settings,

@@ -1,6 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import type { Server, TLSSocket } from "node:tls";
-import { commonNamesOf, hostsOf, named, refusal } from "@quorate/client/tls";
+import { commonNamesOf, named, refusal } from "@quorate/client/tls";
+import { checkServerUsage } from "@quorate/transport-grpc";
 import type { Logger } from "../../base/log.ts";
 import { isolateErrors } from "../isolate.ts";
 import type { Identity } from "./identities.ts";
@@ -16,8 +17,6 @@ export interface PresentedCertificate {
   /** OpenSSL's code for the verification failure. */
   readonly problem: string;
 }
-
-const serverAuth = "1.3.6.1.5.5.7.3.1";
 
 /** Verifies a client's certificate. */
 export function verifyClient(
@@ -46,14 +45,6 @@ export function verifyPeer(
   const names = commonNamesOf(certificate);
   if (allowedNames === undefined || names.some((name) => allowedNames.includes(name))) return undefined;
   return `the common name of ${named(certificate)} is not in --peer-cert-allowed-cn (${allowedNames.join(", ")})`;
-}
-
-/** With a shared CA, this distinguishes node certificates, which are server certificates, from client certificates. */
-function checkServerUsage(certificate: X509Certificate): string | undefined {
-  // Node.js exposes the extended key usage as `keyUsage`, which is undefined if the extension is absent.
-  const { keyUsage: uses } = certificate as { readonly keyUsage: readonly string[] | undefined };
-  if (uses !== undefined) return uses.includes(serverAuth) ? undefined : "lacks the extended key usage serverAuth";
-  return hostsOf(certificate).length > 0 ? undefined : "has no subject alternative names";
 }
 
 function verifyChain({ certificate, isAuthorized, problem }: PresentedCertificate, authorities: string): Rejection {

@@ -18,7 +18,7 @@ const guardedDetail =
   "to use tokens instead, run `quorate auth enable` with an administrator's token";
 const restrictedDetail =
   "the etcd clients of this cluster must authenticate, so this call requires a member's token; " +
-  "pass --token-file DATA_DIR/node/quorate-pass";
+  "pass --token-file DATA_DIR/node/quorate-pass, or DATA_DIR/quorate-pass for a node of `quorate start`";
 
 type StoredUsers = Pick<Current, "payload" | "version">;
 
