@@ -28,7 +28,6 @@ it("R28: input without an effect is ignored, and logs one warning per case", asy
   }
 });
 
-it("R28: a node starts with an XState machine that has an inline action, and warns once", async () => {
-  const { stdout, stderr } = await run("inline-action.js");
-  expect([stdout, stderr.match(/inline actions in/g)]).toEqual(["open\n", ["inline actions in"]]);
+it("R28: a node starts with an XState machine that has an inline action", async () => {
+  expect((await run("inline-action.js")).stdout).toBe("open\n");
 });

@@ -66,10 +66,6 @@ export const featureLevels = {
   failureOwners: 8,
   /** The revision from which a kept TTL counts, in a key's tag. Older releases would not parse that TTL. */
   expiryTimes: 8,
-  /** The right to take backups. Older releases would not recognize it. */
-  backupRight: 8,
-  /** Peer keys that change when a member is removed. Older releases would keep accepting the previous key. */
-  keyRotation: 8,
 } as const;
 
 export type Feature = keyof typeof featureLevels;
