@@ -15,7 +15,7 @@ it.each([
   const links = page.getByRole("list", { name: "Advanced lessons" }).getByRole("link");
   await links.first().waitFor();
   const lessons = await links.evaluateAll((all) => all.map((link) => link.getAttribute("href") ?? ""));
-  for (const hash of [...lessons.map((lesson) => `${lesson}/14`), "#cluster"]) {
+  for (const hash of [...lessons.map((lesson) => `${lesson}/14`), "#lesson=joint/41", "#cluster"]) {
     await page.goto(`${browserFixture.baseUrl()}#trace`);
     await page.goto(browserFixture.baseUrl() + hash);
     await page.locator(".diagram-drawing, svg.stage").waitFor();
