@@ -10,7 +10,9 @@ import { addMember, listMembers, removeMember, startThreeMembers } from "./suppo
 import { tlsFlags } from "./support/member-failures.ts";
 import { endWithTest, startProcess, temporaryDirectory } from "./support/server-process.ts";
 
-const doctor = async (url: string): Promise<string> => (await quorate(["doctor", `--endpoints=${url}`])).stdout;
+const doctor = async (url: string, ...flags: string[]): Promise<string> =>
+  (await quorate(["doctor", `--endpoints=${url}`, ...flags])).stdout;
+const tokenOf = (dataDir: string): string => `--token-file=${join(dataDir, "quorate-pass")}`;
 
 it("recovers from a lost majority as doctor and rescue advise", async (context) => {
   const directory = temporaryDirectory();
@@ -20,7 +22,7 @@ it("recovers from a lost majority as doctor and rescue advise", async (context) 
   await root.run("put", "a", "1");
   await enableAuth(etcdctl(context, [m1.url]));
   await m2.kill();
-  expect(await doctor(m1.peerUrl)).toContain("quorate rescue");
+  expect(await doctor(m1.peerUrl, tokenOf(join(m1.dataDir, "node")))).toContain("quorate rescue");
   await m1.kill();
 
   const file = join(directory, "backup");
@@ -34,7 +36,7 @@ it("recovers from a lost majority as doctor and rescue advise", async (context) 
   await node.stop();
   await endWithTest(spawnMember({ ...m1, dataDir })).ready();
 
-  expect(await doctor(m1.peerUrl)).toContain("etcdctl member add");
+  expect(await doctor(m1.peerUrl, tokenOf(dataDir))).toContain("etcdctl member add");
   const added = await (await addMember(root, await planMember(temporaryDirectory(), "m2")))().ready();
   await expectProtected(etcdctl(context, [added.url]));
   expect(await root.run("get", "a")).toBe("a\n1");

@@ -141,7 +141,7 @@ it("never ignores a security setting", async () => {
   expect([...foreignFlags].filter(([name, { treatment }]) => treatment === "warn" && isSecuritySetting(name))).toEqual(
     [],
   );
-  await expect(read(`${configFile("")} --client-cert-auth`)).rejects.toThrow("would override");
+  await expect(read(`${configFile("name: a")} --client-cert-auth`)).rejects.toThrow("would override");
   await expect(read("--trusted-ca-file=", { ETCD_TRUSTED_CA_FILE: "a" })).rejects.toThrow("would override");
   await expect(read("--name=a", { ETCD_CA_FILE: "a" })).rejects.toThrow("unknown security setting");
 });

@@ -203,6 +203,7 @@ class Services implements Gateway {
     const refusal = this.guard.findRefusal();
     if (refusal !== undefined) return this.#fail(refusal);
     if (this.#replica.store.migration !== undefined) this.#stopStreams();
+    this.guard.observe();
     if (this.guard.isOutdated) this.#updatePeerPort();
     this.#hub.dispatch();
     if (this.#health.observe()) this.#refreshAlarm();

@@ -3,6 +3,9 @@ import type { Replica } from "../replica.ts";
 
 type Options = Pick<GatewayOptions, "membership" | "requiresCertificates" | "exposedUrl">;
 
+/** How long after a migration the `migrate` command that follows etcd may still use the peer port, to see it end. */
+const migrationGraceMs = 5_000;
+
 /** A gateway would serve anyone on a non-loopback address. */
 export class ExposureRefusal extends Error {}
 
@@ -12,6 +15,8 @@ export class PortGuard {
   readonly #options: Options;
   /** What this member has last set. Undefined if that is unknown, as after a restart. */
   #isRestricted: boolean | undefined;
+  #migratingAt = Number.NEGATIVE_INFINITY;
+  #wasMigrating = false;
 
   constructor(replica: Replica, options: Options) {
     this.#replica = replica;
@@ -38,12 +43,21 @@ export class PortGuard {
   async updatePeerPort(): Promise<void> {
     const { membership } = this.#options;
     if (membership?.restrictPeerPort === undefined || !(this.#isRequired || this.isOutdated)) return;
+    this.observe();
+    if (performance.now() < this.#migratingAt + migrationGraceMs) return;
     // A replica that lags must not undo what another member has just done.
     await this.#replica.sync();
     const isRequired = this.#isRequired;
     this.#isRestricted = undefined;
     await membership.restrictPeerPort(isRequired);
     this.#isRestricted = isRequired;
+  }
+
+  /** Must be called whenever the store changes. */
+  observe(): void {
+    const isMigrating = this.#replica.store.migration !== undefined;
+    if (isMigrating || this.#wasMigrating) this.#migratingAt = performance.now();
+    this.#wasMigrating = isMigrating;
   }
 
   get isOutdated(): boolean {
