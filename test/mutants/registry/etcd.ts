@@ -155,6 +155,20 @@ export const etcd: readonly Mutant[] = [
     killer: byTest(gatewayTests, "can be renewed after"),
   },
   {
+    name: "etcd-expiry-ignores-permit",
+    rule: "E5",
+    breaks: "a lease that was renewed on full disks expires as soon as there is space",
+    rewrites: [{ file: `${source}/gateway/expiry-permit.ts`, from: "renewedAt > seen.position", to: "true" }],
+    killer: byTest(`${source}/gateway/full-disk.test.ts`, "lasts a whole TTL"),
+  },
+  {
+    name: "etcd-renews-due-lease-without-log",
+    rule: "E5",
+    breaks: "a gateway acknowledges a renewal on full disks although the expiry may be on its way",
+    rewrites: [{ file: `${source}/gateway/leases.ts`, from: "!expiry.isSurelyLive(lease)", to: "false" }],
+    killer: byTest(`${source}/gateway/full-disk.test.ts`, "may be due elsewhere"),
+  },
+  {
     name: "etcd-restore-continues-revisions",
     rule: "E6",
     breaks: "a restored namespace continues at the revision of its backup",

@@ -48,6 +48,8 @@ export class TestCluster {
   readonly fatalErrors: Error[] = [];
   /** Returns the error of a call, which is named like `a read`, `a write` or `a peer`. */
   failure: (call: string) => Error | undefined = () => undefined;
+  /** Whether the disks are full, so that only deletes are written. */
+  areDisksFull: boolean = false;
   /** The speed of each write. */
   bytesPerMs: number = Number.POSITIVE_INFINITY;
   /** Returns the extra time that a write of a register takes. */
@@ -92,6 +94,7 @@ export class TestCluster {
       this.#call(
         `${name} write`,
         () => {
+          if (this.areDisksFull) throw clientError("NOSPACE");
           if (!isAllowed()) throw clientError("REVISION_MISMATCH");
           const entry = { value: Buffer.from(value), revision: crypto.randomUUID(), version: 1, created: true };
           entries.set(key, entry);

@@ -11,11 +11,15 @@ const graceMs = 3_000;
 /** The other gateways wait this long for the writer to expire a lease. */
 const standbyMs = 500;
 const expiriesPerCheck = 1_000;
+/** The fraction of a TTL for which this gateway relies on a renewal, because other gateways' clocks may run faster. */
+const safeTtlFraction = 7 / 8;
 
 /** Counts down the leases, each from when this gateway first saw its last renewal, and proposes their expiry (E5). */
 export class LeaseExpiry {
   readonly #replica: Replica;
   readonly #countdowns = new Map<bigint, { readonly renewedAt: number; readonly endsAt: number }>();
+  /** When this gateway received the last grant or renewal of each lease that it has acknowledged. */
+  readonly #acknowledgedAt = new Map<bigint, number>();
   /** The clock of the countdowns, which stops during outages. */
   #availableMs = 0;
   #checkedAt = performance.now();
@@ -67,10 +71,20 @@ export class LeaseExpiry {
     return countdown?.renewedAt === renewedAt ? countdown.endsAt - this.#availableMs : ttl * 1_000;
   }
 
-  /** Notes whether a write fails. A cluster with full disks still serves reads, but renews no lease. */
+  /** Notes whether a write fails. A cluster with full disks still serves reads, but logs no renewal. */
   observe<Result>(write: Promise<Result>): Promise<Result> {
     write.catch(() => (this.#hasWriteFailed = true));
     return write;
+  }
+
+  noteAcknowledged(id: bigint, receivedAt: number): void {
+    this.#acknowledgedAt.set(id, Math.max(receivedAt, this.#acknowledgedAt.get(id) ?? receivedAt));
+  }
+
+  /** Whether no gateway can have found the lease due yet. */
+  isSurelyLive({ id, ttl }: Lease): boolean {
+    const sinceMs = performance.now() - (this.#acknowledgedAt.get(id) ?? Number.NEGATIVE_INFINITY);
+    return sinceMs < safeTtlFraction * ttl * 1_000;
   }
 
   async check(): Promise<void> {
@@ -80,13 +94,24 @@ export class LeaseExpiry {
     void this.align();
     this.#advance();
     // The grace period only adds a delay. If it suspended expiry, frequent outages would keep every lease alive.
-    const delayMs = (replica.status.isWriter ? 0 : standbyMs) + (this.#checkedAt < this.#graceEndsAt ? graceMs : 0);
-    const writes: Promise<unknown>[] = [];
-    for (const [id, { renewedAt, endsAt }] of this.#countdowns) {
-      if (endsAt + delayMs <= this.#availableMs) writes.push(replica.write({ leaseExpire: { id, renewedAt } }));
-      if (writes.length === expiriesPerCheck) break;
+    const isInGrace = this.#checkedAt < this.#graceEndsAt;
+    const delayMs = (replica.status.isWriter ? 0 : standbyMs) + (isInGrace ? graceMs : 0);
+    const due: Lease[] = [];
+    for (const [id, { endsAt }] of this.#countdowns) {
+      const lease = endsAt + delayMs <= this.#availableMs ? replica.store.leases.get(id) : undefined;
+      if (lease !== undefined) due.push(lease);
     }
-    await this.observe(Promise.all(writes));
+    // The permit may have been replaced during an outage, and the wait for a new one counts from when it is first seen.
+    const mayBeNew = !replica.expiryPermit.isKnown || (isInGrace && this.#countdowns.size > 0);
+    if (due.length > 0 || mayBeNew) await this.observe(this.#expire(due));
+  }
+
+  /** The permit is read after the leases were found due, so it shows every renewal that bypassed the log in time. */
+  async #expire(due: readonly Lease[]): Promise<void> {
+    const [replica, askedAtMs] = [this.#replica, performance.now()];
+    await replica.expiryPermit.refresh(() => replica.sync().then(() => replica.store.leases.values()));
+    const allowed = due.filter((lease) => replica.expiryPermit.allows(lease, askedAtMs)).slice(0, expiriesPerCheck);
+    await Promise.all(allowed.map(({ id, renewedAt }) => replica.write({ leaseExpire: { id, renewedAt } })));
   }
 
   async #confirmAvailability(): Promise<void> {
@@ -110,5 +135,7 @@ export class LeaseExpiry {
       countdowns.set(id, { renewedAt, endsAt: this.#availableMs + ttl * 1_000 });
     }
     if (countdowns.size > leases.size) for (const id of countdowns.keys()) if (!leases.has(id)) countdowns.delete(id);
+    const acknowledged = this.#acknowledgedAt;
+    for (const id of acknowledged.keys()) if (!leases.has(id)) acknowledged.delete(id);
   }
 }

@@ -1,5 +1,6 @@
-import type { LeaseKeepAliveResponse } from "../wire/messages.ts";
-import type { Calls } from "./api.ts";
+import { isEtcdError } from "../wire/errors.ts";
+import type { LeaseGrantResponse, LeaseKeepAliveResponse } from "../wire/messages.ts";
+import type { CallContext, Calls } from "./api.ts";
 import type { Access } from "./auth/access.ts";
 import type { Health } from "./health.ts";
 import { type LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
@@ -15,12 +16,32 @@ export function leaseCalls(
   expiry: LeaseExpiry,
   health: Health,
 ): Pick<Calls, keyof Calls & `lease${string}`> {
+  const acknowledge = async <Response extends LeaseKeepAliveResponse>(renew: () => Promise<Response>) => {
+    const receivedAt = performance.now();
+    const response = await renew();
+    if (response.ttl > 0) expiry.noteAcknowledged(response.id, receivedAt);
+    return response;
+  };
+  /** Renews a lease on full disks (E5). Rejects with `noSpace` if its expiry may have been proposed already. */
+  const renewWithoutLog = async (id: bigint, context: CallContext | undefined, noSpace: unknown) => {
+    await replica.expiryPermit.withdraw().catch(() => Promise.reject(noSpace));
+    await replica.sync();
+    access.permissions(context).requireLeases("write", [id]);
+    const lease = replica.store.leases.get(id);
+    if (replica.store.isFrozen || (lease !== undefined && !expiry.isSurelyLive(lease))) throw noSpace;
+    return { header: replica.header(), id, ttl: lease?.ttl ?? 0 };
+  };
   return {
     leaseGrant: ({ id, ttl }, context) =>
-      access.write({ leaseGrant: { id: id === 0n ? randomLeaseId() : id, ttl } }, context),
+      acknowledge(() => access.write<LeaseGrantResponse>({ leaseGrant: { id: id === 0n ? randomLeaseId() : id, ttl } }, context)),
     leaseRevoke: (leaseRevoke, context) => access.write({ leaseRevoke }, context),
     leaseKeepAlive: (leaseRenew, context) =>
-      expiry.observe(access.write<LeaseKeepAliveResponse>({ leaseRenew }, context)),
+      acknowledge(() =>
+        expiry.observe(access.write<LeaseKeepAliveResponse>({ leaseRenew }, context)).catch((error: unknown) => {
+          if (!isEtcdError(error, "noSpace")) throw error;
+          return renewWithoutLog(leaseRenew.id, context, error);
+        }),
+      ),
     async leaseTimeToLive({ id, keys }, context) {
       await replica.sync();
       await expiry.align();

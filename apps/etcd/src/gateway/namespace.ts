@@ -23,6 +23,11 @@ export function alarmKey(namespace: string): string {
   return `etcd/${namespace}/alarm`;
 }
 
+/** The native key that must exist for a namespace's leases to expire. */
+export function expiryPermitKey(namespace: string): string {
+  return `etcd/${namespace}/expiry-permit`;
+}
+
 /**
  * The native key whose presence in a backup allows a restore to use short revisions (E6). Release 0.4.0 never wrote it,
  * and 0.5.0 left it empty. It now names the cluster that has adopted the namespace (E10).

@@ -6,6 +6,7 @@ import type { Sparse } from "../wire/codec.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
 import type { Response, ResponseHeader } from "../wire/messages.ts";
 import type { GatewayOptions } from "./api.ts";
+import { ExpiryPermit } from "./expiry-permit.ts";
 import { FullScans } from "./full-scans.ts";
 import { MemoryQuota } from "./memory-quota.ts";
 import { idOf } from "./namespace.ts";
@@ -21,6 +22,7 @@ export class Replica {
   readonly maxRequestBytes: number;
   readonly memberId: bigint;
   readonly scans: FullScans = new FullScans();
+  readonly expiryPermit: ExpiryPermit;
   /** Whether the last write failed because the disks of the cluster are full. */
   areDisksFull = false;
   readonly #clusterId: bigint;
@@ -29,6 +31,7 @@ export class Replica {
 
   constructor(log: StoreLog, options: GatewayOptions) {
     this.#log = log;
+    this.expiryPermit = new ExpiryPermit(options);
     this.#quota = options.quotaBytes ?? (options.memory ? new MemoryQuota(options.memory) : defaultQuotaBytes);
     this.maxRequestBytes = options.maxRequestBytes ?? 1.5 * 2 ** 20;
     this.memberId = options.memberId ?? idOf(options.peerUrl);
