@@ -117,6 +117,12 @@ export class Fold {
     return value.next;
   }
 
+  /** Resolves with the first batch after the stored snapshot. */
+  async readSnapshotEnd(options: CallOptions): Promise<number> {
+    const entry = await this.client.get(this.snapshotKey, options);
+    return entry === undefined ? 0 : (JSON.parse(new TextDecoder().decode(entry.value)) as Snapshot).next;
+  }
+
   private evaluateCommands(cached: ReplayState, commands: readonly Command[]): Evaluation {
     let { state, version } = cached;
     const events: string[] = [];

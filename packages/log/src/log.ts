@@ -57,8 +57,8 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
   return logOf(new Journal(client, name));
 }
 
-/** Returns the log in these registers. */
-export function logOf<Event>(journal: Journal): Log<Event> {
+/** Returns the log in these registers. `beforeTrim` is called with the first batch that a trim will keep. */
+export function logOf<Event>(journal: Journal, beforeTrim?: (begin: number, options: CallOptions) => Promise<void>): Log<Event> {
   const { name } = journal;
   let known: number | undefined;
   const batches = new Batcher<SerializedEvents, number>(async (items, deadline) => {
@@ -86,6 +86,7 @@ export function logOf<Event>(journal: Journal): Log<Event> {
       const { begin, end } = await journal.readRange(options);
       if (number > end)
         throw invalidArgument(`before must be at most ${positionOf(end)}, the end of log ${name}, got ${before}`);
+      await beforeTrim?.(number, options);
       await journal.trim(Math.max(begin, number), options);
       return { begin: positionOf(Math.max(begin, number)) };
     },

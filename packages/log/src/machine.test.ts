@@ -2,6 +2,7 @@ import { QuorateError, type TypedMachine } from "@quorate/client";
 import { defineMachine, reject } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
+import { openLog } from "./log.ts";
 import { logMachine } from "./machine.ts";
 import { FakeCluster } from "./fake-cluster.test-support.ts";
 
@@ -101,8 +102,16 @@ describe("logMachine", () => {
     expect((await sleeper.execute("add", {})).output).toBe(7);
     const late = logMachine(cluster.client(), counter, "a");
     expect(await late.get()).toEqual({ state: { value: 7 }, revision: "7", version: 7 });
-    await machine.log.trim(7_000);
+    await openLog(cluster.client(), "counter/a").trim(7_000);
     await expect(logMachine(cluster.client(), counter, "a").get()).rejects.toMatchObject({ reason: "LOG_TRIMMED" });
+  });
+
+  it("keeps its state if its log is trimmed beyond the last snapshot", async () => {
+    const cluster = new FakeCluster();
+    const open = () => logMachine(cluster.client(), counter, "a");
+    for (let turn = 0; turn < 3; turn++) await open().execute("add", {});
+    expect(await open().log.trim(3_000)).toEqual({ begin: 3_000 });
+    expect(await open().get()).toMatchObject({ state: { value: 3 }, version: 3 });
   });
 
   it("applies a transition once if its event is trimmed before it is confirmed", async () => {

@@ -26,7 +26,7 @@ export interface LogMachineOptions {
  * as a string.
  */
 export interface LogMachine<Machine extends AnyMachine> extends Pick<TypedMachine<Machine>, "execute" | "get"> {
-  /** The log of every transition that changed the state. Trim it only up to the position of a snapshot. */
+  /** The log of every transition that changed the state. A trim beyond the last snapshot first stores a new one. */
   readonly log: Log<Transition>;
   /**
    * Stores a snapshot of the state, from which other processes start their replay. Resolves with the position up to
@@ -64,7 +64,9 @@ export function logMachine<Machine extends AnyMachine>(
     return results;
   });
   const machine = {
-    log: logOf<Transition>(new Journal(client, name, true)),
+    log: logOf<Transition>(new Journal(client, name, true), async (begin, options): Promise<void> => {
+      if ((await fold.readSnapshotEnd(options)) < begin) await machine.snapshot(options);
+    }),
     async execute(transition: string, input?: unknown, options: CallOptions = {}): Promise<Executed<Json>> {
       checkOptions("append", options);
       const { output, version } = await batches.submit(parseCommand(definition, transition, input), options);

@@ -32,3 +32,8 @@ it("writeOnce rejects with outcome unknown if it cannot read back an in-doubt wr
   cluster.beforeCall = () => "lost-after";
   await expect(writeOnce(cluster.client(), "leader").write("a")).rejects.toMatchObject({ outcome: "unknown" });
 });
+
+it("writeOnce returns the same value to the winner and to others if it starts with a byte order mark", async () => {
+  const register = writeOnce(new FakeCluster().client(), "leader");
+  expect([await register.write("\uFEFFa"), await register.write("b")]).toEqual(["\uFEFFa", "\uFEFFa"]);
+});

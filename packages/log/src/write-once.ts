@@ -20,7 +20,7 @@ export function writeOnce(client: Pick<Client, "get" | "compareAndSet">, key: st
   const read = async (options: CallOptions = {}): Promise<string | undefined> => {
     checkOptions("get", options);
     const entry = await client.get(key, options);
-    return entry && new TextDecoder().decode(entry.value);
+    return entry && new TextDecoder("utf-8", { ignoreBOM: true }).decode(entry.value);
   };
   return {
     read,
