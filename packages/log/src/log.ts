@@ -58,7 +58,10 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
 }
 
 /** Returns the log in these registers. `beforeTrim` is called with the first batch that a trim will keep. */
-export function logOf<Event>(journal: Journal, beforeTrim?: (begin: number, options: CallOptions) => Promise<void>): Log<Event> {
+export function logOf<Event>(
+  journal: Journal,
+  beforeTrim?: (begin: number, options: CallOptions) => Promise<void>,
+): Log<Event> {
   const { name } = journal;
   let known: number | undefined;
   const batches = new Batcher<SerializedEvents, number>(async (items, deadline) => {

@@ -33,7 +33,9 @@ export function leaseCalls(
   };
   return {
     leaseGrant: ({ id, ttl }, context) =>
-      acknowledge(() => access.write<LeaseGrantResponse>({ leaseGrant: { id: id === 0n ? randomLeaseId() : id, ttl } }, context)),
+      acknowledge(() =>
+        access.write<LeaseGrantResponse>({ leaseGrant: { id: id === 0n ? randomLeaseId() : id, ttl } }, context),
+      ),
     leaseRevoke: (leaseRevoke, context) => access.write({ leaseRevoke }, context),
     leaseKeepAlive: (leaseRenew, context) =>
       acknowledge(() =>
