@@ -1,3 +1,4 @@
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { quorate } from "@quorate/harness";
@@ -91,8 +92,9 @@ it("the remaining time travels through a replacement, a restore and `backup put`
     const cli = (...words: string[]) => quorate([...words, "--endpoints", grpcUrl]);
     await eventually("a backup that has the short-lived key", async () => {
       await second.put("short", "v", { ttlMs: 3_000 });
+      await rm(file, { force: true });
       await cli("backup", "save", file);
-      expect((await quorate(["backup", "get", file, "short"])).code).toBe(0);
+      return (await quorate(["backup", "get", file, "short"])).code === 0 || undefined;
     });
     await eventually(async () => expect(await second.get("short")).toBeUndefined());
 

@@ -23,7 +23,7 @@ export function leaseCalls(
     return response;
   };
   /** Renews a lease on full disks (E5). Rejects with `noSpace` if its expiry may have been proposed already. */
-  const renewWithoutLog = async (id: bigint, context: CallContext | undefined, noSpace: unknown) => {
+  const renewWithoutLog = async (id: bigint, context: CallContext | undefined, noSpace: Error) => {
     await replica.expiryPermit.withdraw().catch(() => Promise.reject(noSpace));
     await replica.sync();
     access.permissions(context).requireLeases("write", [id]);
@@ -39,7 +39,7 @@ export function leaseCalls(
     leaseRevoke: (leaseRevoke, context) => access.write({ leaseRevoke }, context),
     leaseKeepAlive: (leaseRenew, context) =>
       acknowledge(() =>
-        expiry.observe(access.write<LeaseKeepAliveResponse>({ leaseRenew }, context)).catch((error: unknown) => {
+        expiry.observe(access.write<LeaseKeepAliveResponse>({ leaseRenew }, context)).catch((error: Error) => {
           if (!isEtcdError(error, "noSpace")) throw error;
           return renewWithoutLog(leaseRenew.id, context, error);
         }),

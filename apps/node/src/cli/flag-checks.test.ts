@@ -5,6 +5,7 @@ describe("the check for flags that would give a wrong result if ignored", () => 
   it.each([
     [["put", "k", "v", "--if-revision", ""], "--if-revision must not be empty"],
     [["put", "k", "v", "--lease", ""], "--lease must not be empty"],
+    [["--token-file", "root.token", "start"], "--token-file has no effect before the word"],
     [["put", "k", "v", "--idempotency-key="], "--idempotency-key must not be empty"],
     [["role", "grant", "r", "read", "--machine", ""], "--machine must not be empty"],
     [["token", "add", "ada", "--data-dir", ""], "--data-dir must not be empty"],
@@ -41,7 +42,6 @@ describe("harmless flags that have no effect", () => {
       [{ ttlMs: 7_000 }],
     ],
     [["-w", "json", "get", "k", "--print-value-only"], "--print-value-only has no effect", [undefined]],
-    [["--token-file", "root.token", "start"], "--token-file has no effect before the word", []],
   ])("cause a warning in %j", async (argv, message, options) => {
     const { code, stderr, calls } = await runCli(argv, { answers });
     expect([code, calls.map(({ args }) => args[2])]).toEqual([0, options]);

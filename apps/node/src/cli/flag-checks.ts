@@ -23,9 +23,7 @@ export function checkFlags(program: Command, start: Command, stderr: Sink): void
     const name = command.name();
     if (misplaced === undefined || (command !== start && name !== "dev")) return;
     const problem = `${misplaced.long} has no effect before the word "${name}"; server flags go after it: quorate ${name} [flags]`;
-    // Only a warning for `start`, because release 0.2.0 accepted such a command line.
-    if (command === start) warn(problem);
-    else failUsage(command, problem);
+    failUsage(command, problem);
   });
   program.hook("preAction", (_, command) => {
     const writeOut: unknown = command.getOptionValue("writeOut") ?? command.optsWithGlobals()["writeOut"] ?? "simple";
