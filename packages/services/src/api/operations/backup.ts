@@ -4,7 +4,7 @@ import { type BackupSnapshotEntry, BackupResolver } from "@quorate/replica";
 import type { RequestContext } from "../../assembly/services.ts";
 import { requirePermission } from "../../store/auth/context.ts";
 import { withoutPeerKeys } from "../../store/auth/peer-keys.ts";
-import { administrator, everything } from "../../store/auth/required-permissions.ts";
+import { backupPermission } from "../../store/auth/required-permissions.ts";
 import { deadlineOf } from "../../store/base/deadline.ts";
 import { awaitLocalRead } from "../../store/base/local-index.ts";
 import { type BackupStart, hasKeyTtl, ttlTagForBackup } from "../../store/restore/ttls.ts";
@@ -21,7 +21,7 @@ const pauseMsMax = 3;
 
 /** Streams a consistent snapshot, page by page, as fast as the client reads it (R25). */
 export const backup: StreamOperation<unknown, never, BackupPart> = {
-  permission: () => administrator,
+  permission: () => backupPermission.start,
   async serve(context, _, stream) {
     const { clock } = context;
     const send = createSender(stream);
@@ -42,7 +42,7 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
       const throttle = createThrottle(context);
       for await (const page of snapshot.pages()) {
         if (stream.isClosed()) return;
-        requirePermission(context, "backup", everything);
+        requirePermission(context, "backup", backupPermission.page);
         const entries = await toBackupEntries(context, page, resolver, start);
         if (entries.length > 0) await send({ entries });
         await throttle();
