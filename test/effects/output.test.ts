@@ -10,6 +10,12 @@ cycle["self"] = cycle;
 const unstorable: Readonly<Record<string, unknown>> = {
   bigint: { cents: 1n },
   cycle,
+  map: { totals: new Map([["a", 1]]) },
+  set: new Set([1]),
+  ratio: { ratio: Number.NaN },
+  response: new Response(),
+  hole: [undefined],
+  method: { close() {} },
   large: "x".repeat(200_000),
   deep: JSON.parse("[".repeat(300) + "]".repeat(300)),
   getter: {
@@ -18,8 +24,8 @@ const unstorable: Readonly<Record<string, unknown>> = {
     },
   },
 };
-const converted = { at: new Date(0), response: new Response(), ratio: Number.NaN, list: [undefined], close() {} };
-const stored = { at: "1970-01-01T00:00:00.000Z", response: {}, ratio: null, list: [null] };
+const converted = { at: new Date(0), absent: undefined };
+const stored = { at: "1970-01-01T00:00:00.000Z" };
 
 /** Both machines run `charge` with their input, keep its output in `context.output`, and note an error. */
 const machines: Readonly<Record<"handler" | "promise actor", (charge: (kind: string) => unknown) => AnyMachine>> = {
@@ -56,7 +62,7 @@ const machines: Readonly<Record<"handler" | "promise actor", (charge: (kind: str
 };
 
 describe.each(Object.entries(machines))("the output of a %s", (_, machineOf) => {
-  it("is converted as by JSON.stringify or, if it cannot be stored, listed as a failure without calling onError or running again", async () => {
+  it("is stored as JSON or, if that would lose a part of it, listed as a failure without calling onError or running again", async () => {
     const runs: string[] = [];
     let outputs: Readonly<Record<string, unknown>> = { ...unstorable, converted };
     const machine = machineOf((kind) => {
@@ -78,6 +84,8 @@ describe.each(Object.entries(machines))("the output of a %s", (_, machineOf) => 
     expect(failures.map(({ id }) => id).toSorted()).toEqual(Object.keys(unstorable).toSorted());
     for (const { id } of failures) expect(await contextOf(id)).toEqual({});
 
+    expect(failures.find(({ id }) => id === "map")?.message).toContain('got Map at "totals"');
+
     outputs = { bigint: 1 };
     for (const { failureId, id, code } of failures) {
       expect(code).toBe("INVALID_OUTPUT");
@@ -86,13 +94,6 @@ describe.each(Object.entries(machines))("the output of a %s", (_, machineOf) => 
     await cluster.settle();
     expect(await contextOf("bigint")).toEqual({ output: 1 });
   });
-});
-
-it("a promise actor's handler returns an unstorable output unchanged, so that a node of release 0.3.0 also lists the failure", async () => {
-  const { handlers } = machines["promise actor"](() => ({ cents: 1n }));
-  const effect = { effectId: "e", id: "1", attempt: 1, signal: new AbortController().signal };
-  const output: unknown = await handlers?.["order:invoke:0"]?.("x", effect);
-  expect(() => JSON.stringify(output)).toThrow("BigInt");
 });
 
 it("a worker's handler overrides an inline promise actor", async () => {

@@ -7,7 +7,10 @@ import { pageMax } from "./limits.ts";
 import { decodeInput } from "./machines.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
-/** An alarm, message or effect that has failed. It is kept until it is retried or discarded. */
+/**
+ * An alarm, message or effect that has failed. It is kept until it is retried or discarded. A failed alarm or effect is
+ * also deleted with its instance.
+ */
 export interface Failure {
   /** An opaque ID for `retry` and `discard`. If retried work fails again, the new failure has a new ID. */
   readonly failureId: string;
@@ -50,6 +53,12 @@ export interface ListFailuresOptions extends CallOptions {
   readonly limit?: number | undefined;
 }
 
+/** Options for {@link Failures.retry}. */
+export interface RetryFailureOptions extends CallOptions {
+  /** Runs the work, and the work that it starts, with the caller's permissions. Check its input first. Default: false. */
+  readonly takeOver?: boolean | undefined;
+}
+
 /** Manages failed alarms, messages and effects. Repeating a `retry` or `discard` is safe: only one call takes effect. */
 export interface Failures {
   /**
@@ -58,25 +67,28 @@ export interface Failures {
    */
   list(options?: ListFailuresOptions): AsyncIterableIterator<Failure>;
   /**
-   * Atomically removes a failure and makes its work pending again, with the caller's permissions. Resolves with false
-   * if the failure does not exist. Rejects, and keeps the failure, with `KEY_NOT_FOUND` if the instance of an alarm or
-   * effect was deleted, with `NAME_EXISTS` if an alarm or effect with the same name is pending, and with `OVERLOADED`
-   * if the instance has too much pending work.
+   * Atomically removes a failure and makes its work pending again, with the permissions of the user who started it.
+   * Resolves with false if the failure does not exist. Rejects, and keeps the failure, with `PERMISSION_DENIED` if that
+   * user may not execute it, with `NAME_EXISTS` if an alarm with the same name is pending, and with `OVERLOADED` if the
+   * instance has too much pending work.
    */
-  retry(failureId: string, options?: CallOptions): Promise<boolean>;
+  retry(failureId: string, options?: RetryFailureOptions): Promise<boolean>;
   /** Removes a failure. Resolves with false if it does not exist. */
   discard(failureId: string, options?: CallOptions): Promise<boolean>;
 }
 
 export function createFailuresApi(runner: Runner): Failures {
-  const resolveFailure = async (rpc: "Retry" | "Discard", failureId: unknown, options: CallOptions = {}) => {
-    requireOptions(options);
+  const resolveFailure = async (rpc: "Retry" | "Discard", failureId: unknown, options: RetryFailureOptions = {}) => {
+    requireOptions(options, ...(rpc === "Retry" ? ["takeOver"] : []));
+    const { takeOver = false } = options;
+    if (typeof takeOver !== "boolean")
+      throw invalidArgument(`takeOver must be a boolean, got ${describeValue(takeOver)}`);
     // A failure ID contains an instance ID, so the usual length limit does not apply.
     if (typeof failureId !== "string" || !failureId.isWellFormed()) {
       throw invalidArgument(`failureId must be the failureId of a listed failure, got ${describeValue(failureId)}`);
     }
     const [name, method] = [`failures.${rpc.toLowerCase()}`, services.Failure[rpc]];
-    return (await runner.runUnary(name, "write", method, { failureId }, options)).found;
+    return (await runner.runUnary(name, "write", method, { failureId, takeOver }, options)).found;
   };
   return {
     list: (options) => listFailures(runner, options),

@@ -45,7 +45,7 @@ export type {
 export type { BundleDeployment, DeployOptions, DeployResult, RollbackOptions } from "./deploy.ts";
 export type { Deployment, MachineVersion, NodeMachines, ReloadOptions } from "./deployment.ts";
 export type { ObservedState, WaitForOptions, Waitable } from "./watching/wait-for.ts";
-export type { Failure, Failures, ListFailuresOptions } from "./failures.ts";
+export type { Failure, Failures, ListFailuresOptions, RetryFailureOptions } from "./failures.ts";
 export type {
   InstanceDescription,
   Instances,

@@ -1,4 +1,4 @@
-import { checkFields, isRecord, warnOnce, isObject } from "./fields.ts";
+import { checkFields, isRecord, isObject, isSimilarName } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 import { type Schedule, parseSchedule } from "./schedule.ts";
 import { describeThrown } from "./text.ts";
@@ -45,11 +45,13 @@ export interface SetAlarm {
 export type AlarmChanges = Readonly<Record<string, SetAlarm | null>>;
 
 /** An alarm that has not been validated yet. */
-type GivenAlarm = Partial<Alarm & { afterMs: number; at: number; everyMs: unknown; cron: unknown }>;
+type GivenAlarm = Partial<Alarm & { afterMs: number; at: number; everyMs: unknown; cron: unknown; startAt: unknown }>;
 
 const callFields = ["transition", "input"];
 const timeFields = ["afterMs", "at", "everyMs", "cron"];
 const alarmFields = [...callFields, ...timeFields];
+/** What users try in place of `everyMs` and `cron`. */
+const scheduleSynonyms = ["every", "interval", "intervalMs", "period", "periodMs", "repeat", "repeatMs", "schedule"];
 const nameLengthMax = 512;
 /** The largest timestamp that a Date can represent. */
 const atMax = 8.64e15;
@@ -106,29 +108,27 @@ function parseTiming(
   owner: string,
   now: () => number,
 ): Pick<SetAlarm, "at" | "schedule"> | string {
-  const hasTime = alarm.at !== undefined || alarm.afterMs !== undefined;
-  const hasSchedule = alarm.everyMs !== undefined || alarm.cron !== undefined;
-  if (hasSchedule && !hasTime) {
+  const { at, afterMs, ...others } = alarm;
+  const starts = (["at", "afterMs", "startAt"] as const).filter((field) => alarm[field] !== undefined);
+  if (starts.length > 1) return `the alarm ${JSON.stringify(name)} has both ${starts[0]} and ${starts[1]}; remove one`;
+  const firstAt = (): number => at ?? now() + parseDelayMs(afterMs);
+  if (alarm.everyMs !== undefined || alarm.cron !== undefined) {
     try {
-      return { at: now(), schedule: parseSchedule(alarm, callFields) };
+      const start = (at ?? afterMs) === undefined ? {} : { startAt: Math.round(firstAt()) };
+      return { at: now(), schedule: parseSchedule({ ...others, ...start }, callFields) };
     } catch (error) {
       return `the alarm ${JSON.stringify(name)} is invalid: ${describeThrown(error)}`;
     }
   }
-  // Releases up to 0.3.0 ignored these fields, so a program that has them beside a time expects a single run.
-  if (hasSchedule) {
-    const advice = "use startAt for the first run of a recurring alarm";
-    warnOnce(`an alarm of ${owner} has at or afterMs, so it fires once and everyMs and cron are ignored; ${advice}`);
+  const recurrence = Object.entries(alarm).find(
+    ([field, value]) => value !== undefined && scheduleSynonyms.some((known) => isSimilarName(field, known)),
+  );
+  if (recurrence !== undefined) {
+    return `unknown field ${JSON.stringify(recurrence[0])} in an alarm of ${owner}; use everyMs or cron to repeat it`;
   }
-  // A missing input is reported when the alarm fires, if its transition takes one.
-  const lacksTime = (meant: string): boolean => !hasTime && timeFields.includes(meant);
-  const misspelt = checkFields(alarm, alarmFields, () => `an alarm of ${owner}`, {}, lacksTime);
-  if (misspelt !== undefined) return misspelt;
-  if (alarm.at !== undefined && alarm.afterMs !== undefined) {
-    warnOnce(`an alarm of ${owner} has both at and afterMs; afterMs is ignored`);
-  }
-  const { afterMs, at = now() + parseDelayMs(afterMs) } = alarm;
-  return { at };
+  // A second time would have no effect. Ignoring any other misspelt field would lose an input or a schedule.
+  const isHarmful = (meant: string): boolean => starts.length === 0 || (meant !== "at" && meant !== "afterMs");
+  return checkFields(alarm, alarmFields, () => `an alarm of ${owner}`, {}, isHarmful) ?? { at: firstAt() };
 }
 
 /**

@@ -22,6 +22,8 @@ export interface InstanceContext extends TransitionContext {
   readonly effect?: FinishedEffect;
   /** Set if a recurring alarm calls the transition. */
   readonly alarm?: AlarmRun;
+  /** Set if a message calls the transition, so that no caller receives its output. */
+  readonly isMessage?: true;
 }
 
 /** One run of a recurring alarm. The times are Unix times in milliseconds. */
@@ -60,6 +62,8 @@ export interface Moment {
   readonly effect?: (Omit<FinishedEffect, "meta"> & { readonly meta?: string | undefined }) | undefined;
   /** The run of the recurring alarm that calls the transition. */
   readonly alarm?: AlarmRun | undefined;
+  /** Whether a message calls the transition. */
+  readonly isMessage?: boolean | undefined;
 }
 
 /** The time, random seed and instance ID for a transition, or only the ID if the caller has no time or seed. */
@@ -76,6 +80,7 @@ export function createContext(machine: string, given: ContextSource | undefined)
   // Not enumerable, so that a transition can still copy its context.
   if (id === undefined) Object.defineProperty(context, "id", { enumerable: false, get: throwMissingId });
   if (moment?.alarm !== undefined) Object.assign(context, { alarm: { ...moment.alarm } });
+  if (moment?.isMessage === true) Object.assign(context, { isMessage: true });
   if (moment?.effect === undefined) return context as InstanceContext;
   const { meta, ...source } = moment.effect;
   const effect = { ...source, ...(meta === undefined ? {} : { meta: JSON.parse(meta) as Json }) };

@@ -13,7 +13,10 @@ export interface Effect {
   readonly onDone?: string | undefined;
   /** The transition to call with an {@link EffectError} after the last attempt has failed. */
   readonly onError?: string | undefined;
-  /** The time limit of one attempt, up to 24 hours. Default: 30,000. */
+  /**
+   * The time limit of one attempt, up to 24 hours. Default: as long as its worker is alive, up to 7 days. A worker that
+   * polls without an ID gives no sign of life, and gets 30 seconds.
+   */
   readonly timeoutMs?: number | undefined;
   /**
    * How long the effect may wait for an attempt to start, up to 24 hours. It then fails with the code `START_TIMEOUT`,
@@ -29,10 +32,10 @@ export interface Effect {
   /** JSON that `onDone` and `onError` receive as `effect.meta` in their context. The handler does not receive it. */
   readonly meta?: unknown;
   /**
-   * What happens if an effect with the same name is pending. "keep" lets that one continue and does not start this one.
-   * Default: "replace".
+   * What happens if effects with the same name are pending. "queue" runs this one after them, "replace" cancels them,
+   * and "keep" does not start this one. Default: "queue".
    */
-  readonly ifPending?: "replace" | "keep" | undefined;
+  readonly ifPending?: "queue" | "replace" | "keep" | undefined;
 }
 
 /** A cluster-wide limit, which the effects with the same machine, type and key share. */
@@ -55,7 +58,7 @@ export interface EffectRetry {
   readonly maxDelayMs?: number | undefined;
 }
 
-/** Effects by name. An effect replaces a pending one with the same name, and `null` cancels it. */
+/** Effects by name. An effect runs after the pending ones with the same name, and `null` cancels them. */
 export type Effects = Readonly<Record<string, Effect | null | undefined>>;
 
 /** The stored form of an effect, with its defaults filled in. See {@link Effect} for the fields. */
@@ -68,7 +71,7 @@ export interface StartedEffect {
   readonly onDone?: string;
   /** The transition to call after the last attempt has failed. */
   readonly onError?: string;
-  /** The time limit of one attempt. */
+  /** The time limit of one attempt. A value above 24 hours stands for the default. */
   readonly timeoutMs: number;
   /** How long the effect may wait for an attempt to start. */
   readonly startTimeoutMs?: number;
@@ -84,8 +87,8 @@ export interface StartedEffect {
   readonly queue?: string;
   /** The value of `effect.meta` in the context of `onDone` and `onError`, encoded as JSON. */
   readonly meta?: string;
-  /** Set if the effect starts only if none with its name is pending. It is not stored. */
-  readonly ifPending?: "keep";
+  /** Absent if the effect waits for the pending ones with its name. It is not stored. */
+  readonly ifPending?: "replace" | "keep";
 }
 
 /** The effects that a transition started, by name. `null` marks a cancelled effect. */
@@ -125,6 +128,8 @@ const limitFields = ["key", "concurrency", "rate"];
 const retryFields = ["attempts", "delayMs", "maxDelayMs"];
 const nameLengthMax = 512;
 const durationMax = 24 * 60 * 60 * 1_000;
+/** Above every value that a transition may give, so that a node can tell the two apart. */
+const defaultTimeoutMs = 7 * durationMax;
 const attemptsMax = 1_000_000;
 const concurrencyMax = 1_000;
 const rateCountMax = 1_000_000;
@@ -167,7 +172,7 @@ function resemblesEffect(value: unknown): boolean {
 /** Release 0.3.0 ignored an object with these fields as unrelated data, so they count only if they have the right shape. */
 function isLaterField(field: string, value: unknown): boolean {
   if (value === undefined) return laterFields.includes(field);
-  if (field === "ifPending") return value === "keep" || value === "replace";
+  if (field === "ifPending") return value === "queue" || value === "keep" || value === "replace";
   if (field === "startTimeoutMs") return typeof value === "number";
   return (
     field === "limit" &&
@@ -196,9 +201,9 @@ function parseEffect(effect: unknown, where: string, machine: MachineNames): Sta
     throw new TypeError(`${where} must be an object or null, got ${describeValue(effect)}`);
   }
   checkExactFields(effect, [...effectFields, ...laterFields], where);
-  const { type, input, onDone, onError, queue, meta, ifPending = "replace" } = effect;
-  if (ifPending !== "replace" && ifPending !== "keep") {
-    throw new TypeError(`${where}.ifPending must be "replace" or "keep", got ${describeValue(ifPending)}`);
+  const { type, input, onDone, onError, queue, meta, ifPending = "queue" } = effect;
+  if (ifPending !== "queue" && ifPending !== "replace" && ifPending !== "keep") {
+    throw new TypeError(`${where}.ifPending must be "queue", "replace" or "keep", got ${describeValue(ifPending)}`);
   }
   return {
     type: checkName(`${where}.type`, type),
@@ -208,7 +213,7 @@ function parseEffect(effect: unknown, where: string, machine: MachineNames): Sta
     ...checkEffectTiming(effect, where),
     ...(queue === undefined ? {} : { queue: checkLabel(`${where}.queue`, queue) }),
     ...(meta === undefined ? {} : { meta: encodeJsonOrThrow(meta, `${where}.meta`) }),
-    ...(ifPending === "keep" && { ifPending }),
+    ...(ifPending !== "queue" && { ifPending }),
   };
 }
 
@@ -225,9 +230,9 @@ export function checkEffectTiming(
   },
   where: string,
 ): Pick<StartedEffect, "timeoutMs" | "startTimeoutMs" | "limit" | "attempts" | "delayMs" | "maxDelayMs"> {
-  const { timeoutMs = 30_000, startTimeoutMs, limit, retry = {} } = effect;
+  const { timeoutMs, startTimeoutMs, limit, retry = {} } = effect;
   return {
-    timeoutMs: checkDuration(`${where}.timeoutMs`, timeoutMs, 1),
+    timeoutMs: timeoutMs === undefined ? defaultTimeoutMs : checkDuration(`${where}.timeoutMs`, timeoutMs, 1),
     ...(startTimeoutMs !== undefined && {
       startTimeoutMs: checkDuration(`${where}.startTimeoutMs`, startTimeoutMs, 1),
     }),

@@ -69,9 +69,11 @@ describe("the result of a transition", () => {
     expect(warnings).toEqual([expect.stringContaining('did you mean "alarms"?')]);
   });
 
-  it("causes a warning if it sets alarms in transitionChange, which cannot store them", () => {
-    expect(transitionChange(machineReturning({ alarms }), "t", undefined, moment)(undefined).kind).toBe("write");
-    expect(warnings).toEqual([expect.stringContaining("transitionChange does not store alarms")]);
+  it("is rejected if it sets alarms in transitionChange, which cannot store them", () => {
+    expect(transitionChange(machineReturning({ alarms }), "t", undefined, moment)(undefined)).toMatchObject({
+      kind: "keep",
+      output: { message: expect.stringContaining("sets an alarm") },
+    });
   });
 });
 
@@ -83,15 +85,18 @@ describe("an alarm", () => {
     [{ afterMs: null }, "must have a valid time"],
     [{ afterMs: "" }, "must have a valid time"],
     [{ afterMs: true }, "must have a valid time"],
-  ])("fails the transition if its time is given as %j", (alarm, message) => {
+    [{ afterMs: 5, repeat: true }, "use everyMs or cron"],
+    [{ afterMs: 5, everyMS: 500 }, 'did you mean "everyMs"?'],
+    [{ afterMs: 5, inputs: 1 }, 'did you mean "input"?'],
+    [{ afterMs: 5, at: 9_000 }, "has both at and afterMs"],
+    [{ afterMs: 5, everyMs: 500, startAt: 0 }, "has both afterMs and startAt"],
+  ])("fails the transition if it is given as %j", (alarm, message) => {
     expect(runWithAlarm(alarm)).toEqual(expectedBugRejection(message));
   });
 
   it.each([
-    [{ afterMs: 5, repeat: true }, 1_005, 'unknown field "repeat" in an alarm'],
-    [{ afterMs: 5, inputs: 1 }, 1_005, 'is ignored; did you mean "input"?'],
+    [{ afterMs: 5, note: "x" }, 1_005, 'unknown field "note" in an alarm'],
     [{ at: 9_000, after_ms: 5 }, 9_000, 'is ignored; did you mean "afterMs"?'],
-    [{ afterMs: 5, at: 9_000 }, 9_000, "afterMs is ignored"],
   ])("is set with a warning for %j", (alarm, at, message) => {
     expect(runWithAlarm(alarm)).toMatchObject({ alarms: { expire: { at } } });
     expect(warnings).toEqual([expect.stringContaining(message)]);

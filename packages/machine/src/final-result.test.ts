@@ -2,9 +2,9 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { defineMachine, runTransition } from "./index.ts";
 
-function run(fields: object, name = "job") {
+function run(fields: object) {
   const transitions = { end: { apply: () => ({ state: 1, output: 2, ...fields }) } };
-  return runTransition(defineMachine({ name, initial: 0, transitions }), "end", "0", undefined);
+  return runTransition(defineMachine({ name: "job", initial: 0, transitions }), "end", "0", undefined);
 }
 
 const applied = { kind: "applied", state: "1", output: "2" };
@@ -15,20 +15,20 @@ it("returns the final state and its retention with a deletion", () => {
   expect(run({ delete: true, keepResultMs: 9, state: undefined })).toMatchObject({ state: "0", keepResultMs: 9 });
 });
 
-it.each([
-  [-1, {}],
-  [Number.NaN, {}],
-  ["1h", {}],
-  [2_592_000_001, { keepResultMs: 2_592_000_000 }],
-])("deletes the instance and warns if keepResultMs is %s", (keepResultMs, kept) => {
-  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  expect(run({ delete: true, keepResultMs }, `job${keepResultMs}`)).toStrictEqual({
-    ...applied,
-    isDeleted: true,
-    ...kept,
+it.each([-1, Number.NaN, "1h"])("fails the transition if keepResultMs is %s", (keepResultMs) => {
+  expect(run({ delete: true, keepResultMs })).toMatchObject({
+    message: expect.stringContaining("keepResultMs must be"),
   });
-  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('"keepResultMs" in '));
+});
+
+it("keeps a result for as long as the transition asks", () => {
+  expect(run({ delete: true, keepResultMs: 1e10 })).toMatchObject({ keepResultMs: 1e10 });
+});
+
+it.each([1, "true"])("does not take %j for false in delete and internal", (value) => {
+  expect(run({ delete: value })).toMatchObject({ message: expect.stringContaining("delete must be a boolean") });
+  const transitions = { end: { internal: value as never, apply: () => ({ state: 1 }) } };
+  expect(defineMachine({ name: "job", initial: 0, transitions }).transitions.end.internal).toBe(true);
 });
 
 it("ignores keepResultMs without a deletion, and warns if delete is missing", () => {

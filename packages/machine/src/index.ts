@@ -1,4 +1,4 @@
-export { inexactNumber } from "./exact-number.ts";
+export { inexactNumber } from "@quorate/primitives";
 export type { Alarm, AlarmChanges, Alarms, RecurringAlarm, SetAlarm } from "./alarms.ts";
 export { type Schedule, parseSchedule } from "./schedule.ts";
 export type { AlarmRun, FinishedEffect, InstanceContext, Moment, TransitionContext } from "./context.ts";

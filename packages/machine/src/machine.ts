@@ -25,7 +25,7 @@ export interface TransitionStep<State = unknown, Recurring extends RecurringAlar
   /** Deletes the instance and cancels its alarms and effects. Its messages are still delivered. */
   readonly delete?: boolean | undefined;
   /**
-   * With `delete: true`, keeps the final state and the output for this long, at most 30 days, so that `waitFor` still
+   * With `delete: true`, keeps the final state and the output for this long, so that `waitFor` still
    * returns them. Default: 0, which keeps nothing.
    */
   readonly keepResultMs?: number | undefined;
@@ -257,7 +257,7 @@ const addedOptions: AddedFields = {
   },
 };
 const addedTransitionOptions: AddedFields = {
-  internal: { form: "a boolean", accepts: isBoolean, isMisspelt: (value) => value === true },
+  internal: { form: "a boolean", accepts: () => true, isMisspelt: (value) => value === true },
   migrateInput: { form: "a function", accepts: isFunction, isMisspelt: isFunction },
 };
 
@@ -334,7 +334,9 @@ function checkTransitions(transitions: unknown, owner: string): AnyTransitions {
       throw new TypeError(`${where} must have the form ${shape}`);
     }
     checkDefinition(transition, ["input", "apply"], addedTransitionOptions, where);
-    copy[name] = transition;
+    // Any value that reads as "yes" must keep clients out.
+    copy[name] =
+      transition.internal && !isBoolean(transition.internal) ? { ...transition, internal: true } : transition;
   }
   return Object.freeze(copy);
 }

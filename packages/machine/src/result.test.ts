@@ -17,7 +17,7 @@ const transitions = { t: { apply: (state: number) => ({ state }) } };
 const article = defineMachine({ name: "article", initial: 0, transitions });
 const send = [message(article, "a", "t")];
 const effects = { mail: { type: "email" } };
-const defaults = { timeoutMs: 30_000, attempts: 5, delayMs: 1_000, maxDelayMs: 60_000 };
+const defaults = { timeoutMs: 604_800_000, attempts: 5, delayMs: 1_000, maxDelayMs: 60_000 };
 const warnings: unknown[] = [];
 let machines = 0;
 

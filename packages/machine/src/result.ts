@@ -1,7 +1,7 @@
 import { type AlarmChanges, parseAlarmChanges, resemblesAlarms } from "./alarms.ts";
 import { type TransitionContext, hostedInstanceIdOf } from "./context.ts";
 import { type EffectChanges, parseEffectChanges, hasOnlyCancellations, resemblesEffects } from "./effects.ts";
-import { type AddedFields, checkFields, isRecord, warnOnce } from "./fields.ts";
+import { type AddedFields, checkFields, describeValue, isRecord, warnOnce } from "./fields.ts";
 import { reportInvalidWork } from "./invalid-work.ts";
 import { encodeJson } from "./json.ts";
 import { type AnyMachine, findTransition } from "./machine.ts";
@@ -46,7 +46,8 @@ type Result = Readonly<Record<string, unknown>>;
 const resultFields = ["state", "output", "alarms"];
 const workFields = ["effects", "send", "alarms"] as const;
 
-const keepResultMsMax = 30 * 24 * 3_600_000;
+/** A century stands for any longer time, so that the due time is a safe integer. */
+const keepResultMsMax = 36_500 * 24 * 3_600_000;
 
 const addedFields: AddedFields = {
   send: {
@@ -99,6 +100,11 @@ export function encodeResult(
   if (misspelt !== undefined) {
     if (!source.isReplay) return createBugRejection(misspelt);
     warnOnce(misspelt);
+  }
+  // An object or array under this name is the machine's own data.
+  const deletion = result["delete"];
+  if (!source.isReplay && deletion && deletion !== true && !isRecord(deletion)) {
+    return createBugRejection(`delete must be a boolean, got ${describeValue(deletion)}`);
   }
   if (result["keepResultMs"] !== undefined && !("delete" in result)) {
     warnOnce(`"keepResultMs" in ${describeSource()} is ignored without "delete: true"`);
@@ -164,7 +170,7 @@ function parseActorWork(result: Result, machine: AnyMachine): TransitionWork {
   return {
     ...(send.length > 0 ? { send } : {}),
     ...(Object.keys(changes).length > 0 ? { effects: changes } : {}),
-    ...(result["delete"] === true ? { isDeleted: true, ...parseRetention(result["keepResultMs"], machine) } : {}),
+    ...(result["delete"] === true ? { isDeleted: true, ...parseRetention(result["keepResultMs"]) } : {}),
   };
 }
 
@@ -172,11 +178,10 @@ function isRetention(ms: unknown): ms is number {
   return typeof ms === "number" && ms >= 0;
 }
 
-/** Release 0.3.0 ignored the field, so an invalid value causes only a warning. */
-function parseRetention(ms: unknown, { name }: AnyMachine): Pick<TransitionWork, "keepResultMs"> {
-  if (!isRetention(ms) || ms === 0) return {};
-  if (ms > keepResultMsMax) warnOnce(`"keepResultMs" in a result of ${name} is reduced to the maximum of 30 days`);
-  return { keepResultMs: Math.min(Math.ceil(ms), keepResultMsMax) };
+function parseRetention(ms: unknown): Pick<TransitionWork, "keepResultMs"> {
+  if (ms === undefined || ms === null || ms === 0) return {};
+  if (isRetention(ms)) return { keepResultMs: Math.min(Math.ceil(ms), keepResultMsMax) };
+  throw new TypeError(`keepResultMs must be a number of milliseconds, at least 0, got ${describeValue(ms)}`);
 }
 
 function findDeleteConflict({ alarms = {}, effects = {} }: TransitionWork): string | undefined {

@@ -1,6 +1,5 @@
 import type { Change, Decision } from "./change.ts";
 import { type ContextSource, type InstanceContext, type Moment, createContext } from "./context.ts";
-import { warnOnce } from "./fields.ts";
 import { encodeJson, encodeJsonOrThrow, type Json } from "./json.ts";
 import { findTransition, type AnyMachine, type AnyTransition } from "./machine.ts";
 import { type Rejection, unexpectedErrorToRejection, createBugRejection, toRejection } from "./rejection.ts";
@@ -54,8 +53,8 @@ export function checkTransition(
  * Wraps a transition as a {@link Change} of a register. `input` must be the value returned by {@link checkTransition}.
  * The change reports a rejection if `apply` throws or returns a value that is not JSON.
  *
- * `now`, `random` and `afterMs` require `moment`. Alarms are ignored, with one warning; use {@link runTransition} to
- * get them. A transition that sends messages, starts effects or deletes its instance is rejected. Throws a TypeError for an unknown transition or an input that is not JSON.
+ * `now`, `random` and `afterMs` require `moment`. A transition that sets alarms, sends messages, starts effects or
+ * deletes its instance is rejected; use {@link runTransition} for those. Throws a TypeError for an unknown transition or an input that is not JSON.
  */
 export function transitionChange(
   machine: AnyMachine,
@@ -69,14 +68,12 @@ export function transitionChange(
     toDecision(() => {
       const result = applyTransition(found, decodeStateJson(machine, current?.payload), inputText, moment);
       if (result.kind === "rejected") return result;
-      const unsupported = actorWorkIn(result);
+      const setsAlarm = Object.values(result.alarms ?? {}).some((alarm) => alarm !== null);
+      const unsupported = setsAlarm ? "sets an alarm" : actorWorkIn(result);
       if (unsupported !== undefined) {
         return createBugRejection(
           `${machine.name}.${transition} ${unsupported}, which transitionChange cannot store; use runTransition or a node`,
         );
-      }
-      if (result.alarms !== undefined) {
-        warnOnce(`transitionChange does not store alarms, so those of ${machine.name}.${transition} are ignored`);
       }
       return result;
     });

@@ -39,10 +39,10 @@ function findWorkDifference(
   { work, moreWork, isDeleted }: HistoryEntry,
   result: TransitionRun & { kind: "applied" },
 ): string | undefined {
-  // Whether an effect with `ifPending` starts depends on the pending work, which the history does not have.
+  // Whether an effect with `ifPending: "keep"` starts depends on the pending work, which the history does not have.
   const wasStarted = (name: string): boolean => work.some((each) => each.kind === "effect" && each.name === name);
   const all = summarizeWork(result).filter(
-    ({ kind, name }) => kind !== "effect" || result.effects?.[name]?.ifPending === undefined || wasStarted(name),
+    ({ kind, name }) => kind !== "effect" || result.effects?.[name]?.ifPending !== "keep" || wasStarted(name),
   );
   return (
     findDifference("delete", isDeleted === true, result.isDeleted === true) ??

@@ -210,7 +210,8 @@ function runRecorded(
   const earlier = version < versionOf(machine) && { version };
   const effect = entry.effect && { ...earlier, ...entry.effect, meta: JSON.stringify(entry.effect.meta) };
   const input = JSON.stringify(valid.input);
-  const result = runTransition(machine, transition, state, input, { now, seed, id, effect, alarm });
+  const isMessage = entry.cause === "message";
+  const result = runTransition(machine, transition, state, input, { now, seed, id, effect, alarm, isMessage });
   return { result, sources: [input, state, effect?.meta] };
 }
 

@@ -46,7 +46,7 @@ function syncEveryMinute(options: object) {
 describe("an effect that a recurring alarm starts again", () => {
   it("reaches its start timeout", async () => {
     const { cluster, job, failures } = await start();
-    await job.execute("do", syncEveryMinute({ startTimeoutMs: 150_000 }));
+    await job.execute("do", syncEveryMinute({ ifPending: "replace", startTimeoutMs: 150_000 }));
     await cluster.advance(145_000);
     expect(await failures()).toEqual([]);
     await cluster.advance(10_000);
@@ -56,7 +56,7 @@ describe("an effect that a recurring alarm starts again", () => {
   it("reports how often and since when it has been replaced", async () => {
     const { cluster, client, job, warnings } = await start();
     client.work("job", { sync: () => Promise.reject(new Error("down")) }, { onError: ignore });
-    await job.execute("do", syncEveryMinute({ retry: { attempts: 100 } }));
+    await job.execute("do", syncEveryMinute({ ifPending: "replace", retry: { attempts: 100 } }));
     await cluster.advance(70_000);
     const [first] = (await client.pending("job", "a")).effects;
     expect(first).toMatchObject({ replacements: 1, pendingSince: expect.any(Date) });

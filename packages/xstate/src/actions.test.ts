@@ -109,14 +109,14 @@ describe("default handling of XState actions", () => {
   const actions = ["ship", "unimplemented", notify, log("sent"), emit({ type: "went" })] as never;
   const shipping = setup({ actions: { ship: () => undefined }, actors: { load: fromPromise(async () => 1) } });
 
-  it("returns the actions of a machine without invoke and starts no effect, as in release 0.2.0", () => {
+  it("returns the named actions of a machine without invoke", () => {
     const instance = new HostedInstance(fromXState(shipping.createMachine({ on: { GO: { actions } } }))).run(
       "send",
       go,
     );
     const types = instance.actions.map(({ type }) => type);
-    expect(types).toEqual(["ship", "unimplemented", "notify", "xstate.log", "xstate.emit"]);
-    expect(instance.effects.size).toBe(0);
+    expect(types).toEqual(["ship", "unimplemented", "xstate.log", "xstate.emit"]);
+    expect(instance.effects.size).toBe(1);
   });
 
   it("returns only the actions that no worker runs for a machine with invoke", () => {
@@ -126,6 +126,6 @@ describe("default handling of XState actions", () => {
     const types = [...instance.effects.values()].map(({ type }) => type);
     expect(types).toEqual(["action:ship", "xstate.inline", "xstate.log", "load"]);
     const returning = new HostedInstance(fromXState(machine, { actions: "return" })).run("send", go);
-    expect([returning.actions.length, returning.effects.size]).toEqual([5, 1]);
+    expect([returning.actions.length, returning.effects.size]).toEqual([4, 2]);
   });
 });

@@ -34,7 +34,7 @@ export function expectSameAsActor(
   const instance = new HostedInstance(fromXState(machine)).run("start");
   for (const step of [0, ...steps]) {
     applyStep(step, instance, actor, schedule);
-    expect([step, observableState(instance.state, instance.actions)]).toEqual([
+    expect([step, observableState(instance.state, instance.triggered)]).toEqual([
       step,
       observableState(actor.getSnapshot(), executed),
     ]);

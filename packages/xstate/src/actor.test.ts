@@ -138,7 +138,7 @@ describe("fromXState compared with an XState actor", () => {
     const order = createMachine({
       id: "order",
       initial: "open",
-      on: { CANCEL: { target: ".cancelled", actions: "refund" } },
+      on: { CANCEL: ".cancelled" },
       states: {
         open: { entry: raise({ type: "CANCEL" }, { delay: 50 }), on: { PAY: "paid" } },
         paid: { type: "final" },

@@ -113,21 +113,16 @@ export class Chart {
 
   /**
    * Returns this chart and those that its definition starts. Throws a TypeError if one of them starts anything
-   * unsupported. With `problems`, the errors of `spawnChild` actions are added to it instead.
+   * unsupported.
    */
-  checkSupported(problems: string[] | undefined, checked: Set<Chart> = new Set()): ReadonlySet<Chart> {
+  checkSupported(checked: Set<Chart> = new Set()): ReadonlySet<Chart> {
     checked.add(this);
     for (const node of this.nodes) {
       const listed = actionLists(node).flatMap(([, actions]) => actions);
       const spawned = listed.map((action) => this.resolveAction(action)).filter(isSpawnChild);
       for (const { src } of [...node.invoke, ...spawned]) {
-        try {
-          const source = this.findActorLogic(src, node.id);
-          if (source.kind === "machine" && !checked.has(source.chart)) source.chart.checkSupported(undefined, checked);
-        } catch (error) {
-          if (problems === undefined) throw error;
-          problems.push((error as Error).message);
-        }
+        const source = this.findActorLogic(src, node.id);
+        if (source.kind === "machine" && !checked.has(source.chart)) source.chart.checkSupported(checked);
       }
     }
     return checked;

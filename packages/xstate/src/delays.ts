@@ -155,10 +155,8 @@ export class Delays {
 
   #markFired(entry: Entry | undefined, alarm: string): AlarmOutcome {
     if (entry?.current === undefined) {
-      const known = this.#liveEntries().flatMap(({ current }) => current?.type ?? []);
-      const advice = known.length === 0 ? "" : `, or send the event that replaces it (${known.join(" or ")})`;
       throw unsupportedError(
-        `the timer ${alarm} matches no delay in the active states of ${this.#chart.machine.id}; restore the delay and retry${advice}, or discard it if it is obsolete`,
+        `the timer ${alarm} matches no delay in the active states of ${this.#chart.machine.id}; restore the delay and retry, or discard it if it is obsolete`,
       );
     }
     entry.stored = { ...entry.stored, hasFired: true };

@@ -20,6 +20,7 @@ const hasFuel = ({ context }: Args) => context.fuel > 0;
 
 /** Builds a statechart from a list of numbers. */
 class Builder {
+  readonly #actions: Record<string, () => void> = {};
   readonly #choices: readonly number[];
   readonly #ids: string[] = [];
   /** Transitions are added when all targets exist. */
@@ -34,7 +35,7 @@ class Builder {
     const root = this.#generateState("m", 0, this.#pick(["compound", "compound", "parallel"]));
     for (const source of this.#sources) this.#addTransitions(source, source === root);
     const output = ({ context }: Args) => context.fuel;
-    return createMachine({ ...root, context: { fuel: 12, seen: [] }, output } as never);
+    return createMachine({ ...root, context: { fuel: 12, seen: [] }, output } as never, { actions: this.#actions });
   }
 
   #pick<Item>(items: readonly Item[]): Item {
@@ -101,12 +102,17 @@ class Builder {
     };
   }
 
+  #addAction(): string {
+    this.#actions[`action${this.#used}`] = () => undefined;
+    return `action${this.#used}`;
+  }
+
   #generateActions(): readonly unknown[] {
     return this.#generateList([0, 1, 2], () => {
       const [event, id, delay] = [{ type: this.#pick(events) }, this.#pick(["x", "y"]), this.#pick(delays)];
       const options = this.#pick([undefined, { delay }, { delay, id }, { delay, id }]);
       return this.#pick([
-        { type: `action${this.#used}`, params: ({ context }: Args) => context.seen.length },
+        { type: this.#addAction(), params: ({ context }: Args) => context.seen.length },
         assign(({ context, event: { type, ...rest }, self }) => {
           // An actor has no snapshot while it starts, so only events from outside read it.
           const from = "value" in rest ? self.getSnapshot().value : undefined;

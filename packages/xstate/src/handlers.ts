@@ -69,24 +69,21 @@ export function buildHandlers(root: Chart, policy: Policy, onEmit: EmitHandler<n
         promiseHandler(source.logic.config as (args: object) => unknown),
       );
     }
-    if (policy.runsActions)
-      for (const [type, action] of chart.actions) addHandler(type, "ACTION_FAILED", actionHandler(action));
+    for (const [type, action] of chart.actions) addHandler(type, "ACTION_FAILED", actionHandler(action));
   }
-  if (policy.runsActions) {
-    addHandler("xstate.log", "ACTION_FAILED", (input) => {
-      const { label, value } = revive(input, (reference) => reference) as { label?: string; value: unknown };
-      // oxlint-disable-next-line no-console -- the machine asked for it, and XState logs to the console too
-      console.log(...(label ? [label, value] : [value]));
-    });
-  }
+  addHandler("xstate.log", "ACTION_FAILED", (input) => {
+    const { label, value } = revive(input, (reference) => reference) as { label?: string; value: unknown };
+    // oxlint-disable-next-line no-console -- the machine asked for it, and XState logs to the console too
+    console.log(...(label ? [label, value] : [value]));
+  });
   if (onEmit !== undefined) {
     addHandler("xstate.emit", "ACTION_FAILED", async ({ event }, effect) => {
       await onEmit(revive(event, (reference) => reference) as never, effect);
     });
   }
   // Also without `deleteWhenDone`, or removing that option could block the queue of actions.
-  if (policy.runsActions || policy.runsEmit) handlers.set(barrierType, () => undefined);
-  if (handlers.size > 0) handlers.set(inlineType, inlineHandler(policy, handlers));
+  handlers.set(barrierType, () => undefined);
+  handlers.set(inlineType, inlineHandler(policy, handlers));
   return Object.fromEntries(handlers);
 }
 
@@ -108,13 +105,12 @@ function inlineHandler({ inline }: Policy, own: ReadonlyMap<string, EffectHandle
   };
 }
 
-/** Converts an output as `JSON.stringify` does, but keeps errors. The code has succeeded, so this never throws (R34). */
+/** Encodes the errors in an output; the worker checks the rest. The code has succeeded, so this never throws (R34). */
 function toStorableOutput(output: unknown): unknown {
   try {
-    const text = JSON.stringify(encode(output, unsupportedStub("returning an actor reference"))) as string | undefined;
-    return text === undefined ? undefined : JSON.parse(text);
+    return encode(output, unsupportedStub("returning an actor reference"));
   } catch (error) {
-    // The worker reports an output that it cannot encode in a form that a node of release 0.3.0 also lists as a failure.
+    // The worker lists an output that it cannot encode as a failure.
     return {
       toJSON(): never {
         throw error;

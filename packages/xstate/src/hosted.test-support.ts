@@ -51,6 +51,8 @@ export function virtualClock() {
 export class HostedInstance {
   /** The actions that were returned to callers. */
   readonly actions: SentAction[] = [];
+  /** The named actions that were returned or queued for a worker, in order. */
+  readonly triggered: SentAction[] = [];
   readonly effects = new Map<string, StartedEffect>();
   /** The errors of effects without an `onError` transition. */
   readonly failures: Error[] = [];
@@ -101,6 +103,7 @@ export class HostedInstance {
     if (result.kind === "rejected") return result;
     this.#state = result.state ?? this.#state;
     this.actions.push(...JSON.parse(result.output).actions);
+    this.triggered.push(...JSON.parse(result.output).actions);
     for (const [name, alarm] of Object.entries(result.alarms ?? {})) {
       this.alarms.delete(name);
       if (alarm !== null) this.alarms.set(name, alarm);
@@ -109,6 +112,11 @@ export class HostedInstance {
       this.effects.delete(name);
       this.#running.get(name)?.abort();
       if (started !== null) this.effects.set(name, started);
+      if (started?.type.startsWith("action:"))
+        this.triggered.push({
+          type: started.type.slice("action:".length),
+          params: JSON.parse(started.input ?? "{}").params,
+        });
     }
     if (result.isDeleted) {
       [this.wasDeleted, this.#state] = [true, undefined];

@@ -17,7 +17,7 @@ await import("./ambient.test.ts");
 await import("./messages.test.ts");
 await import("./deletion.test.ts");
 await import("./work.test.ts");
-await import("./warnings.test.ts");
+await import("./unimplemented.test.ts");
 await import("./differential.test.ts");
 await import("./differential-actors.test.ts");
 

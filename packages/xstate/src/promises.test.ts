@@ -189,7 +189,7 @@ describe("the effect of a promise actor", () => {
   it("cannot be completed by a client's event", () => {
     const instance = new HostedInstance(fromXState(machineFailingWith(1))).run("start");
     const result = instance.tryRun("send", { type: "xstate.done.actor.loading", output: "forged" });
-    expect(result).toMatchObject({ kind: "rejected", message: expect.stringContaining('only the actor "loading"') });
+    expect(result).toMatchObject({ kind: "rejected", code: "RESERVED_EVENT" });
   });
 
   it("has a valid and distinct type for any name", () => {

@@ -19,11 +19,10 @@ export const previewContext: Parameters<Step>[1] = { now: 0, random: () => 0 };
 interface StepOptions {
   readonly name: string;
   readonly input: unknown;
-  readonly onInert: ((problem: string) => void) | undefined;
 }
 
 /** Creates the function through which every transition of a machine runs its chart. */
-export function createStep(chart: Chart, policy: Policy, { name, onInert, ...defaults }: StepOptions): Step {
+export function createStep(chart: Chart, policy: Policy, { name, ...defaults }: StepOptions): Step {
   return (before, context, act, input = defaults.input) => {
     // The context is copied because reading its `id` throws if the caller has none.
     const { id = name, now, random, effect, isInternal = false }: typeof context & { id?: string } = { ...context };
@@ -31,7 +30,7 @@ export function createStep(chart: Chart, policy: Policy, { name, onInert, ...def
     if (policy.deletion !== undefined && !before.isStarted && act !== undefined) {
       reject("NOT_STARTED", undefined, 'the instance was deleted or has not started; call "start" to create it');
     }
-    const work = new Work(policy);
+    const work = new Work(policy, !isInternal && context.isMessage !== true);
     const isPreview = context === previewContext;
     const { state, alarms } = runWithin({ now, isPreview }, () => {
       // A machine that has finished or failed ignores all events.
@@ -40,7 +39,7 @@ export function createStep(chart: Chart, policy: Policy, { name, onInert, ...def
         const { deletion: _, ...unchanged } = before;
         return { state: unchanged, alarms: new Map() };
       }
-      const system = new System(chart, before.isStarted ? before : undefined, { id, input, random, work, onInert });
+      const system = new System(chart, before.isStarted ? before : undefined, { id, input, random, work });
       act?.(system);
       // A timer or a result has no caller who would see the error, so it must become a failure (R35).
       if (isInternal && !policy.endsOnError) system.throwIfUnhandled();
@@ -50,7 +49,7 @@ export function createStep(chart: Chart, policy: Policy, { name, onInert, ...def
 
     let { sequence } = state;
     // The instance ran without `deleteWhenDone` until now, so its queue may hold actions that were not counted.
-    if (before.deletion === undefined && before.sequence !== undefined && (policy.runsActions || policy.runsEmit)) {
+    if (before.deletion === undefined && before.sequence !== undefined && policy.hasActions) {
       sequence = (sequence ?? 0) + 1;
       work.addBarrier(`action:${sequence}`);
     }

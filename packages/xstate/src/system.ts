@@ -41,8 +41,6 @@ interface TransitionEnvironment {
   readonly input: unknown;
   readonly random: () => number;
   readonly work: Work;
-  /** If set, spawning unsupported logic calls it instead of failing the transition. */
-  readonly onInert: ((problem: string) => void) | undefined;
 }
 
 /** The parts of XState's actors and actor system that its types do not expose. The tests run on both ends of the peer range. */
@@ -77,7 +75,6 @@ export class System {
   readonly #alarms = new Map<string, Alarm | null>();
   readonly #work: Work;
   readonly #random: () => number;
-  readonly #onInert: ((problem: string) => void) | undefined;
   readonly #root: ActorRecord;
   #sequence: number;
   #isRestoring: boolean;
@@ -93,7 +90,6 @@ export class System {
   constructor(chart: Chart, stored: StoredSystem | undefined, given: TransitionEnvironment) {
     this.#work = given.work;
     this.#random = given.random;
-    this.#onInert = given.onInert;
     this.#sequence = stored?.sequence ?? 0;
     this.#isRestoring = stored !== undefined;
     const root = createActor(chart.machine, {
@@ -121,11 +117,10 @@ export class System {
     return [...this.#byActor.values()].filter(isRunning);
   }
 
-  /** Delivers an event from a client to the root. */
+  /** Delivers an event from a client or a message to the root. XState's own events would forge timers and results. */
   send(event: AnyEventObject): void {
-    const [, id] = /^xstate\.(?:(?:done|error)\.actor|snapshot)\.(.*)$/s.exec(event.type) ?? [];
-    if (this.#root.children.some(({ actor }) => actor.id === id)) {
-      throw new TypeError(`only the actor ${JSON.stringify(id)} can send the event ${JSON.stringify(event.type)}`);
+    if (event.type.startsWith("xstate.")) {
+      reject("RESERVED_EVENT", undefined, `only XState itself can raise the event ${JSON.stringify(event.type)}`);
     }
     this.#deliver(this.#root, event);
   }
@@ -272,15 +267,10 @@ export class System {
     internals.logic = this.#wrapLogic(record);
   }
 
-  /**
-   * Returns unsupported logic that may be spawned but never starts, because release 0.2.0 let `spawn` create any named
-   * actor without starting it.
-   */
+  /** Returns the unsupported logic of a stored child that was spawned but never started, so that its instance still runs. */
   #findUnstartableLogic(chart: Chart, src: unknown): Source | undefined {
     const source = chart.sources.find(({ reference }) => reference === src);
-    if (source?.kind !== "unsupported" || this.#onInert === undefined) return undefined;
-    this.#onInert(`the spawned actor ${JSON.stringify(src)} never starts: it is ${source.problem}`);
-    return source;
+    return this.#isRestoring && source?.kind === "unsupported" ? source : undefined;
   }
 
   #createTimers(
@@ -388,8 +378,6 @@ export class System {
       stopChild: (child) => this.#isStub(child) || given.stopChild(child),
       actionExecutor: (action) => {
         if (action.type === "xstate.spawnChild" && source.kind === "machine") {
-          // Unlike `spawn`, `spawnChild` has failed for unsupported logic in every release, so it needs no
-          // compatibility exception.
           this.#runGuarded(record, () => source.chart.findActorLogic((action.params as { src: unknown }).src));
         }
         if (systemActions.has(action.type)) return given.actionExecutor(action);

@@ -13,6 +13,7 @@ import type { Chart } from "./chart.ts";
 import type { DeletionPolicy } from "./deletion.ts";
 import { hash } from "./identity.ts";
 import { type InlineCode, type InlineName, inlineType } from "./inline.ts";
+import { unimplementedError } from "./unimplemented.ts";
 import { unsupportedError } from "./unsupported.ts";
 import { type Reference, encode } from "./values.ts";
 
@@ -26,7 +27,7 @@ export interface SentAction {
 
 /** How workers run a promise actor or an action. */
 export interface XStateEffectOptions {
-  /** The time limit of one attempt. Default: 30,000. */
+  /** The time limit of one attempt. Default: as long as its worker is alive, up to 7 days. */
   readonly timeoutMs?: number | undefined;
   /** How long the effect may wait for an attempt to start before it fails with `START_TIMEOUT`. Default: no limit. */
   readonly startTimeoutMs?: number | undefined;
@@ -46,8 +47,11 @@ export interface XStateEffectOptions {
 
 /** Which work goes to workers, and how they run it. */
 export interface Policy {
+  /** Whether workers also run the actions that could be returned to a caller. */
   readonly runsActions: boolean;
   readonly runsEmit: boolean;
+  /** Whether the queue of actions may be in use. */
+  readonly hasActions: boolean;
   readonly optionsOf: (effectType: string) => XStateEffectOptions;
   readonly inline: InlineCode;
   /** Whether the effects of inline code are matched by its source, rather than by its position. */
@@ -129,8 +133,11 @@ export class Work {
   readonly returned: SentAction[] = [];
   readonly runsEmit: boolean;
   readonly #policy: Policy;
+  readonly #hasCaller: boolean;
 
-  constructor(policy: Policy) {
+  /** `hasCaller` is whether a client receives the output of the transition. */
+  constructor(policy: Policy, hasCaller: boolean) {
+    this.#hasCaller = hasCaller;
     this.#policy = policy;
     this.runsEmit = policy.runsEmit;
   }
@@ -159,14 +166,18 @@ export class Work {
     this.effects.set(sessionId, null);
   }
 
-  /** Queues a custom action, `log` or `emit` for a worker, or returns it to the caller. Never both. */
+  /** Queues a custom action, `log` or `emit` for a worker, or returns it to the caller. Never both, and never neither. */
   addAction(
     chart: Chart,
     { type: name, params, exec, info }: ChosenAction,
     system: { readonly name: () => string; readonly encode: (value: unknown, keepsTraces?: boolean) => unknown },
   ): void {
     const isBuiltIn = name === "xstate.log" || name === "xstate.emit";
-    const runs = name === "xstate.emit" ? this.runsEmit : this.#policy.runsActions && exec !== undefined;
+    const isNamed = isBuiltIn || exec === undefined || chart.machine.implementations.actions[name] === exec;
+    const isReturnable = this.#hasCaller && isNamed;
+    if (exec === undefined && !isBuiltIn && !isReturnable) throw unimplementedError([JSON.stringify(name)]);
+    const runs =
+      name === "xstate.emit" ? this.runsEmit : exec !== undefined && (this.#policy.runsActions || !isReturnable);
     if (!runs) {
       this.returned.push(params === undefined ? { type: name } : { type: name, params: system.encode(params) as Json });
       return;

@@ -5,18 +5,21 @@ import { HostedInstance } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
 /** A traffic light, as in the XState documentation. */
-const light = createMachine({
-  id: "light",
-  initial: "green",
-  context: { cycles: 0 },
-  states: {
-    green: { after: { 1000: "yellow" }, on: { STOP: "red" } },
-    yellow: { after: { 500: { target: "red", actions: { type: "beep", params: { times: 2 } } } } },
-    red: { entry: assign({ cycles: ({ context }) => context.cycles + 1 }), on: { GO: "green", END: "off" } },
-    off: { type: "final" },
+const light = createMachine(
+  {
+    id: "light",
+    initial: "green",
+    context: { cycles: 0 },
+    states: {
+      green: { after: { 1000: "yellow" }, on: { STOP: "red" } },
+      yellow: { after: { 500: { target: "red", actions: { type: "beep", params: { times: 2 } } } } },
+      red: { entry: assign({ cycles: ({ context }) => context.cycles + 1 }), on: { GO: "green", END: "off" } },
+      off: { type: "final" },
+    },
+    output: ({ context }) => context.cycles,
   },
-  output: ({ context }) => context.cycles,
-});
+  { actions: { beep: () => undefined } },
+);
 const machine = fromXState(light);
 
 /** Runs events one after the other, as a node does. */
@@ -28,7 +31,12 @@ function run(...events: readonly object[]) {
     const result = runTransition(machine, transition, state, text, { now: 10_000, seed: 1 });
     if (result.kind === "rejected") throw new Error(result.message);
     state = result.state ?? state;
-    return { state: JSON.parse(state ?? "null"), output: JSON.parse(result.output), alarms: result.alarms };
+    return {
+      state: JSON.parse(state ?? "null"),
+      output: JSON.parse(result.output),
+      alarms: result.alarms,
+      effects: result.effects,
+    };
   });
 }
 
@@ -52,7 +60,7 @@ describe("fromXState", () => {
     expect(ended?.output).toMatchObject({ value: "red", context: { cycles: 2 }, actions: [] });
   });
 
-  it("sets alarms on start, takes delayed transitions when they fire, and returns actions to the caller", () => {
+  it("sets alarms on start, takes delayed transitions when they fire, and queues their actions", () => {
     const afterEvent = (ms: number, where: string) => ({
       transition: "delayed",
       type: `xstate.after.${ms}.light.${where}`,
@@ -63,7 +71,8 @@ describe("fromXState", () => {
       alarms: { "xstate.after.1000.light.green": { at: 11_000 } },
     });
     expect(yellow?.alarms).toMatchObject({ "xstate.after.500.light.yellow": { at: 10_500 } });
-    expect(red?.output).toMatchObject({ value: "red", actions: [{ type: "beep", params: { times: 2 } }] });
+    expect(red?.output).toMatchObject({ value: "red", actions: [] });
+    expect(red?.effects).toMatchObject({ "action:1": { type: "action:beep" } });
   });
 
   it("returns the output in a final state and ignores later events", () => {
@@ -157,10 +166,10 @@ describe("an XState instance stored by release 0.2.0", () => {
   });
 });
 
-it("fromXState exposes the send and start transitions to clients, and the delayed transition only if the machine invokes no actor", () => {
+it("fromXState exposes only the send and start transitions to clients", () => {
   const publicTransitions = ({ transitions }: AnyMachine) =>
     Object.keys(transitions).filter((name) => !transitions[name]?.internal);
-  expect(publicTransitions(machine)).toEqual(["send", "start", "delayed"]);
+  expect(publicTransitions(machine)).toEqual(["send", "start"]);
   expect(publicTransitions(fromXState(createMachine({ invoke: { src: light } })))).toEqual(["send", "start"]);
 });
 

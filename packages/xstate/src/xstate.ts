@@ -22,8 +22,8 @@ import { type Step, createStep, previewContext } from "./step.ts";
 import { createChecker } from "./stored-check.ts";
 import type { StoredSystem, System } from "./system.ts";
 import type { PendingTimers } from "./timers.ts";
+import { requireImplementations } from "./unimplemented.ts";
 import { isMachine, isUnsupported } from "./unsupported.ts";
-import { Warnings } from "./warnings.ts";
 import { type Policy, type SentAction, type XStateEffectOptions, resolveEffectOptions } from "./work.ts";
 
 /** The stored state of an instance: an XState persisted snapshot, plus the adapter's bookkeeping. */
@@ -96,8 +96,9 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
   /** The XState input of instances that are started without one. */
   readonly input?: InputFrom<Machine> | undefined;
   /**
-   * Whether `client.work` runs the machine's actions, or the caller receives them in `output.actions`. Default:
-   * "worker" if the machine has an `invoke`, and therefore needs a worker anyway; otherwise "return".
+   * Whether `client.work` runs the named actions of a client's event, or the caller receives them in `output.actions`.
+   * A worker always runs inline actions, and those that follow a delay, a result or a message. Default: "worker" if the
+   * machine has an `invoke`; otherwise "return".
    */
   readonly actions?: "worker" | "return" | undefined;
   /** Timeouts, retries and limits for all promise actors and actions, or a function from an effect type to them. */
@@ -159,29 +160,22 @@ export function fromXState<Machine extends AnyStateMachine>(
   }
   const chart = new Chart(machine);
   const policy = resolvePolicy(chart, options as FromXStateOptions<AnyStateMachine>);
-  const warnings = new Warnings(name, policy);
-  // Release 0.2.0 accepted any machine without `invoke`, so unsupported actors in such a machine only cause warnings,
-  // unless the `actions` option is set.
-  const problems = chart.invokes || options.actions !== undefined ? undefined : [];
-  warnings.check(chart.checkSupported(problems), policy, problems ?? []);
-  const onInert = problems && ((problem: string) => warnings.warn(problem));
+  requireImplementations(chart.checkSupported());
   const handlers = buildHandlers(chart, policy, onEmit);
-  const step = createStep(chart, policy, { name, input: options.input, onInert });
+  const step = createStep(chart, policy, { name, input: options.input });
   const { initial, problem } = computeInitialState(machine, step, options.input !== undefined);
   return defineMachine({
     ...(version === undefined ? {} : { version }),
     ...(migrate === undefined ? {} : { migrate: preserveBookkeeping(migrate) }),
-    ...(Object.keys(handlers).length === 0 ? {} : { handlers }),
+    handlers,
     name,
     migrateEffectInput,
     history: options.history,
     initial,
     transitions: createTransitions(step, {
       problem,
-      warnings,
       migrateEvent,
       startsOnEvent: policy.deletion === undefined,
-      hasActors: chart.sources.length > 0,
     }),
   } as never) as FromXState<Machine>;
 }
@@ -229,11 +223,12 @@ function resolvePolicy(chart: Chart, options: FromXStateOptions<AnyStateMachine>
   if (onEmit !== undefined && typeof onEmit !== "function") {
     throw new TypeError(`onEmit must be a function, got ${typeof onEmit}`);
   }
-  // Earlier releases rejected `invoke`, so no program that relies on returned actions gets the default "worker".
   const runsActions = actions === undefined ? chart.invokes : actions === "worker";
   return {
     runsActions,
     runsEmit: onEmit !== undefined,
+    hasActions:
+      runsActions || onEmit !== undefined || [...chart.reachableCharts()].some(({ actions }) => actions.size > 0),
     optionsOf: resolveEffectOptions(effects),
     inline: new InlineCode(chart),
     matchesSource: matchInline === "source",
@@ -286,13 +281,11 @@ function createTransitions(
   step: Step,
   given: {
     readonly problem: string | undefined;
-    readonly warnings: Warnings;
     readonly migrateEvent: MigrateEvent | undefined;
     readonly startsOnEvent: boolean;
-    readonly hasActors: boolean;
   },
 ): object {
-  const { problem, warnings, migrateEvent, startsOnEvent, hasActors } = given;
+  const { problem, migrateEvent, startsOnEvent } = given;
   type Apply<Input> = (state: StoredSystem, input: Input, context: InstanceContext) => TransitionStep<StoredSystem>;
   const checkStartable = ({ isStarted }: StoredSystem): void => {
     if (isStarted || problem === undefined) return;
@@ -310,13 +303,8 @@ function createTransitions(
     return step(state, context, undefined, input ?? undefined);
   };
   const internalTransition = <Input>(act: (system: System, input: Input, sessionId: string) => void) => {
-    const apply: Apply<Input> = (state, input, context) => {
-      const result = step(state, { ...context, isInternal: true }, (system) =>
-        act(system, input, context.effect?.name ?? ""),
-      );
-      warnings.reportLostActions((result.output as XStateOutput<AnyStateMachine>).actions);
-      return result;
-    };
+    const apply: Apply<Input> = (state, input, context) =>
+      step(state, { ...context, isInternal: true }, (system) => act(system, input, context.effect?.name ?? ""));
     return { internal: true, input: anyValue, apply };
   };
   return {
@@ -324,9 +312,6 @@ function createTransitions(
     start: { input: anyValue, apply: start, ...createChecker(step) },
     delayed: {
       ...internalTransition<AnyEventObject>((system, event) => system.sendDelayed(event)),
-      // Release 0.2.0 let clients call the `delayed` transition. It stays public for a machine without child actors,
-      // where it allows no more than `send` does.
-      internal: hasActors,
       input: typed("event"),
       migrateInput: migrateEvent && preserveRouting(migrateEvent),
     },

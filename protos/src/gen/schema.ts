@@ -660,7 +660,8 @@ export const schema: Namespace = {
             },
             "FailureRequest": {
               "fields": {
-                "failureId": { "type": "string", "id": 1 }
+                "failureId": { "type": "string", "id": 1 },
+                "takeOver": { "type": "bool", "id": 2 }
               }
             },
             "FailureResponse": {

@@ -8,6 +8,19 @@ const [resultTests, pollTests] = [`${folder}/results.test.ts`, `${folder}/poll.t
 /** Mutants of how effects are claimed and their results applied. */
 export const effects: readonly Mutant[] = [
   {
+    name: "effect-replaced-by-default",
+    rule: "R34",
+    breaks: "an effect cancels the pending ones with its name",
+    rewrites: [
+      {
+        file: "packages/services/src/actors/transitions/replacement.ts",
+        from: 'changes[name]?.ifPending === "replace"',
+        to: "Object.hasOwn(changes, name)",
+      },
+    ],
+    killer: byTest("packages/testing/src/effect-defaults.test.ts", "all run, one at a time"),
+  },
+  {
     name: "effect-result-applied-twice",
     rule: "R34",
     breaks: "a result runs its transition without checking, in the same change, that the effect is pending",

@@ -49,9 +49,29 @@ export const failures: readonly Mutant[] = [
   {
     name: "retry-without-user",
     rule: "R35",
-    breaks: "retried work is not limited to the permissions of the user who retried it",
-    rewrites: [{ file: resolve, from: "actor !== undefined && { by: actor }", to: "actor === null && { by: actor }" }],
-    killer: byTest(test, "has the permissions of the user who retries it"),
+    breaks: "retried work runs without the permissions of any user",
+    rewrites: [{ file: resolve, from: "by !== undefined && { by }", to: "by === null && { by }" }],
+    killer: byTest(test, "keeps the permissions of the user who started it"),
+  },
+  {
+    name: "retry-as-caller",
+    rule: "R35",
+    breaks: "an administrator's retry delivers a denied message",
+    rewrites: [{ file: resolve, from: "takesOver || by === undefined", to: "takesOver || by !== null" }],
+    killer: byTest(test, "delivers a denied message only if"),
+  },
+  {
+    name: "failure-passes-to-next-instance",
+    rule: "R35",
+    breaks: "the failures of a deleted instance stay if its ID is used again at once",
+    rewrites: [
+      {
+        file: "packages/services/src/actors/failures/orphans.ts",
+        from: "owner !== undefined &&",
+        to: "owner === null &&",
+      },
+    ],
+    killer: byTest("packages/services/src/actors/failures/orphans.test.ts", "used again at once"),
   },
   {
     name: "failures-of-unreadable-instances",

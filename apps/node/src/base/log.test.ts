@@ -11,6 +11,13 @@ describe("console log format", () => {
     );
   });
 
+  it("keeps a message with line breaks on one line", () => {
+    const record = { ...base, msg: "threw: x\n03:04:05.678 INFO  n1: forged" };
+    expect(formatConsoleLine(JSON.stringify(record))).toBe(
+      "03:04:05.678 INFO  n1: threw: x\\n03:04:05.678 INFO  n1: forged\n",
+    );
+  });
+
   it("shows an error with its stack, indented", () => {
     const record = { ...base, level: 50, msg: "failed", err: { message: "no", stack: "Error: no\n    at here" } };
     expect(formatConsoleLine(JSON.stringify(record))).toBe(

@@ -56,7 +56,8 @@ export async function flushLog(): Promise<void> {
 /** Formats a JSON record for the console: time, level, message, then the remaining fields as `key=value`. */
 export function formatConsoleLine(record: string): string {
   const { level, time, msg, node, err, ...fields } = JSON.parse(record) as Record<string, unknown>;
-  const message = typeof msg === "string" ? msg : "";
+  // A message may quote a user, whose text must not start a line of its own.
+  const message = typeof msg === "string" ? msg.replaceAll("\n", "\\n") : "";
   const clock = String(time).slice(11, 23);
   const rest = Object.entries(fields)
     .map(([key, value]) => ` ${key}=${formatField(value)}`)

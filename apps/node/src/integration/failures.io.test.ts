@@ -26,12 +26,13 @@ const gate = defineMachine({
           : reject("CLOSED", { value }, "closed\u001b[2J"),
     },
     wake: { apply: (state) => ({ state, alarms: { wake: { afterMs: 0, transition: "add", input: 7 } } }) },
+    snooze: { apply: (state) => ({ state, alarms: { wake: { at: 4e12, transition: "open" } } }) },
     tell: { apply: (state) => ({ state, send: [1, 2, 3].map((value) => message("gate", "receiver", "add", value)) }) },
     mail: {
       apply: (state) => ({
         state,
         alarms: { later: { at: 4e12, transition: "open" } },
-        effects: { mail: { type: "email", input: { to: "ann" }, onDone: "add", retry: { attempts: 1 } } },
+        effects: { mail: { type: "email", input: { to: "ann" }, onDone: "add", retry: { attempts: 1 }, ifPending: "replace" } },
       }),
     },
   },
@@ -149,7 +150,7 @@ it.each(["voter", "standby"] as const)("pending work is shown through every inte
 it("`failures retry --all` retries a machine's failures, reports the skipped ones and updates the metrics", async () => {
   const { client, rest: callRest, cli, added: readAdded, logOf } = await setUp();
   await client.machine(gate, "sender").execute("tell");
-  for (const id of ["deleted", "other"]) await client.machine(gate, id).execute("wake");
+  for (const id of ["other", "rescheduled"]) await client.machine(gate, id).execute("wake");
   expect((await waitForFailures(client, 5)).at(-1)).toMatchObject({
     id: "sender",
     to: { machine: "gate", id: "receiver" },
@@ -166,12 +167,12 @@ it("`failures retry --all` retries a machine's failures, reports the skipped one
   );
   expect((await cli("state", "gate", "sender")).stderr).toContain("failed message: closed\\u001b[2J");
 
-  await client.machine(gate, "deleted").delete();
+  await client.machine(gate, "rescheduled").execute("snooze");
   for (const id of ["receiver", "other"]) await client.machine(gate, id).execute("open");
   const retry = await cli("failures", "retry", "--all", "--machine", "gate", "--json");
   expect([retry.code, JSON.parse(retry.stdout)]).toMatchObject([
     4,
-    { retried: 4, skipped: [{ reason: "KEY_NOT_FOUND" }] },
+    { retried: 4, skipped: [{ reason: "NAME_EXISTS" }] },
   ]);
   await eventually(async () => expect(await readAdded("receiver")).toEqual([1, 2, 3]));
   expect(await cli("failures", "discard", "--all")).toMatchObject({ code: 0, stdout: "discarded 1\n" });
@@ -286,6 +287,14 @@ it.each(["voter", "standby"] as const)(
     expect([await caller.failures.retry(first), await writer.failures.discard(second)]).toEqual([true, true]);
     await eventually(async () => expect((await reader.machine(gate, "a1").get()).state.added).toEqual([7]));
     expect(await listFailures(voter)).toMatchObject([{ id: "hidden" }]);
+
+    await voter.failures.discard(hidden);
+    await voter.machine(gate, "receiver").execute("open");
+    await caller.machine(gate, "a1").execute("tell");
+    const [{ failureId: refused = "" } = {}] = await waitForFailures(voter, 3);
+    await expect(voter.failures.retry(refused)).rejects.toMatchObject(denied);
+    expect(await voter.failures.retry(refused, { takeOver: true })).toBe(true);
+    await eventually(async () => expect((await voter.machine(gate, "receiver").get()).state.added).toEqual([1]));
   },
 );
 

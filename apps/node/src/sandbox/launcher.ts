@@ -29,7 +29,11 @@ export class Launcher {
   constructor({ files, image = emptyImage, timeoutMs, log, failureLog }: LauncherOptions) {
     this.#log = log;
     // A failed start is retried, and the failure log omits the repetitions.
-    const processLog = { warn: log.warn.bind(log), error: (message: unknown) => failureLog.error({}, String(message)) };
+    const processLog = {
+      info: log.info.bind(log),
+      warn: log.warn.bind(log),
+      error: (message: unknown) => failureLog.error({}, String(message)),
+    };
     this.#options = { files, timeoutMs, sources: image, log: processLog };
   }
 

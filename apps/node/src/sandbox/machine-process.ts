@@ -29,10 +29,10 @@ function semiSpaceMebibytes(): number {
 }
 
 /**
- * The child's output goes to the node's stderr. The last descriptor is a pipe whose closing signals that the node has
- * exited.
+ * The child's output may quote a caller, so it must not reach the node's stderr, where it could pass for log records. The
+ * last descriptor is a pipe whose closing signals that the node has exited.
  */
-const stdio = ["ignore", 2, 2, "ipc", "pipe"] as const;
+const stdio = ["ignore", "pipe", "pipe", "ipc", "pipe"] as const;
 
 const program = fileURLToPath(new URL(`./child${extname(import.meta.url)}`, import.meta.url));
 const ticksPerSecond = 100;
@@ -67,7 +67,7 @@ export interface Usage {
 
 /** The files to load, and their image if it has been built. */
 export interface LoadOptions extends LoadRequest {
-  readonly log: Pick<Logger, "warn" | "error">;
+  readonly log: Pick<Logger, "info" | "warn" | "error">;
   /** The load fails after this long, unless it is only short of CPU time. */
   readonly hungMs?: number;
   readonly supervisor?: LoadSupervisor | undefined;
@@ -130,6 +130,8 @@ export class MachineProcess {
     ];
     this.#process = startProcess(args);
     this.#log = options.log;
+    logOutput(this.#process.stdout, (output) => this.#log.info({ output }, "machine process wrote to stdout"));
+    logOutput(this.#process.stderr, (output) => this.#log.warn({ output }, "machine process wrote to stderr"));
     this.loaded = this.#load(options);
     // Nothing awaits a spare process, so prevent an unhandled rejection if its load fails.
     this.loaded.catch(() => undefined);
@@ -287,6 +289,18 @@ export class MachineProcess {
     // The exit event reports a dead process.
     if (this.#process.connected) this.#process.send(request, () => undefined);
   }
+}
+
+/** Passes on each line. A line that spans several reads is passed in parts, so that none is buffered. */
+function logOutput(stream: ChildProcess["stdout"] | undefined, log: (line: string) => void): void {
+  const pipe = stream as Socket | null | undefined;
+  pipe
+    ?.setEncoding("utf8")
+    .on("error", () => undefined)
+    .unref();
+  pipe?.on("data", (text: string) => {
+    for (const line of text.split("\n")) if (line !== "") log(line);
+  });
 }
 
 /** The node survives every failure to start the process (R30). */

@@ -21,9 +21,10 @@ import {
 export const abortGraceMs = 5_000;
 /**
  * If reporting an effect's result fails, the report is retried until the attempt's timeout and for at least this long,
- * because rerunning the handler costs more.
+ * because rerunning the handler costs more. The upper limit lets another worker take over from one that cannot report.
  */
 const reportMsMin = 60_000;
+const reportMsMax = 60 * 60_000;
 const reportPauseMs = 1_000;
 /**
  * A context key through which a dispatching handler, such as that of `@quorate/xstate`, finds the handlers that the
@@ -99,7 +100,8 @@ export class EffectRun {
     let waited = await waitWithTimeout(platform, handled, this.effect.timeoutMs, this.#abort.signal);
     if (waited.kind === "late") this.fail(timeoutOutcome(this.effect.timeoutMs), "TimeoutError");
     if (waited.kind !== "value") waited = await waitWithTimeout(platform, handled, abortGraceMs, ended);
-    // Report an output that arrives after the timeout too: the cluster accepts it if the effect is still pending.
+    // However late an output arrives, the cluster accepts it if the effect is still pending.
+    if (waited.kind !== "value") void handled.then((late) => late && this.#reportWithRetries(late));
     const outcome = waited.kind === "value" ? waited.value : undefined;
     const timer = platform.setTimeout(onIdle, abortGraceMs);
     await Promise.all([this.#failureReport, outcome && this.#reportWithRetries(outcome)]);
@@ -151,7 +153,7 @@ export class EffectRun {
   async #reportWithRetries(first: Outcome): Promise<void> {
     const { runner, ended } = this.#owner;
     const { platform } = runner;
-    const giveUpAt = Math.max(this.#deadline, platform.now() + reportMsMin);
+    const giveUpAt = Math.max(Math.min(this.#deadline, platform.now() + reportMsMax), platform.now() + reportMsMin);
     for (let outcome: Outcome | undefined = first; outcome !== undefined && !ended.aborted; ) {
       try {
         return await this.#sendOutcome(outcome);

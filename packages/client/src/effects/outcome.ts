@@ -1,5 +1,6 @@
 import { formatStack, messageOf } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/calls";
+import { encodeInput } from "../input/json.ts";
 import { invalidArgument } from "../input/validate.ts";
 import { stringifyExactly } from "./exact-json.ts";
 
@@ -34,9 +35,9 @@ const dataBytesMax = 16 * 1024;
  */
 const tooDeep: unknown = JSON.parse("[".repeat(205) + "]".repeat(205));
 
-/** The outcome of a handler that returned. Throws if `JSON.stringify` does, or if the output is too large. */
+/** The outcome of a handler that returned. Throws if JSON would lose a part of the output, or if it is too large. */
 export function successOutcome(output: unknown): Outcome {
-  const outputJson = (JSON.stringify(output) as string | undefined) ?? "";
+  const outputJson = encodeInput(output, "output");
   const bytes = Buffer.byteLength(outputJson);
   if (bytes > outputBytesMax)
     throw invalidArgument(`output must be at most ${outputBytesMax} bytes of JSON, got ${bytes}`);

@@ -31,6 +31,7 @@ import { CrashLog } from "./transitions/crash-log.ts";
 import { FailureLog } from "./transitions/failure-log.ts";
 import type { Machines, TransitionHost } from "./transitions/hosted-machine.ts";
 import type { MachineCode, MachineSource } from "./transitions/machine-code.ts";
+import { Upkeep } from "./upkeep.ts";
 
 /** The settings of the actors. */
 export interface ActorOptions {
@@ -61,6 +62,7 @@ export interface ActorServices extends Pick<ActorOptions, "isSoleCode" | "record
   readonly failureLog: FailureLog;
   readonly crashLog: CrashLog;
   readonly workCounters: WorkCounters;
+  readonly upkeep: Upkeep;
 }
 
 type ActorContext = StoreServices & ClusterServices & ActorServices;
@@ -92,8 +94,9 @@ export function createActors(
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     crashLog: new CrashLog(),
     workCounters,
+    upkeep: new Upkeep(),
   };
-  const { deployment, alarms, messages, effects } = services;
+  const { deployment, alarms, messages, effects, upkeep } = services;
   return {
     services,
     commands: actorCommands(machines, { ...base, machines, recordsHistory, valueBytesMax }),
@@ -111,7 +114,7 @@ export function createActors(
     },
     start: (node) => startSchedulers(withCaller(node, system)),
     stop() {
-      for (const service of [deployment, code, alarms, messages, effects]) service.stop();
+      for (const service of [deployment, code, alarms, messages, effects, upkeep]) service.stop();
     },
   };
 }
@@ -122,7 +125,7 @@ export function actorCommands(machines: Machines, host?: TransitionHost): Comman
 }
 
 function notifyOfInstance(
-  { messages, effects }: ActorServices,
+  { messages, effects, upkeep }: ActorServices,
   log: Logger,
   key: string,
   current: Current | undefined,
@@ -131,6 +134,7 @@ function notifyOfInstance(
   try {
     messages.stored(key, current, isOwn);
     effects.stored(key, current, isOwn);
+    upkeep.stored(key, current);
   } catch (error) {
     // Release 0.2.0 stored restored instance metadata without validating it. Throwing would stop every voter, at every
     // start.
@@ -143,6 +147,7 @@ function startSchedulers(node: ActorContext & AuthContext): void {
   node.code.onActivated = () => resumeAfterReload(node);
   node.messages.begin(node, () => rankOf(node, "messages"), node.taskErrors);
   node.effects.begin(createEffectTasks(node, node.taskErrors));
+  node.upkeep.begin(node, (register) => rankOf(node, register));
   node.alarms.begin({
     index: localIndex(node),
     // Without code, as just after a start, the node could only postpone the overdue alarms, which loses their order.
@@ -151,8 +156,10 @@ function startSchedulers(node: ActorContext & AuthContext): void {
     phaseMs: () => phaseLatencyMs(node),
     hasSeveralMachines: () => node.machines.size > 1,
     load: (register) => node.registerBudget.load(register),
-    fire: (register, alarm, bytes) =>
-      node.registerBudget.runInBackground(bytes, () => fireAlarm(node, register, alarm)),
+    fire: (register, alarm, bytes) => {
+      node.upkeep.sampleTime();
+      return node.registerBudget.runInBackground(bytes, () => fireAlarm(node, register, alarm));
+    },
   });
 }
 

@@ -30,9 +30,12 @@ export function failuresCommand(shell: Shell): Command {
     "failures retry FAILURE_ID",
     "failures discard --all --machine order",
   ]);
+  const retry = resolveCommand(shell, "retry", "make failed work pending again, as the user who started it");
   return command
     .addCommand(listCommand(shell))
-    .addCommand(resolveCommand(shell, "retry", "make failed work pending again, with your permissions"))
+    .addCommand(
+      retry.option("--take-over", "run the work of the given IDs with your own permissions; check its input first"),
+    )
     .addCommand(resolveCommand(shell, "discard", "remove failures without running their work"));
 }
 
@@ -92,9 +95,10 @@ function resolveCommand(shell: Shell, action: Action, description: string): Comm
       "--all",
       `all failures, or all that match --machine, --id and --kind${action === "retry" ? ", except cancelled effects" : ""}`,
     )
-    .action(async (ids: readonly string[], options: Filter & { readonly all?: true }) => {
+    .action(async (ids: readonly string[], options: Filter & { readonly all?: true; readonly takeOver?: true }) => {
       const filter = parseFilter(command, options);
       if ((options.all === true) === ids.length > 0) failUsage(command, "specify either failure IDs or --all");
+      if (options.all && options.takeOver) failUsage(command, "--take-over requires failure IDs, not --all");
       if (ids.length > 0 && Object.values(filter).some((given) => given !== undefined)) {
         failUsage(command, "--machine, --id and --kind require --all");
       }
@@ -104,7 +108,7 @@ function resolveCommand(shell: Shell, action: Action, description: string): Comm
         reportResults(
           session,
           action,
-          { ...(await resolveFailures(session, action, groups)), cancelled },
+          { ...(await resolveFailures(session, action, groups, options.takeOver)), cancelled },
           ids.length > 0,
         );
       });
@@ -151,7 +155,10 @@ async function resolveFailures(
   { client }: Session,
   action: Action,
   groups: readonly (readonly string[])[],
+  takeOver: boolean | undefined,
 ): Promise<Tally> {
+  const resolve = (failureId: string): Promise<boolean> =>
+    action === "retry" ? client.failures.retry(failureId, { takeOver }) : client.failures.discard(failureId);
   const tally: Tally = { done: 0, missing: [], errors: [] };
   await mapConcurrently(groups, concurrency, async (group) => {
     let full: { readonly reason: string; readonly message: string } | undefined;
@@ -160,7 +167,7 @@ async function resolveFailures(
       try {
         // Once a message is rejected as OVERLOADED, skip the later ones so that they do not overtake it.
         if (full !== undefined) tally.errors.push({ failureId, ...full });
-        else if (await client.failures[action](failureId)) tally.done++;
+        else if (await resolve(failureId)) tally.done++;
         else tally.missing.push(failureId);
       } catch (error) {
         if (!isQuorateError(error) || !skippable.has(error.reason)) return void (tally.fatal ??= error as Error);

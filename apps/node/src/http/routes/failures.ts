@@ -1,6 +1,6 @@
 import { ServiceError, failureOperations } from "@quorate/services/internal";
 import * as v from "valibot";
-import { countParameter, nonEmptyParameter, stringParameter } from "../query.ts";
+import { booleanParameter, countParameter, nonEmptyParameter, stringParameter } from "../query.ts";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, withDescription, integer, next, string } from "../schemas.ts";
 
@@ -56,13 +56,14 @@ export const failureRoutes: readonly Route[] = [
   }),
   defineRoute({
     id: "retryFailure",
-    summary: "Make failed work pending again, with the caller's permissions",
+    summary: "Make failed work pending again, with the permissions of the user who started it",
     method: "POST",
     path: "/v1/failures/:failureId/retry",
+    query: { takeOver: booleanParameter("Run the work with the caller's permissions.") },
     statuses: { 204: "The work is pending again, and the failure was removed." },
     errors: ["NAME_NOT_FOUND", "KEY_NOT_FOUND", "NAME_EXISTS"],
     operation: failureOperations.retryFailure,
-    input: ({ params }) => params,
+    input: ({ params, query }) => ({ ...params, ...query }),
     output: assertFailureFound,
   }),
   defineRoute({

@@ -20,7 +20,8 @@ export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf" |
   readonly fire: (register: string, alarm: NamedAlarm, bytes: number) => Promise<number | undefined>;
 }
 
-const queue = "alarm";
+/** The queue of the index with the next alarm of each instance. */
+export const alarmQueue = "alarm";
 
 /** One member fires all alarms that are overdue by this much, which preserves their order. */
 const lateMs = 2_000;
@@ -34,7 +35,7 @@ export function alarmEntries(tag: Tag): readonly IndexItem[] {
   // The data tells the scheduler when another alarm with the same due time has taken this one's place.
   return alarm === undefined
     ? []
-    : [{ queue, order: alarm.at, data: fnv1a(`${alarm.set} ${alarm.name}`).toString(36) }];
+    : [{ queue: alarmQueue, order: alarm.at, data: fnv1a(`${alarm.set} ${alarm.name}`).toString(36) }];
 }
 
 /**
@@ -52,7 +53,7 @@ export class AlarmScheduler {
 
   /** The number of instances in the local store that have a pending alarm. */
   get size(): number {
-    return this.#index?.count(queue) ?? 0;
+    return this.#index?.count(alarmQueue) ?? 0;
   }
 
   /** For each machine with an alarm in memory, how long its earliest one has been due; 0 if it is not due. */
@@ -64,7 +65,7 @@ export class AlarmScheduler {
     this.#index = index;
     this.#due.start({
       index,
-      queue,
+      queue: alarmQueue,
       time,
       phaseMs,
       isPunctual: true,

@@ -96,13 +96,10 @@ describe("a schedule", () => {
     await expect(restore({ everyMs: 100 })).rejects.toMatchObject({ reason: "MEMBER_OUTDATED" });
   });
 
-  it("is ignored with a warning beside afterMs, as in earlier releases", async () => {
-    const warn = vi.spyOn(console, "warn").mockReturnValue();
-    onTestFinished(() => warn.mockRestore());
+  it("starts at the time that is given beside it", async () => {
     const { set, pending } = setUp();
-    await set({ afterMs: 5, everyMs: 1_000 });
-    expect((await pending()).alarms[0]).not.toHaveProperty("schedule");
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining("use startAt"));
+    await set({ at: 4e12, everyMs: 1_000 });
+    expect((await pending()).alarms).toMatchObject([{ at: 4e12, schedule: { everyMs: 1_000 } }]);
   });
 });
 

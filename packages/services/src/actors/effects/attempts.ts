@@ -1,5 +1,6 @@
 import { backoffMs, withJitter } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/codecs";
+import { attemptTimeoutMs } from "../transitions/attempt-timeout.ts";
 import type { PendingEffect, StoredResult } from "../transitions/tag.ts";
 
 // Pure functions for the life cycle of an effect's attempts (R34).
@@ -68,7 +69,7 @@ export function startDeadline({ at, startTimeoutMs }: Pick<PendingEffect, "at" |
 
 /** Starts the next attempt. */
 export function withClaim(effect: PendingEffect, claim: string, now: number): PendingEffect {
-  return { ...effect, attempt: effect.attempt + 1, at: now + effect.timeoutMs, claim };
+  return { ...effect, attempt: effect.attempt + 1, at: now + attemptTimeoutMs({ ...effect, claim }), claim };
 }
 
 /** Undoes a claim, so that it does not count as an attempt. */
@@ -101,10 +102,4 @@ export function retryDelayMs({ attempt, delayMs, maxDelayMs }: PendingEffect, ji
 /** A claim consists of the key of the worker's lease, if it has one, and a random part. */
 export function formatClaim(worker: string | undefined, random: string): string {
   return worker === undefined ? random : `${worker}.${random}`;
-}
-
-/** The key of the worker whose lease a claim depends on. */
-export function workerKeyOf(claim: string | undefined): string | undefined {
-  const end = claim?.indexOf(".") ?? -1;
-  return end < 0 ? undefined : claim?.slice(0, end);
 }

@@ -3,6 +3,7 @@ import { clusterTime } from "../../store/base/cluster-time.ts";
 import { phaseLatencyMs, requestDeadline } from "../../store/base/deadline.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
 import { randomId } from "../../store/base/random.ts";
+import { attemptTimeoutMs } from "../transitions/attempt-timeout.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
 import {
@@ -138,7 +139,8 @@ async function claimWithPermits(
   const startsBy = clusterTime(node) + 2 * node.requestTimeoutMs;
   const requests = quotas.map(({ offer: { limited }, claimAt }) => {
     const { concurrency, rate } = limited?.limit ?? {};
-    return { claim: claimAt(0), poll, until: startsBy + (limited?.timeoutMs ?? 0), concurrency, rate };
+    const timeoutMs = attemptTimeoutMs({ timeoutMs: limited?.timeoutMs ?? 0, claim: claimAt(0) });
+    return { claim: claimAt(0), poll, until: startsBy + timeoutMs, concurrency, rate };
   });
   // Until the limiter has responded, any of the permits may have been granted.
   let granted: ReadonlySet<string> = new Set(requests.map(({ claim }) => claim));

@@ -3,7 +3,8 @@ import type { IndexEntry, IndexItem, LocalIndex } from "@quorate/replica";
 import { instanceOf, instancePrefix } from "../../store/base/instance-register.ts";
 import { replacementsOf } from "../transitions/replacement.ts";
 import { type PendingEffect, type Tag, activeWorkOf } from "../transitions/tag.ts";
-import { claimableEffects, isCrashSuspect, startDeadline, workerKeyOf } from "./attempts.ts";
+import { claimableEffects, isCrashSuspect, startDeadline } from "./attempts.ts";
+import { workerKeyOf } from "../transitions/attempt-timeout.ts";
 import { limiterRegister } from "./limiter.ts";
 
 // The entries of effects in the index of pending work (R48). A change here needs a new version of the indexer. Pure.

@@ -31,7 +31,11 @@ describe("the result of an effect", () => {
     const jobs = await JobCluster.start();
     for (const id of ["1", "2", "3"]) await jobs.startEffects(id, { x: {} });
     const { effects } = await jobs.poll("a");
-    await Promise.all([jobs.startEffects("1", { x: null }), jobs.startEffects("2", { x: {} }), jobs.remove("3")]);
+    await Promise.all([
+      jobs.startEffects("1", { x: null }),
+      jobs.startEffects("2", { x: { ifPending: "replace" } }),
+      jobs.remove("3"),
+    ]);
     expect(effects).toHaveLength(3);
     for (const effect of effects) {
       expect([await jobs.complete("b", effect, "late"), await jobs.fail("b", effect)]).toEqual([false, false]);

@@ -32,8 +32,8 @@ import {
   startDeadline,
   withRetryScheduled,
   withResult,
-  workerKeyOf,
 } from "./attempts.ts";
+import { attemptStartOf, attemptTimeoutMs, workerKeyOf } from "../transitions/attempt-timeout.ts";
 import type { EffectContext } from "./context.ts";
 import { changeWithHandoff } from "./handoff.ts";
 import { limiterRegister, needsPermit } from "./limiter.ts";
@@ -235,7 +235,7 @@ async function detectExpiry(
     return { code: startTimeoutCode, message, isPermanent: true };
   }
   if (clusterTime(node) >= effect.at) {
-    return { code: timeoutCode, message: `the attempt timed out after ${effect.timeoutMs} ms` };
+    return { code: timeoutCode, message: `the attempt timed out after ${attemptTimeoutMs(effect)} ms` };
   }
   const worker = workerKeyOf(effect.claim);
   if (worker === undefined || (await isWorkerAlive(node, worker, deadline))) return undefined;
@@ -331,8 +331,10 @@ async function applyOrStoreResult(
     if ((await updateEffects(node, register, update, deadline, { mustFit: true })).length > 0) return true;
     // A full instance or a busy state machine process is likely to recover while the worker repeats its report. The
     // effect fails instead if the code is missing, or if the attempt is about to time out, which would run the handler
-    // again.
-    const hasTime = result.effect.claim !== undefined && now + node.requestTimeoutMs < result.effect.at;
+    // again. The long default timeout does not apply, because the results of a full instance may wait for each other.
+    const { claim, timeoutMs } = result.effect;
+    const repeatsUntil = attemptStartOf(result.effect) + attemptTimeoutMs({ timeoutMs });
+    const hasTime = claim !== undefined && now + node.requestTimeoutMs < repeatsUntil;
     if (error.reason !== "MACHINE_OUTDATED" && hasTime) throw error;
     const cause = { reason: error.reason, message: `${error.message}, and the instance has no space to store it` };
     const work = { kind: "effect", effect: result.effect, result: call } as const;

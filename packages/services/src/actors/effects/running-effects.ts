@@ -1,6 +1,6 @@
 import { BoundedMap, MultiMap } from "@quorate/primitives";
 import type { PendingEffect } from "../transitions/tag.ts";
-import { workerKeyOf } from "./attempts.ts";
+import { workerKeyOf } from "../transitions/attempt-timeout.ts";
 
 /** A claim, and the Unix time at which its attempt times out. */
 export interface Attempt {

@@ -50,6 +50,10 @@ export interface StoredFailure {
   readonly hadError?: true;
   /** The redaction when it failed, for nodes that do not have the machine. */
   readonly redact?: HistoryOptions["redact"];
+  /** The `owner` in the metadata of the instance, if the format level allows one. */
+  readonly owner?: string | undefined;
+  /** Set if the instance was already deleted, as it may be when invalid work is reported. */
+  readonly outlivesInstance?: true;
   /** The last part of the failure's id. */
   readonly nonce: string;
 }

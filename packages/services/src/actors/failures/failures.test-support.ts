@@ -47,7 +47,7 @@ export function createTestClient(node: RequestContext) {
     pending: (id = "a") => readPendingWork(node, "job", id, newDeadline()),
     list: async (query: Partial<FailureQuery> = {}) => (await listPage(query)).entries,
     firstId: async () => (await listPage()).entries[0]?.failureId ?? "",
-    retry: (failureId: string) => retryFailure(node, failureId, newDeadline()),
+    retry: (failureId: string, takesOver = false) => retryFailure(node, failureId, newDeadline(), takesOver),
     discard: (failureId: string) => discardFailure(node, failureId, newDeadline()),
   };
 }

@@ -231,27 +231,27 @@ describe("R35: retrying a failure", () => {
     expect(await pending()).toMatchObject({ effects: [{ name: "mail" }], messages: { length: 1 } });
   });
 
-  it("resends the message of a deleted instance, but does not revive its alarms and effects", async () => {
+  it("resends the message of a deleted instance, whose failed alarms and effects are deleted with it", async () => {
     const { node, run, failAlarm, failEffect, failMessage, retry, list, pending, soon } = setUp();
     await run("do", { state: ["old"], effects: mail, send: [messageTo("b")] });
     await Promise.all([failAlarm(), failEffect(), failMessage()]);
-    await deleteState(node, "job", "a", undefined, soon());
     const [alarm, effect, message] = (await list()).map(({ failureId }) => failureId) as [string, string, string];
+    await deleteState(node, "job", "a", undefined, soon());
     expect(await retry(message)).toBe(true);
-    for (const id of [alarm, effect]) await expect(retry(id)).rejects.toMatchObject({ reason: "KEY_NOT_FOUND" });
+    for (const id of [alarm, effect]) expect(await retry(id)).toBe(false);
     expect(await pending()).toMatchObject({ alarms: [], effects: [], messages: [{ id: "b" }] });
-    expect([await deleteState(node, "job", "a", undefined, soon()), (await list()).length]).toEqual([0, 2]);
+    expect([await deleteState(node, "job", "a", undefined, soon()), (await list()).length]).toEqual([0, 0]);
   });
 
-  it("fails and keeps the failure if the name is in use again or the outbox is full", async () => {
-    const { run, failAlarm, failEffect, failMessage, retry, list } = setUp();
-    await run("do", { effects: mail, send: [messageTo("b")] });
-    await Promise.all([failAlarm(), failEffect(), failMessage()]);
+  it("fails and keeps the failure if the name of an alarm is in use again or the outbox is full", async () => {
+    const { run, failAlarm, failMessage, retry, list } = setUp();
+    await run("do", { send: [messageTo("b")] });
+    await Promise.all([failAlarm(), failMessage()]);
     const send = Array.from({ length: 1_000 }, () => messageTo("b"));
     await run("do", { effects: mail, alarms: { wake: dueAlarm("note", 1, 4e12) }, send });
     const failures = await list();
     const reasons = failures.map(({ failureId }) => retry(failureId).catch(({ reason }: { reason: string }) => reason));
-    expect(await Promise.all(reasons)).toEqual(["NAME_EXISTS", "NAME_EXISTS", "OVERLOADED"]);
+    expect(await Promise.all(reasons)).toEqual(["NAME_EXISTS", "OVERLOADED"]);
     expect(await list()).toEqual(failures);
   });
 
@@ -340,7 +340,7 @@ describe("R35: failures with authentication", () => {
     return { ...context, change, as: clientAs };
   }
 
-  it("retried work has the permissions of the user who retries it", async () => {
+  it("retried work keeps the permissions of the user who started it", async () => {
     const { as: clientAs, failEffect, failMessage, fire, pending } = await withUsers({ ann: [grant("execute", "a")] });
     await clientAs("root").run("do", {
       effects: mail,
@@ -353,17 +353,30 @@ describe("R35: failures with authentication", () => {
     const ids = (await clientAs("root").list()).map(({ failureId }) => failureId);
     await expect(clientAs("ann").retry(ids.pop() ?? "")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
     for (const failureId of ids) await clientAs("ann").retry(failureId);
-    const ann = [{ by: "id of ann" }];
-    expect(await pending()).toMatchObject({ alarms: ann, messages: ann, effects: ann });
+    const root = [{ by: "id of root" }];
+    expect(await pending()).toMatchObject({ alarms: root, messages: root, effects: root });
   });
 
-  it("the alarm of a deleted user fails, and another user can retry it", async () => {
+  it("an administrator's retry delivers a denied message only if the sender has been granted the permission", async () => {
+    const { as: clientAs, change, failMessage, pending } = await withUsers({ ann: [grant("execute", "a")] });
+    await clientAs("ann").run("do", { send: [messageTo("secret")] });
+    await failMessage();
+    const failureId = await clientAs("root").firstId();
+    await expect(clientAs("root").retry(failureId)).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
+    await change({ kind: "grant", role: "ann", grant: grant("execute", "secret") });
+    expect(await clientAs("root").retry(failureId)).toBe(true);
+    expect((await pending()).messages).toMatchObject([{ by: "id of ann" }]);
+  });
+
+  it("the alarm of a deleted user fails, and another user can take it over", async () => {
     const { as: clientAs, change, fire, state } = await withUsers({ ann: [grant("execute", "a")] });
     await clientAs("ann").run("do", { alarms: { wake: dueAlarm("note", "woke") } });
     await change({ kind: "deleteUser", user: "ann", id: "id of ann" });
     await fire();
     expect(await clientAs("root").list()).toMatchObject([{ cause: { reason: "PERMISSION_DENIED" } }]);
-    await clientAs("root").retry(await clientAs("root").firstId());
+    const failureId = await clientAs("root").firstId();
+    await expect(clientAs("root").retry(failureId)).rejects.toThrow("--take-over");
+    await clientAs("root").retry(failureId, true);
     await fire();
     expect(await state()).toEqual(["woke"]);
   });

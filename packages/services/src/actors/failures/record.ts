@@ -3,13 +3,14 @@ import { stackLengthMax } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/codecs";
 import { type Contents, type Current, OperationError, type Resolution } from "@quorate/replica";
 import { clusterTime } from "../../store/base/cluster-time.ts";
+import { clusterSupports } from "../../store/base/features.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
 import { awaitLocalRead } from "../../store/base/local-index.ts";
 import { readRegister } from "../../store/kv/kv.ts";
 import { type Removal, alarmRemoval, effectRemoval, messageRemoval } from "../transitions/consume-work.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { recordsDetails } from "../transitions/record-history.ts";
-import { type PendingMessage, parseTag, writeWithTag } from "../transitions/tag.ts";
+import { type PendingMessage, isStateless, parseTag, writeWithTag } from "../transitions/tag.ts";
 import { describeWorkExcess } from "../transitions/work-limits.ts";
 import {
   type FailedWork,
@@ -92,12 +93,15 @@ async function moveToFailures(
     const current = contents.get(register);
     const remaining = remove(parseTag(current?.tag));
     if (current === undefined || remaining === undefined) return { writes: new Map(), output: [] };
+    const owned = [...failures.values()].find(({ work }) => work.kind !== "message");
+    const owner = remaining.owner ?? (clusterSupports(node, "failureOwners") ? owned?.nonce : undefined);
+    const ownership = isStateless(current) ? ({ outlivesInstance: true } as const) : { owner };
     const { payload, tag } = [...failures.values()].reduce(
       (write, failure) => withFailureEntry(node, write, { action: "failure", machine, failure, at: failure.at }),
-      writeWithTag(current, remaining),
+      writeWithTag(current, { ...remaining, owner }),
     );
     const stored = [...failures].map(
-      ([target, failure]) => [target, mergeWithEarlier(contents.get(target), failure)] as const,
+      ([target, failure]) => [target, mergeWithEarlier(contents.get(target), { ...failure, ...ownership })] as const,
     );
     return {
       writes: new Map([[register, payload], ...stored.map(([target, each]) => [target, encodeFailure(each)] as const)]),

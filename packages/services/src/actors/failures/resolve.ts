@@ -3,10 +3,12 @@ import { requirePermission } from "../../store/auth/context.ts";
 import { machinePermission } from "../../store/auth/required-permissions.ts";
 import { clusterTime } from "../../store/base/cluster-time.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
+import { instanceRegister } from "../../store/base/instance-register.ts";
 import { randomId } from "../../store/base/random.ts";
 import { checkText, readRegister, quoteForMessage } from "../../store/kv/kv.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import { enqueueEffect } from "../transitions/replacement.ts";
 import {
   type InstanceWrite,
   type NamedAlarm,
@@ -20,6 +22,7 @@ import {
 import { describeAlarmExcess, describeLimitExcess } from "../transitions/work-limits.ts";
 import { type FailedWork, type StoredFailure, decodeFailure, failureBytesMax } from "./content.ts";
 import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
+import { isOrphaned } from "./orphans.ts";
 import { recordsFailures, withFailureEntry } from "./history.ts";
 
 /** Deletes a failure. Resolves with false if it does not exist. */
@@ -68,37 +71,41 @@ interface Retry {
 }
 
 /**
- * Atomically deletes a failure and makes its work pending again (R35). The work then runs with the caller's permissions,
- * not those of the user who started it. Resolves with false if the failure does not exist.
+ * Atomically deletes a failure and makes its work pending again (R35). The work keeps the permissions of the user who
+ * started it, unless the caller takes it over. Resolves with false if the failure does not exist.
  */
-export async function retryFailure(node: MachineContext, failureId: string, deadline: number): Promise<boolean> {
+export async function retryFailure(
+  node: MachineContext,
+  failureId: string,
+  deadline: number,
+  takesOver = false,
+): Promise<boolean> {
   const { register, instance, machine, nonce } = requireFailureId(failureId);
   const work = decodeMatchingFailure(await readRegister(node, register, deadline), nonce)?.work;
   if (work === undefined) return false;
-  // Delivery also checks the permission on the receiver, but the caller would then see a new failure instead of an
-  // error.
-  if (work.kind === "message") {
-    requirePermission(node, "retry of a message", machinePermission("execute", work.message.machine, work.message.id));
-  }
   const { actor } = node.caller;
+  const by = await authorizeRetry(node, instance, work, takesOver);
   const retry: Retry = {
     at: clusterTime(node),
     key: randomId(node.random, 12),
     origin: ({ code }) => ({
       code: refreshCodeStamp(node, machine, work, code),
-      ...(actor !== undefined && { by: actor }),
+      ...(by !== undefined && { by }),
     }),
   };
   const transform = (contents: Contents): Resolution<boolean | ServiceError> => {
     const failure = decodeMatchingFailure(contents.get(register), nonce);
     if (failure === undefined) return { writes: new Map(), output: false };
     const current = contents.get(instance);
-    const tag = retryConflictError(current, failure.work) ?? withWork(parseTag(current?.tag), failure.work, retry);
+    const tag = retryConflictError(current, failure) ?? withWork(parseTag(current?.tag), failure.work, retry);
     if (tag instanceof ServiceError) return { writes: new Map(), output: tag };
     const write = writeWithTag(current ?? { payload: new Uint8Array() }, tag);
-    // The size check ignores the new code stamp and user. Otherwise work that was accepted exactly at a limit could
-    // never be retried.
-    const counted = withWork(parseTag(current?.tag), failure.work, { ...retry, origin: () => ({ code: "" }) });
+    // The size check ignores the new code stamp, the user and the owner ID. Otherwise work that was accepted exactly at
+    // a limit could never be retried.
+    const counted = withWork({ ...parseTag(current?.tag), owner: undefined }, failure.work, {
+      ...retry,
+      origin: () => ({ code: "" }),
+    });
     const excess =
       failure.work.kind === "alarm"
         ? describeAlarmExcess(counted)
@@ -116,6 +123,29 @@ export async function retryFailure(node: MachineContext, failureId: string, dead
 }
 
 /**
+ * Returns the user with whose permissions retried work runs. The work checks them too, but the caller would then see a
+ * new failure instead of an error.
+ */
+async function authorizeRetry(
+  node: MachineContext,
+  instance: string,
+  work: FailedWork,
+  takesOver: boolean,
+): Promise<string | undefined> {
+  const receiver = work.kind === "message" ? work.message : undefined;
+  if (receiver)
+    requirePermission(node, "retry of a message", machinePermission("execute", receiver.machine, receiver.id));
+  const { by } = work.kind === "alarm" ? work.alarm : work.kind === "message" ? work.message : work.effect;
+  if (takesOver || by === undefined) return node.caller.actor;
+  if (await node.access.mayExecute(by, receiver ? instanceRegister(receiver.machine, receiver.id) : instance))
+    return by;
+  throw new ServiceError(
+    "PERMISSION_DENIED",
+    "the user who started this work was deleted or may not execute it; grant that permission and retry, or check the input and run it with your own permissions by setting takeOver (--take-over)",
+  );
+}
+
+/**
  * Returns the code stamp with the current fingerprint. With the fingerprint of replaced code, the work would wait for a
  * node that still has that code. The versions are kept, because the input is unchanged.
  */
@@ -128,19 +158,18 @@ function refreshCodeStamp({ machines }: MachineContext, machine: string, work: F
 }
 
 /**
- * Returns the error that prevents a retry, if any. Deleting the instance, or starting a newer alarm or effect with the
- * same name, would have cancelled the work. A message outlives its sender.
+ * Returns the error that prevents a retry, if any. Deleting the instance, or setting a newer alarm with the same
+ * name, would have cancelled the work. A message outlives its sender.
  */
-function retryConflictError(current: Current | undefined, work: FailedWork): ServiceError | undefined {
+function retryConflictError(current: Current | undefined, failure: StoredFailure): ServiceError | undefined {
+  const { work } = failure;
   if (work.kind === "message") return undefined;
   const { name } = work.kind === "alarm" ? alarmToRetry(work.alarm) : work.effect;
   const what = `${work.kind} ${quoteForMessage(name)}`;
-  if (unlessStateless(current) === undefined) {
+  if (unlessStateless(current) === undefined || isOrphaned(failure, current)) {
     return new ServiceError("KEY_NOT_FOUND", `cannot retry ${what}, because its instance was deleted`);
   }
-  const { alarms = {}, effects = [] } = parseTag(current?.tag);
-  const isInUse = work.kind === "alarm" ? Object.hasOwn(alarms, name) : effects.some((each) => each.name === name);
-  if (!isInUse) return undefined;
+  if (work.kind === "effect" || !Object.hasOwn(parseTag(current?.tag).alarms ?? {}, name)) return undefined;
   return new ServiceError("NAME_EXISTS", `cannot retry ${what}, because a newer one with this name is pending`);
 }
 
@@ -162,7 +191,7 @@ function withWork(tag: Tag, work: FailedWork, { at, key, origin }: Retry): Tag {
   }
   if (work.result !== undefined) return withMessage(work.result);
   const { by: _by, claim: _claim, error: _error, ...effect } = work.effect;
-  return { ...tag, effects: [...(tag.effects ?? []), { ...effect, ...origin(effect), at, attempt: 0 }] };
+  return { ...tag, effects: enqueueEffect(tag.effects ?? [], { ...effect, ...origin(effect), at, attempt: 0 }) };
 }
 
 /**

@@ -85,11 +85,14 @@ function partsOf({ output, alarms = {}, send = [], effects = {}, keepResultMs }:
   return values;
 }
 
-type Item = Partial<Pick<StartedEffect, "type" | "input" | "meta">>;
+type Item = Partial<Pick<StartedEffect, "type" | "input" | "meta" | "timeoutMs" | "ifPending">>;
 
 function parseFields(item: Item): object {
   const [input, meta] = [item.input, item.meta].map((json): unknown => json && JSON.parse(json));
-  return { ...item, input: withoutInlineSource(item.type, input), meta };
+  // Stored digests were computed with a default timeout of 30 s, and without `ifPending: "replace"`.
+  const timeoutMs = (item.timeoutMs ?? 0) > 24 * 60 * 60_000 ? 30_000 : item.timeoutMs;
+  const ifPending = item.ifPending === "keep" ? item.ifPending : undefined;
+  return { ...item, input: withoutInlineSource(item.type, input), meta, timeoutMs, ifPending };
 }
 
 /**

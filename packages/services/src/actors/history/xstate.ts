@@ -18,15 +18,16 @@ export function labelOf({ name, type, input, onDone }: Effect): string {
   return typeof position === "string" ? position : type;
 }
 
-/** The names under which the pending effects of an instance are listed, in order. They are distinct. */
+/** The names under which the pending effects of an instance are listed, in order. Only effects with the same stored name share one. */
 export function listedNamesOf(effects: readonly Effect[]): readonly string[] {
   const labels = effects.map(labelOf);
-  return labels.map((label, index) =>
-    labels.indexOf(label) === labels.lastIndexOf(label) ? label : `${label}@${effects[index]?.name}`,
-  );
+  return effects.map(({ name }, index) => {
+    const label = labels[index] ?? name;
+    return label === name || labels.indexOf(label) === labels.lastIndexOf(label) ? label : `${label}@${name}`;
+  });
 }
 
-/** Finds an effect by its stored name, or by a name under which it was listed. */
+/** Finds the oldest effect by its stored name, or by a name under which it was listed. */
 export function findEffectByName<Found extends Effect>(effects: readonly Found[], name: string): Found | undefined {
   return (
     effects.find((each) => each.name === name || `${labelOf(each)}@${each.name}` === name) ??

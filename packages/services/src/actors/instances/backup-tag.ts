@@ -108,6 +108,7 @@ const tagShape: Shape = {
   outbox: optional(["an array", Array.isArray]),
   effects: optional(["an array", Array.isArray]),
   pausedAt: optional(positive),
+  owner: optional(token),
   stacks: optional(["an object", isObject]),
   history: optional(["an array", Array.isArray]),
 };
@@ -139,8 +140,7 @@ function findItemProblem(tag: Tag): string | undefined {
   const problem = problems.find((each) => each !== undefined);
   if (problem !== undefined) return problem;
   if (hasDuplicates(outbox.map((each) => each.key))) return "two messages have the same key";
-  const isRepeated = hasDuplicates(effects.map((each) => each.id)) || hasDuplicates(effects.map((each) => each.name));
-  return isRepeated ? "two effects have the same id or name" : undefined;
+  return hasDuplicates(effects.map((each) => each.id)) ? "two effects have the same id" : undefined;
 }
 
 function findShapeProblem(value: unknown, shape: Shape, path: string): string | undefined {

@@ -1,16 +1,18 @@
 import type { DeleteResult } from "@quorate/machine";
 import type { Change, Current } from "@quorate/replica";
 import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput } from "../../store/base/commands.ts";
+import { awaitLocalRead } from "../../store/base/local-index.ts";
 import { deleteCommand } from "../../store/kv/commands.ts";
 import { type Condition, type DeleteCondition, conditionFailedError, quoteForMessage } from "../../store/kv/kv.ts";
+import { deleteOrphansOf } from "../failures/orphans.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { finalResultOf } from "../transitions/final-result.ts";
 import { deletionWrite, parseTag, unlessStateless } from "../transitions/tag.ts";
 import { requireMachine, registerOfInstance } from "./execute.ts";
 
 /**
- * Deletes the state, alarms and effects of an instance if the condition holds. Its messages are still delivered.
- * Resolves with 1 if it had a stored state or a final result, which is discarded.
+ * Deletes the state, alarms and effects of an instance, also the failed ones, if the condition holds. Its messages are
+ * still delivered. Resolves with 1 if it had a stored state or a final result, which is discarded.
  */
 export async function deleteState(
   node: MachineContext,
@@ -25,6 +27,11 @@ export async function deleteState(
   const { output } = await node.replica().change(register, deletionChange(condition), deadline, command);
   if (output.kind === "revision-mismatch")
     throw conditionFailedError(`${name} ${quoteForMessage(id)}`, condition, output.current);
+  if (node.failureIndex.hasOwned) {
+    // The deletion has succeeded in any case, and the voters delete the failures that remain.
+    const until = (node.clock.now() + deadline) / 2;
+    await awaitLocalRead(node, deleteOrphansOf(node, register, until), until).catch(() => undefined);
+  }
   return output.count;
 }
 

@@ -134,11 +134,12 @@ function restoredTag(node: MachineContext, given: Tag, choice: string): Tag {
 }
 
 /** Merges the restored work with the pending work. Work that is in both stays as it is, so it runs once. */
-function mergePendingWork({ outbox = [], effects = [], pausedAt }: Tag, restored: Tag): Tag {
+function mergePendingWork({ outbox = [], effects = [], pausedAt, owner }: Tag, restored: Tag): Tag {
   const keys = new Set(outbox.map(({ key }) => key));
   return {
     ...restored,
     pausedAt: pausedAt ?? restored.pausedAt,
+    owner,
     // The messages of the backup were sent first.
     outbox: [...(restored.outbox ?? []).filter(({ key }) => !keys.has(key)), ...outbox],
     effects: (restored.effects ?? []).map((effect) => effects.find(({ id }) => id === effect.id) ?? effect),

@@ -16,11 +16,14 @@ export function hasCondition(tag: Tag, condition: IndexedCondition): boolean {
   return (condition === "paused" ? heldSince(tag) : tag.result) !== undefined;
 }
 
-const queueOf = (condition: IndexedCondition): string => `instance/${condition}`;
+/** The queue of the index with the instances that have a condition. */
+export const conditionQueue = (condition: IndexedCondition): string => `instance/${condition}`;
 
 /** Returns an index entry for each condition of an instance. Its id is not empty, so that a cursor can precede it. */
 export function conditionEntries(tag: Tag): readonly IndexItem[] {
-  return indexedConditions.filter((each) => hasCondition(tag, each)).map((each) => ({ queue: queueOf(each), id: "1" }));
+  return indexedConditions
+    .filter((each) => hasCondition(tag, each))
+    .map((each) => ({ queue: conditionQueue(each), id: "1" }));
 }
 
 /** Selects up to `count` instances within sorted `spans`, after the register `after`. */
@@ -39,7 +42,7 @@ export async function findByCondition(index: LocalIndex, query: ConditionQuery):
     const isAhead = compareKeys(span.on, after) > 0;
     if (!isAhead && !covers(span, after)) continue;
     const entries = await index.page({
-      queue: queueOf(condition),
+      queue: conditionQueue(condition),
       after: { group: "", order: 0, ...(isAhead ? { key: span.on, id: "" } : { key: after }) },
       entriesMax: span.isPrefix ? count - registers.length : 1,
     });

@@ -23,7 +23,7 @@ describe("the result of a transition", () => {
     const before = await tag();
     await run({ state: 5 });
     expect(await tag()).toEqual(before);
-    await run({ send: [messageTo("c")], effects: { one: mail, two: null } });
+    await run({ send: [messageTo("c")], effects: { one: { ...mail, ifPending: "replace" }, two: null } });
     const after = await tag();
     expect(after.alarms).toEqual(before.alarms);
     expect(after.outbox?.map(({ id }) => id)).toEqual(["b", "c"]);
@@ -41,7 +41,7 @@ describe("the result of a transition", () => {
       ids.push(...outbox.map(({ key }) => key), ...effects.map(({ id }) => id));
       await replica.write("machine/actor/a", undefined);
     }
-    expect(new Set(ids).size).toBe(11);
+    expect(new Set(ids).size).toBe(12);
   });
 
   it("stores nothing in a preview", async () => {

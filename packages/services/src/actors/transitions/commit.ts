@@ -11,7 +11,7 @@ import { finalResultOf, finishedRejection, rejectFinalResult } from "./final-res
 import type { TransitionHost } from "./hosted-machine.ts";
 import { type MachineFacts, type Step, authorOf, hasStepCaller, operationIdOf } from "./job.ts";
 import { hasSchedules, schedulesUnsupported, withFirstRuns } from "./recurrence.ts";
-import { inheritFromReplaced, resolveIfPending } from "./replacement.ts";
+import { applyEffectChanges, inheritFromReplaced, withoutYielding } from "./replacement.ts";
 import {
   type InstanceWrite,
   type PendingEffect,
@@ -139,7 +139,7 @@ function selectWork(result: Applied, current: Stored | undefined, { host }: Writ
   if (effects === undefined && invalid === undefined) return result;
   return {
     ...result,
-    ...(effects && { effects: resolveIfPending(effects, parseTag(current?.tag).effects ?? []) }),
+    ...(effects && { effects: withoutYielding(effects, parseTag(current?.tag).effects ?? []) }),
     ...(invalid && host && supportsPendingWork(host) && { send: [...send, ...invalid] }),
   };
 }
@@ -229,21 +229,21 @@ function createPendingWork(
 
 function buildNextTag(before: Tag, result: Applied, added: Tag, writer: Writer, secrets: readonly string[]): Tag {
   const outbox = [...(before.outbox ?? []), ...(added.outbox ?? [])];
-  const { pausedAt, stacks } = before;
+  const { pausedAt, owner, stacks } = before;
   const { state, output, keepResultMs: keepMs } = result;
   if (keepMs !== undefined && state !== undefined) {
     return { outbox, pausedAt, result: { state, output, version: writer.machine.version, keepMs } };
   }
   if (result.isDeleted === true) return { outbox, pausedAt };
-  const kept = (before.effects ?? []).filter(({ name }) => !Object.hasOwn(result.effects ?? {}, name));
   const alarms =
     result.alarms === undefined ? (before.alarms ?? {}) : applyAlarmChanges(before, result.alarms, writer, secrets);
   return {
     version: writer.machine.version,
     alarms,
     outbox,
-    effects: [...kept, ...(added.effects ?? [])],
+    effects: applyEffectChanges(before.effects ?? [], result.effects ?? {}, added.effects ?? []),
     pausedAt,
+    owner,
     stacks,
   };
 }

@@ -22,5 +22,9 @@ export interface MachineContext extends KvContext, AuthContext {
   /** The instances whose due alarms could not fire at the last attempt. */
   readonly alarms: { isWaiting(register: string): boolean; setWaiting(register: string, isWaiting: boolean): void };
   /** The failures in the local store. */
-  readonly failureIndex: { failedAlarms(instance: string, entriesMax: number): Promise<readonly string[]> };
+  readonly failureIndex: {
+    readonly hasOwned: boolean;
+    failedAlarms(instance: string, entriesMax: number): Promise<readonly string[]>;
+    ownedBy(instance: string): AsyncIterable<string>;
+  };
 }

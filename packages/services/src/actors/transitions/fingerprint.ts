@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { AnyMachine } from "@quorate/machine";
 
 /** Incremented when a release changes how the same machine file behaves. */
-const semanticsVersion = 5;
+const semanticsVersion = 6;
 
 const fingerprints = new WeakMap<AnyMachine, string>();
 

@@ -108,7 +108,7 @@ export async function prepareCall(
     const span =
       call.trace === undefined ? undefined : node.tracing?.resume?.(`${name}.${transition}`, call.trace, register);
     const traced = withTrace(step, span?.traceparent ?? call.trace);
-    const whole = isRecorded ? withStepCaller(traced, callerOf(call)) : traced;
+    const whole = isRecorded || call.sender !== undefined ? withStepCaller(traced, callerOf(call)) : traced;
     const change = machine.change(id, isDeferred ? withUncheckedInput(whole, stamp.inputVersion) : whole, node);
     const bounded = remainingRolloutMs(node, call.at) > 0 ? change : failIfOutdated(change);
     return { kind: "ready", change: endingSpan(withStateSizeLimit(bounded, node.valueBytesMax), span) };

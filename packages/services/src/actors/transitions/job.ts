@@ -46,7 +46,7 @@ export type Step = readonly [
   caller?: StepCaller,
 ];
 
-/** What the history records as the cause of a step, unless a client called it. */
+/** The cause of a step that no client called. A message always has it, and other steps only for the history. */
 export interface StepCaller extends Pick<HistoryEntry, "cause" | "source"> {
   /** The redacted values that the alarm, message or result carries. */
   readonly secrets?: readonly string[];
@@ -154,9 +154,10 @@ export function runStep(machine: AnyMachine, id: string, step: Step, { state, ve
 }
 
 /** Returns the time, random seed and source effect or alarm of a step that runs on the instance `id`. */
-export function momentOf([, , now, seed, , effect, , alarm]: Step, id: string): Moment | undefined {
+export function momentOf([, , now, seed, , effect, , alarm, , caller]: Step, id: string): Moment | undefined {
   if (typeof now !== "number" || typeof seed !== "number") return undefined;
   if (alarm) return { now, seed, id, alarm };
+  if (caller?.cause === "message") return { now, seed, id, isMessage: true };
   return effect ? { now, seed, id, effect } : { now, seed, id };
 }
 

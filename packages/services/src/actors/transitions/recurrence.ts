@@ -9,6 +9,9 @@ import type { Outdated } from "./transition-result.ts";
 /** The matches of a cron expression can only be counted one by one. */
 const missedCronRunsMax = 100;
 
+/** Clocks that differ or are corrected by less than this are not treated as wrong. */
+export const clockErrorMsMin = 60_000;
+
 /** The result of setting a recurring alarm while a member may still treat it as one that fires once. */
 export const schedulesUnsupported: Outdated = {
   kind: "rejected",
@@ -33,7 +36,10 @@ export function withFirstRuns(changes: AlarmChanges, pending: AlarmChanges): Ala
     const earlier = pending[name];
     try {
       const alarm = { ...given, schedule: toStoredSchedule(given.schedule) };
-      const at = earlier && isSameSchedule(earlier, alarm) ? earlier.at : firstTime(given.schedule, alarm.at);
+      const at =
+        earlier && isSameSchedule(earlier, alarm)
+          ? correctedTime(given.schedule, earlier.at, alarm.at)
+          : firstTime(given.schedule, alarm.at);
       resolved.set(name, { ...alarm, at });
     } catch (error) {
       return `the alarm ${JSON.stringify(name)} is invalid: ${messageOf(error)}`;
@@ -54,6 +60,18 @@ export function planRun(name: string, stored: Schedule, scheduledAt: number, now
   } catch (error) {
     return `the alarm ${JSON.stringify(name)} is invalid: ${messageOf(error)}`;
   }
+}
+
+/**
+ * Returns the due time `at` of a recurring alarm, or an earlier one if only a clock that was ahead of `now` could have
+ * produced it. That clock may already have run the next scheduled time, so the schedule resumes with the one after it.
+ */
+export function correctedTime(schedule: Schedule, at: number, now: number): number {
+  if (at <= now + clockErrorMsMin) return at;
+  const next = nextTime(schedule, at, Math.max(now, (schedule.startAt ?? 0) - 1));
+  if (next >= at) return at;
+  const resumesAt = nextTime(schedule, at, next);
+  return resumesAt + clockErrorMsMin < at ? resumesAt : at;
 }
 
 function toStoredSchedule(schedule: Schedule): Schedule {

@@ -1,5 +1,6 @@
 import type { EffectChanges } from "@quorate/machine";
 import { decodeStamp } from "./code-stamp.ts";
+import { attemptStartOf } from "./attempt-timeout.ts";
 import type { PendingEffect } from "./tag.ts";
 
 // Pure functions for an effect that is started while one with its name is pending (R34). The history of a replacement is
@@ -19,23 +20,53 @@ export function replacementsOf({ id }: Pick<PendingEffect, "id">): Replacements 
   return { count: Number.parseInt(count, 36), since: Number.parseInt(since, 36) };
 }
 
-/** Applies `ifPending`: omits the effects that yield to a pending one, and removes the option from the others. */
-export function resolveIfPending(changes: EffectChanges, pending: readonly PendingEffect[]): EffectChanges {
+/** Omits the effects with `ifPending: "keep"` that yield to a pending one. */
+export function withoutYielding(changes: EffectChanges, pending: readonly PendingEffect[]): EffectChanges {
   return Object.fromEntries(
-    Object.entries(changes).flatMap(([name, effect]): [string, EffectChanges[string]][] => {
-      if (effect?.ifPending === undefined) return [[name, effect]];
-      const { ifPending: _, ...stored } = effect;
-      return pending.some((each) => each.name === name) ? [] : [[name, stored]];
-    }),
+    Object.entries(changes).filter(
+      ([name, effect]) => effect?.ifPending !== "keep" || !pending.some((each) => each.name === name),
+    ),
   );
 }
 
-/** Gives a new effect the history and the waiting time of the pending effect with its name and type, if there is one. */
-export function inheritFromReplaced(effect: PendingEffect, pending: readonly PendingEffect[]): PendingEffect {
+/** Returns the pending effects after a transition, which made `changes` and created the effects `added` from them. */
+export function applyEffectChanges(
+  pending: readonly PendingEffect[],
+  changes: EffectChanges,
+  added: readonly PendingEffect[],
+): readonly PendingEffect[] {
+  const ends = (name: string): boolean => changes[name] === null || changes[name]?.ifPending === "replace";
+  return added.reduce(
+    enqueueEffect,
+    pending.filter(({ name }) => !ends(name)),
+  );
+}
+
+/**
+ * Appends an effect. If others with its name are pending, those of them that have no queue get a common one, so that
+ * they run in order.
+ */
+export function enqueueEffect(pending: readonly PendingEffect[], effect: PendingEffect): readonly PendingEffect[] {
+  const last = pending.findLast(({ name }) => name === effect.name);
+  if (last === undefined) return [...pending, effect];
+  const queue = effect.queue ?? last.queue ?? `name:${effect.name}`;
+  return [...pending, effect].map((each) =>
+    each.name === effect.name ? { ...each, queue: each.queue ?? queue } : each,
+  );
+}
+
+/**
+ * Removes `ifPending` from a new effect. A replacement gets the history and the waiting time of the pending effect with
+ * its name and type, if there is one.
+ */
+export function inheritFromReplaced(
+  { ifPending, ...effect }: PendingEffect,
+  pending: readonly PendingEffect[],
+): PendingEffect {
   const old = pending.find(({ name, type }) => name === effect.name && type === effect.type);
-  if (old === undefined) return effect;
+  if (old === undefined || ifPending !== "replace") return effect;
   const isRunning = old.claim !== undefined && old.result === undefined;
-  const beganAt = Math.min(effect.at, isRunning ? old.at - old.timeoutMs : old.at);
+  const beganAt = Math.min(effect.at, isRunning ? attemptStartOf(old) : old.at);
   const { count, since } = replacementsOf(old) ?? { count: 0, since: Math.max(0, Math.floor(beganAt)) };
   // The time for a rollout also counts from `at` (R30), and the effect of a new version needs all of it.
   const isSameVersion = decodeStamp(old.code, undefined).version === decodeStamp(effect.code, undefined).version;

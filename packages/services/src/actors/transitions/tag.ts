@@ -19,6 +19,8 @@ export interface Tag {
   readonly result?: FinalResult | undefined;
   /** Since when the instance's work is held (R41), as Unix time in milliseconds. */
   readonly pausedAt?: number | undefined;
+  /** Set by the first failed alarm or effect. It tells this instance from a later one with the same ID (R35). */
+  readonly owner?: string | undefined;
   /** The stack trace of the last failed attempt, by effect id. */
   readonly stacks?: Readonly<Record<string, string>> | undefined;
   /** The encoded history entries (R40). */
@@ -162,7 +164,7 @@ function cacheTag(text: string, fields: unknown): Tag {
 /** Drops malformed fields and items. The `putState` of release 0.2.0 stored any JSON as a tag (R26). */
 function dropMalformedFields(parsed: unknown): Tag {
   if (!isObject(parsed)) return emptyTag;
-  const { version, alarms, outbox, effects, result, pausedAt, stacks } = parsed;
+  const { version, alarms, outbox, effects, result, pausedAt, owner, stacks } = parsed;
   const tag: Partial<Record<keyof Tag, unknown>> = {};
   if (typeof version === "number") tag.version = version;
   if (isObject(alarms)) tag.alarms = Object.fromEntries(Object.entries(alarms).filter(([, each]) => isAlarm(each)));
@@ -170,6 +172,7 @@ function dropMalformedFields(parsed: unknown): Tag {
   if (Array.isArray(effects)) tag.effects = effects.filter(isEffect);
   if (isFinalResult(result)) tag.result = result;
   if (typeof pausedAt === "number") tag.pausedAt = pausedAt;
+  if (typeof owner === "string") tag.owner = owner;
   if (isObject(stacks)) tag.stacks = stacks;
   return tag as Tag;
 }
@@ -196,6 +199,7 @@ export function encodeTag({
   effects = [],
   result,
   pausedAt,
+  owner,
   stacks,
   history,
 }: Tag): string | undefined {
@@ -206,8 +210,9 @@ export function encodeTag({
     effects: effects.length === 0 ? undefined : effects,
     result,
     pausedAt,
+    owner,
   };
-  if ((fields.version ?? fields.alarms ?? fields.outbox ?? fields.effects ?? result ?? pausedAt) === undefined)
+  if ((fields.version ?? fields.alarms ?? fields.outbox ?? fields.effects ?? result ?? pausedAt ?? owner) === undefined)
     return withHistory(undefined, history);
   const text = JSON.stringify(fields);
   cacheTag(text, fields);

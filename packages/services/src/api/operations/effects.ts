@@ -13,6 +13,7 @@ import { checkSize, checkText } from "../../store/kv/kv.ts";
 import { checkTtl } from "../../store/leases/lease.ts";
 import { requireMachine, registerOfInstance } from "../../actors/instances/execute.ts";
 import { parseJson } from "../../store/base/parse-json.ts";
+import { attemptTimeoutMs } from "../../actors/transitions/attempt-timeout.ts";
 import { decodeStamp } from "../../actors/transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
 import type { OutputOf } from "./fields.ts";
@@ -205,7 +206,7 @@ function parseJsonField(context: RequestContext, field: string, text: string, by
 
 function toWireEffect({ machines }: RequestContext, { register, effect }: ClaimedEffect): WireEffect {
   const { machine, id } = instanceOf(register);
-  const { id: effectId, claim = "", name, type, input: inputJson = "", attempt, timeoutMs, onDone, code } = effect;
+  const { id: effectId, claim = "", name, type, input: inputJson = "", attempt, onDone, code } = effect;
   const hosted = machines.get(machine);
   const { fingerprint, version } = decodeStamp(code, hosted);
   // Another version of the code may define the transition with an input.
@@ -219,7 +220,7 @@ function toWireEffect({ machines }: RequestContext, { register, effect }: Claime
     type,
     inputJson,
     attempt,
-    timeoutMs,
+    timeoutMs: attemptTimeoutMs(effect),
     usesOutput: !isIgnored,
     version,
     traceparent: effect.trace ?? "",

@@ -28,7 +28,10 @@ type WireWork = {
     | undefined;
 };
 
-type Resolve = Operation<{ readonly failureId: string }, { readonly found: boolean }>;
+type Resolve = Operation<
+  { readonly failureId: string; readonly takeOver?: boolean | undefined },
+  { readonly found: boolean }
+>;
 
 export const listFailures: Operation<FailureQuery, { failures: readonly WireFailure[]; next: string }> = {
   permission: ({ machine, id }) =>
@@ -54,7 +57,9 @@ function failureOperation(right: Right, resolve: typeof failures.retryFailure): 
       // A malformed id needs no permission, because the operation rejects it.
       return location === undefined ? anyUser : machinePermission(right, location.machine, location.id);
     },
-    run: async (context, { failureId }, { deadline }) => ({ found: await resolve(context, failureId, deadline) }),
+    run: async (context, { failureId, takeOver }, { deadline }) => ({
+      found: await resolve(context, failureId, deadline, takeOver),
+    }),
   };
 }
 

@@ -13,6 +13,7 @@ export interface HealthContext extends ClusterContext, ConditionContext {
   readonly surveyor: Surveyor;
   readonly heap: HeapBudget;
   readonly taskErrors: TaskErrors;
+  readonly upkeep?: { readonly delayedAlarms: number };
 }
 
 type CheckContext = HealthContext & ReadinessContext & { readonly health: { readonly stopped: boolean } };
@@ -28,8 +29,21 @@ export function currentHealth(node: HealthContext): Health {
     disconnected: node.host.unreached(),
     reports: node.surveyor.reports,
   });
-  const local = [...findMemoryProblems(status, node.heap.usages), ...findTaskProblems(node)];
+  const local = [
+    ...findMemoryProblems(status, node.heap.usages),
+    ...findTaskProblems(node),
+    ...findAlarmProblems(node),
+  ];
   return { ...health, problems: [...health.problems, ...local] };
+}
+
+/** Only the log names the instances, because their IDs are the application's data. */
+function findAlarmProblems({ name, upkeep }: HealthContext): readonly HealthProblem[] {
+  const count = upkeep?.delayedAlarms ?? 0;
+  if (count === 0) return [];
+  const message = `${name} has alarms that were set at a time that has not come yet, and may fire late (instances: ${count})`;
+  const advice = `correct the clocks if they are behind; if they were ahead, find the instances in the log of ${name}, and run a transition that sets each alarm again`;
+  return [{ kind: "alarm-delayed", member: name, message, advice, unhealthy: false }];
 }
 
 /** The error itself can quote the application's data, so only the log has it. */

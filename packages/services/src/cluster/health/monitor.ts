@@ -12,10 +12,11 @@ const loggedElsewhere: readonly HealthProblem["kind"][] = [
   "catching-up",
   "unreachable",
   "task-failing",
+  "alarm-delayed",
 ];
 
 /** A node sees the end of these problems without a survey. */
-const localKinds: readonly HealthProblem["kind"][] = ["memory-low", "task-failing"];
+const localKinds: readonly HealthProblem["kind"][] = ["memory-low", "task-failing", "alarm-delayed"];
 
 /**
  * Keeps the health of a node current, and logs its problems. Its durable writes are what reveals a hung disk in an idle

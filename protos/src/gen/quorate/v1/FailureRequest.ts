@@ -3,8 +3,10 @@
 
 export interface FailureRequest {
   'failureId'?: (string);
+  'takeOver'?: (boolean);
 }
 
 export interface FailureRequest__Output {
   'failureId': (string);
+  'takeOver': (boolean);
 }

@@ -1,0 +1,113 @@
+import { Timer } from "@quorate/primitives";
+import { type Change, type Current, PendingDecision } from "@quorate/replica";
+import { requestDeadline } from "../../store/base/deadline.ts";
+import { instanceOf } from "../../store/base/instance-register.ts";
+import type { TaskErrors } from "../../store/base/task-errors.ts";
+import { IndexSweep } from "../../store/base/index-sweep.ts";
+import { conditionQueue } from "./condition-index.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { clockErrorMsMin } from "../transitions/recurrence.ts";
+import { parseTag, writeWithTag } from "../transitions/tag.ts";
+import { alarmQueue } from "../alarms/alarm-scheduler.ts";
+import { findDelayedAlarm, withCorrectedTimes } from "./displaced-times.ts";
+
+const sampleMs = 1_000;
+/** A time that has stepped back counts as correct if it lasts this long. Writes that used the old one have ended by then. */
+const settleMs = 5_000;
+const delayedMax = 1_000;
+
+/**
+ * Corrects the due times that were computed while the cluster time was ahead (R24). It reads the instances after the
+ * time has stepped back, and once after the node has started, because the clock may have been corrected before that.
+ */
+export class ClockRecovery {
+  readonly #node: MachineContext;
+  readonly #sweep: IndexSweep;
+  readonly #timer: Timer;
+  /** The instances with an alarm that cannot be corrected. */
+  readonly #delayed = new Set<string>();
+  /** The highest offset of the cluster time from the monotonic clock since the last step back. */
+  #peakOffsetMs = Number.NEGATIVE_INFINITY;
+  /** Since when the offset has been far below its peak. */
+  #behindSince: number | undefined;
+  #hasSteppedBack = false;
+
+  constructor(node: MachineContext & { readonly taskErrors: TaskErrors }, isVoter: () => boolean) {
+    this.#node = node;
+    this.#sweep = new IndexSweep(node, {
+      queues: [alarmQueue, conditionQueue("retrying"), conditionQueue("paused")],
+      isReady: () => isVoter() && this.#settledTime() !== undefined,
+      visit: (register) => node.taskErrors.observe("check due times", this.#check(register), { register }),
+    });
+    this.#timer = new Timer(node.clock, () => {
+      this.sample();
+      this.#timer.start(sampleMs);
+    });
+    this.#timer.start(sampleMs);
+    this.#sweep.request(settleMs);
+  }
+
+  /** The number of instances with an alarm that was set at a time that has not come yet, up to a limit. */
+  get delayedCount(): number {
+    return this.#delayed.size;
+  }
+
+  /** Checks whether the cluster time has stepped back. */
+  sample(): void {
+    const [time, nowMs] = [this.#node.replica().time?.(), this.#node.clock.now()];
+    if (time === undefined) return;
+    const offsetMs = time - nowMs;
+    this.#peakOffsetMs = Math.max(this.#peakOffsetMs, offsetMs);
+    this.#behindSince = offsetMs < this.#peakOffsetMs - clockErrorMsMin ? (this.#behindSince ?? nowMs) : undefined;
+    if (this.#behindSince === undefined || nowMs - this.#behindSince < settleMs) return;
+    this.#node.log.warn({ stepMs: Math.round(this.#peakOffsetMs - offsetMs) }, "the cluster time has stepped back");
+    [this.#peakOffsetMs, this.#behindSince, this.#hasSteppedBack] = [offsetMs, undefined, true];
+    this.#sweep.request(0);
+  }
+
+  /** Called when the local store has written an instance. */
+  stored(register: string, current: Current | undefined): void {
+    if (!this.#delayed.has(register)) return;
+    if (findDelayedAlarm(parseTag(current?.tag), this.#node.replica().time?.() ?? 0) === undefined)
+      this.#delayed.delete(register);
+  }
+
+  stop(): void {
+    this.#sweep.stop();
+    this.#timer.stop();
+  }
+
+  #settledTime(): number | undefined {
+    this.sample();
+    return this.#behindSince === undefined ? this.#node.replica().time?.() : undefined;
+  }
+
+  async #check(register: string): Promise<void> {
+    const node = this.#node;
+    const tag = parseTag((await node.registerBudget.load(register))?.tag);
+    const now = this.#settledTime();
+    if (now === undefined) return this.#sweep.request(settleMs);
+    const corrected = withCorrectedTimes(tag, Math.floor(now), this.#hasSteppedBack);
+    if (corrected !== undefined) await this.#correct(register, Math.floor(now));
+    const alarm = findDelayedAlarm(corrected ?? tag, now);
+    if (alarm === undefined) return void this.#delayed.delete(register);
+    if (this.#delayed.has(register) || this.#delayed.size === delayedMax) return;
+    this.#delayed.add(register);
+    const { machine, id } = instanceOf(register);
+    node.log.warn({ machine, id, alarm }, "an alarm was set at a time that has not come yet, and may fire late");
+  }
+
+  async #correct(register: string, now: number): Promise<void> {
+    const [node, hasSteppedBack] = [this.#node, this.#hasSteppedBack];
+    const change: Change<undefined> = (current) => {
+      if (current instanceof PendingDecision) return current as PendingDecision<never>;
+      const tag = withCorrectedTimes(parseTag(current?.tag), now, hasSteppedBack);
+      return current && tag
+        ? { ...writeWithTag(current, tag), output: undefined }
+        : { kind: "keep", output: undefined };
+    };
+    await node.registerBudget.runOnAll([register], undefined, () =>
+      node.replica().change(register, change, requestDeadline(node)),
+    );
+  }
+}
