@@ -39,7 +39,8 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   UNKNOWN_TRANSITION: "The state machine on this node has no such transition",
   MACHINE_OUTDATED: "A newer machine version wrote this state. Update the node's file and reload it",
   NOT_A_MEMBER: "The node has left the cluster. Correct the endpoints",
-  CLUSTER_ID_MISMATCH: "The node belongs to another cluster. Correct the endpoints, or connect a new client after a restore",
+  CLUSTER_ID_MISMATCH:
+    "The node belongs to another cluster. Correct the endpoints, or connect a new client after a restore",
   STORE_MISMATCH: "The name belongs to another store, as after a wiped disk. Replace the member",
   MEMBER_EXISTS: "Check `member list`",
   MEMBER_NOT_FOUND: "Check `member list`",
@@ -91,6 +92,7 @@ export const backupReasons: Readonly<Record<BackupReason, string>> = {
   FILE_EXISTS: "The output file exists. Choose another name, or pass `--overwrite`",
   INTERRUPTED: "A signal interrupted the command. An existing output file is unchanged",
   FILE_FAILED: "A file could not be read or written; the message gives the cause",
+  NOT_SYNCED: "The file was written, but may not survive a crash. Check the disk, and write it again",
   NOSPACE: "The disk of the output file is full",
 };
 

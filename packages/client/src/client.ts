@@ -60,7 +60,7 @@ import { type Watch, createWatch } from "./watching/watches.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
 import { ReloadingCredentials } from "./tls/renewal.ts";
-import { findOptionsProblem, warnOnce } from "./input/options.ts";
+import { findOptionsProblem } from "./input/options.ts";
 import { describeValue, invalidArgument, isTimeout, requireOnly, timeoutForm, typeName } from "./input/validate.ts";
 
 /** Options for {@link connect}. */
@@ -374,17 +374,15 @@ function checkOptions(options: ConnectOptions): void {
       `clusterId must be a non-empty string of printable ASCII characters without spaces, got ${describeValue(clusterId)}`,
     );
   }
-  // If a misspelled clusterId were ignored, the client would accept any cluster.
-  const problem = findOptionsProblem(options, connectOptions, [/^clusterid$/]);
+  // If one of these were ignored, the client would accept any cluster, or connect in plaintext.
+  const problem = findOptionsProblem(options, connectOptions, [/^(clusterid|ssl|secure|ca|cacert|cert)$/]);
   if (problem !== undefined) throw new TypeError(problem);
 }
 
 function parseBooleanOption(name: string, flag: unknown, byDefault: boolean): boolean {
   if (flag === undefined) return byDefault;
   if (typeof flag === "boolean") return flag;
-  // Only warn, because programs written before this option existed may pass an unrelated field with the same name.
-  warnOnce(`\`${name}\` must be true or false, got ${typeName(flag)}; it is ignored`);
-  return byDefault;
+  throw new TypeError(`${name} must be true or false, got ${typeName(flag)}`);
 }
 
 function createCredentials(tls: TlsOptions | undefined, token: string | undefined): ReloadingCredentials {
@@ -393,8 +391,9 @@ function createCredentials(tls: TlsOptions | undefined, token: string | undefine
       `\`tls\` must be an object such as { ca: "ca.pem" }, got ${typeName(tls)}; omit it to use the default CAs of Node.js`,
     );
   }
-  // An ignored option cannot disable encryption or verification, so this only warns.
-  findOptionsProblem(tls, tlsOptions, []);
+  // If one of these were ignored, the client would trust more servers than the caller allows.
+  const problem = findOptionsProblem(tls, tlsOptions, [/^(ca|root|crl|checkserveridentity$|securecontext$)/]);
+  if (problem !== undefined) throw new TypeError(`tls: ${problem}`);
   const checked = checkToken(token);
   try {
     return new ReloadingCredentials(tls, checked);

@@ -1,18 +1,28 @@
+import { getOrInsert } from "@quorate/primitives";
+import { isRereadable } from "../base/pipes.ts";
 import { computeDifferential, applyDifferential } from "./differential.ts";
-import { type BackupFiles, readChunks, readPassphrase, stdioFileName } from "./files.ts";
+import { type BackupFiles, pathOf, readChunks, readPassphrase } from "./files.ts";
 import type { BackupMetadata, BackupIdentity } from "./format/metadata.ts";
 import type { Entry } from "./format/block.ts";
 import { BackupError } from "./format/backup-error.ts";
 import { type OpenBackup, verifyBackup, openBackup } from "./format/reader.ts";
 
+const passphrases = new WeakMap<BackupFiles, Promise<Uint8Array | undefined>>();
+
+/** Reads the passphrase only once, because its file may be a pipe. */
+function passphraseOf(backup: BackupFiles): Promise<Uint8Array | undefined> {
+  return getOrInsert(passphrases, backup, () => readPassphrase(backup.passphraseFile));
+}
+
 /**
- * Verifies the backup files before anything is changed. Standard input is skipped because it can be read only once.
+ * Verifies the backup files before anything is changed. Pipes are skipped because they can be read only once.
  * Rejects with a BackupError.
  */
-export async function verifyBackupFiles({ files, passphraseFile }: BackupFiles): Promise<void> {
-  const passphrase = await readPassphrase(passphraseFile);
+export async function verifyBackupFiles(backup: BackupFiles): Promise<void> {
+  const [{ files }, passphrase] = [backup, await passphraseOf(backup)];
   const found: BackupMetadata[] = [];
-  for (const file of files) if (file !== stdioFileName) found.push(await verifyBackup(readChunks(file), passphrase));
+  for (const file of files)
+    if (await isRereadable(pathOf(file))) found.push(await verifyBackup(readChunks(file), passphrase));
   if (found.length === files.length) orderBackups(found, files);
 }
 
@@ -24,8 +34,8 @@ export interface MergedBackup {
 }
 
 /** Opens the files, given in any order, as one backup. Rejects with a BackupError if they do not belong together. */
-export async function openMergedBackup({ files, passphraseFile }: BackupFiles): Promise<MergedBackup> {
-  const passphrase = await readPassphrase(passphraseFile);
+export async function openMergedBackup(backup: BackupFiles): Promise<MergedBackup> {
+  const [{ files }, passphrase] = [backup, await passphraseOf(backup)];
   const opened: OpenBackup[] = [];
   for (const file of files) opened.push(await openBackup(readChunks(file), passphrase));
   const [full, differential] = orderBackups(
@@ -42,8 +52,9 @@ export async function diffAgainstFullBackup(
   file: string,
   passphrase: Uint8Array | undefined,
   { cluster, present }: { readonly cluster: string; readonly present: AsyncIterable<readonly Entry[]> },
+  signal: AbortSignal,
 ): Promise<{ readonly since: BackupIdentity; readonly entries: AsyncIterable<readonly Entry[]> }> {
-  const { metadata, entries } = await openBackup(readChunks(file), passphrase);
+  const { metadata, entries } = await openBackup(readChunks(file, { signal }), passphrase);
   const next = "pass the latest full backup of this cluster";
   if (metadata.since !== undefined) throw mismatchError(`${file} is a differential backup, not a full one`, next);
   if (metadata.cluster !== cluster) {

@@ -1,6 +1,7 @@
-import { createReadStream } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { buffer } from "node:stream/consumers";
+import { openForReading } from "../base/pipes.ts";
 import { BackupError } from "./format/backup-error.ts";
+import { secretOf } from "./format/passphrase.ts";
 
 /** The files of one backup: a full backup, and optionally a differential one. */
 export interface BackupFiles {
@@ -11,30 +12,36 @@ export interface BackupFiles {
 /** The file name that means standard input or output. */
 export const stdioFileName = "-";
 
-const chunkBytes = 256 * 1024;
 const secretBytesMax = 64 * 1024;
 
-/** Streams the bytes of a file, or of standard input. */
+/** Streams the bytes of a file, a pipe or standard input. `signal` ends a wait for a pipe. */
 export async function* readChunks(
   file: string,
-  stdin: AsyncIterable<string | Uint8Array> = process.stdin,
+  { stdin, signal }: { readonly stdin?: AsyncIterable<string | Uint8Array>; readonly signal?: AbortSignal } = {},
 ): AsyncGenerator<Uint8Array, void, void> {
   try {
-    const stream = file === stdioFileName ? stdin : createReadStream(file, { highWaterMark: chunkBytes });
+    const stream = file === stdioFileName && stdin !== undefined ? stdin : await openForReading(pathOf(file), signal);
     for await (const chunk of stream) yield typeof chunk === "string" ? Buffer.from(chunk) : (chunk as Uint8Array);
   } catch (error) {
     throw toBackupError("read", file, error);
   }
 }
 
-/** Reads a passphrase file without its trailing newline; undefined if no file is given. */
+/** The path of an input file, also for `-`. */
+export function pathOf(file: string): string {
+  return file === stdioFileName ? "/dev/stdin" : file;
+}
+
+/** Reads the content of a passphrase file; undefined if no file is given. */
 export async function readPassphrase(file: string | undefined): Promise<Uint8Array | undefined> {
   if (file === undefined) return undefined;
-  const content = await readFile(file).catch((error: unknown) => {
-    throw toBackupError("read", file, error);
-  });
-  const length = content.length - (/\r?\n$/.exec(content.subarray(-2).toString("latin1"))?.[0].length ?? 0);
-  if (length > 0 && length <= secretBytesMax) return content.subarray(0, length);
+  const content = await openForReading(file)
+    .then(buffer)
+    .catch((error: unknown) => {
+      throw toBackupError("read", file, error);
+    });
+  const { length } = secretOf(content);
+  if (length > 0 && length <= secretBytesMax) return content;
   const what = length === 0 ? "is empty" : `is larger than ${secretBytesMax} bytes`;
   throw new BackupError(
     "FILE_FAILED",

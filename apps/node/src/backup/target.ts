@@ -1,6 +1,8 @@
 import { type FileHandle, link, open, readlink, realpath, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
-import { syncDirectory } from "@quorate/store-level";
+import { promisify } from "node:util";
+import { openPipeForWriting } from "../base/pipes.ts";
+import { syncDirectoryEntry } from "../base/sync-entry.ts";
 import { toBackupError, stdioFileName } from "./files.ts";
 import { BackupError } from "./format/backup-error.ts";
 import type { BackupSink } from "./format/writer.ts";
@@ -30,6 +32,7 @@ export async function openTarget(file: string, { overwrite, stdout }: TargetOpti
     if (error.code !== "ENOENT") throw toBackupError("write", file, error);
   });
   // Pipes and devices cannot be renamed into place.
+  if (existing?.isFIFO() === true) return await openPipeTarget(file);
   if (existing !== undefined && !existing.isFile() && !existing.isDirectory()) return await openStreamTarget(file);
   if (existing?.isDirectory() === true)
     throw toBackupError("write", file, Object.assign(new Error("it is a directory"), { code: "EISDIR" }));
@@ -44,10 +47,13 @@ export async function openTarget(file: string, { overwrite, stdout }: TargetOpti
         await handle.sync();
         await handle.close();
         await (overwrite ? rename(path, destination) : moveWithoutOverwrite(path, destination));
-        await syncDirectory(dirname(destination));
       } catch (error) {
         throw toBackupError("write", file, error);
       }
+      await syncDirectoryEntry(destination).catch((error: Error) => {
+        const what = `${file} was written, but may not survive a crash: its directory cannot be synced: ${error.message}`;
+        throw new BackupError("NOT_SYNCED", what, "check the disk, and write the file again", error);
+      });
     },
     abandon: async () => {
       await handle.close().catch(() => undefined);
@@ -73,6 +79,16 @@ function stdoutTarget({ write, sync }: TargetOptions["stdout"]): BackupTarget {
 async function followLinks(path: string): Promise<string> {
   const next = await readlink(path).catch(() => undefined);
   return next === undefined ? path : await followLinks(resolve(await realpath(dirname(path)), next));
+}
+
+async function openPipeTarget(file: string): Promise<BackupTarget> {
+  const fail = (error: unknown): never => {
+    throw toBackupError("write", file, error);
+  };
+  const pipe = await openPipeForWriting(file).catch(fail);
+  const write = promisify<Uint8Array, void>((bytes, done) => void pipe.write(bytes, done));
+  const close = async (): Promise<void> => void pipe.destroy();
+  return { write: (bytes) => write(bytes).catch(fail), finish: close, abandon: close };
 }
 
 async function openStreamTarget(file: string): Promise<BackupTarget> {

@@ -125,6 +125,7 @@ const EXIT_OF_BACKUPS: Readonly<Partial<Record<BackupError["reason"], ExitCode>>
   FILE_EXISTS: ExitCode.preconditionFailed,
   INTERRUPTED: ExitCode.error,
   NOSPACE: ExitCode.error,
+  NOT_SYNCED: ExitCode.error,
 };
 
 /** Checks the name instead of using `instanceof`, because the backup code is loaded lazily. */
@@ -139,7 +140,8 @@ export function explainError(error: unknown, context: CommandContext): Explanati
   if (isBackupError(error)) {
     const { reason, message, next } = error;
     const exitCode = EXIT_OF_BACKUPS[reason] ?? ExitCode.invalidInput;
-    return { exitCode, reason, outcome: "not-applied", message, to, next, metadata: {} };
+    const outcome = reason === "NOT_SYNCED" ? "unknown" : "not-applied";
+    return { exitCode, reason, outcome, message, to, next, metadata: {} };
   }
   if (isQuorateError(error)) {
     const exitCode = exitCodeOf(error, context.effect);

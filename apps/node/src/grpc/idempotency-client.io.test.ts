@@ -88,18 +88,16 @@ describe("the client's idempotencyKey", () => {
     expect([error, replica.registers.has("kv/k")]).toMatchObject([{ code: status.INVALID_ARGUMENT }, false]);
   });
 
-  it("is ignored as gRPC metadata of a read, a lease call, or a write that has its own idempotency key", async () => {
+  it("is ignored as gRPC metadata of a read, or of a write that has the same idempotency key", async () => {
     const { port } = await setUp();
     const kv = new clients.KV(`127.0.0.1:${port}`, credentials.createInsecure());
-    const leases = new clients.Lease(`127.0.0.1:${port}`, credentials.createInsecure());
-    onTestFinished(() => [kv, leases].forEach((client) => client.close()));
+    onTestFinished(() => kv.close());
     const metadata = Metadata.fromHttp2Headers({ "idempotency-key": "a", authorization: `Bearer ${tokenOf("ada")}` });
     const errors = [
       await new Promise((resolve) => void kv.Write({ key: "k", idempotencyKey: "a" }, metadata, resolve)),
       await new Promise((resolve) => void kv.Get({ key: "k" }, metadata, resolve)),
-      await new Promise((resolve) => void leases.Grant({ ttlMs: 5_000 }, metadata, resolve)),
     ];
-    expect(errors).toEqual([null, null, null]);
+    expect(errors).toEqual([null, null]);
   });
 
   it("is rejected as metadata of a session, whose operations would ignore it", async () => {

@@ -22,7 +22,11 @@ async function callRpc(port: number, path: string, headers: Record<string, strin
   const result = new Promise<string>((resolve) => {
     stream.on("error", () => {}).on("data", () => resolve("OK"));
     stream.on("status", ({ code, metadata: trailers }) =>
-      resolve(code === grpcStatus.OK ? "OK" : ["quorate-reason", "quorate-outcome"].map((key) => trailers.get(key)[0]).join(" ")),
+      resolve(
+        code === grpcStatus.OK
+          ? "OK"
+          : ["quorate-reason", "quorate-outcome"].map((key) => trailers.get(key)[0]).join(" "),
+      ),
     );
   });
   stream.end(message);

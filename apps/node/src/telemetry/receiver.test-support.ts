@@ -11,6 +11,8 @@ export interface ReceivedSpan {
   readonly parentId: string;
   readonly name: string;
   readonly traceState: string;
+  /** The message of an error status. */
+  readonly error: string | undefined;
 }
 
 /** A fake OTLP collector for http/protobuf that records the received spans. */
@@ -53,6 +55,9 @@ function decodeSpans(message: Buffer): readonly ReceivedSpan[] {
       parentId: readText(4, "hex"),
       name: readText(5, "utf8"),
       traceState: readText(3, "utf8"),
+      error: readFields(span, 15)
+        .flatMap((status) => readFields(status, 2))[0]
+        ?.toString(),
     };
   });
 }

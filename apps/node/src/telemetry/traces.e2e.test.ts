@@ -99,6 +99,8 @@ describe("observability of a node process", () => {
     const caller = "0af7651916cd43dd8448eb211c80319c";
     const headers = { traceparent: `00-${caller}-b7ad6b7169203331-01`, tracestate: "c=3" };
     expect((await fetch(`${ready.httpUrl}/v1/kv/a`, { headers })).status).toBe(200);
+    const stale = { method: "DELETE", headers: { ...headers, "if-match": '"stale"' } };
+    expect((await fetch(`${ready.httpUrl}/v1/kv/a`, stale)).status).toBe(412);
     client.close();
     node.child.kill("SIGTERM");
     expect(await node.ended()).toBe(0);
@@ -109,6 +111,7 @@ describe("observability of a node process", () => {
     expect(served.map(({ name }) => name).toSorted()).toEqual(["put", "quorate.v1.Cluster/MemberList"]);
     const overHttp = receiver.spans.find(({ parentId }) => parentId === "b7ad6b7169203331");
     expect(overHttp).toMatchObject({ traceId: caller, name: "GET /v1/kv/*", traceState: "c=3" });
+    expect(receiver.spans.find(({ name }) => name === "DELETE /v1/kv/*")).toMatchObject({ error: undefined });
     expect(served.map(({ traceState }) => traceState)).toEqual(["a=1,b=2", "a=1,b=2"]);
   });
 });

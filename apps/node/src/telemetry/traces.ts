@@ -27,7 +27,13 @@ import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
 import { type EndedStep, RecentSteps, isStepOfOperation } from "./steps.ts";
 import type { TraceSettings } from "./trace-settings.ts";
-import type { TraceHeaders, Tracing, WorkSpan } from "@quorate/services/internal";
+import {
+  type ErrorReason,
+  type TraceHeaders,
+  type Tracing,
+  type WorkSpan,
+  wireStatus,
+} from "@quorate/services/internal";
 
 /** How long a shutdown waits for the last spans to be exported. */
 const closeMs = 1_000;
@@ -104,7 +110,7 @@ export class Traces implements Tracing {
     } catch (error) {
       const { reason, message } = error as { readonly reason?: string; readonly message?: string };
       span.setAttribute("error.type", reason ?? "INTERNAL");
-      span.setStatus({ code: SpanStatusCode.ERROR, message: message ?? String(error) });
+      if (!isCallerError(reason)) span.setStatus({ code: SpanStatusCode.ERROR, message: message ?? String(error) });
       throw error;
     } finally {
       span.end();
@@ -173,4 +179,9 @@ function samplerOf({ sampler, ratio }: TraceSettings): Sampler {
       ? new AlwaysOffSampler()
       : new AlwaysOnSampler();
   return sampler.startsWith("parentbased_") ? new ParentBasedSampler({ root }) : root;
+}
+
+/** By OpenTelemetry's conventions, a 4xx response, such as a failed precondition, is no error of the server's span. */
+function isCallerError(reason = ""): boolean {
+  return Object.hasOwn(wireStatus, reason) && wireStatus[reason as ErrorReason].http < 500;
 }

@@ -23,6 +23,11 @@ function spyOnWarnings(): () => unknown[] {
 describe("R28: an unknown option that would give a wrong result if ignored", () => {
   it.each<[string, string, (client: Client, url: string) => unknown]>([
     ["put with a number for options", "number", (client) => client.put("k", "v", unsafeCast(5_000))],
+    [
+      "compareAndSet with a number for options",
+      "number",
+      (client) => client.compareAndSet("k", { absent: true }, "v", unsafeCast(5_000)),
+    ],
     ["put", "ttl", (client) => client.put("k", "v", unsafeCast({ ttl: 5 }))],
     ["put", "if_absent", (client) => client.put("k", "v", unsafeCast({ if_absent: true }))],
     ["put", "idempotencyID", (client) => client.put("k", "v", unsafeCast({ idempotencyID: "a" }))],
@@ -79,10 +84,14 @@ describe("R28: an unknown option that would give a wrong result if ignored", () 
     expect(node.calls).toEqual([]);
   });
 
-  it("is rejected by connect if it is a misspelled clusterId", () => {
-    expect(() => connect(unsafeCast({ endpoints: ["127.0.0.1:1"], clusterID: "a" }))).toThrow(
-      "unknown option clusterID",
-    );
+  it.each([
+    [{ clusterID: "a" }, "unknown option clusterID"],
+    [{ ssl: {} }, "unknown option ssl"],
+    [{ tls: { caFile: "ca.pem" } }, "tls: unknown option caFile"],
+    [{ tls: { crl: "crl.pem" } }, "tls: unknown option crl"],
+    [{ discovery: "false" }, "discovery must be true or false"],
+  ])("is rejected by connect: %j", (options, message) => {
+    expect(() => connect(unsafeCast({ endpoints: ["127.0.0.1:1"], ...options }))).toThrow(message);
   });
 });
 
@@ -91,7 +100,7 @@ describe("R28: a harmless unknown option", () => {
   it("is ignored with one warning per name", async () => {
     const warnings = spyOnWarnings();
     const [node] = await startFakeNodes(1);
-    const client = connectTo([node], unsafeCast({ region: "eu", discovery: "dns", tls: { caFile: "ca.pem" } }));
+    const client = connectTo([node], unsafeCast({ region: "eu", tls: { rejectUnauthorized: true } }));
     const shared = unsafeCast({ timeoutMs: 20_000, requestId: 7 });
     await client.put("k", "v", shared);
     expect(await client.get("k", shared)).toMatchObject({ version: 1 });
@@ -103,8 +112,7 @@ describe("R28: a harmless unknown option", () => {
     expect(warnings()).toEqual(
       [
         "option region is ignored",
-        "option caFile is ignored",
-        "`discovery` must be true or false",
+        "option rejectUnauthorized is ignored",
         "option requestId is ignored",
         "got number; the argument is ignored",
         "option ttlMs is ignored",

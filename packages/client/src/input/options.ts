@@ -39,6 +39,8 @@ export function findOptionsProblem(
     // A string may be meant as a revision or lease ID, so calls that reject any unknown option reject it too. A number
     // is usually the index that `Array.map` passes, so only calls that reject all unknown options reject it.
     if (rejected === significant.all || (typeof options === "string" && rejected.length > 0)) return problem;
+    // After a value, a number can only be meant as its TTL.
+    if (typeof options === "number" && names.includes("lease")) return problem;
     warnOnce(`${problem}; the argument is ignored`);
     return undefined;
   }

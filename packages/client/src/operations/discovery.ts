@@ -39,7 +39,9 @@ export class Discovery {
    */
   identifyCluster(connected: Endpoint, waitMsMax: number): Promise<void> | undefined {
     if (this.pool.cluster.id !== undefined || this.pool.seeds.length === 1) return undefined;
-    return (this.identifying ??= this.followMajority(connected, waitMsMax).finally(() => (this.identifying = undefined)));
+    return (this.identifying ??= this.followMajority(connected, waitMsMax).finally(
+      () => (this.identifying = undefined),
+    ));
   }
 
   private async followMajority(connected: Endpoint, waitMsMax: number): Promise<void> {

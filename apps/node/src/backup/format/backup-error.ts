@@ -10,9 +10,10 @@ export type BackupReason =
   | "FILE_EXISTS"
   | "INTERRUPTED"
   | "FILE_FAILED"
+  | "NOT_SYNCED"
   | "NOSPACE";
 
-/** A backup operation failed, and nothing was changed. `next` says what to do. */
+/** A backup operation failed, and nothing was changed unless the reason is NOT_SYNCED. `next` says what to do. */
 export class BackupError extends Error {
   override readonly name = "BackupError";
   readonly reason: BackupReason;

@@ -5,6 +5,7 @@ import { requirePermission } from "../../store/auth/context.ts";
 import { anyUser } from "../../store/auth/required-permissions.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import type { ResponseOf, Stream, StreamOperation } from "../operation.ts";
+import { headerIfReady } from "./header.ts";
 
 type Response = ResponseOf<typeof definitions.Cluster.MemberWatch>;
 
@@ -62,7 +63,7 @@ export class MemberWatches {
     this.#cancelCheck?.();
     this.#cancelCheck = undefined;
     if (this.#watches.size === 0) return;
-    const [{ epoch }, reasonToEnd] = [headerOf(this.#services), this.#reasonToEnd()];
+    const [epoch, reasonToEnd] = [headerIfReady(this.#services)?.epoch ?? 0, this.#reasonToEnd()];
     for (const watch of this.#watches) this.#update(watch, epoch, reasonToEnd);
     if (!this.#isDraining) this.#cancelCheck = this.#services.clock.after(checkMs, () => this.#check());
   }

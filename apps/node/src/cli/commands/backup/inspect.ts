@@ -27,7 +27,7 @@ export function inspectCommand(shell: Shell): Command {
       const { openBackup } = await import("../../../backup/format/reader.ts");
       let fileBytes = 0;
       const bytes = async function* (): AsyncGenerator<Uint8Array, void, void> {
-        for await (const chunk of readChunks(file, shell.stdin)) {
+        for await (const chunk of readChunks(file, { stdin: shell.stdin })) {
           fileBytes += chunk.length;
           yield chunk;
         }

@@ -60,7 +60,7 @@ export async function writeOutput<Result>(
   shell: Shell,
   file: string,
   { overwrite }: OutputFlags,
-  write: (target: BackupTarget) => Promise<Result>,
+  write: (target: BackupTarget, interrupted: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const { openTarget } = await import("../../../backup/target.ts");
   const target = await openTarget(file, {
@@ -83,7 +83,7 @@ export async function writeOutput<Result>(
     interrupted.addEventListener("abort", rejectAsInterrupted, { once: true });
   });
   try {
-    const result = await Promise.race([write(target), cancel]);
+    const result = await Promise.race([write(target, interrupted), cancel]);
     await target.finish();
     return result;
   } finally {

@@ -41,10 +41,10 @@ export function saveCommand(shell: Shell): Command {
       const passphrase = await readPassphrase(flags.passphraseFile);
       const output = await checkOutput(shell, file, flags);
       const line = createCountLine(shell, "saved");
-      const summary = await writeOutput(shell, output, flags, async (target) => {
+      const summary = await writeOutput(shell, output, flags, async (target, signal) => {
         const backup = await startBackup(client, timeoutMs);
         const onProgress = (count: number): void => line.show(count, backup.registers);
-        return await writeBackupFile(backup, { target, passphrase, since: flags.since, onProgress });
+        return await writeBackupFile(backup, { target, passphrase, since: flags.since, onProgress, signal });
       }).finally(() => line.finish());
       writeBackupSummary(output === "-" ? shell.stderr : shell.stdout, writeOut, file, summary);
     });
@@ -76,11 +76,12 @@ interface WriteOptions {
   readonly passphrase: Uint8Array | undefined;
   readonly since: string | undefined;
   readonly onProgress: (count: number) => void;
+  readonly signal: AbortSignal;
 }
 
 async function writeBackupFile(
   backup: Backup,
-  { target, passphrase, since, onProgress }: WriteOptions,
+  { target, passphrase, since, onProgress, signal }: WriteOptions,
 ): Promise<BackupSummary> {
   const [{ BackupWriter }, { diffAgainstFullBackup }] = await Promise.all([
     import("../../../backup/format/writer.ts"),
@@ -89,7 +90,7 @@ async function writeBackupFile(
   const { clusterId: cluster, takenAt, epoch, members } = backup;
   const present = readEntryPages(backup);
   const differential =
-    since === undefined ? undefined : await diffAgainstFullBackup(since, passphrase, { cluster, present });
+    since === undefined ? undefined : await diffAgainstFullBackup(since, passphrase, { cluster, present }, signal);
   const metadata: BackupMetadata = {
     id: crypto.randomUUID(),
     takenAt: takenAt.toISOString(),
