@@ -121,4 +121,3 @@ function membershipToRecover(earlier: Damage | undefined): Membership | undefine
   if (earlier === undefined || earlier.successor === null) return earlier?.lost;
   return { ...earlier.lost, stores: [...earlier.lost.stores, earlier.successor] };
 }
-export { listDamagedStores };
