@@ -265,6 +265,8 @@ export class Access {
     if (required.kind === "user" && known?.rights.isAdministrator === true) return undefined;
     const joinUrl = required.kind === "administrator" && rights !== undefined ? required.joinUrl : undefined;
     if (joinUrl !== undefined && this.#userIndex.users.restriction?.joinUrls.includes(joinUrl)) return undefined;
+    // A list or watch of the one readable key would look like the whole range.
+    if (required.kind === "some" && rights?.isAdministrator !== true) return "UNAUTHENTICATED";
     return denialReasonFor(rights, required) && "UNAUTHENTICATED";
   }
 
