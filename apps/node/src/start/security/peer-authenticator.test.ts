@@ -107,14 +107,20 @@ it("PeerAuthenticator requires a key only once a quorum has confirmed it", () =>
 });
 
 it("a joining node adopts a received peer key only for the sender's cluster, and a voter adopts none", () => {
-  const { status, authenticator, accepts: isAccepted, offer: offerKeys } = createAuthenticator("blank", undefined);
+  const joining = createAuthenticator("blank", undefined);
+  const { access, status, authenticator, accepts: isAccepted, offer: offerKeys } = joining;
   offerKeys("a", "ours");
   expect([isAccepted(), authenticator.credential()]).toEqual([true, undefined]);
   status.cluster = "other";
   expect([isAccepted(), authenticator.credential()]).toEqual([true, undefined]);
   status.cluster = "ours";
   offerKeys("b,a", "ours");
-  expect([isAccepted(), authenticator.credential()]).toEqual([false, "a"]);
+  expect([isAccepted(), authenticator.credential()]).toEqual([false, "b,a"]);
+  // Once it has read the users, only they change its keys.
+  const peerKeys = { cluster: "ours", current: "b", previous: ["a"] };
+  access.heardOf({ payload: encodeUsers({ ...enabled, peerKeys }), version: 1 }, 0);
+  offerKeys("c,b,a", "ours");
+  expect(authenticator.credential()).toBe("b,a");
 
   const member = createAuthenticator("member", "ours");
   member.offer("a", "ours");
