@@ -31,6 +31,8 @@ const yamlOptions = { schema: "failsafe", customTags: ["null" as const], merge: 
 export function readConfigFile(file: string, warn: (message: string) => void): readonly Setting[] {
   try {
     const text = readTextFile(file).replaceAll(/\r\n?/g, "\n");
+    // A failed template or pipe leaves an empty file, and the defaults would start a new member.
+    if (text.trim() === "") throw new Error("it is empty; check the program that writes it");
     const [first, ...others] = parseAllDocuments(text, { ...yamlOptions, logLevel: "error" });
     if (first?.errors[0] !== undefined) throw first.errors[0];
     if (others.some((document) => hasSecuritySetting(document.toJS())))

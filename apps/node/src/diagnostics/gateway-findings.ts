@@ -1,4 +1,5 @@
 import type { CallOptions, Client } from "@quorate/client";
+import { shellQuote } from "@quorate/primitives";
 import { formatDurationMs } from "@quorate/services/values";
 import { isQuorateError } from "./client-errors.ts";
 import { type Finding, Findings } from "./finding.ts";
@@ -53,7 +54,7 @@ function addFindings(
   const gateway = `gateway ${name} of namespace ${namespace}`;
   const ageMs = Date.now() - wallMs;
   if (ageMs > staleMs) {
-    const todo = `check its process, log and clock; if it is retired, run \`etcdctl member remove ${id}\``;
+    const todo = `check its process, log and clock; if it is retired, run \`etcdctl member remove ${shellQuote(id)}\``;
     return findings.fail("etcd", `${gateway} has not reported for ${formatDurationMs(ageMs)}`, todo);
   }
   if (problems.length === 0) findings.ok("etcd", `${gateway} reports no problem`);

@@ -1,4 +1,5 @@
 import { isIP } from "node:net";
+import { shellQuote } from "@quorate/primitives";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { isSafeMethod } from "./connection.ts";
 import { HttpError } from "./problem.ts";
@@ -63,7 +64,7 @@ export class OriginChecks {
       this.#hosts.has(name) ||
       this.#hosts.has("*");
     if (!isKnown) {
-      const advice = `start the node with --allowed-hosts ${name} if clients or a proxy use that name`;
+      const advice = `start the node with --allowed-hosts ${shellQuote(name)} if clients or a proxy use that name`;
       throw new HttpError(421, "HOST_NOT_ALLOWED", `the Host ${name} is not allowed; ${advice}`);
     }
     if (this.#accepted.size < acceptedHostsMax) this.#accepted.add(host);

@@ -44,7 +44,7 @@ function normalizePem(content: string | Uint8Array, origin: string): string {
     const advice = text.trim() === "" ? "is empty" : `is not in PEM format: it has no "${begin}…" line`;
     throw new TlsError(`${origin} ${advice}`);
   }
-  return text.replaceAll(/^[\ufeff \t]+|[ \t\r]+$/gm, "");
+  return text.replaceAll(/\r\n?/g, "\n").replaceAll(/^[\ufeff \t]+|[ \t]+$/gm, "");
 }
 
 function decodePem(bytes: Uint8Array, origin: string): string {

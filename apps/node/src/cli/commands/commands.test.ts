@@ -140,7 +140,7 @@ describe("quorate execute", () => {
       refusal: { code: "INSTANCE_FINISHED" },
     });
     const { stderr } = await runCli(["execute", "icbm", "a", "sign"], { answers: { execute } });
-    expect(stderr).toMatch(/`quorate wait icbm a`.*`quorate state icbm a --delete`/);
+    expect(stderr).toMatch(/`quorate wait icbm a`.*`quorate state --delete icbm a`/);
   });
 });
 

@@ -1,4 +1,5 @@
 import type { Member, Members } from "@quorate/client";
+import { shellQuote } from "@quorate/primitives";
 import { type Command, Option } from "commander";
 import { ExitCode } from "../../base/exit-code.ts";
 import { CommandError } from "../failure.ts";
@@ -121,7 +122,7 @@ function findStandby(name: string, { members, standbys = [] }: Members): Member 
   throw new CommandError(`standby "${name}" is not registered`, {
     ...details,
     reason: "MEMBER_NOT_FOUND",
-    next: `\`quorate member list\` shows the standbys; add a node that runs with --wait-to-join with \`quorate member add ${name} --peer-urls URL\``,
+    next: `\`quorate member list\` shows the standbys; add a node that runs with --wait-to-join with \`quorate member add ${shellQuote(name)} --peer-urls URL\``,
   });
 }
 
