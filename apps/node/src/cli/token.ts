@@ -1,5 +1,4 @@
 import { open, rm } from "node:fs/promises";
-import { dirname } from "node:path";
 import { decodeText, messageOf } from "@quorate/primitives";
 import { Option } from "commander";
 import { expandHome } from "../base/home.ts";
@@ -81,8 +80,8 @@ export async function saveNewToken(file: string, createToken: () => Promise<stri
     await handle.writeFile(`${await createToken()}\n`);
     await handle.sync();
     // Imported lazily, because few commands need it.
-    const { syncDirectory } = await import("@quorate/store-level");
-    await syncDirectory(dirname(file));
+    const { syncDirectoryEntry } = await import("../base/sync-entry.ts");
+    await syncDirectoryEntry(file);
   } catch (error) {
     await rm(file, { force: true });
     throw error;
