@@ -5,8 +5,11 @@ import type { Sighting } from "../api/frame.ts";
 import { mayShareEntry, startsMax } from "./start-history.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** The interval between writes of the peers' batch numbers, and how long a new one waits for a batch to carry it. */
+/** How long a peer's new batch number waits for a batch to carry it, before it gets a batch of its own. */
 const persistMs = 1000;
+
+/** The interval at which batches carry the numbers. It is shorter, so that a busy store needs no additional sync. */
+const carryMs = persistMs / 2;
 
 /**
  * The number of reported batch numbers kept per peer store: one for each process start in that store's start history,
@@ -79,7 +82,7 @@ export class SeenBatches {
    * persisted recently.
    */
   takeRecordIfDue(): MetaEntry | undefined {
-    return this.#clock.now() - this.#persistedAt < persistMs ? undefined : this.takeRecord();
+    return this.#clock.now() - this.#persistedAt < carryMs ? undefined : this.takeRecord();
   }
 
   /** Returns the metadata record of the peers' batch numbers, which the caller must write. */
