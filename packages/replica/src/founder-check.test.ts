@@ -75,6 +75,17 @@ it("a cluster that reuses the address under another name is not stopped", async 
   await expectServing(other);
 });
 
+it("a cluster with the same node name at another URL is not stopped by calls that reach it", async () => {
+  const { cluster, n2, n3, expectServing } = await loseFounder();
+  for (const node of [n2, n3]) node.crash();
+  const namesake = await cluster.start("n1", { address: "memory://elsewhere" });
+  await namesake.replica.form();
+  namesake.crash();
+  await namesake.restart("memory://n1");
+  await Promise.all([n2.restart(), n3.restart()]);
+  await expectServing(namesake);
+});
+
 it("a cluster that has had other members is not stopped by a stray one", async () => {
   const { cluster, n2, n3, startBlank, expectServing } = await loseFounder();
   for (const node of [n2, n3]) node.crash();
@@ -94,12 +105,10 @@ it.each([true, false])(
   },
 );
 
-it("a cluster that is restored from other data is stopped by a quorum, but not by a stray member", async () => {
-  const { cluster, n3, startRestored, expectServing } = await loseFounder();
+it("a cluster that is restored from other data is stopped by a single member", async () => {
+  const { cluster, n3, startRestored } = await loseFounder();
   n3.crash();
   const restored = await startRestored("an earlier cluster");
-  await expectServing(restored);
-  await n3.restart();
   await cluster.until("the restored cluster stops", () => failuresOf(restored).length > 0, 2_000);
 });
 

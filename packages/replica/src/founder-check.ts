@@ -1,6 +1,6 @@
-import { type Configuration, joinEpochOf, membersOf, registerQuorum } from "@quorate/membership";
-import { BoundedMap, sleep } from "@quorate/primitives";
-import { type StoreId, isQuorum } from "@quorate/synod";
+import { type Configuration, joinEpochOf, membersOf } from "@quorate/membership";
+import { sleep } from "@quorate/primitives";
+import type { StoreId } from "@quorate/synod";
 import { hasCommittedOthers } from "./acceptor/adoption.ts";
 import { type OperationError, notAppliedError } from "./api/error.ts";
 import type { Frame } from "./api/frame.ts";
@@ -24,8 +24,6 @@ export interface FounderCheckOptions
  */
 export class FounderCheck {
   readonly #options: FounderCheckOptions;
-  /** The stores that have called another store at this address, with their clusters. */
-  readonly #callers = new BoundedMap<StoreId, string>(callersMax);
   /** The callers whose configuration was requested recently. */
   readonly #requested = new Set<StoreId>();
   #listeningSinceMs: number | undefined;
@@ -53,9 +51,8 @@ export class FounderCheck {
     const { self, host } = this.#options.core();
     const { to, cluster, from } = frame;
     if (to === self || to === "" || cluster === "" || cluster === host.state.identity.cluster) return;
-    if (this.#isFounding) this.#claim ??= { cluster, store: to, others: [], hasQuorum: false };
+    if (this.#isFounding) this.#claim ??= { cluster, store: to, others: [] };
     else if (!this.#mayYieldTo(cluster)) return;
-    this.#callers.set(from.store, cluster);
     if (!this.#requested.has(from.store) && this.#requested.size < callersMax)
       this.#requestConfiguration(frame, to, inbound);
   }
@@ -72,8 +69,10 @@ export class FounderCheck {
     const { state } = this.#options.core().host;
     const { store, origin, claim } = state.identity;
     const configuration = adoptedConfiguration(state);
-    if (configuration === undefined || claim !== undefined || hasCommittedOthers(state)) return false;
-    if (membersOf(configuration).length > 1) return false;
+    if (configuration === undefined || claim !== undefined) return false;
+    // The history may be truncated, but then the configuration records when its members last changed (T1).
+    const hasGrown = hasCommittedOthers(state) || configuration.since !== joinEpochOf(configuration, store);
+    if (hasGrown || membersOf(configuration).length > 1) return false;
     if (origin === undefined) return (joinEpochOf(configuration, store) ?? 1) === 1;
     return origin.cluster !== undefined && origin.cluster !== cluster;
   }
@@ -97,14 +96,15 @@ export class FounderCheck {
     const { node, core } = this.#options;
     const { host, onFatal } = core();
     const members = membersOf(configuration);
-    const callers = members.map((member) => member.store).filter((each) => this.#callers.get(each) === cluster);
     const others = members.filter((member) => member.store !== store).map(({ address }) => address);
-    const member = members.find((each) => each.store === store)?.node;
-    const claim = { cluster, store, member, others, hasQuorum: isQuorum(registerQuorum(configuration), callers) };
-    if (this.#isFounding && this.#claim?.hasQuorum !== true) this.#claim = claim;
-    // Under another name, the address was merely reused. A restore is deliberate, so it yields only to a working cluster.
-    const isDisplaced = member === node && (claim.hasQuorum || host.state.identity.origin === undefined);
-    if (!isDisplaced || !this.#mayYieldTo(cluster)) return;
+    const { node: member, address } = members.find((each) => each.store === store) ?? {};
+    const claim = { cluster, store, member, others };
+    if (this.#isFounding) this.#claim = claim;
+    // Under another name, the address was merely reused. Under another URL, so was an IP address that a stale name leads to.
+    const own = adoptedConfiguration(host.state);
+    const isInItsPlace =
+      member === node && own !== undefined && membersOf(own).some((each) => each.address === address);
+    if (!isInItsPlace || !this.#mayYieldTo(cluster)) return;
     host
       .updateIdentity((identity) => ({ ...identity, claim }))
       .then(() => onFatal(claimedError(node, claim, true)), onFatal);
@@ -113,7 +113,7 @@ export class FounderCheck {
 
 /** The error of a node at whose address another cluster expects a member. `hasFormed` if it has a cluster of its own. */
 export function claimedError(node: string, claim: Claim, hasFormed: boolean): OperationError {
-  const { cluster, store, member = node, others, hasQuorum } = claim;
+  const { cluster, store, member = node, others } = claim;
   const found = `cluster ${cluster} expects its member ${member} with store ${store} at this address`;
   const refusal = hasFormed ? "no longer serves the second cluster that it has created" : "does not create a cluster";
   const next = "replace the member, with a blank store; if that cluster is obsolete, stop its members first";
@@ -122,7 +122,6 @@ export function claimedError(node: string, claim: Claim, hasFormed: boolean): Op
     store,
     member,
     others: others.join(","),
-    hasQuorum: String(hasQuorum),
     hasFormed: String(hasFormed),
   });
 }

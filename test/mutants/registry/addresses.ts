@@ -27,7 +27,7 @@ export const addresses: readonly Mutant[] = [
     name: "stray-member-stops-grown-cluster",
     rule: "R56",
     breaks: "a member of an obsolete cluster stops the cluster that replaced it",
-    rewrites: [{ file: founderCheck, from: " || hasCommittedOthers(state)", to: "" }],
+    rewrites: [{ file: founderCheck, from: "hasGrown || ", to: "" }],
     killer: byTest(founderCheckTest, "has had other members"),
   },
   {

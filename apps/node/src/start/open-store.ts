@@ -9,15 +9,15 @@ import { createNameResolver } from "../telemetry/slow-log.ts";
 import { combineHooks } from "../telemetry/tracing.ts";
 import { logEvent, logDiskSpace, logHealedRecords } from "../telemetry/event-log.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
-import { restoreIfRequested } from "./joining/restore.ts";
-import { type Founding, explainClaim, findWorkingCluster } from "./joining/second-cluster.ts";
+import { requireRestored, restoreIfRequested } from "./joining/restore.ts";
+import { type Founding, explainClaim, findOtherCluster } from "./joining/second-cluster.ts";
 import { createStartupEncryption } from "../net/tls/dial.ts";
 import type { NodeComponents } from "./compose.ts";
 import { nodeMemoryBudget, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { firstLineOf } from "../base/text.ts";
-import { type Damage, standbyFile } from "./metadata-files.ts";
+import { damageFile, type Damage, standbyFile } from "./metadata-files.ts";
 import {
   Irreplaceable,
   isCorruptionError,
@@ -86,7 +86,7 @@ function restore({ node, transport }: NodeComponents, given: OpenStoreOptions): 
   return restoreIfRequested({
     ...given,
     log: node.log,
-    findWorkingCluster: () => findWorkingCluster({ ...listener, ...founding, transport }),
+    findOtherCluster: () => findOtherCluster({ ...listener, ...founding, transport }),
   });
 }
 
@@ -109,6 +109,8 @@ async function applyStandbyRegistration(
 }
 
 async function resumeRecoveryWithQuorum(parts: NodeComponents, options: StartOptions): Promise<Damage | undefined> {
+  // A replacement is never the result of a restore, and the quorum that it waits for may be what the restore is for.
+  if ((await damageFile.read(options.dataDirectory)) !== undefined) await requireRestored(options, undefined);
   const caller = { signal: parts.exits.stopping, encryptionFor: createStartupEncryption(parts.certificates) };
   const checkHealth = (url: string, token?: string) => new PeerClient(url, caller, token).checkHealth();
   await awaitQuorumOfOthers(options, parts.node, { ...caller, checkHealth });

@@ -59,8 +59,6 @@ export interface Claim {
   readonly member?: string | undefined;
   /** The addresses of the other members. */
   readonly others: readonly string[];
-  /** Whether a quorum of that cluster has called. */
-  readonly hasQuorum: boolean;
 }
 
 /** Why a store is retired: it was removed as a member, or the change that would have added it was aborted. */

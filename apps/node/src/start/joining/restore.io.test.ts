@@ -61,7 +61,7 @@ async function setUp() {
     const flags = { name: "n1", "data-dir": directory, form: true, restore: files };
     const given = new Map(Object.entries(flags).map(([flag, value]) => [flag, { value, origin: flag }]));
     const options = readOptions(given as Parameters<typeof readOptions>[0]);
-    return restoreIfRequested({ options, failpoint, log, findWorkingCluster: async () => undefined });
+    return restoreIfRequested({ options, failpoint, log, findOtherCluster: async () => undefined });
   };
   const readContents = async () => {
     const copy = await openStoreCopy(directory, join(folder, "scratch"));

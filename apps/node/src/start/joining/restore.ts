@@ -1,6 +1,7 @@
-import { existsSync } from "node:fs";
+import { statSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { withTimeout } from "@quorate/primitives";
 import { type Failpoint, type BackupEntry, OperationError, type RestoreOrigin } from "@quorate/replica";
 import { StoreError, openLevelStore, refuseLeftovers } from "@quorate/store-level";
 import type { BackupFiles } from "../../backup/files.ts";
@@ -8,7 +9,7 @@ import type { Entry } from "../../backup/format/block.ts";
 import { BackupError } from "../../backup/format/backup-error.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { type RestoreResult, type RestoreSource, restoreFrom } from "@quorate/services/internal";
-import { systemRandom } from "@quorate/transport-grpc/system";
+import { systemClock, systemRandom } from "@quorate/transport-grpc/system";
 import type { Logger } from "../../base/log.ts";
 import { memberFile } from "../metadata-files.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
@@ -21,13 +22,16 @@ export const restoreFailpoint = "restore-filled";
 
 const progressIntervalMs = 2_000;
 
+/** How long a restarted node waits for a pipe to say which backup it has. */
+const pipeMs = 10_000;
+
 /** The backup and the node to restore it into. */
 export interface RestoreOptions {
   readonly options: StartOptions;
   readonly failpoint: Failpoint;
   readonly log: Logger;
-  /** Resolves with an error if a working cluster has a member at this node's address (R56). */
-  readonly findWorkingCluster: () => Promise<OperationError | undefined>;
+  /** Resolves with an error if another cluster has a member at this node's address (R56). */
+  readonly findOtherCluster: () => Promise<OperationError | undefined>;
 }
 
 /**
@@ -88,12 +92,14 @@ export async function requireRestored(
   if (restore === undefined) return;
   if (origin?.backup !== undefined) {
     const paths = pathsOf(restore);
-    if (paths.join() === origin.files?.join() && !paths.every((path) => path === "-" || existsSync(path))) return;
+    const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+    // A deleted file or a drained pipe says nothing, but the same pipe may also deliver another backup.
+    const mayBeGone = paths.join() === origin.files?.join() && !paths.every(isFile);
     const { openMergedBackup } = await import("../../backup/backup-set.ts");
-    const { metadata } = await openMergedBackup(restore).catch((error: unknown) => {
-      throw toStartError(error, dataDirectory);
+    const found = await withTimeout(systemClock, pipeMs, openMergedBackup(restore)).catch((error: unknown) => {
+      if (!mayBeGone) throw toStartError(error, dataDirectory);
     });
-    if (metadata.id === origin.backup) return;
+    if (found ? found.metadata.id === origin.backup : mayBeGone) return;
   }
   const message =
     `${dataDirectory} is already in use, and was not restored from ${restore.files.join(",")}; nothing was restored.\n` +
@@ -120,13 +126,13 @@ async function removeAllExcept(kept: readonly string[], directory: string): Prom
 async function runRestore(
   restore: BackupFiles,
   verifyAndClaim: () => Promise<void>,
-  { options, failpoint, log, findWorkingCluster }: RestoreOptions,
+  { options, failpoint, log, findOtherCluster }: RestoreOptions,
 ): Promise<RestoreResult> {
   let origin: RestoreOrigin | undefined;
   const { openMergedBackup } = await import("../../backup/backup-set.ts");
   const open = async (): Promise<RestoreSource> => {
     await verifyAndClaim();
-    const claim = await findWorkingCluster();
+    const claim = await findOtherCluster();
     const { metadata, entries } = await openMergedBackup(restore);
     // The backup's own cluster is meant to be replaced. Another one may be the result of these flags on a lost disk.
     if (claim !== undefined && claim.metadata["claimedBy"] !== metadata.cluster) throw explainClaim(claim, options);

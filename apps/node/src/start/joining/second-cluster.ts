@@ -17,9 +17,9 @@ export function foundingWaitMsOf({ listen, advertiseUrl }: Pick<StartOptions, "l
 
 /**
  * Listens for the members of an existing cluster before a restore, which creates its cluster without a replica. Returns
- * the error of a blank store at this address, if a quorum of them calls.
+ * the error of a blank store at this address, if one of them calls.
  */
-export async function findWorkingCluster(
+export async function findOtherCluster(
   options: Pick<ReplicaOptions, "node" | "address" | "transport" | "clock" | "random" | "foundingWaitMs">,
 ): Promise<OperationError | undefined> {
   const store = createMemoryStore(createMemoryDisk());
@@ -30,7 +30,7 @@ export async function findWorkingCluster(
     return undefined;
   } catch (error) {
     if (!isClaim(error)) throw error;
-    return error.metadata["hasQuorum"] === "true" ? error : undefined;
+    return error;
   } finally {
     await listener.close();
   }
@@ -52,7 +52,7 @@ export function explainClaim(error: unknown, options: StartOptions): unknown {
     ...replacementCommands(member, self, options, others || "URL"),
     "If no majority of the members is running, run `quorate doctor` instead.",
     hasData
-      ? "To keep the data of the second cluster, save it with `quorate rescue`. To serve it here, stop the members of the first and restore it."
+      ? "To keep the data of the second cluster, save it with `quorate rescue`. To serve it here, stop all members of the first and restore it."
       : "If that cluster is obsolete, stop its members, and start this node again.",
   ].join("\n");
   return new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message, { cause: error });

@@ -46,10 +46,12 @@ export async function announceDeparture(
     if (!(await autopilot.leave(deadline))) await removeSelf(services, deadline);
   } catch (cause) {
     if (!(cause instanceof OperationError)) throw cause;
-    const state = cause.outcome === "not-applied" ? "remains" : "may remain";
+    // The other members can still complete a handover that has begun.
+    const outcome = services.replica().status().configuration?.kind === "joint" ? "unknown" : cause.outcome;
+    const state = outcome === "not-applied" ? "remains" : "may remain";
     const next = "start it again, or remove or replace it through a voter";
     const message = `${name} could not leave its cluster, and ${state} a member: ${messageOf(cause)}; ${next}`;
-    return new OperationError(cause.reason, cause.outcome, message, cause.metadata);
+    return new OperationError(cause.reason, outcome, message, cause.metadata);
   }
   await saveStandbyRegistration(services, context, before);
   return undefined;
