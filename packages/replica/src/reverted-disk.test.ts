@@ -33,6 +33,9 @@ describe("a member that is reverted to just before a write", () => {
   ])("is detected after a write through %s and graceful stops of %s and %s", async (proposer, ...order) => {
     const { cluster, n1, n2, n3 } = await startIdleCluster();
     n2.crash();
+    // The proposer then has a promise, so that the next write is a single batch.
+    await cluster.put(cluster.node(proposer), "k", "older");
+    await cluster.pause(50);
     const snapshot = n3.disk.clone();
     await cluster.put(cluster.node(proposer), "k", "new");
     for (const node of order.map((name) => cluster.node(name))) {
