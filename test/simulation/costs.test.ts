@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ConnectedClient } from "@quorate/client";
+import type { Frame } from "@quorate/replica";
 import { expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { type Setting, withHealthyCluster } from "./healthy-cluster.ts";
@@ -81,13 +82,28 @@ const unitMs = 200;
 /** The median of consecutive calls, which leaves out the first one and those that coincide with periodic messages. */
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
 
+/** Every node polls these registers, whatever its clients do. */
+const polledKeys: ReadonlySet<string> = new Set(["\0configuration", "access/users"]);
+
+/** Returns a function that counts the messages of each frame, except for the polls and their responses. */
+function createMessageCounter(): (frame: Frame) => number {
+  const polls = new Set<string>();
+  return ({ from, to, messages }) =>
+    messages.filter(({ kind, attempt, body }) => {
+      if (kind !== "question") return !polls.has(`${to} ${attempt}`);
+      if (body.kind === "read" && polledKeys.has(body.key)) polls.add(`${from.store} ${attempt}`);
+      return !polls.has(`${from.store} ${attempt}`);
+    }).length;
+}
+
 /** Returns the duration of each operation in units, and the messages between the nodes. */
 async function measure(setting: Setting, slowSyncMs?: number) {
   const costs: { units: number; messages: number }[] = [];
   await withHealthyCluster({ ...setting, hasDefaultLimits: true }, async ({ time, cluster }, processes) => {
     const [own, other] = [processes.at(0)!, processes.at(1)!];
     let messages = 0;
-    cluster.onSend = (frame) => void (messages += frame.messages.length);
+    const countMessages = createMessageCounter();
+    cluster.onSend = (frame) => void (messages += countMessages(frame));
     for (const [row, prepare] of Object.values(operations).entries()) {
       const calls = [];
       for (let index = 0; index < callsPerOperation; index++)
