@@ -97,7 +97,9 @@ export async function readEtcdConfiguration(
   }
   for (const [reason, origins] of ignored) warn(`ignoring ${origins.join(", ")}: ${reason}`);
   // The node's thread inherits the content of a pipe only if it is read before the thread starts.
-  await waitForPipes(settings.flatMap(({ name, value }) => (options.has(name) && name.endsWith("-file") ? [value] : [])));
+  await waitForPipes(
+    settings.flatMap(({ name, value }) => (options.has(name) && name.endsWith("-file") ? [value] : [])),
+  );
   return values;
 }
 

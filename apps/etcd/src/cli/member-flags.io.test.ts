@@ -193,7 +193,10 @@ it.each([
   "--listen-peer-urls=http://[::]:80",
   "--initial-advertise-peer-urls=http://0.0.0.0:80 --initial-cluster=default=http://0.0.0.0:80",
 ])("advertises a loopback address for %s", async (line) => {
-  expect((await read(line, { ETCD_INSECURE: "true" })).node).toMatchObject({ url: "http://127.0.0.1:80", initial: { others: [] } });
+  expect((await read(line, { ETCD_INSECURE: "true" })).node).toMatchObject({
+    url: "http://127.0.0.1:80",
+    initial: { others: [] },
+  });
 });
 
 it("keeps the stored URL of a member that has peers, if its flags give only a wildcard", async () => {
@@ -201,7 +204,9 @@ it("keeps the stored URL of a member that has peers, if its flags give only a wi
   mkdirSync(directory);
   const stored = { address: "http://a.invalid:1", others: ["http://b.invalid:1"] };
   writeFileSync(join(directory, "quorate-member.json"), JSON.stringify(stored));
-  expect((await read(`--data-dir=${directory} --insecure --listen-peer-urls=http://0.0.0.0:1`)).node.url).toBe(stored.address);
+  expect((await read(`--data-dir=${directory} --insecure --listen-peer-urls=http://0.0.0.0:1`)).node.url).toBe(
+    stored.address,
+  );
 });
 
 it("forwards writes to the peer's host if its client URL is a wildcard", () => {

@@ -61,7 +61,18 @@ async function openWith({ settings, log: write, signal }: NodeContext, options: 
   const origin = { [fromSnapshot]: readStagedSettings(settings.dataDir) !== undefined };
   await mkdir(dir, { recursive: true, mode: 0o700 });
   const log: NodeLog = (entry) => write({ ...entry, message: translateFlags(entry.message, settings) });
-  return await open({ name, dir, failoverTimeoutMs, log, logLevel, signal, ...network, ...role, ...origin, ...options });
+  return await open({
+    name,
+    dir,
+    failoverTimeoutMs,
+    log,
+    logLevel,
+    signal,
+    ...network,
+    ...role,
+    ...origin,
+    ...options,
+  });
 }
 
 function restart(context: NodeContext): Promise<EmbeddedNode> {

@@ -32,7 +32,9 @@ const gate = defineMachine({
       apply: (state) => ({
         state,
         alarms: { later: { at: 4e12, transition: "open" } },
-        effects: { mail: { type: "email", input: { to: "ann" }, onDone: "add", retry: { attempts: 1 }, ifPending: "replace" } },
+        effects: {
+          mail: { type: "email", input: { to: "ann" }, onDone: "add", retry: { attempts: 1 }, ifPending: "replace" },
+        },
       }),
     },
   },

@@ -61,8 +61,9 @@ export function proxyToVoter<Input, Output>(
       ? task()
       : bulk.write(bytes, call, task, runsCode)) as Promise<Output>;
   const send: typeof queue = (...given) =>
-    access.checkGuard({ caller, call: call.name, required: operation.permission(input) })?.then(() => queue(...given)) ??
-    queue(...given);
+    access
+      .checkGuard({ caller, call: call.name, required: operation.permission(input) })
+      ?.then(() => queue(...given)) ?? queue(...given);
   const relayed = call.toRelayed?.();
   if (relayed !== undefined)
     return send(relayed.request.length, () => relay.call(caller, relayed, call), "transition" in Object(input));

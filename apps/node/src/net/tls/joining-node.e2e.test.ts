@@ -33,7 +33,14 @@ async function start(name: string, ...flags: readonly string[]): Promise<string>
 beforeAll(async () => {
   const certificates = { nodes: ["listed", "unlisted"].map((name) => ({ name, hosts: [] })), clients: [], days: 2 };
   for (const ca of ["own", "other"]) await writeCertificates({ folder: join(folder, ca), ...certificates });
-  const url = await start("n1", "--form", ...tlsFlags("listed"), "--peer-cert-allowed-cn", "listed", "--client-cert-auth=false");
+  const url = await start(
+    "n1",
+    "--form",
+    ...tlsFlags("listed"),
+    "--peer-cert-allowed-cn",
+    "listed",
+    "--client-cert-auth=false",
+  );
   client = connect({ endpoints: [url], tls: { ca: join(folder, "own", "ca.pem") }, timeoutMs: hangMs });
   await client.put("key", "secret");
 });
