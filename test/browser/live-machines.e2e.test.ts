@@ -189,7 +189,7 @@ it.each([
     if (clickCount === 1) await page.clock.resume();
   };
   const [one, two] = ids.map((id) => panel.getByRole("button", { name: `Retry: message take of order/${id}` }));
-  await pressTwice(one, two);
+  await pressTwice(one!, two!);
   await eventually(async () => expect(await panel.getByRole("rowheader").allInnerTexts()).toEqual([`order/${ids[1]}`]));
 
   await panel.getByRole("link").click();

@@ -230,7 +230,7 @@ export class Chart {
 }
 
 /** XState's built-in actions, such as `assign`, are functions with a `resolve` property. */
-export function isCustomAction(action: unknown): action is ActionFunction {
+function isCustomAction(action: unknown): action is ActionFunction {
   return typeof action === "function" && !("resolve" in action);
 }
 
