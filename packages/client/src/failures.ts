@@ -69,8 +69,8 @@ export interface Failures {
   /**
    * Atomically removes a failure and makes its work pending again, with the permissions of the user who started it.
    * Resolves with false if the failure does not exist. Rejects, and keeps the failure, with `PERMISSION_DENIED` if that
-   * user may not execute it, with `NAME_EXISTS` if an alarm with the same name is pending, and with `OVERLOADED` if the
-   * instance has too much pending work.
+   * user may not execute it, with `NAME_EXISTS` if an alarm or effect with the same name is pending, and with
+   * `OVERLOADED` if the instance has too much pending work.
    */
   retry(failureId: string, options?: RetryFailureOptions): Promise<boolean>;
   /** Removes a failure. Resolves with false if it does not exist. */

@@ -69,6 +69,14 @@ describe("the result of a transition", () => {
     expect(warnings).toEqual([expect.stringContaining('did you mean "alarms"?')]);
   });
 
+  it.each([{ everyMs: 5_000 }, { afterMs: 5 }, { interval: 5 }, { inptu: 1 }])(
+    "is replayed with an alarm that has %j, which an earlier release ignored",
+    (fields) => {
+      const machine = machineReturning({ alarms: { due: { at: 1, transition: "t", ...fields } } });
+      expect(replayTransition(machine, "t", "0", undefined)).toMatchObject({ kind: "applied", state: "1" });
+    },
+  );
+
   it("is rejected if it sets alarms in transitionChange, which cannot store them", () => {
     expect(transitionChange(machineReturning({ alarms }), "t", undefined, moment)(undefined)).toMatchObject({
       kind: "keep",

@@ -132,6 +132,8 @@ function parseTransitionWork(
   context: TransitionContext,
 ): TransitionWork | string | undefined {
   const { machine, name, isReplay } = source;
+  // A replay does no work again, so an alarm that was valid when it was accepted must not fail it.
+  if (isReplay) return undefined;
   const isTransition = (called: string): boolean => findTransition(machine, called) !== undefined;
   const alarms =
     result["alarms"] === undefined
@@ -139,9 +141,7 @@ function parseTransitionWork(
       : parseAlarmChanges(result["alarms"], `${machine.name}.${name}`, () => context.now, isTransition);
   if (typeof alarms === "string") return alarms;
   const timers = alarms === undefined ? undefined : { alarms };
-  if (isReplay || (result["send"] === undefined && result["effects"] === undefined && result["delete"] !== true)) {
-    return timers;
-  }
+  if (result["send"] === undefined && result["effects"] === undefined && result["delete"] !== true) return timers;
   try {
     const work = { ...timers, ...parseActorWork(result, machine) };
     return work.isDeleted ? (findDeleteConflict(work) ?? work) : Object.keys(work).length > 0 ? work : undefined;

@@ -64,16 +64,35 @@ describe("effects with the same name", () => {
     expect(await notes()).toEqual(results);
   });
 
-  it("continue after one has failed, whose retry runs after them", async () => {
-    const { cluster, client, failing, mail, notes } = await start(10_000);
+  it("do not pass the running effect of a queue that they join", async () => {
+    const { cluster, instance, events, failing, mail } = await start(10_000);
     failing.add(1);
-    for (const input of [1, 2, 3]) await mail(input, { retry: { attempts: 1 } });
-    await cluster.advance("15s");
+    await mail(1, { retry: { delayMs: 4_000 } });
+    await cluster.advance("11s");
     failing.clear();
-    for await (const { failureId } of client.failures.list()) await client.failures.retry(failureId);
-    await cluster.settle();
-    expect(await notes()).toEqual([2, 3, 1]);
+    await instance.execute("do", { effects: { other: { type: "send", input: 2, queue: "q" } } });
+    await cluster.advance("1s");
+    await mail(3, { queue: "q" });
+    await cluster.advance("1m");
+    expect(events).toEqual([1, 2, 1, 3].flatMap((input) => [`start ${input}`, `end ${input}`]));
   });
+
+  it.each(["queue", "replace"])(
+    "with %s continue after one has failed, whose retry is refused meanwhile",
+    async (ifPending) => {
+      const { cluster, client, failing, mail, notes } = await start(10_000);
+      failing.add(1);
+      await mail(1, { ifPending, retry: { attempts: 1 } });
+      await cluster.advance("15s");
+      failing.clear();
+      await mail(2, { ifPending });
+      const { failureId } = (await client.failures.list().next()).value;
+      await expect(client.failures.retry(failureId)).rejects.toMatchObject({ reason: "NAME_EXISTS" });
+      await cluster.settle();
+      expect(await notes()).toEqual([2]);
+      expect(await client.failures.retry(failureId)).toBe(true);
+    },
+  );
 });
 
 describe("a slow handler that ignores its signal", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { assign, createMachine, enqueueActions, fromCallback, raise, spawnChild } from "xstate";
+import { assign, createMachine, enqueueActions, fromCallback, log, raise, spawnChild } from "xstate";
 import { HostedInstance } from "./hosted.test-support.ts";
 import { fromXState } from "./xstate.ts";
 
@@ -43,6 +43,16 @@ it("a caller receives the named actions of its event, and a worker runs the inli
   const { instance, ran } = load((inline) => ({ a: { on: { GO: { actions: ["mail", inline, "missing"] } } } }));
   await instance.run("send", go).runEffects();
   expect([ran, instance.actions]).toEqual([["inline"], [{ type: "mail" }, { type: "missing" }]]);
+});
+
+it.each([
+  [undefined, 0],
+  ["worker", 3],
+] as const)("with the actions option %s, a timer that logs three times starts %i effects", (actions, count) => {
+  const states = { a: { after: { 10: { target: "a", reenter: true, actions: log("tick") } } } };
+  const instance = new HostedInstance(fromXState(createMachine({ initial: "a", states } as never), { actions }));
+  instance.run("start").advanceTime(30);
+  expect([instance.effects.size, instance.alarms.size]).toEqual([count, 1]);
 });
 
 it("a timer fails if it enqueues an action without an implementation", () => {

@@ -166,18 +166,21 @@ export class Work {
     this.effects.set(sessionId, null);
   }
 
-  /** Queues a custom action, `log` or `emit` for a worker, or returns it to the caller. Never both, and never neither. */
+  /**
+   * Queues a custom action, `log` or `emit` for a worker, or returns it to the caller. Never both. Only a custom action
+   * is work that must be done, so `log` and `emit` alone never make a machine need a worker.
+   */
   addAction(
     chart: Chart,
     { type: name, params, exec, info }: ChosenAction,
     system: { readonly name: () => string; readonly encode: (value: unknown, keepsTraces?: boolean) => unknown },
   ): void {
     const isBuiltIn = name === "xstate.log" || name === "xstate.emit";
-    const isNamed = isBuiltIn || exec === undefined || chart.machine.implementations.actions[name] === exec;
-    const isReturnable = this.#hasCaller && isNamed;
-    if (exec === undefined && !isBuiltIn && !isReturnable) throw unimplementedError([JSON.stringify(name)]);
+    const isNamed = exec === undefined || chart.machine.implementations.actions[name] === exec;
+    const needsWorker = !isBuiltIn && !(this.#hasCaller && isNamed);
+    if (exec === undefined && needsWorker) throw unimplementedError([JSON.stringify(name)]);
     const runs =
-      name === "xstate.emit" ? this.runsEmit : exec !== undefined && (this.#policy.runsActions || !isReturnable);
+      name === "xstate.emit" ? this.runsEmit : exec !== undefined && (this.#policy.runsActions || needsWorker);
     if (!runs) {
       this.returned.push(params === undefined ? { type: name } : { type: name, params: system.encode(params) as Json });
       return;

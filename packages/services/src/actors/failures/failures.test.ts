@@ -243,15 +243,15 @@ describe("R35: retrying a failure", () => {
     expect([await deleteState(node, "job", "a", undefined, soon()), (await list()).length]).toEqual([0, 0]);
   });
 
-  it("fails and keeps the failure if the name of an alarm is in use again or the outbox is full", async () => {
-    const { run, failAlarm, failMessage, retry, list } = setUp();
-    await run("do", { send: [messageTo("b")] });
-    await Promise.all([failAlarm(), failMessage()]);
+  it("fails and keeps the failure if the name is in use again or the outbox is full", async () => {
+    const { run, failAlarm, failEffect, failMessage, retry, list } = setUp();
+    await run("do", { effects: mail, send: [messageTo("b")] });
+    await Promise.all([failAlarm(), failEffect(), failMessage()]);
     const send = Array.from({ length: 1_000 }, () => messageTo("b"));
     await run("do", { effects: mail, alarms: { wake: dueAlarm("note", 1, 4e12) }, send });
     const failures = await list();
     const reasons = failures.map(({ failureId }) => retry(failureId).catch(({ reason }: { reason: string }) => reason));
-    expect(await Promise.all(reasons)).toEqual(["NAME_EXISTS", "OVERLOADED"]);
+    expect(await Promise.all(reasons)).toEqual(["NAME_EXISTS", "NAME_EXISTS", "OVERLOADED"]);
     expect(await list()).toEqual(failures);
   });
 

@@ -8,7 +8,6 @@ import { randomId } from "../../store/base/random.ts";
 import { checkText, readRegister, quoteForMessage } from "../../store/kv/kv.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { enqueueEffect } from "../transitions/replacement.ts";
 import {
   type InstanceWrite,
   type NamedAlarm,
@@ -159,7 +158,8 @@ function refreshCodeStamp({ machines }: MachineContext, machine: string, work: F
 
 /**
  * Returns the error that prevents a retry, if any. Deleting the instance, or setting a newer alarm with the same
- * name, would have cancelled the work. A message outlives its sender.
+ * name, would have cancelled the work. So may a newer effect, whose `ifPending` is not stored. A message outlives its
+ * sender.
  */
 function retryConflictError(current: Current | undefined, failure: StoredFailure): ServiceError | undefined {
   const { work } = failure;
@@ -169,7 +169,9 @@ function retryConflictError(current: Current | undefined, failure: StoredFailure
   if (unlessStateless(current) === undefined || isOrphaned(failure, current)) {
     return new ServiceError("KEY_NOT_FOUND", `cannot retry ${what}, because its instance was deleted`);
   }
-  if (work.kind === "effect" || !Object.hasOwn(parseTag(current?.tag).alarms ?? {}, name)) return undefined;
+  const { alarms = {}, effects = [] } = parseTag(current?.tag);
+  const isInUse = work.kind === "alarm" ? Object.hasOwn(alarms, name) : effects.some((each) => each.name === name);
+  if (!isInUse) return undefined;
   return new ServiceError("NAME_EXISTS", `cannot retry ${what}, because a newer one with this name is pending`);
 }
 
@@ -191,7 +193,7 @@ function withWork(tag: Tag, work: FailedWork, { at, key, origin }: Retry): Tag {
   }
   if (work.result !== undefined) return withMessage(work.result);
   const { by: _by, claim: _claim, error: _error, ...effect } = work.effect;
-  return { ...tag, effects: enqueueEffect(tag.effects ?? [], { ...effect, ...origin(effect), at, attempt: 0 }) };
+  return { ...tag, effects: [...(tag.effects ?? []), { ...effect, ...origin(effect), at, attempt: 0 }] };
 }
 
 /**

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { currentHealth } from "../../cluster/health/checks.ts";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
+import { JobCluster } from "../effects/effects.test-support.ts";
+import { updateEffects } from "../effects/store.ts";
 import { createTestClient, job } from "../failures/failures.test-support.ts";
 import { inlineMachines } from "../transitions/inline.ts";
 import { correctedTime } from "../transitions/recurrence.ts";
@@ -86,4 +88,25 @@ it.each([
   ["a daily run that came a year early", { cron: "0 3 * * *" }, yearMs + 3 * 3_600_000, dayMs + 3 * 3_600_000],
 ])("R24: no scheduled time is repeated after %s", (_, schedule, at, expected) => {
   expect(correctedTime(schedule, at, 170 * 60_000)).toBe(expected);
+});
+
+it("R34: a start shortens the default deadline that an older node gave to a worker without an ID", async () => {
+  const jobs = await JobCluster.start();
+  await jobs.startEffects("1", { x: {}, y: { type: "slow", timeoutMs: dayMs }, z: { type: "other" } });
+  await jobs.claimOne();
+  await jobs.claimOne("a", { types: ["slow"] });
+  // An older node takes the stored `timeoutMs` literally.
+  const now = jobs.nodes.node("a").replica().time?.() ?? 0;
+  await updateEffects(
+    jobs.nodes.node("a"),
+    "machine/job/1",
+    (effects) => effects.filter(({ name }) => name === "x").map((each) => ({ ...each, at: now + each.timeoutMs })),
+    Number.POSITIVE_INFINITY,
+  );
+  const others = (await jobs.pendingEffects("1")).slice(1);
+  await jobs.nodes.cluster.stop("a");
+  await jobs.nodes.cluster.start("a");
+  await jobs.sleep(30_000);
+  expect(await jobs.claimOne("b")).toMatchObject({ name: "x", attempt: 2 });
+  expect((await jobs.pendingEffects("1")).slice(1)).toEqual(others);
 });

@@ -9,6 +9,7 @@ import type { MachineContext } from "../transitions/context.ts";
 import { clockErrorMsMin } from "../transitions/recurrence.ts";
 import { parseTag, writeWithTag } from "../transitions/tag.ts";
 import { alarmQueue } from "../alarms/alarm-scheduler.ts";
+import { effectQueues } from "../effects/effect-entries.ts";
 import { findDelayedAlarm, withCorrectedTimes } from "./displaced-times.ts";
 
 const sampleMs = 1_000;
@@ -35,7 +36,7 @@ export class ClockRecovery {
   constructor(node: MachineContext & { readonly taskErrors: TaskErrors }, isVoter: () => boolean) {
     this.#node = node;
     this.#sweep = new IndexSweep(node, {
-      queues: [alarmQueue, conditionQueue("retrying"), conditionQueue("paused")],
+      queues: [alarmQueue, conditionQueue("retrying"), conditionQueue("paused"), effectQueues.deadlines],
       isReady: () => isVoter() && this.#settledTime() !== undefined,
       visit: (register) => node.taskErrors.observe("check due times", this.#check(register), { register }),
     });

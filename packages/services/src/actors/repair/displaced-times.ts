@@ -1,4 +1,5 @@
 import type { Schedule } from "@quorate/machine";
+import { attemptTimeoutMs } from "../transitions/attempt-timeout.ts";
 import { clockErrorMsMin, correctedTime } from "../transitions/recurrence.ts";
 import type { PendingAlarm, PendingEffect, Tag } from "../transitions/tag.ts";
 
@@ -17,15 +18,25 @@ export function withCorrectedTimes(tag: Tag, now: number, hasSteppedBack: boolea
     const at = tryCorrectedTime(alarm.schedule, alarm.at, now);
     return at === alarm.at ? [] : [[name, { ...alarm, at, set: `${now}.0` }] as const];
   });
-  const isStalled = ({ claim, attempt, at }: PendingEffect): boolean =>
-    claim === undefined && attempt > 0 && at > now + backoffMsMax + clockErrorMsMin;
   const { effects = [] } = tag;
-  if (moved.length === 0 && !effects.some(isStalled)) return undefined;
+  if (moved.length === 0 && effects.every((effect) => correctedEffectTime(effect, now) === effect.at)) return undefined;
   return {
     ...tag,
     alarms: { ...tag.alarms, ...Object.fromEntries(moved) },
-    effects: effects.map((effect) => (isStalled(effect) ? { ...effect, at: now } : effect)),
+    effects: effects.map((effect) => Object.assign({}, effect, { at: correctedEffectTime(effect, now) })),
   };
+}
+
+/**
+ * An older node gives the long default timeout also to a worker without a lease, whose crash only the deadline reveals
+ * (R34). Such a deadline is as distant as one from a clock that was ahead.
+ */
+function correctedEffectTime(effect: PendingEffect, now: number): number {
+  const { claim, attempt, at, result } = effect;
+  if (claim === undefined) return attempt > 0 && at > now + backoffMsMax + clockErrorMsMin ? now : at;
+  const timeoutMs = attemptTimeoutMs(effect);
+  const hasShortDefault = result === undefined && timeoutMs < effect.timeoutMs;
+  return hasShortDefault && at > now + timeoutMs + clockErrorMsMin ? now + timeoutMs : at;
 }
 
 /** A schedule that this node cannot evaluate becomes a failure when it is due. */

@@ -44,15 +44,15 @@ export function applyEffectChanges(
 
 /**
  * Appends an effect. If others with its name are pending, those of them that have no queue get a common one, so that
- * they run in order.
+ * they run in order. They join it at its end, because its first effect may be running.
  */
-export function enqueueEffect(pending: readonly PendingEffect[], effect: PendingEffect): readonly PendingEffect[] {
+function enqueueEffect(pending: readonly PendingEffect[], effect: PendingEffect): readonly PendingEffect[] {
   const last = pending.findLast(({ name }) => name === effect.name);
   if (last === undefined) return [...pending, effect];
   const queue = effect.queue ?? last.queue ?? `name:${effect.name}`;
-  return [...pending, effect].map((each) =>
-    each.name === effect.name ? { ...each, queue: each.queue ?? queue } : each,
-  );
+  const joins = (each: PendingEffect): boolean => each.name === effect.name && each.queue === undefined;
+  const joining = [...pending.filter(joins), effect].map((each) => Object.assign({}, each, { queue }));
+  return [...pending.filter((each) => !joins(each)), ...joining];
 }
 
 /**
