@@ -31,7 +31,7 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   PERMISSION_DENIED: "`whoami` shows the user's permissions",
   NO_ADMINISTRATOR: "An administrator with credentials must exist before and after the change",
   NAME_EXISTS:
-    "A user, role or standby has this name, or a newer alarm replaces a [retried failure](../guides/failures.md#retrying)",
+    "A user, role or standby has this name, or a pending alarm or effect has the name of a [retried failure](../guides/failures.md#retrying)",
   NAME_NOT_FOUND: "Check `user list`, `role list` or `token list`; for an effect, `state`",
   REJECTED_BY_TRANSITION: "The machine rejected the input; see `detail` and `refusal`",
   TRANSITION_FAILED: "The machine has a bug or exceeded its limits; see the node's log",
