@@ -158,7 +158,8 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   "docs/guides/grpc.md": {
     programs: ["grpcurl", "python-grpc-tools-protoc"],
     blocks: {
-      "KV/Get": { prints: /"SERVING"[^]*"aGVsbG8="[^]*"output_?[jJ]son": "1"/ },
+      "quorate-cluster-id: $cluster": { prints: /"aGVsbG8="/ },
+      "Health/Check": { prints: /"SERVING"[^]*"aGVsbG8="[^]*"output_?[jJ]son": "1"/ },
       // There is no network, so pip must find the packages that .ci/install-tools installed.
       "pip install": {
         before: `export PIP_NO_INDEX=1 PYTHONPATH=$(python3 -c 'import grpc_tools; print(grpc_tools.__path__[0] + "/..")')`,

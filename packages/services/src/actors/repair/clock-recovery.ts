@@ -38,6 +38,9 @@ export class ClockRecovery {
     this.#sweep = new IndexSweep(node, {
       queues: [alarmQueue, conditionQueue("retrying"), conditionQueue("paused"), effectQueues.deadlines],
       isReady: () => isVoter() && this.#settledTime() !== undefined,
+      // Without evidence of a wrong clock, an instance whose next alarm is near is not read before that alarm (R47).
+      skips: ({ queue, order }) =>
+        queue === alarmQueue && !this.#hasSteppedBack && order < (node.replica().time?.() ?? 0) + clockErrorMsMin,
       visit: (register) => node.taskErrors.observe("check due times", this.#check(register), { register }),
     });
     this.#timer = new Timer(node.clock, () => {

@@ -9,6 +9,8 @@ export interface SweepOptions {
   readonly queues: readonly string[];
   /** Whether this node can do the work now. */
   readonly isReady: () => boolean;
+  /** Whether the register of an entry needs no check. */
+  readonly skips?: (entry: IndexEntry) => boolean;
   /** Checks a register. After a rejection, the pass continues with the next one, and is repeated later. */
   readonly visit: (register: string) => Promise<void>;
 }
@@ -57,9 +59,10 @@ export class IndexSweep {
     const [queue = "", ...later] = this.#queues;
     const entries = await this.#readPage(queue).catch(() => undefined);
     if (entries === undefined) return this.#nextPage.start(failureRetryMs);
-    for (const { key } of entries) {
+    for (const entry of entries) {
       if (this.#isStopped) return;
-      await this.#options.visit(key).catch(() => this.request(repeatMs));
+      if (this.#options.skips?.(entry) === true) continue;
+      await this.#options.visit(entry.key).catch(() => this.request(repeatMs));
     }
     this.#after = entries[pageEntriesMax - 1];
     if (this.#after === undefined) this.#queues = later;

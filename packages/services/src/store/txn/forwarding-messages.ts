@@ -107,7 +107,9 @@ export function decodeRequest(request: Uint8Array): ForwardingHeader & { readonl
   const txn = readRequests(bytes.subarray(end))[0]?.operation;
   if (txn?.kind !== "txn") throw new TypeError(`a relayed request must be a transaction, got ${txn?.kind}`);
   const header = decodeJson<ForwardingHeader>(bytes.subarray(5, end));
-  return { ...header, machines: header.machines.filter(([name]) => name !== ""), txn };
+  const machines = header.leases === undefined ? header.machines : header.machines.slice(1);
+  // A marker of a later release stays, so that this one declines the request.
+  return { ...header, machines: machines.filter((machine) => machine.join() !== expiryMarker.join()), txn };
 }
 
 export function encodeResult(result: SessionResult): Buffer {
