@@ -7,7 +7,10 @@ export const job = defineMachine({
   initial: "new",
   transitions: {
     start: {
-      apply: () => ({ state: "running", effects: { run: { type: "run", onDone: "done", onError: "failed" } } }),
+      apply: () => ({
+        state: "running",
+        effects: { run: { type: "run", onDone: "done", onError: "failed", timeoutMs: 30_000 } },
+      }),
     },
     done: { input: z.number(), apply: (_, attempt) => ({ state: `done in attempt ${attempt}` }) },
     failed: { input: effectError, apply: (_, { message }) => ({ state: `failed: ${message}` }) },

@@ -34,7 +34,7 @@ it.each(["advance", "settle"] as const)(
   },
 );
 
-it("a handler that hangs times out in virtual time", async () => {
+it("a handler that hangs reaches the timeout of its effect in virtual time", async () => {
   const signals: AbortSignal[] = [];
   const { cluster, state } = await start(() => ({
     run: (_, { attempt, signal }) => (attempt < 3 ? new Promise(() => signals.push(signal)) : attempt),

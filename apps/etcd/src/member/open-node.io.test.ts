@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@quorate/harness/ports";
 import { type EmbeddedNode, open } from "@quorate/node";
-import { createDeferred } from "@quorate/primitives";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { readMemberFlags } from "../cli/member-flags.ts";
 import { nodeSettingsOf } from "../cli/node-settings.ts";
@@ -39,19 +38,14 @@ it("replaces a founder's stored member list only if --initial-cluster is given",
   expect(await listPassedToNode()).toBeUndefined();
 });
 
-it("tells a member of the former cluster how to rejoin with etcd's commands and flags", async () => {
+it("tells a founder that has lost its data how to rejoin, with etcd's commands and flags", async () => {
   const [m1, m2] = [await createMember("m1"), await createMember("m2")];
   const list = [`--initial-cluster=m1=${m1.url},m2=${m2.url}`];
-  const advice = createDeferred<string>();
-  const [founder] = await Promise.all([
-    m1.start(list),
-    m2.start(list, ({ message }) => void (message.includes("belongs to the old one") && advice.resolve(message))),
-  ]);
+  const [founder] = await Promise.all([m1.start(list), m2.start(list)]);
   await founder.close();
   m1.erase();
-  await m1.start([]);
-  expect((await advice.promise).split("the old one: ")[1]).toBe(
-    `empty --data-dir, run \`etcdctl member add m2 --peer-urls=${m2.url}\`, and start with --initial-cluster-state=existing`,
+  await expect(m1.start([])).rejects.toThrow(
+    `empty --data-dir, run \`etcdctl member add m1 --peer-urls=${m1.url}\`, and start with --initial-cluster-state=existing`,
   );
 });
 

@@ -10,7 +10,6 @@ import { diagnoseWork } from "../../diagnostics/work-findings.ts";
 import { optionsByFlagName, toCommanderOption } from "./start.ts";
 import { flags } from "../../start/settings/flags.ts";
 import type { StartOptions } from "../../start/settings/options.ts";
-import { UsageError, mergeFlagSources } from "../../start/settings/sources.ts";
 import { isEmptyDirectory } from "../../start/settings/bootstrap-mode.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
@@ -155,6 +154,7 @@ async function checkBeforeStart(
 ): Promise<readonly Finding[]> {
   const { runPreflightChecks, initialPeerUrlsOf, tlsOfNode } = await import("../preflight.ts");
   const { readOptions } = await import("../../start/settings/options.ts");
+  const { UsageError, mergeFlagSources } = await import("../../start/settings/sources.ts");
   try {
     const options = readOptions(mergeFlagSources(given, session.shell.env));
     const found = await runPreflightChecks(options, session.timeoutMs);

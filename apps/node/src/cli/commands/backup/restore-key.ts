@@ -1,4 +1,5 @@
-import { type ExpectedEntry, QuorateError, type Written } from "@quorate/client";
+import type { ExpectedEntry, Written } from "@quorate/client";
+import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { ttlLeftInBackup, ttlMsMax, ttlMsMin } from "@quorate/services/values";
 import { type Command, Option } from "commander";
 import type { Entry } from "../../../backup/format/block.ts";
@@ -117,7 +118,7 @@ export function putCommand(shell: Shell): Command {
         const writing =
           expected === undefined ? client.put(key, value, expiry) : client.compareAndSet(key, expected, value, expiry);
         return writing.catch((error: unknown) => {
-          const isLeaseGone = error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND";
+          const isLeaseGone = isQuorateError(error) && error.reason === "LEASE_NOT_FOUND";
           throw isLeaseGone ? expiredKeyError(`the lease ${tag} of ${key} has ended since the backup`) : error;
         });
       };
