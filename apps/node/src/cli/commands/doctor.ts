@@ -10,7 +10,6 @@ import { diagnoseWork } from "../../diagnostics/work-findings.ts";
 import { optionsByFlagName, toCommanderOption } from "./start.ts";
 import { flags } from "../../start/settings/flags.ts";
 import type { StartOptions } from "../../start/settings/options.ts";
-import { isEmptyDirectory } from "../../start/settings/bootstrap-mode.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { explainError, connectionHint } from "../failure.ts";
@@ -179,6 +178,7 @@ async function examinePeers(
   { name, bootstrapMode, dataDirectory }: StartOptions,
 ): Promise<readonly Finding[]> {
   const { shell, timeoutMs, token } = session;
+  const { isEmptyDirectory } = await import("../../start/settings/bootstrap-mode.ts");
   let client: ConnectedClient | undefined;
   try {
     client = await shell.connect({ endpoints, timeoutMs, tls, token });
