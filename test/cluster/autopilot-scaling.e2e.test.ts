@@ -125,6 +125,8 @@ it(`autopilot keeps three voters while an embedded service scales from 3 to 6 pr
   const acknowledged = [...service.written];
   const stored = new Set(await collect(admin.listKeys({ prefix: "written/" })));
   expect(acknowledged.filter((key) => !stored.has(key))).toEqual([]);
-  // No standby is left, so these voters stop without handing over their role.
-  await service.stop(remaining);
+  // No standby is left, so these voters remove themselves. The last one cannot, and its `close` rejects.
+  const exits = await Promise.all(remaining.map((name) => service.running.get(name)!.stop()));
+  expect(exits.filter(({ code }) => code !== 0)).toEqual([{ code: 1, signal: null }]);
+  expect(cluster.logs()).toContain("it is the only member");
 });
