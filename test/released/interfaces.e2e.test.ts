@@ -17,10 +17,21 @@ const extendedTypes: ExtendedTypes = {
   "@quorate/synod": ["Brand"],
   "@quorate/membership": ["newestLevel", "Voters", "Deciders"],
   "@quorate/client": ["ExecuteArguments"],
-  "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine"],
-  "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext"],
+  // `ifPending` gained the value "queue".
+  "@quorate/machine": ["AnyTransition", "StateOf", "message", "defineMachine", "Effect", "StartedEffect"],
+  "@quorate/services": ["FailureLog", "Services", "Caller", "TxnContext", "InstanceWriteContext"],
   "@quorate/simulator": ["Simulation", "VirtualTime", "Network", "Owner", "Situation"],
-  "@quorate/protos": ["WireReader", "WireWriter"],
+  // An expiry gained the case `noExpiry`, and a change of users the case `restrict`.
+  "@quorate/protos": [
+    "WireReader",
+    "WireWriter",
+    "ExpiringPutRequest",
+    "ExpiringPutRequest__Output",
+    "WriteRequest",
+    "WriteRequest__Output",
+    "AuthChangeRequest",
+    "AuthChangeRequest__Output",
+  ],
 };
 
 const loopbackPort = /(?<=127\.0\.0\.1:)[1-9]\d*/g;

@@ -19,7 +19,7 @@ const internalEntryPoints = [
   "@quorate/testing/internal",
 ];
 
-const privateMembers = /^ *(?:#private|private [\w ]+);\n/gm;
+const privateMembers = /^ *(?:#private|private [\w ()]+);\n/gm;
 
 /** Compiles files of a project with the strictest settings that a user may have. */
 export async function compile(project: string, files: readonly string[], paths: object = {}): Promise<RunResult> {
@@ -156,13 +156,14 @@ function replaceType(name: string, old: string, current: string): void {
     if (found === undefined) throw new Error(`${folder} declares no ${name}`);
     return found;
   };
-  const file = find(old);
-  // The generated codecs have types with the names of the messages, so prefer the file at the same path.
-  const same = join(current, file.slice(old.length));
-  const isAtSamePath = existsSync(same) && declaration.test(readFileSync(same, "utf8"));
-  // A renamed type is exported under its old name as an alias.
-  const aliasing = filesOf(current).find((each) => new RegExp(`\\w as ${name}\\b`).test(readFileSync(each, "utf8")));
-  const source = (isAtSamePath ? same : (aliasing ?? find(current))).replace(/\.d\.ts$/, ".js");
-  const reExport = `import { ${name} } from "${source}";\nexport { ${name} };\n`;
-  writeFileSync(file, readFileSync(file, "utf8").replace(declaration, reExport));
+  const replace = (file: string, source: string): void => {
+    const reExport = `import { ${name} } from "${source.replace(/\.d\.ts$/, ".js")}";\nexport { ${name} };\n`;
+    writeFileSync(file, readFileSync(file, "utf8").replace(declaration, reExport));
+  };
+  const declares = (file: string): boolean => existsSync(file) && declaration.test(readFileSync(file, "utf8"));
+  const counterpartOf = (file: string): string => join(current, file.slice(old.length));
+  // The generated codecs have types with the names of the messages, so prefer the files at the same paths.
+  const unmoved = filesOf(old).filter((file) => declares(file) && declares(counterpartOf(file)));
+  for (const file of unmoved) replace(file, counterpartOf(file));
+  if (unmoved.length === 0) replace(find(old), find(current));
 }
