@@ -188,8 +188,8 @@ it.each([
     await second.dispatchEvent("click", { detail: clickCount });
     if (clickCount === 1) await page.clock.resume();
   };
-  const [one, two] = ids.map((id) => panel.getByRole("button", { name: `Retry: message take of order/${id}` }));
-  await pressTwice(one!, two!);
+  const retryButton = (at: number) => panel.getByRole("button", { name: `Retry: message take of order/${ids[at]}` });
+  await pressTwice(retryButton(0), retryButton(1));
   await eventually(async () => expect(await panel.getByRole("rowheader").allInnerTexts()).toEqual([`order/${ids[1]}`]));
 
   await panel.getByRole("link").click();

@@ -137,7 +137,7 @@ it("members with different files restore one of them, only once, and never over 
       cpSync(join(directory, name), join(directory, `${name}-crashed`), { recursive: true });
     }
     const outcomes = await Promise.all(names.map((name) => start(name).catch(String)));
-    const winner = String(names[outcomes.indexOf(undefined)]);
+    const winner = names.find((_, at) => outcomes[at] === undefined) ?? "";
     const { url } = await startGateway(cluster);
     expect(await listKeys(url)).toEqual(keysOf(winner));
     expect(outcomes.join().match(/already has data from another snapshot/g)).toHaveLength(2);

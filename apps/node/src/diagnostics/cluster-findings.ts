@@ -299,6 +299,29 @@ function checkNode(
       todo,
     );
   }
+  addCollectionFindings(findings, report, newest, reports);
+  if (room !== "ample") {
+    // Deleting keys frees disk space only on voters that have all data.
+    const todo = isVoter(status) && stage !== "joining" ? "delete keys or free up disk space" : "free up disk space";
+    findings.fail("space", "the disk is full, so the node rejects new data", todo);
+  }
+  if (status.insecure)
+    findings.note(
+      "encryption",
+      "the node listens on a non-loopback address without TLS",
+      "enable TLS, or restrict access to the cluster's network",
+    );
+  const shown = diagnoseCertificates(member, report.certificates, report.wallMs);
+  const security = [...toSecurityFindings(member, report.security), ...diagnoseMutualTrust(report, reports)];
+  return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : diagnoseHost(member, host))];
+}
+
+function addCollectionFindings(
+  findings: Findings,
+  { status }: NodeReport,
+  newest: NodeReport,
+  reports: readonly NodeReport[],
+): void {
   const { waiting, blockedBy } = status.collection;
   // Until its next garbage collection attempt, the node keeps reporting a member that has since recovered.
   const down = blockedBy.filter((name) => !reports.some((each) => each.member === name));
@@ -315,20 +338,6 @@ function checkNode(
       "recover the members that are down",
     );
   }
-  if (room !== "ample") {
-    // Deleting keys frees disk space only on voters that have all data.
-    const todo = isVoter(status) && stage !== "joining" ? "delete keys or free up disk space" : "free up disk space";
-    findings.fail("space", "the disk is full, so the node rejects new data", todo);
-  }
-  if (status.insecure)
-    findings.note(
-      "encryption",
-      "the node listens on a non-loopback address without TLS",
-      "enable TLS, or restrict access to the cluster's network",
-    );
-  const shown = diagnoseCertificates(member, report.certificates, report.wallMs);
-  const security = [...toSecurityFindings(member, report.security), ...diagnoseMutualTrust(report, reports)];
-  return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : diagnoseHost(member, host))];
 }
 
 /**

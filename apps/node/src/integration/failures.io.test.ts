@@ -293,7 +293,7 @@ it.each(["voter", "standby"] as const)(
     await voter.failures.discard(hidden);
     await voter.machine(gate, "receiver").execute("open");
     await caller.machine(gate, "a1").execute("tell");
-    const [{ failureId: refused = "" } = {}] = await waitForFailures(voter, 3);
+    const refused = (await waitForFailures(voter, 3)).at(0)!.failureId;
     await expect(voter.failures.retry(refused)).rejects.toMatchObject(denied);
     expect(await voter.failures.retry(refused, { takeOver: true })).toBe(true);
     await eventually(async () => expect((await voter.machine(gate, "receiver").get()).state.added).toEqual([1]));

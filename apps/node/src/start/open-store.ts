@@ -25,7 +25,7 @@ import {
   recordMembership,
   resumeRecovery,
 } from "./recovery/recovery.ts";
-import { awaitQuorumOfOthers } from "./recovery/await-quorum.ts";
+import { awaitQuorumOfOthers } from "./joining/await-quorum.ts";
 import { PeerClient } from "./joining/peer-client.ts";
 import { rejectCopiedDirectory } from "./joining/copied-directory.ts";
 

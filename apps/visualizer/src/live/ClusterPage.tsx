@@ -4,7 +4,7 @@ import { ChangePanel } from "./ChangePanel.tsx";
 import { MembersPanel } from "./MembersPanel.tsx";
 import { PlotsPanel } from "./PlotsPanel.tsx";
 import { RegistersPanel } from "./RegistersPanel.tsx";
-import type { Identity } from "./sign-in/session.ts";
+import type { Identity } from "./session.ts";
 import type { LiveState } from "./state.ts";
 import { StatusPanel } from "./StatusPanel.tsx";
 

@@ -13,7 +13,7 @@ import { MachinesPage } from "./MachinesPage.tsx";
 import { fetchIdentity, fetchMembership, pollNode } from "./node-api.ts";
 import { fetchBacklog } from "./overview-api.ts";
 import { browserHost } from "./polling.ts";
-import { type Identity, currentToken, recordIdentity, session } from "./sign-in/session.ts";
+import { type Identity, currentToken, recordIdentity, session } from "./session.ts";
 import { SignIn } from "./sign-in/SignIn.tsx";
 import { type LiveState, reduceLiveState, initialState } from "./state.ts";
 import { laggingMembersWarning, lostMajorityWarnings, summarizeHealth, suspendedVoterWarning } from "./views.ts";

@@ -1,5 +1,5 @@
 import { type Fields, StrangeAnswer, fieldsOf } from "./decode.ts";
-import { type Identity, currentToken, recordRejection } from "./sign-in/session.ts";
+import { type Identity, currentToken, recordRejection } from "./session.ts";
 
 /** The status of the node that serves this page (`/v1/status`). */
 export interface NodeStatus {

@@ -5,7 +5,7 @@ import { type ConsoleRoute, consoleHash, replaceHash } from "../../ui/routes.ts"
 import { formatBytes, formatQuantity } from "../format.ts";
 import { labels } from "../labels.ts";
 import { Pager, PrefixField, Problem, Table } from "../list-controls.tsx";
-import type { Identity } from "../sign-in/session.ts";
+import type { Identity } from "../session.ts";
 import { usePolledRequest } from "../use-polled.ts";
 import { type KeyEntry, fetchKeys } from "./api.ts";
 import { text } from "./labels.ts";

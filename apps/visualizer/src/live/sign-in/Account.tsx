@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { Button } from "../../ui/controls.tsx";
 import { text } from "./labels.ts";
-import { closeSession, session } from "./session.ts";
+import { closeSession, session } from "../session.ts";
 
 /** The user's name, and the button that ends the session. */
 export function Account(): JSX.Element | null {

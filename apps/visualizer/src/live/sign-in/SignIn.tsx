@@ -4,7 +4,7 @@ import { Button, SubmitButton } from "../../ui/controls.tsx";
 import { newActionSignal } from "../actions.tsx";
 import { fetchIdentity } from "../node-api.ts";
 import { text } from "./labels.ts";
-import { type Rejection, openSession } from "./session.ts";
+import { type Rejection, openSession } from "../session.ts";
 
 interface SignInProps {
   readonly base: string;
