@@ -128,5 +128,6 @@ it(`autopilot keeps three voters while an embedded service scales from 3 to 6 pr
   // No standby is left, so these voters remove themselves. The last one cannot, and its `close` rejects.
   const exits = await Promise.all(remaining.map((name) => service.running.get(name)!.stop()));
   expect(exits.filter(({ code }) => code !== 0)).toEqual([{ code: 1, signal: null }]);
-  expect(cluster.logs()).toContain("it is the only member");
+  // Its cause depends on whether another voter is still leaving.
+  expect(cluster.logs()).toContain("could not leave its cluster");
 });
