@@ -74,7 +74,7 @@ export const ttl: readonly Mutant[] = [
     rule: "R24",
     breaks: "a new voter adopts the remaining time of an earlier write",
     rewrites: [{ file: `${services}/store/leases/ttl-expiry.ts`, from: "due?.renewal === renewal", to: "due" }],
-    killer: byTest(handoverTest, "has missed"),
+    killer: byTest(handoverTest, "reports no remaining time"),
   },
   {
     name: "full-disk-rejects-renewal",

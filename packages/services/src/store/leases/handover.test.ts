@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type StoreCluster, startStoreCluster } from "../../testing/store-nodes.test-support.ts";
+import { localIndex } from "../base/local-index.ts";
 import { deadlineOf, expectExpiry, write } from "./keys.test-support.ts";
 import { grantLease } from "./lease.ts";
 
@@ -67,4 +68,17 @@ describe("R24: after all members are replaced", () => {
     }
     await expectExpiry(cluster, "m1", "k", dueMs);
   });
+});
+
+it("R24: a voter reports no remaining time for a write other than the one that it has stored", async () => {
+  const cluster = await startStoreCluster(["n1"]);
+  const node = cluster.node("n1");
+  const writeAndGetRenewal = async (): Promise<string> => {
+    await write(node, "k", { expiry });
+    await cluster.sleep(1_000);
+    return (await localIndex(node).dueOf("kv/k"))?.renewal ?? "";
+  };
+  const [earlier, stored] = [await writeAndGetRenewal(), await writeAndGetRenewal()];
+  expect(await node.ttlExpiry.leftMs("kv/k", stored)).toBeGreaterThan(0);
+  expect(await node.ttlExpiry.leftMs("kv/k", earlier)).toBeUndefined();
 });
