@@ -4,6 +4,6 @@ import { expect, it } from "vitest";
 import { files } from "./files.ts";
 
 it.each([...files])("the checked-in %s matches the generated content", (path, text) => {
-  const advice = "make it again: npm run -s pnpm -- --filter @quorate/deploy run generate";
+  const advice = "make it again: pnpm --filter @quorate/deploy run generate";
   expect(readFileSync(join(import.meta.dirname, "..", path), "utf8"), advice).toBe(text);
 });

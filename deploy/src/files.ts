@@ -5,7 +5,7 @@ import { encrypted } from "./kubernetes/tls.ts";
 import { buildRuleFile } from "./monitoring/alerts.ts";
 import { buildDashboard } from "./monitoring/dashboard.ts";
 
-const head = "# Generated from deploy/src: npm run -s pnpm -- --filter @quorate/deploy run generate\n";
+const head = "# Generated from deploy/src: pnpm --filter @quorate/deploy run generate\n";
 
 function toYaml(documents: readonly object[]): string {
   // The JSON round trip drops undefined fields and shared references, which YAML would write as anchors.

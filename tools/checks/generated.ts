@@ -16,7 +16,7 @@ try {
   if (generated.code !== 0) console.log(generated.output);
   if (compared.code !== 0) {
     console.log(compared.output);
-    console.log("protos/src/gen is stale: npm run -s pnpm -- --filter @quorate/protos run generate");
+    console.log("protos/src/gen is stale: pnpm --filter @quorate/protos run generate");
   }
   process.exitCode = generated.code === 0 && compared.code === 0 ? 0 : 1;
 } finally {

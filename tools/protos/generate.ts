@@ -87,7 +87,7 @@ const peerCodecPath = "packages/transport-grpc/src/gen/peer-codec.ts";
 
 function checkCommitted(path: string, content: string): void {
   if (existsSync(join(root, path)) && readFileSync(join(root, path), "utf8") === content) return;
-  console.error(`${path} is stale: npm run -s pnpm -- --filter @quorate/protos run generate`);
+  console.error(`${path} is stale: pnpm --filter @quorate/protos run generate`);
   process.exitCode = 1;
 }
 

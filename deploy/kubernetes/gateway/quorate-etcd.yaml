@@ -1,4 +1,4 @@
-# Generated from deploy/src: npm run -s pnpm -- --filter @quorate/deploy run generate
+# Generated from deploy/src: pnpm --filter @quorate/deploy run generate
 apiVersion: v1
 kind: Service
 metadata:
