@@ -43,3 +43,14 @@ export function brandError(errorClass: abstract new (...args: never[]) => Error,
 /** The end of every error about a write with an unknown outcome. A read cannot make a retry safe (R16). */
 export const unknownOutcomeAdvice =
   "the write may have been applied or may be applied later, so a retry can apply it twice unless both attempts carry the same idempotency key or expect the same revision of a key that they write";
+
+/**
+ * Returns a rejection handler for work that may fail, such as a task that is retried later. It ignores the errors of the
+ * `expected` classes, and reports any other, which may be a failed assertion.
+ */
+export function ignoreExpected(
+  expected: readonly (abstract new (...args: never[]) => Error)[],
+  report: (error: Error) => void,
+): (error: unknown) => undefined {
+  return (error) => void (expected.some((errorClass) => error instanceof errorClass) || report(toError(error)));
+}
