@@ -95,7 +95,6 @@ const workloads: Readonly<Record<string, Workload>> = {
 const networks: Readonly<Record<string, (run: number) => Setting & { readonly forMs: number }>> = {
   lan: () => ({ roundTripMs: 2, forMs: 800 }),
   "80ms": () => ({ roundTripMs: 80, forMs: 12_000 }),
-  "no-tickets": () => ({ roundTripMs: 80, forMs: 12_000, release: { protocol: 6, level: 5 } }),
   // The seed is the same in each run, so that the distant node is the preferred voter in one of them.
   "one-distant": (run) => ({ roundTripMs: 80, forMs: 1_500, distantNode: run, seed: firstSeed }),
 };

@@ -23,8 +23,6 @@ export interface Setting {
   readonly distantNode?: number;
   /** Whether the replicas have the limits of a real node instead of the simulator's tiny ones. */
   readonly hasDefaultLimits?: boolean;
-  /** The peer protocol and format level of an earlier release. */
-  readonly release?: { readonly protocol: number; readonly level: number };
   /** The default timeout of the clients. */
   readonly timeoutMs?: number;
 }
@@ -54,7 +52,6 @@ export async function withHealthyCluster(
     isSlowFromStart = distantNode !== undefined,
     hasDefaultLimits = distantNode !== undefined,
     voters,
-    release,
   }: Setting,
   script: (simulation: Simulation, processes: readonly ClientProcess[], nodes: Nodes) => Promise<void>,
 ): Promise<void> {
@@ -66,7 +63,6 @@ export async function withHealthyCluster(
       ...plan.cluster,
       ...(roundTripMs > 0 && likeProduction),
       ...(voters && { nodes: voters }),
-      ...(release && { firstLevel: release.level }),
       changes: 0,
       forwarding: true,
       faults: noFaults,
@@ -79,7 +75,6 @@ export async function withHealthyCluster(
       }),
     }),
     addressOf: urlOf,
-    protocol: release?.protocol,
     ...(isSlowFromStart && { latencyOf }),
     settle: drainMicrotasks,
   });

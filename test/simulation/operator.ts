@@ -40,7 +40,7 @@ export async function runOperatorSeed(seed: number, traceEvents = 0): Promise<Op
   const witness = seed % 5 === 4;
   const nodes = witness ? 3 : [3, 1, 3, 2, 4, 3, 5][seed % 7];
   const simulation: Simulation = new Simulation(seed, {
-    plan: { nodes, witness, birth: "form", formerDies: false, earlier: 0, upgrades: 0 },
+    plan: { nodes, witness, birth: "form", formerDies: false, upgrades: 0 },
     guestOf: (name, clock) => createGuest(simulation, name, clock),
     settle: drainMicrotasks,
     traceEvents,

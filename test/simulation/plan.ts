@@ -183,7 +183,6 @@ function randomBasePlan(stream: Stream): Plan {
     cluster: {
       nodes: stream.pick([1, 3, 3, 3, 3, 3, 3, 4]),
       changes: stream.pick([0, 0, 1, 1, 2]),
-      earlier: 0,
       upgrades: 0,
       // Background work is slower than in the replica simulator, because it would dominate the cost of a seed.
       repairMs: 2_000,

@@ -18,7 +18,7 @@ interface Profile extends Omit<SeedCheck, "seed"> {
 /** The most seeds that a mutant should need. One that needs more should get a scripted test or a narrower profile. */
 export const quickSeeds = 30;
 
-function replicasWith(matches: (plan: Required<ReplicaPlan>) => boolean): Profile {
+function replicasWith(matches: (plan: ReplicaPlan) => boolean): Profile {
   return { by: "simulator", includes: (seed) => matches(planOfSeed(seed)), inGate: quickSeeds };
 }
 

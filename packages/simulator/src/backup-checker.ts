@@ -56,14 +56,14 @@ export class BackupChecker {
     const overlaps = stream.fork("overlaps");
     for (let remaining = plan.cuts; remaining > 0 && !isOver(); remaining--) {
       await time.sleep(stream.between(10, 600));
-      const eligible = cluster.nodes.filter((node) => node.isUp && !node.isEarlier);
+      const eligible = cluster.nodes.filter((node) => node.isUp);
       if (eligible.length === 0) continue;
       const first = stream.pick(eligible);
       // Concurrent backups share a snapshot if they run on the same node, and compete for the next epoch otherwise.
       const others = Array.from({ length: overlaps.pick([0, 0, 2, 3]) }, async () => {
         const node = overlaps.chance(0.7) ? first : overlaps.pick(eligible);
         await time.sleep(overlaps.between(0, 30));
-        return node.isUp && !node.isEarlier ? await this.#takeBackup(node) : undefined;
+        return node.isUp ? await this.#takeBackup(node) : undefined;
       });
       for (const taken of await Promise.all([this.#takeBackup(first), ...others])) {
         if (taken === undefined) continue;

@@ -1,4 +1,4 @@
-import { type Configuration, membersOf, supports } from "@quorate/membership";
+import { type Configuration, membersOf, levelOf } from "@quorate/membership";
 import type { Bank } from "./bank.ts";
 import { type ActorOptions, describeFailure, limitsOf, reconfigure } from "./cluster.ts";
 import { waitForQuietCluster } from "./liveness.ts";
@@ -68,11 +68,11 @@ export class Contention {
     return true;
   }
 
-  /** A lost disk is a fault, earlier releases have no tickets, and tickets do not order the locks of older levels. */
+  /** A lost disk is a fault. */
   #isCovered(configuration: Configuration): boolean {
-    const { cluster, plan } = this.#options;
-    const hasLostMember = membersOf(configuration).some(({ store }) => cluster.isLost(store));
-    return !hasLostMember && plan.earlier === 0 && supports(configuration, "transactionRecords");
+    return (
+      !membersOf(configuration).some(({ store }) => this.#options.cluster.isLost(store)) && levelOf(configuration) > 4
+    );
   }
 
   /** Puts the first voter at the center, and the last at the full distance. A link is as slow as its farther end. */

@@ -4,7 +4,7 @@ import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, sameBallot, zeroBallot } from "@quorate/synod";
 import { withoutConditions } from "./invariants/proposed-values.ts";
 import type { ActorOptions } from "./cluster.ts";
-import { hasRecordsLevel } from "./invariants/mixed-versions.ts";
+import { locksOnlyLevel } from "./plan.ts";
 import { type ProposedValue, requestedBallotsOf } from "./invariants/proposed-values.ts";
 import type { SimNode } from "./world/node.ts";
 
@@ -54,7 +54,8 @@ export class Isolation {
   start(): void {
     const { plan, stream, time, cluster, watch } = this.#options;
     if (!plan.isolation) return;
-    const kindsWithTransactions = hasRecordsLevel(watch.witness.latest) ? kindsWithRecords : kindsWithLocks;
+    const kindsWithTransactions =
+      (watch.witness.latest?.level ?? 1) > locksOnlyLevel ? kindsWithRecords : kindsWithLocks;
     const wanted = stream.pick(plan.transfers > 0 ? kindsWithTransactions : kindsWithout);
     const fromMs = time.nowMs + stream.below(5 * plan.thinkMs);
     cluster.onSend = (frame, sender) => {

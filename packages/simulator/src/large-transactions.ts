@@ -1,6 +1,5 @@
 import { type Contents, OperationError, type Resolution } from "@quorate/replica";
 import { type ActorOptions, keyBytesMax, payloadBytesMax } from "./cluster.ts";
-import { hasRecordsLevel } from "./invariants/mixed-versions.ts";
 import { bytesOf, textOf } from "./text.ts";
 import type { SimNode } from "./world/node.ts";
 
@@ -86,7 +85,7 @@ export class LargeTransactions {
       this.#possible = new Set([value]);
       watch.reach("a transaction at the size limit was applied");
       const isPadded = this.#paddingKeys.filter((key) => before.get(key) !== undefined).length >= 2;
-      if (isPadded && hasRecordsLevel(watch.witness.latest)) watch.reach("a transaction was too large for one accept");
+      if (isPadded) watch.reach("a transaction was too large for one accept");
     } catch (error) {
       if (!(error instanceof OperationError) || error.outcome === "unknown") this.#possible.add(value);
       else if (error.reason === "VALUE_TOO_LARGE" || error.reason === "INVALID_ARGUMENT") {

@@ -12,7 +12,7 @@ import { WatchChecker } from "./watch-checker.ts";
 import { Workload } from "./workload.ts";
 
 it("stops a removed voter that cannot learn of its removal, so that its watcher moves to a member", async () => {
-  const single = { nodes: 1, birth: "form", keys: 1, counters: 0, earlier: 0, upgrades: 0, repairMs: 1_000 };
+  const single = { nodes: 1, birth: "form", keys: 1, counters: 0, upgrades: 0, repairMs: 1_000 };
   const run = createRun(planWith(votersOnlyPlanOf(1), single), streamOf(1), { traceEvents: 100_000 });
   const { cluster, time, trace, watch } = run;
   const workload = new Workload(actorOptionsFor(run, "clients"));

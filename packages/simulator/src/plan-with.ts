@@ -1,5 +1,5 @@
 import { newestLevel } from "@quorate/membership";
-import { type Plan, type CompletePlan, transferKinds } from "./plan.ts";
+import { type Plan, transferKinds } from "./plan.ts";
 
 interface Range {
   readonly includes: (value: number) => boolean;
@@ -26,7 +26,7 @@ const ranges: readonly (Range & { readonly fields: readonly string[] })[] = [
   { ...integerAtLeast(0), fields: ["largeKeys", "cachedRegisters", "cachedPromises", "changes", "administrators"] },
   { ...integerAtLeast(0), fields: ["volatilePromiseBytes", "watchBytes"] },
   { ...integerAtLeast(1), fields: ["nodes", "keys", "clients", "retainedLinks", "pageEntries"] },
-  { ...probability, fields: ["affinity", "earlier", "lists", "upgrades", "witnessChanges", "aborts", "powerCuts"] },
+  { ...probability, fields: ["affinity", "lists", "upgrades", "witnessChanges", "aborts", "powerCuts"] },
   // Retrying with no delay would loop forever without advancing virtual time.
   { ...numberAtLeast(1), fields: ["roundMs", "watchMs", "settleMs", "repairMs", "timeScale"] },
   { ...level, fields: ["firstLevel"] },
@@ -43,17 +43,17 @@ const choices: Readonly<Record<string, readonly string[]>> = {
  * Returns a copy of a plan with some fields, including nested ones, replaced. Throws a TypeError naming the field if it
  * is unknown, is `seed`, or has an invalid value.
  */
-export function planWith(generated: Plan, difference: Readonly<Record<string, unknown>>): CompletePlan {
+export function planWith(generated: Plan, difference: Readonly<Record<string, unknown>>): Plan {
   if ("seed" in difference) {
     throw new TypeError(
       `plan.seed cannot be overridden because the plan is generated from it, got ${formatValue(difference["seed"])}`,
     );
   }
-  const plan = applyOverrides(generated, difference, "plan") as CompletePlan;
+  const plan = applyOverrides(generated, difference, "plan") as Plan;
   const { witness, nodes, birth, upgrades } = plan;
   if (witness && (nodes < 2 || nodes > 3 || birth !== "form" || upgrades > 0)) {
     // If the witness was generated from the seed and not requested, overrides that conflict with it take precedence.
-    if (generated.witness === true) return { ...plan, witness: false };
+    if (generated.witness) return { ...plan, witness: false };
     const got = JSON.stringify({ nodes, birth, upgrades });
     throw new TypeError(
       `plan.witness requires 2 or 3 nodes, birth "form" and no upgrades, got ${got}; set witness to false`,
@@ -62,63 +62,17 @@ export function planWith(generated: Plan, difference: Readonly<Record<string, un
   return plan;
 }
 
-/** Fields that plans of release 0.1.0 do not have. */
-const fieldsAddedLater: ReadonlySet<string> = new Set([
-  "repairMs",
-  "earlier",
-  "lists",
-  "watches",
-  "upgrades",
-  "transfers",
-  "cuts",
-  "firstLevel",
-  "retainedLinks",
-  "witness",
-  "witnessChanges",
-  "drills",
-  "isolation",
-  "largeKeys",
-  "timeScale",
-  "latencyMs",
-  "volatilePromiseBytes",
-  "watchBytes",
-  "addressMistakes",
-  "powerCuts",
-  "messageFaults",
-  "contention",
-  "bytesPerMs",
-  "transfer",
-] satisfies (keyof Plan)[]);
-
 /**
  * Validates a caller's plan against the generated one. Throws a TypeError naming the field that is missing or out of
  * range, or if the seeds differ.
  */
-export function validatePlan(generated: CompletePlan, plan: Plan): CompletePlan {
-  const needed = Object.entries(generated).filter(([name]) => !fieldsAddedLater.has(name));
-  checkAllFieldsPresent(Object.fromEntries(needed), plan, "plan");
+export function validatePlan(generated: Plan, plan: Plan): Plan {
+  checkAllFieldsPresent(generated, plan, "plan");
   const { seed, ...parts } = plan;
   if (seed !== generated.seed) {
     throw new TypeError(`plan.seed must match the seed being run, ${generated.seed}, got ${formatValue(seed)}`);
   }
-  // If a plan omits these fields, the features that they control are disabled.
-  const absent = {
-    witness: false,
-    witnessChanges: 0,
-    drills: 0,
-    isolation: false,
-    largeKeys: 0,
-    timeScale: 1,
-    latencyMs: 0,
-    watchBytes: 0,
-    addressMistakes: false,
-    powerCuts: 0,
-    messageFaults: false,
-    contention: false,
-    bytesPerMs: 0,
-    transfer: "none",
-  };
-  return planWith(generated, { ...absent, ...parts });
+  return planWith(generated, parts);
 }
 
 function checkAllFieldsPresent(generated: object, plan: unknown, what: string): void {

@@ -97,7 +97,7 @@ export interface Plan {
   readonly mix: Mix;
   readonly delayMs: number;
   /** The time that is added to the delay of every frame. From 5 ms on, nodes use conditional accepts (R50). */
-  readonly latencyMs?: number;
+  readonly latencyMs: number;
   readonly syncMs: number;
   readonly roundMs: number;
   readonly watchMs: number;
@@ -105,73 +105,65 @@ export interface Plan {
   readonly settleMs: number;
   /**
    * The interval between anti-entropy comparisons of register ranges while no data is known to be missing (R29).
-   * Generated from the seed by default.
    */
-  readonly repairMs?: number;
-  /**
-   * The probability that a process behaves like release 0.1.0, which has no anti-entropy. Simulates rolling upgrades
-   * and downgrades. If above 0, the cluster starts below format level 5, and no such process runs once it has reached
-   * that level. Generated from the seed by default.
-   */
-  readonly earlier?: number;
-  /** The probability that a client lists keys before an operation (R21). Generated from the seed by default. */
-  readonly lists?: number;
-  /** The number of clients that watch all keys (R22). Generated from the seed by default. */
-  readonly watches?: number;
+  readonly repairMs: number;
+  /** The probability that a client lists keys before an operation (R21). */
+  readonly lists: number;
+  /** The number of clients that watch all keys (R22). */
+  readonly watches: number;
   /**
    * The probability that an administrator raises the format level before a membership change (R26). If above 0, the
-   * cluster starts at `firstLevel`. Generated from the seed by default.
+   * cluster starts at `firstLevel`.
    */
-  readonly upgrades?: number;
+  readonly upgrades: number;
   /**
-   * The number of operations in the bank workload, most of them transactions (R23). Generated from the seed by default.
+   * The number of operations in the bank workload, most of them transactions (R23).
    */
-  readonly transfers?: number;
-  /** The number of backups to take (R25). Generated from the seed by default. */
-  readonly cuts?: number;
-  /** The initial format level of a cluster with `upgrades`. Generated from the seed by default. */
-  readonly firstLevel?: number;
-  /** How many entries of the configuration history each store retains (T4). Generated from the seed by default. */
-  readonly retainedLinks?: number;
+  readonly transfers: number;
+  /** The number of backups to take (R25). */
+  readonly cuts: number;
+  /** The initial format level of a cluster with `upgrades`. */
+  readonly firstLevel: number;
+  /** How many entries of the configuration history each store retains (T4). */
+  readonly retainedLinks: number;
   /** Whether the last node of the initial cluster is a witness. Requires two or three nodes, `form`, and no `upgrades`. */
-  readonly witness?: boolean;
+  readonly witness: boolean;
   /** The probability that a membership change asks for a layout with a witness. */
-  readonly witnessChanges?: number;
+  readonly witnessChanges: number;
   /**
    * The number of single failures that are injected, one at a time, into a recovered cluster of two voters and a witness.
    */
-  readonly drills?: number;
+  readonly drills: number;
   /**
    * Whether nodes are cut off as they propose a value, for up to 13 s, so that they return with values that only a
    * minority accepted.
    */
-  readonly isolation?: boolean;
+  readonly isolation: boolean;
   /** The number of keys that the transactions at the size limit write, at most 128. With 0, there are none. */
-  readonly largeKeys?: number;
+  readonly largeKeys: number;
   /** Multiplies the timeouts and time limits that the plan has no field for, to suit a long `delayMs`. */
-  readonly timeScale?: number;
+  readonly timeScale: number;
   /**
-   * The memory for the promises of absent keys, in bytes. With 0, every promise is written (M13). Generated from the seed
-   * by default.
+   * The memory for the promises of absent keys, in bytes. With 0, every promise is written (M13).
    */
-  readonly volatilePromiseBytes?: number;
+  readonly volatilePromiseBytes: number;
   /** The memory for the watches of a node while faults are injected, in bytes. With 0, it is not reduced. */
-  readonly watchBytes?: number;
+  readonly watchBytes: number;
   /** The probability that all nodes lose power shortly after a step of a transaction. */
-  readonly powerCuts?: number;
+  readonly powerCuts: number;
   /** Whether links drop, delay or duplicate all messages of one kind for a while. */
-  readonly messageFaults?: boolean;
+  readonly messageFaults: boolean;
   /** Whether the run ends with a phase without faults, in which contending operations must finish in time (R39). */
-  readonly contention?: boolean;
+  readonly contention: boolean;
   /** Whether the operator mistypes the initial member list, if there is one, and finally swaps addresses (R44). */
-  readonly addressMistakes?: boolean;
+  readonly addressMistakes: boolean;
   /** The rate of each direction of each link. With 0, it is unlimited. */
-  readonly bytesPerMs?: number;
+  readonly bytesPerMs: number;
   /**
    * The transfer of megabytes with which the run ends (R54, R55). It needs `bytesPerMs`, and the timeouts of a server.
    * All but `grow` need three voters, of which one has missed the data and another is down.
    */
-  readonly transfer?: (typeof transferKinds)[number];
+  readonly transfer: (typeof transferKinds)[number];
   readonly pageEntries: number;
   readonly cachedRegisters: number;
   readonly cachedPromises: number;
@@ -195,16 +187,13 @@ export interface Plan {
 
 export const transferKinds = ["none", "grow", "replace", "replace-beside-full", "repair"] as const;
 
-/** A plan in which all optional fields are set. */
-export type CompletePlan = Required<Plan>;
-
 /** The last format level at which every transaction takes locks (M14). */
 export const locksOnlyLevel = 4;
 
 const defaultVolatilePromiseBytes = 4 * 1024 * 1024;
 
 /** Generates the plan for a seed. Each seed gets its own subset and intensity of faults. */
-export function generatePlan(seed: number, stream: Stream): CompletePlan {
+export function generatePlan(seed: number, stream: Stream): Plan {
   const shape = stream.fork("shape");
   const nodes = shape.pick([1, 3, 3, 3, 3, 4, 5]);
   const keys = shape.pick([1, 1, 2, 3, 5, 8, 16, 48]);
@@ -235,7 +224,6 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
     watchMs: shape.pick([200, 400, 700]),
     settleMs: isSparse ? 30 : shape.pick([30, 100, 300]),
     repairMs: stream.fork("repair").pick([20, 40, 100]),
-    earlier: 0,
     lists: stream.fork("lists").pick([0, 0, 0, 0.1]),
     watches: stream.fork("watches").pick([0, 0, 0, 1, 2]),
     upgrades: stream.fork("upgrades").pick([0, 0, 0, 0.5]),
@@ -272,13 +260,8 @@ export function generatePlan(seed: number, stream: Stream): CompletePlan {
   };
 }
 
-/** Lets a quarter of the plans mix releases, which keeps their clusters below the newest format level. */
-export function addEarlierReleases(plan: CompletePlan, stream: Stream): CompletePlan {
-  return { ...plan, earlier: stream.fork("earlier").pick([0, 0, 0, 0, 0, 0, 0.3, 0.6]) };
-}
-
 /** Changes a plan so that the cluster starts with a witness, or gets one from a membership change. */
-export function withWitness(plan: CompletePlan, stream: Stream): CompletePlan {
+export function withWitness(plan: Plan, stream: Stream): Plan {
   const witness = stream.chance(0.75);
   return {
     ...plan,
@@ -287,7 +270,6 @@ export function withWitness(plan: CompletePlan, stream: Stream): CompletePlan {
     drills: stream.pick([0, 1, 2]),
     nodes: 3,
     birth: witness ? "form" : plan.birth,
-    earlier: 0,
     upgrades: witness ? 0 : plan.upgrades,
     changes: witness ? plan.changes : plan.changes + 1,
     lists: stream.pick([0, 0.1]),
@@ -306,13 +288,13 @@ const firstDistantSeed = 80_000_000;
  * Returns the plan fields of the seeds whose three nodes are just far enough apart to use conditional accepts (R50):
  * from 80,000,000 on, the odd seeds and the multiples of 8. The longest delay stays within that of the other seeds.
  */
-export function distantNodesOf(seed: number): Pick<CompletePlan, "nodes" | "latencyMs" | "delayMs"> | undefined {
+export function distantNodesOf(seed: number): Pick<Plan, "nodes" | "latencyMs" | "delayMs"> | undefined {
   if (seed < firstDistantSeed || (seed % 2 === 0 && seed % 8 !== 0)) return undefined;
   return { nodes: 3, latencyMs: 5, delayMs: streamOf(seed).fork("distant nodes").pick([1, 2, 4, 7]) };
 }
 
 /** Adds isolations, a slow network or transactions at the size limit to a fraction of the plans. */
-export function addExtremeConditions(plan: CompletePlan, stream: Stream): CompletePlan {
+export function addExtremeConditions(plan: Plan, stream: Stream): Plan {
   const roll = stream.below(100);
   if (roll < 33) return withIsolation(plan, stream);
   if (roll < 41) return withSlowNetwork(plan, stream.pick([60, 150, 300]));
@@ -321,7 +303,7 @@ export function addExtremeConditions(plan: CompletePlan, stream: Stream): Comple
 }
 
 /** Varies the memory for promises, and adds upgrades, crashes, power cuts and readers to plans with transactions. */
-export function addTransactionConditions(generated: CompletePlan, stream: Stream): CompletePlan {
+export function addTransactionConditions(generated: Plan, stream: Stream): Plan {
   // 200 bytes hold one promise of a short key, and 1,000 bytes hold two of a long key.
   const volatilePromiseBytes = stream.pick([0, 1000, 200, defaultVolatilePromiseBytes, defaultVolatilePromiseBytes]);
   const plan = { ...generated, volatilePromiseBytes };
@@ -335,27 +317,27 @@ export function addTransactionConditions(generated: CompletePlan, stream: Stream
   if (roll < 20 && !plan.witness) {
     return { ...crashing, upgrades: 1, firstLevel: locksOnlyLevel, changes: Math.max(1, plan.changes) };
   }
-  // The other plans keep their format level and their earlier releases.
+  // The other plans keep their format level.
   if (roll >= 80) return crashing;
   const readers = roll < 45 && { lists: 0.1, watches: Math.max(1, plan.watches), cuts: 3 };
-  return { ...crashing, upgrades: 0, earlier: 0, ...readers };
+  return { ...crashing, upgrades: 0, ...readers };
 }
 
 /** Adds faults of single messages, and the contention phase, to a fraction of the plans. */
-export function addContentionConditions(plan: CompletePlan, stream: Stream): CompletePlan {
+export function addContentionConditions(plan: Plan, stream: Stream): Plan {
   // Most of the affected kinds of message belong to transactions.
   const messageFaults = stream.chance(plan.transfers > 0 ? 0.12 : 0.03);
-  return { ...plan, messageFaults, contention: plan.earlier === 0 && stream.chance(0.2) };
+  return { ...plan, messageFaults, contention: stream.chance(0.2) };
 }
 
 /** Limits the bandwidth in a fraction of the plans that have no other special conditions, and ends them with a transfer. */
-export function addTransferConditions(plan: CompletePlan, stream: Stream): CompletePlan {
+export function addTransferConditions(plan: Plan, stream: Stream): Plan {
   const isPlain = plan.witnessChanges === 0 && !plan.isolation && plan.timeScale === 1 && plan.largeKeys === 0;
   return isPlain && stream.chance(0.15) ? withTransfer(plan, stream.pick(transferKinds.slice(1)), stream) : plan;
 }
 
 /** Changes a plan so that it ends with a transfer, on a cluster that has kept its members and its disks. */
-function withTransfer(plan: CompletePlan, transfer: CompletePlan["transfer"], stream: Stream): CompletePlan {
+function withTransfer(plan: Plan, transfer: Plan["transfer"], stream: Stream): Plan {
   return {
     ...plan,
     transfer,
@@ -366,7 +348,6 @@ function withTransfer(plan: CompletePlan, transfer: CompletePlan["transfer"], st
     // A watcher of all keys would read the data over the same links, which then would not carry the foreground load.
     watches: 0,
     changes: 0,
-    earlier: 0,
     upgrades: 0,
     contention: false,
     addressMistakes: false,
@@ -380,11 +361,11 @@ function withTransfer(plan: CompletePlan, transfer: CompletePlan["transfer"], st
   };
 }
 
-function withIsolation(plan: CompletePlan, stream: Stream): CompletePlan {
+function withIsolation(plan: Plan, stream: Stream): Plan {
   const hasTransactions = stream.chance(0.8);
   // Only locks leave an unchosen lock or commit record, so most of these plans stay at their level unless upgraded.
   const usesLocks = !plan.witness && stream.chance(0.9);
-  const level = usesLocks ? { upgrades: 0.2, firstLevel: locksOnlyLevel } : { upgrades: 0, earlier: 0 };
+  const level = usesLocks ? { upgrades: 0.2, firstLevel: locksOnlyLevel } : { upgrades: 0 };
   return {
     ...plan,
     isolation: true,
@@ -396,7 +377,7 @@ function withIsolation(plan: CompletePlan, stream: Stream): CompletePlan {
 }
 
 /** Delays each frame by up to `delayMs`, and slows the clients, faults and timers down to match. */
-function withSlowNetwork(plan: CompletePlan, delayMs: number): CompletePlan {
+function withSlowNetwork(plan: Plan, delayMs: number): Plan {
   const timeScale = delayMs / 15;
   return {
     ...plan,

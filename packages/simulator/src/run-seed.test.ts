@@ -128,7 +128,7 @@ describe("regressions found by simulation", () => {
 
 describe("the contention phase", () => {
   it("finishes every operation and a membership change in time", async () => {
-    const plan = planWith(planOfSeed(firstSeed), { ...calm, changes: 0, earlier: 0, upgrades: 0, contention: true });
+    const plan = planWith(planOfSeed(firstSeed), { ...calm, changes: 0, upgrades: 0, contention: true });
     const result = await runSeed(firstSeed, { plan });
     expect(describeViolations([result])).toEqual([]);
     expect(result.situations).toContain("the members changed under contention");

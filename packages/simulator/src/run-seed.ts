@@ -17,11 +17,9 @@ import { runPhase } from "./phase.ts";
 import { validatePlan } from "./plan-with.ts";
 import {
   type Plan,
-  type CompletePlan,
   distantNodesOf,
   generatePlan,
   addContentionConditions,
-  addEarlierReleases,
   addExtremeConditions,
   addTransactionConditions,
   addTransferConditions,
@@ -73,7 +71,7 @@ const recoveryMsMax = 30_000;
  * Generates the plan for a seed. Seeds that end in 4 or 9 use a witness. Throws a TypeError unless the seed is an integer
  * in [0, 2^53).
  */
-export function planOfSeed(seed: number): CompletePlan {
+export function planOfSeed(seed: number): Plan {
   const stream = streamOf(seed);
   // 14,000 bytes hold one watch of a few keys, and 28,000 bytes hold two.
   const watchBytes = stream.fork("tight watch memory").pick([0, 0, 0, 0, 14_000, 28_000]);
@@ -87,8 +85,8 @@ export function planOfSeed(seed: number): CompletePlan {
   const layout = seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan;
   const extreme = addExtremeConditions(layout, stream.fork("extremes"));
   const mixed = addTransactionConditions(extreme, stream.fork("transactions"));
-  // An older release or format level disables conditional accepts, so only the even distant seeds may have one.
-  const current = distant && seed % 2 === 1 ? { ...mixed, earlier: 0, upgrades: 0 } : mixed;
+  // A lower format level disables conditional accepts, so only the even distant seeds may have one.
+  const current = distant && seed % 2 === 1 ? { ...mixed, upgrades: 0 } : mixed;
   const contended = addContentionConditions(current, stream.fork("contention"));
   return addTransferConditions(contended, stream.fork("transfer"));
 }
@@ -97,12 +95,11 @@ export function planOfSeed(seed: number): CompletePlan {
  * Generates the plan for a seed without a witness, long isolations, a slow network, power cuts, faults of single
  * messages, transactions at the size limit or a contention phase.
  */
-export function votersOnlyPlanOf(seed: number): CompletePlan {
+export function votersOnlyPlanOf(seed: number): Plan {
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new TypeError(`seed must be an integer from 0 to ${Number.MAX_SAFE_INTEGER}, got ${String(seed)}`);
   }
-  const stream = streamOf(seed).fork("plan");
-  return addEarlierReleases(generatePlan(seed, stream), stream);
+  return generatePlan(seed, streamOf(seed).fork("plan"));
 }
 
 /**
@@ -129,7 +126,7 @@ class SeedRun {
   readonly #keepsTrace: boolean;
   #timeline: string | undefined;
 
-  constructor(plan: CompletePlan, { traceEvents = 0, settle }: RunOptions) {
+  constructor(plan: Plan, { traceEvents = 0, settle }: RunOptions) {
     this.#keepsTrace = traceEvents > 0;
     const run = createRun(plan, streamOf(plan.seed).fork(`run ${plan.variant}`), { settle, traceEvents });
     this.#options = run;
@@ -214,10 +211,10 @@ class SeedRun {
     if (await contention.run()) await this.#checkLiveness();
   }
 
-  /** The limits of a transfer assume the timeouts of a server, and no member that is lost or runs an earlier release. */
+  /** The limits of a transfer assume the timeouts of a server, and no member that is lost. */
   get #hasTransfer(): boolean {
-    const { transfer, bytesPerMs, roundMs, changes, earlier, witness } = this.#options.plan;
-    return transfer !== "none" && bytesPerMs > 0 && roundMs >= 1_000 && changes === 0 && earlier === 0 && !witness;
+    const { transfer, bytesPerMs, roundMs, changes, witness } = this.#options.plan;
+    return transfer !== "none" && bytesPerMs > 0 && roundMs >= 1_000 && changes === 0 && !witness;
   }
 
   async #runTransfer(): Promise<void> {

@@ -76,7 +76,6 @@ const reductions: readonly Reduction[] = [
   ...Object.keys(noFaults).map((kind) => withoutFault("faults", kind)),
   ...timedFaultKinds.map((kind) => withoutFault("storm", kind)),
   (plan) => ({ ...plan, forwarding: false }),
-  (plan) => ({ ...plan, earlier: 0 }),
   (plan) => ({ ...plan, lists: 0 }),
   (plan) => ({ ...plan, watches: 0 }),
   (plan) => ({ ...plan, upgrades: 0 }),

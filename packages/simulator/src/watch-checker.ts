@@ -66,8 +66,7 @@ export class WatchChecker {
   }
 
   #pickNode(stream: Stream): SimNode | undefined {
-    // Release 0.1.0 has no watches.
-    const eligible = this.#options.cluster.nodes.filter((node) => node.isUp && !node.isEarlier);
+    const eligible = this.#options.cluster.nodes.filter((node) => node.isUp);
     return eligible.length === 0 ? undefined : stream.pick(eligible);
   }
 

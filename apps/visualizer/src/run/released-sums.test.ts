@@ -3,7 +3,7 @@ import { presets } from "../texts/presets.ts";
 import { pack } from "../ui/packing.ts";
 import { decodeRun } from "./link.ts";
 
-/** The checksums that links of 0.2.0 contain, as [example, engine, machine]. */
+/** The checksums that existing links contain, as [example, engine, machine]. */
 const released = [
   ["launch", 2223105998, 3840647365],
   ["no-comparison", 181361766, 3840647365],
@@ -14,7 +14,7 @@ const released = [
 ] as const;
 
 it.each(released)(
-  "a shared link that release 0.2.0 created for the example %s still opens",
+  "a shared link with a published checksum of the example %s opens",
   async (id, engineSum, machineSum) => {
     const link = [1, { preset: id, sum: engineSum }, { preset: id, sum: machineSum }, 2, 3, "s0", 1, []];
     const { scenario } = await decodeRun(await pack(JSON.stringify(link)));

@@ -1,6 +1,6 @@
 /**
- * The checksums of the example programs in released versions, each with the checksum of the program that differs from
- * it only in its comments. Links made by those versions replay unchanged on these programs.
+ * The checksums of example programs that shared links contain, each with the checksum of the program that differs from
+ * it only in its comments. Those links replay unchanged on these programs.
  */
 export const releasedSums: ReadonlyMap<unknown, number> = new Map([
   [2223105998, 303872559], // engine

@@ -53,6 +53,8 @@ export interface ReplicaLimits {
    * to the store. Default: 4 MiB.
    */
   readonly volatilePromisesBytesMax?: number;
+  /** The round trip to the nearest voter above which a conditional accept replaces a prepare phase (R50). Default: 10 ms. */
+  readonly conditionalAcceptsAboveMs?: number;
   /** The memory limit for requests that wait for the disk, in bytes. Further requests are dropped. Default: 64 MiB. */
   readonly waitingBytesMax?: number;
   /**

@@ -88,7 +88,6 @@ export function runWithFaults<Node extends TestServices>(
   const none = { wipe: 0, olderDisk: 0, tornBatch: 0, corruption: 0, misdirection: 0 };
   const plan = {
     nodes: 3,
-    earlier: 0,
     upgrades: 0,
     repairMs: 100,
     calmAtMs: 60_000,

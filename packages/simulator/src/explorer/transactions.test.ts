@@ -17,10 +17,8 @@ describe("transaction model (R23)", () => {
     expect(explore(system, bounds)).toMatchObject({ ended: "fixpoint", violation: undefined });
   });
 
-  it("is safe with concurrent lock requests if a status lookup preempts the pending primary lock", () => {
-    const scope = { transactions: { "1": "ab", "2": "ab" }, writes: [], isHomeFirst: false, isLookupPreempting: true };
-    const system = transactionSystem(scope);
-    expect(explore(system, bounds)).toMatchObject({ ended: "fixpoint", violation: undefined });
+  it("reaches a state in which two transactions on the same keys have both committed", () => {
+    const system = transactionSystem({ transactions: { "1": "ab", "2": "ab" }, writes: [] });
     // The model would also be safe if no transaction could commit.
     const invariant = ({ coordinators }: TransactionModelState) =>
       coordinators.every(({ told }) => told === "applied") ? "both committed" : undefined;

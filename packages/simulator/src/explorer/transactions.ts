@@ -22,11 +22,6 @@ interface Register {
 interface Sent {
   readonly kind: "hold" | "decide" | "finish" | "drop";
   readonly key: string;
-  /**
-   * Whether a lookup of the transaction's outcome has preempted this lock request. A retry may still apply it, but the
-   * coordinator then aborts.
-   */
-  readonly isPreempted?: true;
 }
 
 /** A transaction and its coordinator, which may die at any time. */
@@ -60,16 +55,8 @@ export interface TransactionScope {
   readonly transactions: Readonly<Record<string, string>>;
   /** Non-transactional writes: a key and the letter to append to it. */
   readonly writes: readonly (readonly [key: string, letter: string])[];
-  /**
-   * Whether the primary key is locked before the other keys (R23). If false, all lock requests are sent together, as
-   * nodes of release 0.3.0 do during an upgrade. That is safe only with `isLookupPreempting`.
-   */
+  /** Whether the primary key is locked before the other keys, as R23 requires. Default: true. */
   readonly isHomeFirst?: boolean;
-  /**
-   * Whether looking up a transaction's outcome preempts its pending lock on the primary key, as a Paxos round with a
-   * higher ballot does (R23).
-   */
-  readonly isLookupPreempting?: boolean;
 }
 
 /**
@@ -153,7 +140,7 @@ class TransactionTransitions {
       case "hold": {
         const lock: Lock = { transaction: name, primaryKey, attempt: 0 };
         const { registers, output } = this.#applyStep(key, lockStep(lock, key === primaryKey));
-        const isLocked = output.kind === "held" && sent.isPreempted !== true;
+        const isLocked = output.kind === "held";
         const text = isLocked && output.current !== undefined ? textOf(output.current.payload) : "";
         return emitResult(registers, isLocked ? { seen: { ...seen, [key]: text } } : { told: "not-applied" });
       }
@@ -198,18 +185,8 @@ class TransactionTransitions {
       const found =
         status.kind === "decided" ? status.commitRecord.secondaryUpdates.find((one) => one.key === key) : undefined;
       const next = key === lock.primaryKey ? undefined : { key, transaction: lock.transaction, finish: found };
-      this.#emitStep(met, { registers, settler: next }, this.#preemptCoordinator(lock));
+      this.#emitStep(met, { registers, settler: next });
     }
-  }
-
-  /** Returns the coordinator of a lock after a lookup on its primary key, or undefined if it is unaffected. */
-  #preemptCoordinator({ transaction, primaryKey }: Lock): Coordinator | undefined {
-    const coordinator = this.#state.coordinators.find(({ name }) => name === transaction);
-    if (this.#scope.isLookupPreempting !== true || coordinator?.isAlive !== true) return undefined;
-    const sent = coordinator.sent.map(
-      (each): Sent => (each.kind === "hold" && each.key === primaryKey ? { ...each, isPreempted: true } : each),
-    );
-    return { ...coordinator, sent };
   }
 
   /** Applies a non-transactional write, which takes effect immediately if the key is not locked. */

@@ -9,7 +9,6 @@ import { durableBeforeResponse } from "./durable-before-response.ts";
 import { framesAreValid } from "./frames-are-valid.ts";
 import { indexMatchesRegisters } from "./index-matches-registers.ts";
 import type { Invariant } from "./invariant.ts";
-import { recordsNeedTheirFormatLevel } from "./mixed-versions.ts";
 import { newVotersHaveAllData } from "./new-voters-have-all-data.ts";
 import { oldBallotsOnAQuorumAreChosen } from "./old-ballots-are-chosen.ts";
 import { oneClusterInvariant } from "./one-cluster.ts";
@@ -81,7 +80,6 @@ export function allInvariants(retainedLinks: number, now: () => number): readonl
     recordsAreKeptUntilFinished(),
     valuesBuildOnFinishedTransactions(),
     rolledBackTransactionsAreNotChosen(),
-    recordsNeedTheirFormatLevel(),
     ticketsBlockOnlyCompetitors(),
     indexMatchesRegisters(),
   ];

@@ -13,7 +13,6 @@ import {
   valueAfter,
 } from "./invariant-harness.test-support.ts";
 import type { Invariant } from "./invariant.ts";
-import { recordsNeedTheirFormatLevel } from "./mixed-versions.ts";
 import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { promisesNeverDecrease } from "./promises-never-decrease.ts";
 import { reportedPromisesAreKept } from "./reported-promises-are-kept.ts";
@@ -245,24 +244,6 @@ describe("invariant: no value of an unfinished transaction is copied or collecte
       "b sent scanned with x of T, which is not finished",
       "b collects x of T, which is not finished",
     ]);
-  });
-});
-
-describe("invariant: transaction records and the ceiling are used only from their format level", () => {
-  it("reports a proposal, a record and a ceiling at level 4", () => {
-    const scenario = new Scenario(recordsNeedTheirFormatLevel(), 4).acceptOn(["a"]);
-    scenario.writeMetadata("b", "ceiling", later);
-    expect(scenario.problems).toEqual([
-      "a sent acceptAll at epoch 3, below format level 5",
-      "a stores a transaction record below format level 5",
-      "b stores a ceiling below format level 5",
-    ]);
-  });
-
-  it("allows them at level 5, except with a node of an earlier release", () => {
-    const scenario = new Scenario(recordsNeedTheirFormatLevel()).finish();
-    scenario.observer.earlierNodes.add("b");
-    expect(scenario.request(commit).problems).toEqual(["a sent commit to b, which runs an earlier release"]);
   });
 });
 

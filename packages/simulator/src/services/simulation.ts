@@ -2,7 +2,7 @@ import { Administrator } from "../administrator.ts";
 import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
 import { runPhase } from "../phase.ts";
 import { planWith } from "../plan-with.ts";
-import type { CompletePlan } from "../plan.ts";
+import type { Plan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
 import { votersOnlyPlanOf } from "../run-seed.ts";
 import { FaultInjector } from "../fault-injector.ts";
@@ -25,8 +25,6 @@ export interface SimulationOptions {
   readonly addressOf?: (node: string) => string;
   /** Returns the one-way latency between two nodes, which is added to the plan's delay; 0 by default. */
   readonly latencyOf?: (from: string, to: string) => number;
-  /** The peer protocol version of the nodes; the newest by default. */
-  readonly protocol?: number | undefined;
   /** Waits until the microtask queue is empty. The default is portable, but assumes short promise chains. */
   readonly settle?: Settle;
   /** The number of most recent events that the trace keeps; 0 by default. */
@@ -35,7 +33,7 @@ export interface SimulationOptions {
 
 /** A simulated cluster with fault injection and the replica's invariants, for workloads defined outside this package. */
 export class Simulation {
-  readonly plan: CompletePlan;
+  readonly plan: Plan;
   readonly stream: Stream;
   readonly time: VirtualTime;
   readonly trace: Trace;
@@ -54,14 +52,7 @@ export class Simulation {
         void this.time.after(delayMs + latencyOf(from.node, to.node), arrive, to.owner));
     this.plan = planWith(votersOnlyPlanOf(seed), plan);
     this.stream = streamOf(seed).fork("service");
-    const run = createRun(this.plan, this.stream, {
-      settle,
-      traceEvents,
-      carry,
-      guestOf,
-      addressOf,
-      protocol: options.protocol,
-    });
+    const run = createRun(this.plan, this.stream, { settle, traceEvents, carry, guestOf, addressOf });
     this.time = run.time;
     this.trace = run.trace;
     this.watch = run.watch;

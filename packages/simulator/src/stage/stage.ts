@@ -3,7 +3,7 @@ import type { Frame, Progress } from "@quorate/replica";
 import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
 import { type ActorOptions, actorOptionsFor, createRun, limitsOf } from "../cluster.ts";
 import type { Carry } from "../world/network.ts";
-import { type CompletePlan, generatePlan } from "../plan.ts";
+import { type Plan, generatePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
 import { MembershipChanges } from "./changes.ts";
 import { Clients } from "./clients.ts";
@@ -52,15 +52,16 @@ export class Stage {
   readonly #entries: FeedEntry[] = [];
   #step = 0;
 
-  private constructor(plan: CompletePlan, stream: Stream) {
+  private constructor(plan: Plan, stream: Stream) {
     const carry: Carry = (flight) => {
       this.#processes.set(flight.frame.from.process, flight.from.node);
       this.#flights.sendFrame(flight);
     };
     // Views show only durable state, so a promise that is kept in memory would be invisible (M13).
-    const limits = { ...limitsOf(plan), volatilePromisesBytesMax: 0 };
+    // Conditional accepts would hide the prepare phase on this slow network (R50).
+    const limits = { ...limitsOf(plan), volatilePromisesBytesMax: 0, conditionalAcceptsAboveMs: 1e9 };
     const guestOf = () => ({ limits, opened: () => {} });
-    this.#run = createRun(plan, stream, { carry, guestOf, protocol: stageProtocol, traceEvents: 10_000 });
+    this.#run = createRun(plan, stream, { carry, guestOf, traceEvents: 10_000 });
     this.#flights = new StageNetwork(this.#run.time, () => this.#step);
     this.#clients = new Clients(this.#run);
     this.#changes = new MembershipChanges(this.#run);
@@ -73,12 +74,12 @@ export class Stage {
     if (hasWitness && (nodes < 2 || nodes > 3))
       throw new TypeError(`a cluster with a witness must have 2 or 3 nodes, got ${nodes}`);
     const stream = streamOf(seed).fork("stage");
-    const plan: CompletePlan = {
+    const plan: Plan = {
       ...generatePlan(seed, stream.fork("plan")),
       nodes,
       birth,
       ...stagePlanOverrides,
-      ...(hasWitness && withWitness),
+      witness: hasWitness,
     };
     const stage = new Stage(plan, stream);
     await stage.#bootstrap();
@@ -273,6 +274,7 @@ export class Stage {
 /** Overrides of the seed's plan: no faults, a slow network and minimal background work. */
 const stagePlanOverrides = {
   formerDies: false,
+  upgrades: 0,
   // Disable forwarding, so that every message shown belongs to a Paxos round.
   forwarding: false,
   delayMs: 20,
@@ -289,9 +291,3 @@ const stagePlanOverrides = {
   // Catch up with one Paxos round per key, which is more instructive to watch than copying pages of keys.
   catchUp: "identity",
 } as const;
-
-/** The last version without conditional accepts (R50), which would hide the prepare phase on this slow network. */
-const stageProtocol = 7;
-
-/** A witness requires the newest format level from the start. */
-const withWitness = { witness: true, upgrades: 0, earlier: 0 } as const;

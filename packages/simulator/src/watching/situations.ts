@@ -119,7 +119,6 @@ const situations = [
   "a promise was kept in memory",
   "a key of an earlier proposal was locked",
   "a proposal carried a commit record",
-  "transactions ran before and after an upgrade to records",
   "a repair met a transaction record",
   "a catch-up met a transaction record",
   "the return of a voter met a transaction record",

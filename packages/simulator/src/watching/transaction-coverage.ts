@@ -2,14 +2,12 @@ import { type Frame, type RequestBody, type ResponseBody, isReserved } from "@qu
 import { decodeEnvelope, hasTransactionState } from "@quorate/replica/steps";
 import { sameBallot } from "@quorate/synod";
 import type { ClusterObserver, DurableStep } from "../invariants/cluster-observer.ts";
-import { hasRecordsLevel } from "../invariants/mixed-versions.ts";
 import type { Situation } from "./situations.ts";
 
 /** Detects the coverage points of transactions in one accept, and of promises in memory (M1 to M14). */
 export class TransactionCoverage {
   readonly #observer: ClusterObserver;
   readonly #reach: (situation: Situation) => void;
-  #hasLockedBeforeUpgrade = false;
 
   constructor(observer: ClusterObserver, reach: (situation: Situation) => void) {
     this.#observer = observer;
@@ -30,13 +28,15 @@ export class TransactionCoverage {
   }
 
   onRequest(body: RequestBody, { epoch }: Frame): void {
-    const { links, transactions } = this.#observer;
-    if (body.kind === "accept" && !isReserved(body.key) && hasTransactionState(body.value)) {
-      if (!hasRecordsLevel(links.get(epoch)?.configuration)) this.#hasLockedBeforeUpgrade = true;
-      else if (transactions.covers(body.key)) this.#reach("a key of an earlier proposal was locked");
-    }
+    const { transactions } = this.#observer;
+    if (
+      body.kind === "accept" &&
+      !isReserved(body.key) &&
+      hasTransactionState(body.value) &&
+      transactions.covers(body.key)
+    )
+      this.#reach("a key of an earlier proposal was locked");
     if (body.kind !== "acceptAll") return;
-    if (this.#hasLockedBeforeUpgrade) this.#reach("transactions ran before and after an upgrade to records");
     if (body.values.some((value) => hasTransactionState(value) && decodeEnvelope(value).transactionState?.commitRecord))
       this.#reach("a proposal carried a commit record");
     const original = transactions.get(body.id)?.proposals[0]?.ballots[0];

@@ -139,8 +139,6 @@ export interface DiskStoreOptions {
   readonly owner: Owner;
   readonly stream: Stream;
   readonly syncMs: number;
-  /** Whether the process ignores the index records, like an earlier release. */
-  readonly ignoresIndex?: boolean;
   /** Returns the current fault probabilities, which change when fault injection stops. */
   readonly faults: () => Pick<Faults, "writeDeath" | "slowSync" | "eio" | "fullDisk">;
   readonly onFault: (kind: string) => void;
@@ -150,20 +148,26 @@ export interface DiskStoreOptions {
 
 /** A process's view of its disk. After the first error, every call rejects. */
 export class DiskStore implements AcceptorStore {
-  readonly listIndex?: NonNullable<AcceptorStore["listIndex"]>;
-  readonly getIndex?: NonNullable<AcceptorStore["getIndex"]>;
   readonly #options: DiskStoreOptions;
   #error: Error | undefined;
 
   constructor(options: DiskStoreOptions) {
     this.#options = options;
-    if (options.ignoresIndex === true) return;
-    const records = (): MemoryIndexRecords => {
-      this.#beginRead();
-      return options.disk.image.index ?? new MemoryIndexRecords();
-    };
-    this.listIndex = async (from, end, entriesMax) => records().listIndex(from, end, entriesMax);
-    this.getIndex = async (keys) => records().getIndex(keys);
+  }
+
+  async listIndex(
+    ...range: Parameters<MemoryIndexRecords["listIndex"]>
+  ): ReturnType<NonNullable<AcceptorStore["listIndex"]>> {
+    return this.#readIndex().listIndex(...range);
+  }
+
+  async getIndex(keys: readonly string[]): ReturnType<NonNullable<AcceptorStore["getIndex"]>> {
+    return this.#readIndex().getIndex(keys);
+  }
+
+  #readIndex(): MemoryIndexRecords {
+    this.#beginRead();
+    return this.#options.disk.image.index ?? new MemoryIndexRecords();
   }
 
   async open(): Promise<StoreHead> {

@@ -111,20 +111,6 @@ describe("simulated network", () => {
     expect(b.received).toEqual([3]);
   });
 
-  it("drops frames that the receiver's older protocol version cannot read", async () => {
-    const { network, join: connectPeer, pass } = openNetwork();
-    const a = connectPeer("a");
-    const received: number[] = [];
-    const old = network.connect("old", "old", new Owner("old"), 3);
-    old.listen((frame, from) => received.push(frame.durable, from.protocol ?? 0));
-    const body = { kind: "refused", why: "unknown-message", detail: "" } as const;
-    const young = { ...frameOf(1), messages: [{ kind: "answer", attempt: 1, process: "p" as never, body }] } as const;
-    a.transport.connect("old").send(young);
-    a.transport.connect("old").send(frameOf(2));
-    await pass(100);
-    expect([a.transport.connect("old").protocol, ...received]).toEqual([3, 2, 3]);
-  });
-
   it("adds the configured delay to a slow link", async () => {
     const { network, join: connectPeer, pass } = openNetwork();
     const [a, b] = [connectPeer("a"), connectPeer("b")];

@@ -1,25 +1,19 @@
 import { getOrInsert } from "@quorate/primitives";
-import {
-  type Frame,
-  type FrameReceiver,
-  type PeerConnection,
-  type Transport,
-  isFrameReadableBy,
-} from "@quorate/replica";
-import { newestPeerProtocol } from "@quorate/replica/steps";
+import type { Frame, FrameReceiver, PeerConnection, Transport } from "@quorate/replica";
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
 import type { Bandwidth } from "./bandwidth.ts";
 import type { MessageFaults } from "./message-faults.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
 
+/** The peer protocol version of every connection. */
+const protocol = 8;
+
 /** One process on the network. */
 export class Endpoint {
   readonly node: string;
   readonly address: string;
   readonly owner: Owner;
-  /** The highest peer protocol version that it supports. */
-  readonly protocol: number;
   receive: FrameReceiver | undefined;
   readonly links: Map<string, PeerConnection> = new Map();
   readonly waysBack: Map<Endpoint, PeerConnection> = new Map();
@@ -32,11 +26,10 @@ export class Endpoint {
   muted: readonly string[] = [];
   framesLeft: number = Number.POSITIVE_INFINITY;
 
-  constructor(node: string, address: string, owner: Owner, protocol: number) {
+  constructor(node: string, address: string, owner: Owner) {
     this.node = node;
     this.address = address;
     this.owner = owner;
-    this.protocol = protocol;
   }
 
   /** Returns the key `from>to` of the link to `address`. Cached, because every frame needs it. */
@@ -112,12 +105,9 @@ export class Network {
     this.#options = options;
   }
 
-  /**
-   * Creates the transport of a new process, which takes over the address. A lower `protocol` simulates an earlier
-   * release.
-   */
-  connect(node: string, address: string, owner: Owner, protocol: number = newestPeerProtocol): Transport {
-    const endpoint = new Endpoint(node, address, owner, protocol);
+  /** Creates the transport of a new process, which takes over the address. */
+  connect(node: string, address: string, owner: Owner): Transport {
+    const endpoint = new Endpoint(node, address, owner);
     const endpoints = this.#endpoints;
     endpoints.set(address, endpoint);
     const storeAt = (to: string): PeerConnection["store"] => {
@@ -134,7 +124,7 @@ export class Network {
             return storeAt(to);
           },
           get protocol() {
-            return negotiatedProtocol(endpoint, endpoints.get(to));
+            return endpoints.has(to) ? protocol : undefined;
           },
         })),
       listen: (receive) => {
@@ -265,27 +255,12 @@ export class Network {
   }
 
   #arrive(frame: Frame, from: Endpoint, to: Endpoint): void {
-    if (!canRead(to, frame)) return this.#options.onFault("unreadable-frame");
     if (!this.#options.onArrival(frame, to)) return;
     const replyLink = getOrInsert(to.waysBack, from, () => ({
       send: (response) => this.#send(response, to, from.address, from),
-      protocol: negotiatedProtocol(to, from),
-      localProtocol: to.protocol,
+      protocol,
+      localProtocol: protocol,
     }));
     to.receive?.(frame, replyLink);
   }
-}
-
-/** The protocol version that an endpoint sees in another. An earlier release knows no version above its own. */
-function negotiatedProtocol(self: Endpoint, other: Endpoint | undefined): number | undefined {
-  return other && Math.min(self.protocol, other.protocol);
-}
-
-/**
- * A simulated earlier release runs the current code, so it waits for backup snapshots, and needs the responses to its
- * polls. A real one cannot be a member at their format level.
- */
-function canRead({ protocol }: Endpoint, frame: Frame): boolean {
-  if (isFrameReadableBy(protocol, frame)) return true;
-  return isFrameReadableBy(protocol, { ...frame, messages: frame.messages.filter(({ body }) => body.kind !== "met") });
 }

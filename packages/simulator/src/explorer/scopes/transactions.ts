@@ -21,13 +21,4 @@ export const transactionScopes: readonly (TransactionScope & NamedScope)[] = [
       ["c", "w"],
     ],
   },
-  {
-    name: "S9 locks together",
-    about: "two transactions that send all lock requests together, as release 0.3.0 does, and a write to a shared key",
-    statesMax: 1_000_000,
-    transactions: { "1": "abc", "2": "bc" },
-    writes: [["b", "w"]],
-    isHomeFirst: false,
-    isLookupPreempting: true,
-  },
 ];
