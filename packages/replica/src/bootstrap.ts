@@ -273,7 +273,7 @@ export class Bootstrap {
       const { forming } = host.state.identity;
       if (forming === undefined) return;
       const isStable = configuration?.kind === "stable";
-      // Releases up to 0.5.0 could adopt the commit without ending the bootstrap.
+      // A store may have adopted the commit without recording the end of the bootstrap.
       if ((isStable && forming.list.length === 1) || hasCommittedOthers(host.state)) {
         return host.updateIdentity((identity) => ({ ...identity, forming: undefined }));
       }

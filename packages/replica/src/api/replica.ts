@@ -132,7 +132,10 @@ export interface ReplicaOptions {
   readonly changeAssessor?: ChangeAssessor;
   /** Returns the current memory limit for all watches, in bytes. Beyond it, watches fail with OVERLOADED. Default: 1 GiB. */
   readonly watchBytesMax?: () => number;
-  /** The initial format level of a cluster that this node forms (R26). Default: the newest level. */
+  /**
+   * The initial format level of a cluster that this node forms. Default: the newest level. A level below
+   * `oldestServedLevel` is only for tests of the raise (R26).
+   */
   readonly firstLevel?: number;
   /**
    * How long a blank store listens before it creates a cluster, so that the members of an existing one can call a store
@@ -407,8 +410,7 @@ export interface Replica {
    * (R23).
    *
    * `onPrimary` is called before the promise resolves, with the new revision and version of the primary (lowest) key,
-   * if they are known. `onKey` is called likewise for every key, with undefined if they are unknown. At format level 4,
-   * that usually happens before the promise resolves; below it, after.
+   * if they are known. `onKey` is called likewise for every key, with undefined if they are unknown.
    *
    * `shouldYield` is called when the transaction conflicts with another node while it waits for its locks. If it
    * returns true, the transaction rejects with OVERLOADED and is not applied, so that the caller can forward it over

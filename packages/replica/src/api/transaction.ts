@@ -34,8 +34,8 @@ export interface Resolution<Output> {
  * The contents may include the uncommitted writes of earlier transactions in the same group, so it must have no side
  * effects. If it keeps other transactions waiting for more than about 40 ms, they go first and it may run again.
  *
- * `nextRevisionOf` returns the revision that a key gets if this run writes it and commits. It is absent below format
- * level 4, and may be absent for a transaction on a single key.
+ * `nextRevisionOf` returns the revision that a key gets if this run writes it and commits. It may be absent
+ * for a transaction on a single key.
  */
 export type Transform<Output> = (
   contents: Contents,

@@ -1,5 +1,6 @@
-import { type ConfigurationEntry, membersOf, votersOf, withSnapshot, type Stable } from "@quorate/membership";
+import { type ConfigurationEntry, votersOf, withSnapshot, type Stable } from "@quorate/membership";
 import type { Exchange } from "../peers/exchange.ts";
+import { adoptOnAllMembers } from "../membership/adopt-on-all.ts";
 import type { ConfigurationRegister } from "../membership/register.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
@@ -115,17 +116,4 @@ export class WriteBarrier {
     const result = await register.decide(configuration.id, next);
     if (result.kind === "chosen") await adoptOnAllMembers(this.#options, result.link);
   }
-}
-
-/** Makes all members, including this node, adopt a configuration that has the same members. */
-export async function adoptOnAllMembers(
-  { self, currentConfiguration, exchange }: Pick<WriteBarrierOptions, "self" | "currentConfiguration" | "exchange">,
-  entry: ConfigurationEntry,
-): Promise<void> {
-  // Include the previous history entry, which a member may be missing.
-  const links = currentConfiguration.adopted === undefined ? [entry] : [currentConfiguration.adopted, entry];
-  for (const member of membersOf(entry.configuration)) {
-    if (member.store !== self) exchange.notify(member, currentConfiguration.context(), { kind: "adopt", links });
-  }
-  await currentConfiguration.adopt([entry]);
 }

@@ -15,12 +15,8 @@ import { PageBuilder, type ListedKey } from "./page.ts";
 export interface SnapshotReadsOptions extends QuorumContactOptions {
   readonly lister: Pick<Lister, "list">;
   readonly deletions: Pick<Deletions, "count" | "mayHaveDeletedIn">;
-  /** Reads sorted keys in a read-only transaction. Resolves with undefined if the format level has no transactions. */
-  readonly readLocked: (
-    keys: readonly string[],
-    deadline: number,
-    shouldYield?: () => boolean,
-  ) => Promise<Contents | undefined>;
+  /** Reads sorted keys in a read-only transaction. */
+  readonly readLocked: (keys: readonly string[], deadline: number, shouldYield?: () => boolean) => Promise<Contents>;
   readonly process: string;
 }
 
@@ -139,12 +135,9 @@ export class SnapshotReads {
       if (first.sum === second?.sum && this.#hasNoHiddenChanges(token, ranges)) return first.entries;
       if (shouldYield?.() === true) throw rangeChangedError();
       const isLate = this.#options.clock.now() > partialResultAtMs;
-      const isLocking = attempt >= unlockedAttempts || isLate;
-      const contents = isLocking
-        ? await this.#options.readLocked(keys.toSorted(compareKeys), deadline, shouldYield)
-        : undefined;
-      if (contents !== undefined) return checkSizeLimit(entriesOf(keys, contents), bytesMax);
-      if (attempt === attemptsMax || isLate) throw rangeChangedError();
+      if (attempt < unlockedAttempts && !isLate) continue;
+      const contents = await this.#options.readLocked(keys.toSorted(compareKeys), deadline, shouldYield);
+      return checkSizeLimit(entriesOf(keys, contents), bytesMax);
     }
   }
 
@@ -166,7 +159,6 @@ export class SnapshotReads {
     for (let attempt = 1; busy.size <= lockedMax; attempt++) {
       const locked = [...busy].toSorted(compareKeys);
       const contents = locked.length === 0 ? new Map() : await readLocked(locked, deadline);
-      if (contents === undefined) return undefined;
       const after = await this.#scan(query, deadline, unreadMax).catch((error: unknown) => {
         const isTimeout = error instanceof OperationError && error.reason === "NO_QUORUM";
         throw isTimeout && busy.size + before.unread.size > 0

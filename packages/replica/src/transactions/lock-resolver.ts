@@ -3,7 +3,7 @@ import type { Register } from "@quorate/synod";
 import type { Applied } from "../api/change.ts";
 import { notAppliedError } from "../api/error.ts";
 import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
-import type { SecondaryUpdate, Lock, TransactionState, CommitRecord } from "../encoding/transaction-state.ts";
+import type { Lock, TransactionState, CommitRecord } from "../encoding/transaction-state.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { type LocalSizesOptions, loadSizes } from "./local-sizes.ts";
 import { PacedSteps } from "./paced-steps.ts";
@@ -160,30 +160,17 @@ export class LockResolver {
     primaryKey: string,
     { transaction, secondaryUpdates }: CommitRecord,
     sizes: ReadonlyMap<string, number>,
-    onKey: OnKey = () => {},
     onUnlocked?: () => void,
   ): Promise<void> {
     const { proposer, clock, failpoint, limits } = this.#options;
     let deadline = clock.now() + cleanupTimeoutMs;
-    const applyUpdate = async ({ key, write }: SecondaryUpdate): Promise<void> => {
-      try {
-        const { output: isDone, ...result } = await proposer.runStep(key, unlockStep(transaction, write), deadline);
-        onKey(key, isDone ? result : undefined);
-      } catch (error) {
-        onKey(key, undefined);
-        throw error;
-      }
-    };
     const steps = new PacedSteps(limits);
-    for (const [at, update] of secondaryUpdates.entries()) {
+    for (const { key, write } of secondaryUpdates) {
       if (steps.isFull) {
-        await steps.drain().catch((error: unknown) => {
-          for (const { key } of secondaryUpdates.slice(at)) onKey(key, undefined);
-          throw error;
-        });
+        await steps.drain();
         deadline = clock.now() + cleanupTimeoutMs;
       }
-      steps.add(sizes.get(update.key) ?? 0, applyUpdate(update));
+      steps.add(sizes.get(key) ?? 0, proposer.runStep(key, unlockStep(transaction, write), deadline));
     }
     await steps.drain();
     await failpoint("txn-finished" satisfies TransactionFailpoint);
@@ -195,8 +182,8 @@ export class LockResolver {
   async #resolveLock(key: string, { transaction, primaryKey }: Lock): Promise<void> {
     const { proposer, clock } = this.#options;
     const deadline = clock.now() + cleanupTimeoutMs;
-    // A quorum read is not enough: the round's ballot must preempt a primary lock that is still in flight, because
-    // release 0.3.0 requests all locks at once (R23).
+    // A quorum read is not enough: the round's ballot must preempt a primary lock that is still in flight. A
+    // stored secondary lock may have been requested at the same time as its primary lock (R23).
     const { output: status } = await proposer.runStep(primaryKey, abortUnlessCommitted(transaction), deadline);
     if (key === primaryKey) return;
     const update =

@@ -29,7 +29,7 @@ export interface TransactionRequest {
   readonly reject: (error: unknown) => void;
 }
 
-type NextRevisionOf = Parameters<Transform<unknown>>[1];
+type NextRevisionOf = (key: string) => string;
 
 /** One run of a transform. */
 export class TransformRun {
@@ -41,19 +41,17 @@ export class TransformRun {
   /** Whether the transform asked for the revisions of its writes, which are valid only in this group commit. */
   usesRevisions = false;
 
-  constructor(transform: Transform<unknown>, input: Contents, nextRevisionOf?: NextRevisionOf) {
+  constructor(transform: Transform<unknown>, input: Contents, nextRevisionOf: NextRevisionOf) {
     this.input = input;
     // Each run gets its own copies, because a transform may modify a payload in place.
     const contents = new Map<string, Current | undefined>();
     for (const [key, current] of input) contents.set(key, current && copyInput(current));
     const onResolved = (resolution: Resolution<unknown>) => this.#end({ kind: "resolved", resolution });
     const onError = (error: unknown) => this.#end({ kind: "threw", error });
-    const useRevision: NextRevisionOf =
-      nextRevisionOf &&
-      ((key) => {
-        this.usesRevisions = true;
-        return nextRevisionOf(key);
-      });
+    const useRevision: NextRevisionOf = (key) => {
+      this.usesRevisions = true;
+      return nextRevisionOf(key);
+    };
     try {
       const result = transform(contents, useRevision);
       if ("then" in result) void Promise.resolve(result).then(onResolved, onError);
@@ -139,7 +137,7 @@ export class PendingTransaction {
   }
 
   /** Runs the transform, or reuses `lateRun` if that had exactly this input (R15). */
-  run(input: Contents, nextRevisionOf?: NextRevisionOf): TransformRun {
+  run(input: Contents, nextRevisionOf: NextRevisionOf): TransformRun {
     const late = this.lateRun;
     this.lateRun = undefined;
     if (late?.usesRevisions === false && this.keys.every((key) => isSameInput(late.input.get(key), input.get(key))))
