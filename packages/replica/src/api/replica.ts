@@ -89,7 +89,7 @@ export interface ReplicaLimits {
   /** The rate of anti-entropy repair (R29). Default: 256 registers per second. */
   readonly repair?: RepairRate;
   /**
-   * The number of configurations that the store retains, from format level 4 on (T4). A member that lags further skips
+   * The number of configurations that the store retains (T4). A member that lags further skips
    * to the latest configuration. Default: 256.
    */
   readonly retainedLinks?: number;
@@ -98,6 +98,8 @@ export interface ReplicaLimits {
    * failure timeout of `roundMs`, and a delay of 2 to 60 timeouts before the voter is restored.
    */
   readonly failover?: FailoverLimits;
+  /** Makes every transaction of this node take locks, for tests and benchmarks (M14). Default: false. */
+  readonly alwaysLocks?: boolean;
 }
 
 /** Options for {@link openReplica}. */
