@@ -1,4 +1,4 @@
-import type { Client, ConnectedClient, ReloadOptions, Worker } from "@quorate/client";
+import type { ConnectedClient, ReloadOptions, Worker } from "@quorate/client";
 import type { AnyMachine } from "@quorate/machine";
 import { inlineMachines } from "@quorate/services";
 import { type Incompatibility, checkCompatibility } from "@quorate/services/internal";
@@ -24,9 +24,9 @@ export interface TestClusterOptions extends ClusterOptions {
 export type Participant = string | Worker;
 
 /** An in-memory cluster in virtual time. Close it with `close()` or `await using`. */
-export interface TestCluster<ClientType extends Client = ConnectedClient> extends AsyncDisposable {
+export interface TestCluster extends AsyncDisposable {
   /** The real client. Each `client.work` starts a simulated process, which can crash on its own. */
-  readonly client: ClientType;
+  readonly client: ConnectedClient;
   /** The names of the nodes. */
   readonly nodes: readonly string[];
   /** The cluster's time, as Unix time in milliseconds. */

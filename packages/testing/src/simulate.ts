@@ -1,4 +1,3 @@
-import type { Client, ConnectedClient } from "@quorate/client";
 import { QuorateError } from "@quorate/client";
 import { messageOf } from "@quorate/primitives";
 import { brandError } from "@quorate/replica";
@@ -8,7 +7,7 @@ import { type ClusterOptions, checkOption, resolveClusterOptions, isSeed } from 
 import { World } from "./world.ts";
 
 /** The cluster of one seed. */
-export interface SimulatedCluster<ClientType extends Client = ConnectedClient> extends TestCluster<ClientType> {
+export interface SimulatedCluster extends TestCluster {
   readonly seed: number;
   /** Returns a number in [0, 1) that the seed determines. Use it instead of `Math.random`. */
   random(this: void): number;

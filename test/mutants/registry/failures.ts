@@ -15,7 +15,13 @@ export const failures: readonly Mutant[] = [
     name: "failed-alarm-cleared-first",
     rule: "R35",
     breaks: "a failed alarm is cleared before its failure is stored",
-    rewrites: [{ file: fire, from: "!keepsFailures && failureCauseOf(output)", to: "failureCauseOf(output)" }],
+    rewrites: [
+      {
+        file: fire,
+        from: '(output) => output.kind === "applied");',
+        to: '(output) => output.kind === "applied" || failureCauseOf(output) !== undefined);',
+      },
+    ],
     killer: byTest(test, "stays set until its failure is stored"),
   },
   {

@@ -14,23 +14,6 @@ export const idempotency: readonly Mutant[] = [
     killer: byTest(recordTest, "stays rejected on a retry, even if it would now succeed"),
   },
   {
-    name: "canonical-digest-written-early",
-    rule: "R26",
-    breaks: "a record has the canonical digest while a member may be unable to match it",
-    rewrites: [{ file: record, from: 'supports({ level }, "canonicalDigests")', to: "true" }],
-    killer: byTest(
-      "apps/node/src/integration/idempotent-inputs.io.test.ts",
-      "matches an idempotency record written at format level 4, whose digest is the one that release 0",
-    ),
-  },
-  {
-    name: "rejection-recorded-early",
-    rule: "R26",
-    breaks: "a rejection is recorded while a member may be unable to read it",
-    rewrites: [{ file: record, from: " || !isUpgraded)", to: ")" }],
-    killer: byTest(recordTest, "records no rejection while a member may run release 0.2.0"),
-  },
-  {
     name: "record-of-any-user",
     rule: "R27",
     breaks: "a user gets the result that another user's idempotency key recorded",
@@ -58,7 +41,13 @@ export const idempotency: readonly Mutant[] = [
     name: "collision-extends-retention",
     rule: "R27",
     breaks: "a user keeps another user's idempotency key in use by reusing it",
-    rewrites: [{ file: record, from: "if (!isUpgraded) writes", to: "if (true) writes" }],
+    rewrites: [
+      {
+        file: record,
+        from: "encodeWithoutRenewal(sharedContent, { ...first, successor: marker })",
+        to: "encodeContent({ ...first, successor: marker })",
+      },
+    ],
     killer: byTest(retentionTest, "R16: users who use the same idempotency key have independent retention periods"),
   },
   {

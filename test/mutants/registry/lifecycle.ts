@@ -18,15 +18,6 @@ export const lifecycle: readonly Mutant[] = [
     ),
   },
   {
-    name: "work-below-level-4",
-    rule: "R26",
-    breaks: "messages and effects are stored while an older member could drop them",
-    rewrites: [
-      { file: commit, from: 'clusterSupports(node, "pendingWork")', to: 'clusterSupports(node, "transactions")' },
-    ],
-    killer: byTest(commitTest, "needs format level 4"),
-  },
-  {
     name: "unbounded-outbox",
     rule: "R33",
     breaks: "only the messages of one transition count towards the limit of the outbox",
@@ -120,7 +111,7 @@ export const lifecycle: readonly Mutant[] = [
     rewrites: [
       {
         file: `${services}/actors/instances/put-state.ts`,
-        from: "mergePendingWork(inheritedTag(stored, node), restored)",
+        from: "mergePendingWork(inheritedTag(stored), restored)",
         to: "restored",
       },
     ],

@@ -95,12 +95,6 @@ export const locks: readonly Mutant[] = [
     "has issued another token",
   ),
   lockQueueMutant(
-    "lock-deleted-below-level",
-    "free locks are deleted while a member may run release 0.2.0",
-    ["lock-maintenance.ts", 'if (clusterSupports(node, "lockRecords")) {', "if (node !== undefined) {"],
-    "only from format level 4",
-  ),
-  lockQueueMutant(
     "paged-waiter-overtaken",
     "a waiter in the lock's register becomes the holder before earlier waiters in a page",
     ["queue-pages.ts", "base < first)", "base < first && places.length === 0)"],

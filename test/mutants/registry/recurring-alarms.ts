@@ -40,11 +40,4 @@ export const recurringAlarms: readonly Mutant[] = [
     ],
     killer: byTest(clusterTest, "a failed run"),
   },
-  {
-    name: "schedule-below-level",
-    rule: "R26",
-    breaks: "a recurring alarm is stored while an older member would fire it only once",
-    rewrites: [{ file: `${actors}/transitions/commit.ts`, from: '"recurringAlarms"', to: '"pendingWork"' }],
-    killer: byTest(`${actors}/alarms/recurring.test.ts`, "format level"),
-  },
 ];

@@ -26,11 +26,4 @@ export const results: readonly Mutant[] = [
     rewrites: [{ file: `${transitions}/commit.ts`, from: "&& conflictsWithResult(result)", to: "&& false" }],
     killer: byTest(test, "is replaced by no transition"),
   },
-  {
-    name: "result-below-level-5",
-    rule: "R26",
-    breaks: "a final result is stored while an older member could drop it",
-    rewrites: [{ file: `${transitions}/final-result.ts`, from: '"finalResults"', to: '"pendingWork"' }],
-    killer: byTest(test, "needs format level 5"),
-  },
 ];

@@ -86,13 +86,6 @@ export const ttl: readonly Mutant[] = [
     killer: byTest(`${services}/store/leases/full-disk.test.ts`, "renewals keep"),
   },
   {
-    name: "ttl-tag-before-upgrade",
-    rule: "R26",
-    breaks: "a TTL is stored in a tag while a member may not expire it",
-    rewrites: [{ file: `${services}/store/leases/attach.ts`, from: '"ttlTags"', to: '"snapshots"' }],
-    killer: byTest(keyTtlTest, "below format level 4 a TTL is a lease"),
-  },
-  {
     name: "saved-ages-not-scheduled",
     rule: "R24",
     breaks: "the ages that a node saved before a restart are not scheduled",

@@ -3,7 +3,7 @@ import type { TxnStep } from "@quorate/protos/contract";
 import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { notAppliedProblem, createRestFixture } from "../http/rest.test-support.ts";
-import { MemoryReplica, memoryNode, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { runAsTransaction, transactOnce } from "@quorate/services/store/idempotency/idempotency";
 
 const counter = defineMachine({
@@ -61,15 +61,6 @@ describe("an operation with an idempotency key", () => {
     await expect(add("one")).rejects.toMatchObject({ reason: "MACHINE_OUTDATED" });
     await replica.write("machine/counter/a", undefined);
     expect((await add("one")).outputJson).toBe("1");
-  });
-
-  it("records no rejection while a member may run release 0.2.0, which cannot read one", async () => {
-    const { add, node, replica } = setUp();
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
-    await add("one");
-    await add("two");
-    await expect(add("three")).rejects.toHaveProperty("metadata", { code: "FULL" });
-    expect(node.ttlExpiry.size).toBe(2);
   });
 
   it("is rejected if the key is empty or was used for a different operation", async () => {

@@ -105,7 +105,7 @@ it("R24: only a keep-alive renews a lease", async () => {
   const leaseExpiry = new LeaseExpiry(clock);
   const node = memoryNode(replica, { clock, leaseExpiry });
   replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
-  const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), expiry: { lease: "l" } }, noDeadline);
+  const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), lease: "l" }, noDeadline);
   const remainingMs = async () => (await readLeaseStatus(node, "l", noDeadline)).remainingMs;
   await grantLease(node, { id: "l", ttlMs: 20_000 }, noDeadline);
   await clock.advance(5_000);

@@ -9,7 +9,6 @@ import { encodeContent, parseLock } from "@quorate/services/store/leases/content
 import { grantLease, listLeases, renewLease, revokeLease } from "@quorate/services/store/leases/lease";
 import { acquireLock, acquireOrLeave, readHolder, releaseLock } from "@quorate/services/store/locks/lock";
 import { lockChange } from "@quorate/services/store/locks/queue";
-import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 
 const name = "job";
 const register = `time/lock/${name}`;
@@ -216,22 +215,11 @@ describe("a cancelled gRPC lock acquisition", () => {
     await node.inFlight.idle();
     expect(queue()).toEqual(["a"]);
   });
-
-  it("keeps its queue entry while a member may run release 0.2.0", async () => {
-    const { node, replica, overGrpc, queue } = await setUp();
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
-    const { call } = overGrpc("a");
-    await eventually(() => expect(queue()).toHaveLength(2));
-    call.cancel();
-    await node.inFlight.idle();
-    expect(queue()).toEqual(["first", "a"]);
-  });
 });
 
 describe("R24: a lock whose holder's lease has ended", () => {
-  it.each([3, 4])("is not revived by granting the same lease ID again (format level %i)", async (level) => {
-    const { node, replica, party: lockRequest } = await setUp();
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };
+  it("is not revived by granting the same lease ID again", async () => {
+    const { node, party: lockRequest } = await setUp();
     const regrantLease = async () => {
       await revokeLease(node, "first", noDeadline);
       await grantLease(node, { id: "first", ttlMs: 60_000 }, noDeadline);
@@ -242,7 +230,7 @@ describe("R24: a lock whose holder's lease has ended", () => {
     expect(await readHolder(node, { name, otherThan: undefined }, 0)).toMatchObject({ fence: 0 });
   });
 
-  it("is not revived by granting the same lease ID again if release 0.2.0 stored the lock", async () => {
+  it("is not revived by granting the same lease ID again if its entry records no grant", async () => {
     const { node, replica, party: lockRequest } = await setUp();
     const writeRegister = (key: string, payload: Uint8Array) =>
       replica.change(key, () => ({ kind: "write", payload, output: undefined }), noDeadline);
@@ -255,10 +243,9 @@ describe("R24: a lock whose holder's lease has ended", () => {
     expect(await acquireLock(node, lockRequest("old"), 0)).toEqual({ fence: 8, ahead: 0 });
   });
 
-  it("can be acquired by a node of release 0.2.0 with a lease that a newer node granted", async () => {
+  it("is held by an entry that records no grant, if its lease is not strict", async () => {
     const { node, replica, release } = await setUp();
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
-    await grantLease(node, { id: "mixed", ttlMs: 60_000 }, noDeadline);
+    await replica.write("time/lease/mixed", Buffer.from('{"ttlMs":60000,"registers":[],"grant":"g"}'));
     await release("first");
     await replica.write(
       register,

@@ -7,7 +7,7 @@ import { ServiceError } from "../store/base/error.ts";
 import type { Layer } from "../store/base/layer.ts";
 import type { LocalNode } from "../store/base/local-node.ts";
 import { peerProtocol } from "../store/base/peer-protocols.ts";
-import type { StoreOptions, StoreServices } from "../store/create-store.ts";
+import type { StoreServices } from "../store/create-store.ts";
 import { Autopilot } from "./autopilot/autopilot.ts";
 import { autopilotRegister } from "./autopilot/content.ts";
 import { directoryRegister } from "./directory/content.ts";
@@ -28,7 +28,9 @@ import type { Connect } from "./standby/port.ts";
 import { VoterProxy } from "./standby/voter-proxy.ts";
 
 /** The settings of a node for its part in the cluster. */
-export interface ClusterOptions extends Pick<StoreOptions, "hasPeerCa"> {
+export interface ClusterOptions {
+  /** Whether the transport authenticates peers by certificate. */
+  readonly hasPeerCa?: boolean;
   /** The failure domain of this node. */
   readonly zone?: string | undefined;
   /** Connects to other nodes, to proxy calls while this node is not a voter. If it is omitted, no node is reachable. */

@@ -111,11 +111,6 @@ describe("a membership request with a role or zone", () => {
     await expect(call(a, rpc, request)).rejects.toMatchObject(rejection);
     expect(buildNodeStatus(a).epoch).toBe(epoch);
   });
-
-  it("is rejected if it adds a witness below format level 4", async () => {
-    const a = (await VirtualCluster.of(["a", "b"], { level: 3 })).node("a");
-    await expect(call(a, "MemberChange", { add: requestedMember("w", witness) })).rejects.toThrow("quorate upgrade");
-  });
 });
 
 describe("a standby", () => {

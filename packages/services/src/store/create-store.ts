@@ -43,8 +43,6 @@ import { DelayedWrites } from "./writes/delayed-writes.ts";
 
 /** The settings of the store. */
 export interface StoreOptions {
-  /** Whether the transport authenticates peers by certificate. */
-  readonly hasPeerCa?: boolean;
   /** The maximum size of a value. Default: 1 MiB. */
   readonly valueBytesMax?: number;
   /** The memory for leases, from which the limits on watches, waiting calls and locks follow. Default: 1 GiB. */
@@ -129,7 +127,7 @@ function createStoreServices(node: LocalNode, options: StoreOptions, above: Stor
     inFlight: new InFlight(),
     taskErrors: new TaskErrors(base),
     tracing: options.tracing,
-    access: createAccess(node, above.users, options.hasPeerCa === true),
+    access: createAccess(node, above.users),
     leaseExpiry,
     ttlExpiry: new TtlExpiry(base, () => attached()?.index, leaseExpiry),
     lockWaiters: new LockWaiters(clock, hasLease),

@@ -18,7 +18,6 @@ export interface RoutedClusterOptions {
   readonly machines?: readonly AnyMachine[];
   /** The one-way delay of every frame. */
   readonly latencyMs?: number;
-  readonly firstLevel?: number;
 }
 
 /** Starts a cluster, which is closed with the test. */
@@ -29,12 +28,11 @@ export function startRoutedCluster(options: RoutedClusterOptions = {}): Promise<
 /** Like {@link startRoutedCluster}, for nodes with other services. */
 export async function startRoutedClusterOf<Node extends TestServices>(
   create: ServiceFactory<Node>,
-  { machines = [], latencyMs = 0.5, firstLevel }: RoutedClusterOptions,
+  { machines = [], latencyMs = 0.5 }: RoutedClusterOptions,
 ): Promise<RoutedCluster<Node>> {
   const routing: Pick<RoutedCluster, "route"> = { route: (_, deliver) => deliver() };
   const names = ["n1", "n2", "n3"] as const;
   const cluster = await VirtualCluster.running(create, names, {
-    ...(firstLevel !== undefined && { level: firstLevel }),
     transport: (inner: Transport, clock: Clock) =>
       interceptTransport(inner, (frame, deliver) => clock.after(latencyMs, () => routing.route(frame, deliver))),
     optionsOf: () => ({ machines: forwardableMachines(machines) }),

@@ -1,7 +1,7 @@
 // @isolated: replaces globals
 import type { AlarmRun, Schedule } from "@quorate/machine";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { MemoryReplica, memoryNode, stableConfigurationOf } from "../../testing/memory-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../../testing/memory-node.test-support.ts";
 import { createTestClient, job } from "../failures/failures.test-support.ts";
 import { putState } from "../instances/put-state.ts";
 import { planRun, withFirstRuns } from "../transitions/recurrence.ts";
@@ -87,13 +87,6 @@ describe("a schedule", () => {
     await expect(set(schedule)).rejects.toThrow(message);
     await expect(restore(schedule)).rejects.toThrow(message);
     expect((await pending()).alarms).toEqual([]);
-  });
-
-  it("is rejected below its format level", async () => {
-    const { replica, set, restore } = setUp();
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 4 };
-    await expect(set({ everyMs: 100 })).rejects.toMatchObject({ reason: "MEMBER_OUTDATED" });
-    await expect(restore({ everyMs: 100 })).rejects.toMatchObject({ reason: "MEMBER_OUTDATED" });
   });
 
   it("starts at the time that is given beside it", async () => {

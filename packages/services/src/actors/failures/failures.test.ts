@@ -6,7 +6,7 @@ import { withCaller } from "../../store/auth/context.ts";
 import type { Grant } from "../../store/auth/rights.ts";
 import { updateUsers } from "../../store/auth/update-users.ts";
 import { deleteState } from "../instances/delete-state.ts";
-import { MemoryReplica, memoryNode, stableConfigurationOf } from "../../testing/memory-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../../testing/memory-node.test-support.ts";
 import { createTestClient, dueAlarm, job } from "./failures.test-support.ts";
 import { recordFailedMessages, recordFailure } from "./record.ts";
 
@@ -126,13 +126,6 @@ describe("R35: a failed alarm", () => {
     await fire();
     expect(transact.mock.settledResults).toMatchObject([{ type: "fulfilled" }]);
     expect(await retry(await firstId())).toBe(true);
-  });
-
-  it("is dropped below format level 4, because older nodes cannot store failure records", async () => {
-    const { replica, failAlarm, pending, list } = setUp();
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
-    await failAlarm();
-    expect([(await pending()).alarms, await list()]).toEqual([[], []]);
   });
 });
 

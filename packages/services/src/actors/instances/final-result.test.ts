@@ -27,11 +27,8 @@ it("a final result is replaced by no transition, and discarded by a delete", asy
   expect([await tag(), node.ttlExpiry.size]).toEqual([{}, 0]);
 });
 
-it("a final result needs format level 5, and is limited in size", async () => {
-  const { run, replica } = createActorNode();
-  replica.overrides.configuration = { ...replica.status().configuration!, level: 4 };
-  await expect(run(finish)).rejects.toMatchObject({ reason: "MEMBER_OUTDATED" });
-  delete replica.overrides.configuration;
+it("a final result is limited in size", async () => {
+  const { run } = createActorNode();
   await expect(run({ ...finish, output: "x".repeat(262_144) })).rejects.toThrow("must be at most 262144 bytes");
   await run({ ...finish, output: "x".repeat(262_000) });
 });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { farDeadline } from "../../testing/memory-cluster.test-support.ts";
-import { initialStatus } from "../../testing/memory-node.test-support.ts";
 import { createActorNode, messageTo } from "./actor.test-support.ts";
 import { putState } from "./put-state.ts";
 
@@ -41,20 +40,6 @@ describe("restoring one instance", () => {
     expect(await restore({ pendingWork: "restore", absent: {} })).toEqual({ revision: "", version: 0 });
     expect(await readReceivers()).toEqual(["b", "c"]);
     await expect(restore({ tag: undefined })).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
-  });
-
-  it("needs format level 4 for pending work", async () => {
-    const { saved } = await setUpBackup();
-    const { node, replica } = createActorNode();
-    replica.overrides.configuration = { ...initialStatus.configuration!, level: 3 };
-    const request = {
-      machine: "actor",
-      id: "a",
-      state: Buffer.from("1"),
-      tag: JSON.stringify(saved),
-      pendingWork: "restore",
-    };
-    await expect(putState(node, request, farDeadline())).rejects.toMatchObject({ reason: "MEMBER_OUTDATED" });
   });
 
   it("rejects malformed metadata with a message that names the invalid field", async () => {

@@ -14,8 +14,8 @@ const counter = defineMachine({
 });
 
 /** Forwards a request with an idempotency key, and retries it with the keys of its input in another order. */
-async function retryWithReorderedInput(firstLevel: number): Promise<unknown> {
-  const { clock, nodes } = await startRoutedCluster({ machines: [counter], firstLevel });
+async function retryWithReorderedInput(): Promise<unknown> {
+  const { clock, nodes } = await startRoutedCluster({ machines: [counter] });
   const [, sender] = nodes;
   vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay?.coordinator());
   const send = (inputJson: string) => {
@@ -28,10 +28,6 @@ async function retryWithReorderedInput(firstLevel: number): Promise<unknown> {
   return await send('{"a":1,"b":2}');
 }
 
-it("R16: from format level 5, a forwarded retry with reordered JSON keys returns the recorded result", async () => {
-  expect(await retryWithReorderedInput(5)).toMatchObject({ results: [{ outputJson: "1" }] });
-});
-
-it("R26: at format level 4, a forwarded retry with reordered JSON keys is rejected, as in release 0.3.0", async () => {
-  await expect(retryWithReorderedInput(4)).rejects.toThrow("already used for a different request");
+it("R16: a forwarded retry with reordered JSON keys returns the recorded result", async () => {
+  expect(await retryWithReorderedInput()).toMatchObject({ results: [{ outputJson: "1" }] });
 });

@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest";
 import { createCommandHandler } from "../../testing/commands.test-support.ts";
 import { actor, createActorNode, executeStep, messageTo } from "../instances/actor.test-support.ts";
 import { farDeadline } from "../../testing/memory-cluster.test-support.ts";
-import { initialStatus } from "../../testing/memory-node.test-support.ts";
 import { transitionCommand } from "./commands.ts";
 import { type Run, remoteChange } from "./evaluation.ts";
 import { prepareCall } from "./internal-call.ts";
@@ -87,18 +86,6 @@ describe("the result of a transition", () => {
     });
     expect(batches).toBe(1);
   });
-
-  it.each([{ send: [messageTo("b")] }, { effects: { mail } }, { delete: true }])(
-    "needs format level 4 for %j",
-    async (result) => {
-      const { run, replica } = createActorNode();
-      replica.overrides.configuration = { ...initialStatus.configuration!, level: 3 };
-      await run({ state: 1, send: [], effects: { mail: null } });
-      await expect(run(result)).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
-      delete replica.overrides.configuration;
-      await run(result);
-    },
-  );
 
   it.each([
     [{ machine: "nobody", id: "b", transition: "run" }, '"nobody", which is not loaded'],

@@ -1,4 +1,3 @@
-import type { StartedEffect } from "@quorate/machine";
 import { type Tag, encodeTag } from "./tag.ts";
 import { withoutDiagnostics } from "./tag-text.ts";
 
@@ -66,9 +65,4 @@ export function describeLimitExcess(payload: Uint8Array | undefined, tag: Tag, b
 /** Whether the instance's metadata holds a message or an effect. */
 export function hasMessagesOrEffects({ outbox = [], effects = [] }: Tag): boolean {
   return outbox.length > 0 || effects.length > 0;
-}
-
-/** Whether an effect needs the feature `effectLimits`. */
-export function hasEffectLimits(effect: StartedEffect | null): boolean {
-  return effect?.limit !== undefined || effect?.startTimeoutMs !== undefined;
 }

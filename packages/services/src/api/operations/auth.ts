@@ -72,11 +72,7 @@ export const Auth: Service<"Auth"> = {
       }
       access.audit.allowed({ ...auditEntry(), on: auditSubjectOf(change) });
       await announceUsersChange(context, deadline);
-      const warning = change.kind === "enable" ? access.peerWarning() : undefined;
-      return {
-        ...(change.kind === "addToken" && { token, tokenId: change.token.id }),
-        warning: warning && `${warning.found}: ${warning.todo}`,
-      };
+      return change.kind === "addToken" ? { token, tokenId: change.token.id } : {};
     },
   },
 };

@@ -38,12 +38,11 @@ function machinesOf({ label, version = 1, isSilent }: Code) {
 
 const bundleOf = (code: Code, bytes = 0): Buffer => Buffer.from(JSON.stringify(code).padEnd(bytes));
 
-async function start({ disabled = "", exposed = "", level = 6, withoutFiles = "" } = {}) {
+async function start({ disabled = "", exposed = "", withoutFiles = "" } = {}) {
   const hosts = { broken: "", loadMs: {} as Record<string, number>, disabled };
   const isServing: Record<string, boolean | undefined> = {};
   const files: Record<string, ReturnType<typeof machinesOf>> = {};
   const testbed: StandbyCluster = await StandbyCluster.of(voters, {
-    level,
     optionsOf(name) {
       const sourceOf = (bundle: Uint8Array) => ({
         async load() {
@@ -222,8 +221,7 @@ describe("R42: a deployment", () => {
     expect(await execute("c")).toMatchObject({ outputJson: '"new"' });
   });
 
-  it("requires the format level, and the flag on every voter", async () => {
-    await expect((await start({ level: 5 })).deploy({ label: "x" })).rejects.toThrow("format level 6");
+  it("requires the flag on every voter", async () => {
     await expect((await start({ disabled: "c" })).deploy({ label: "x" })).rejects.toThrow("disabled on c");
   });
 

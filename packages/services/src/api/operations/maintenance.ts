@@ -58,10 +58,7 @@ export const Maintenance: Service<"Maintenance"> = {
       const [facts, storedMachines] = await Promise.all([host.host(), listing]);
       const { store, stage, room = "ample" } = context.replica().status();
       const { security = [], peerChain, peerAuthorities } = host.trust?.() ?? {};
-      const warnings = [
-        ["peer access", access.peerWarning()],
-        ["client access", access.clientWarning()],
-      ] as const;
+      const warning = access.clientWarning();
       return {
         storeId: store,
         stage: stage.kind,
@@ -75,9 +72,7 @@ export const Maintenance: Service<"Maintenance"> = {
         certificates: host.certificates(),
         security: [
           ...security,
-          ...warnings.flatMap(([check, warning]) =>
-            warning === undefined ? [] : [{ urgent: false, check, ...warning }],
-          ),
+          ...(warning === undefined ? [] : [{ urgent: false, check: "client access", ...warning }]),
         ],
         peerChain,
         peerAuthorities,

@@ -244,8 +244,3 @@ it("autopilot sends no probes or reads while it is disabled", async () => {
     spies.flatMap((spy) => spy.mock.calls.map(([key]) => key)).filter((key) => /^(n\d|autopilot)/.test(key)),
   ).toEqual([]);
 });
-
-it("enabling autopilot requires format level 4", async () => {
-  const { autopilot } = (await VirtualCluster.of(["n1"], { level: 3 })).node("n1");
-  await expect(autopilot.configure({ kind: "set" }, Infinity)).rejects.toThrow("then run `quorate upgrade`");
-});

@@ -86,13 +86,6 @@ describe("the directory of standbys", () => {
     expect(testbed.listedStandbys("a")).toEqual(["s"]);
   });
 
-  it("rejects a standby below format level 4, and stores nothing", async () => {
-    const testbed = await StandbyCluster.of(["a"], { level: 3 });
-    const request = { node: { name: "s", peerUrl: "http://s:1", storeId: "1" }, token: "x".repeat(16) };
-    await expect(testbed.call("a", services.Standby.Register, request)).rejects.toThrow("run `quorate upgrade`");
-    expect(await testbed.node("a").replica().read(directoryRegister, Number.POSITIVE_INFINITY)).toBeUndefined();
-  });
-
   it("admits a new standby only for an administrator, and a known one with its own token until it is removed", async () => {
     const testbed = await StandbyCluster.of(["a"]);
     const guest = await testbed.enableAuthentication("a");

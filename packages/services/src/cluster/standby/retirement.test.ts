@@ -10,7 +10,7 @@ const membersOf = (names: string) => names.split("").map((name) => memberNamed(n
 const clusterViewOf = (epoch: number, names: string, joining = "", cluster = "c"): ClusterView => ({
   cluster,
   epoch,
-  level: 4,
+  level: 7,
   members: membersOf(names),
   joining: membersOf(joining),
 });

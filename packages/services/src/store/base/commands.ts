@@ -1,30 +1,23 @@
 import { type Change, type Commands, PendingDecision } from "@quorate/replica";
 
 /**
- * The first byte of a command, which a node forwards to have another node make a change. 4 and 5 are retired: they were
- * transitions without a code fingerprint (release 0.1.0) and without a time and random seed (R30).
+ * The first byte of a command, which a node forwards to have another node make a change. Do not reuse 4, 5 or 6,
+ * which had other meanings. A node declines an unknown kind, and the sender then makes the change itself.
  */
 export const commandKind = {
   put: 1,
   delete: 2,
   compareAndSet: 3,
-  lock: 6,
   transition: 7,
-  /**
-   * The lock queue operations that release 0.2.0 would misread as kind 6. That release returns this kind to the sender
-   * unapplied.
-   */
+  /** An operation on the wait queue of a lock. */
   lockQueue: 8,
-  /**
-   * A transition that runs only after the due alarms of its instance. Release 0.2.0 would not wait for them, and
-   * returns this kind to the sender unapplied.
-   */
+  /** A transition that runs only after the due alarms of its instance. */
   transitionAfterAlarms: 9,
-  /** A put or compare-and-set with a TTL. It is sent only from format level 4. */
+  /** A put or compare-and-set with a TTL. */
   withTtl: 10,
   /** Deletes an instance but keeps its undelivered messages, which kind 2 would drop. */
   deleteState: 11,
-  /** Updates the limiter of an effect type. It is sent only from format level 5. */
+  /** Updates the limiter of an effect type. */
   limiter: 12,
   /** A compare-and-set that keeps the key's TTL or lease, which kind 3 would remove. */
   keepingExpiry: 13,

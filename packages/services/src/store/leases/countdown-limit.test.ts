@@ -7,8 +7,8 @@ import { grantLease } from "./lease.ts";
 const ttlMs = 60_000;
 const overloaded = { reason: "OVERLOADED", outcome: "not-applied" };
 
-async function start(options: Parameters<typeof startRoutedStoreCluster>[0] = {}) {
-  const { clock, nodes } = await startRoutedStoreCluster(options);
+async function start() {
+  const { clock, nodes } = await startRoutedStoreCluster();
   const [, node] = nodes;
   const newDeadline = () => clock.now() + 5_000;
   return {
@@ -32,14 +32,6 @@ describe("a node at its memory limit for leases", () => {
     await fill(1);
     await write("k", { expiry: { ttlMs }, idempotencyKey: "first" });
     expect(await read("k")).toMatchObject({ version: 1 });
-  });
-
-  it("rejects a new TTL below format level 4, but accepts the renewal of an existing one", async () => {
-    const { write, fill } = await start({ firstLevel: 3 });
-    await write("k", { expiry: { ttlMs } });
-    await fill(1);
-    await expect(write("new", { expiry: { ttlMs } })).rejects.toMatchObject(overloaded);
-    expect(await write("k", { expiry: { ttlMs } })).toMatchObject({ version: 2 });
   });
 
   it("grants leases until their additional 25% reserve is exhausted", async () => {

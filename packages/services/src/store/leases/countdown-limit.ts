@@ -5,7 +5,7 @@ import type { LeaseContext } from "./permissions.ts";
 
 type Counting = Pick<LeaseContext, "name" | "leaseExpiry" | "ttlBytesMax" | "heap">;
 
-/** Throws OVERLOADED if the node has no memory for another internal lease: a limiter, or a TTL below format level 4. */
+/** Throws OVERLOADED if the node has no memory for the internal lease of another limiter. */
 export function checkCountdownLimit(node: Counting): void {
   checkMemoryLimit(node, Math.min(node.ttlBytesMax, node.heap.leaseBytesMax));
 }

@@ -56,29 +56,23 @@ function waitForExpiry(cluster: StoreCluster): Promise<number> {
 }
 
 describe("R24: registers that expire together", () => {
-  it.each([
-    { level: 4, requestsMin: 1, requestsMax: 2, kinds: ["accept", "prepare"] },
-    { level: 5, requestsMin: 3 / 64, requestsMax: 0.1, kinds: ["acceptAll", "commit", "prepareAll"] },
-  ])(
-    "are deleted on time with at most $requestsMax requests each at format level $level",
-    async ({ level, requestsMin, requestsMax, kinds }) => {
-      const cluster = await startStoreCluster(names, { level });
-      const dueMs = cluster.now() + ttlMs;
-      const { length } = await storeRecords(cluster.node("n1"), 600);
-      await cluster.sleep(dueMs - cluster.now() - 1);
-      expect(names.map((name) => cluster.node(name).ttlExpiry.size)).toEqual([length, length, length]);
-      const counts = countRequests(cluster);
-      expect((await waitForExpiry(cluster)) - dueMs).toBeLessThan(400);
-      const perRecord = Object.values(counts).reduce((sum, count) => sum + count, 0) / (2 * length);
-      expect(Object.keys(counts).toSorted()).toEqual(kinds);
-      expect(perRecord).toBeGreaterThanOrEqual(requestsMin);
-      expect(perRecord).toBeLessThanOrEqual(requestsMax);
-      await cluster.waitUntil(() =>
-        names.every((name) => cluster.node(name).replica().status().collection.collected >= length),
-      );
-      expect(await registersOf(cluster.node("n2"), recordPrefix)).toEqual([]);
-    },
-  );
+  it("are deleted on time with at most 0.1 requests each", async () => {
+    const cluster = await startStoreCluster(names);
+    const dueMs = cluster.now() + ttlMs;
+    const { length } = await storeRecords(cluster.node("n1"), 600);
+    await cluster.sleep(dueMs - cluster.now() - 1);
+    expect(names.map((name) => cluster.node(name).ttlExpiry.size)).toEqual([length, length, length]);
+    const counts = countRequests(cluster);
+    expect((await waitForExpiry(cluster)) - dueMs).toBeLessThan(400);
+    const perRecord = Object.values(counts).reduce((sum, count) => sum + count, 0) / (2 * length);
+    expect(Object.keys(counts).toSorted()).toEqual(["acceptAll", "commit", "prepareAll"]);
+    expect(perRecord).toBeGreaterThanOrEqual(3 / 64);
+    expect(perRecord).toBeLessThanOrEqual(0.1);
+    await cluster.waitUntil(() =>
+      names.every((name) => cluster.node(name).replica().status().collection.collected >= length),
+    );
+    expect(await registersOf(cluster.node("n2"), recordPrefix)).toEqual([]);
+  });
 
   it("are deleted in transactions of at most 64 small registers, also while the disks are full", async () => {
     const cluster = await startStoreCluster(["n1"]);

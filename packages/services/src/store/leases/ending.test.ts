@@ -25,7 +25,7 @@ async function start({ keys, keyBytes, valueBytes }: Shape, options?: VirtualClu
   const cluster = await startStoreCluster(["n1"], options);
   const node = cluster.node("n1");
   const put = (key: string, value = new Uint8Array(valueBytes)) =>
-    putWithLease(node, { key, value, expiry: { lease: "l" } }, deadlineOf(node));
+    putWithLease(node, { key, value, lease: "l" }, deadlineOf(node));
   await grantLease(node, { id: "l", ttlMs: 8_000 }, deadlineOf(node));
   await Promise.all(Array.from({ length: keys }, (_, index) => put(`${index}/`.padEnd(keyBytes, "k"))));
   await acquireLock(node, { name: "job", lease: "l", by: "", value: "" }, node.clock.now());
@@ -55,22 +55,19 @@ async function watchDeletionGroups(node: StoreNode): Promise<number[]> {
 
 describe("a lease at its size limits (R24)", () => {
   it.each([
-    { how: "revoked", level: 5, limit: mebibyte, keys: 1_000, keyBytes: 1_024, valueBytes: 8 },
-    { how: "left to expire", level: 4, limit: 64 * 1024, keys: 600, keyBytes: 32, valueBytes: 1_024 },
-  ])(
-    "deletes $keys keys of $keyBytes bytes in one transaction when it is $how at format level $level",
-    async ({ how, level, limit, ...shape }) => {
-      const options = { level, optionsOf: () => ({ valueBytesMax: limit }) };
-      const { cluster, node, hasKeys, isLocked } = await start(shape, options);
-      const groups = await watchDeletionGroups(node);
-      if (how === "revoked") expect(await revokeLease(node, "l", deadlineOf(node))).toBe(true);
-      else await cluster.sleep(7_000);
-      await cluster.waitUntil(async () => !(await isLocked()));
-      expect(await hasKeys()).toBe(false);
-      await cluster.waitUntil(() => groups.length > 0);
-      expect(groups).toEqual([shape.keys]);
-    },
-  );
+    { how: "revoked", limit: mebibyte, keys: 1_000, keyBytes: 1_024, valueBytes: 8 },
+    { how: "left to expire", limit: 64 * 1024, keys: 600, keyBytes: 32, valueBytes: 1_024 },
+  ])("deletes $keys keys of $keyBytes bytes in one transaction when it is $how", async ({ how, limit, ...shape }) => {
+    const options = { optionsOf: () => ({ valueBytesMax: limit }) };
+    const { cluster, node, hasKeys, isLocked } = await start(shape, options);
+    const groups = await watchDeletionGroups(node);
+    if (how === "revoked") expect(await revokeLease(node, "l", deadlineOf(node))).toBe(true);
+    else await cluster.sleep(7_000);
+    await cluster.waitUntil(async () => !(await isLocked()));
+    expect(await hasKeys()).toBe(false);
+    await cluster.waitUntil(() => groups.length > 0);
+    expect(groups).toEqual([shape.keys]);
+  });
 
   it("completes the deletion of its values although that takes longer than a request may", async () => {
     const { cluster, node, hasKeys } = await start({ keys: 8, keyBytes: 8, valueBytes: mebibyte });
@@ -98,13 +95,15 @@ describe("a lease at its size limits (R24)", () => {
     expect(await readLeaseStatus(node, "l", deadlineOf(node))).toMatchObject({ keys: [] });
   });
 
-  it("rejects keys beyond the value limit at format level 4, until deleted keys can be pruned", async () => {
-    const options = { level: 4, optionsOf: () => ({ valueBytesMax: 4_096 }) };
-    const { node, put } = await start({ keys: 3, keyBytes: 1_024, valueBytes: 4_096 }, options);
-    const fourth = "3/".padEnd(1_024, "k");
-    await expect(put(fourth)).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", metadata: { field: "lease" } });
-    await node.replica().change("kv/0/".padEnd(1_027, "k"), () => ({ kind: "delete", output: 0 }), deadlineOf(node));
-    expect(await put(fourth)).toMatchObject({ created: true });
+  it("rejects keys whose names exceed 1 MiB as JSON, until deleted keys can be pruned", async () => {
+    const options = { optionsOf: () => ({ valueBytesMax: 4_096 }) };
+    const { node, put } = await start({ keys: 0, keyBytes: 0, valueBytes: 8 }, options);
+    // JSON doubles the size of a quote.
+    const keyAt = (index: number): string => `${index}/`.padEnd(1_024, '"');
+    await Promise.all(Array.from({ length: 511 }, (_, index) => put(keyAt(index))));
+    await expect(put(keyAt(511))).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", metadata: { field: "lease" } });
+    await node.replica().change(`kv/${keyAt(0)}`, () => ({ kind: "delete", output: 0 }), deadlineOf(node));
+    expect(await put(keyAt(511))).toMatchObject({ created: true });
   });
 
   it("splits a batch of puts that would exceed the size limit of a commit record", async () => {
@@ -145,14 +144,6 @@ describe("a lease with more than 16 MiB of values (R24)", () => {
     const startedAt = cluster.now();
     expect((await cluster.waitUntil(async () => !(await hasKeys()))) - startedAt).toBeLessThan(7_000);
     expect(await isLocked()).toBe(false);
-  });
-
-  it("is deleted in one transaction below format level 5", async () => {
-    const { cluster, node } = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte }, { level: 4 });
-    const groups = await watchDeletionGroups(node);
-    expect(await revokeLease(node, "l", deadlineOf(node))).toBe(true);
-    await cluster.waitUntil(() => groups.length > 0);
-    expect(groups).toEqual([17]);
   });
 
   it("can be revoked while the disks are full", async () => {

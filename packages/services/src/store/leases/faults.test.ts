@@ -156,7 +156,7 @@ describe("R24: a lease that gets new keys but no keep-alives, under injected fau
           while (
             (await tryRequest(async (node, until) => (await readLease(node, lease, until)) === undefined)) !== true
           ) {
-            const put = { key: `k${keys++}`, value: new Uint8Array(), expiry: { lease } };
+            const put = { key: `k${keys++}`, value: new Uint8Array(), lease };
             await tryRequest((node, until) => putWithLease(node, put, until));
             await sleep(300);
           }

@@ -302,14 +302,22 @@ describe("R24: the expiry of a key", () => {
   });
 });
 
-it("R26: below format level 4 a TTL is a lease, which still works after the upgrade", async () => {
-  const cluster = await startStoreCluster(names, { level: 3 });
+it("R26: a TTL that is stored as a lease expires, unless the key has been rewritten", async () => {
+  const cluster = await startStoreCluster(names);
   const n1 = cluster.node("n1");
   const dueMs = cluster.now() + ttlMs;
-  await write(n1, "old", { expiry });
-  await txn(n1, [{ put: { key: "rewritten", value: "v", ttlMs } }]);
-  expect(await registersOf(n1, leasePrefix)).toHaveLength(2);
-  await cluster.reconfigure("n1", names, { upgrade: true });
+  for (const [key, id] of Object.entries({
+    old: "~y6BrVzb69n5UsHtWHq6UOV53",
+    rewritten: "~BNltipHqdKoOya2y85DU8CWz",
+  })) {
+    const lease = Buffer.from(`{"ttlMs":5000,"registers":["kv/${key}"]}`);
+    const writes = new Map([
+      [`kv/${key}`, value],
+      [leasePrefix + id, lease],
+    ]);
+    const stored = { writes, tags: new Map([[`kv/${key}`, id]]), output: 0 };
+    await n1.replica().transact([...writes.keys()], () => stored, deadlineOf(n1));
+  }
   const laterMs = cluster.now() + 2 * ttlMs;
   await write(n1, "rewritten", { expiry: { ttlMs: 2 * ttlMs } });
   expect((await read(n1, "rewritten"))?.tag).toBe(ttlTag(2 * ttlMs));

@@ -20,7 +20,7 @@ it("a put that was written is not reported as not applied when pruning its lease
   vi.spyOn(replica, "read").mockRejectedValue(new ServiceError("OVERLOADED", "the read was rejected"));
 
   // The first put runs alone. The other two form one batch, and the lease has space for only one of them.
-  const put = (key: string) => putWithLease(node, { key, value: Buffer.from("v"), expiry: { lease: "l" } }, soon());
+  const put = (key: string) => putWithLease(node, { key, value: Buffer.from("v"), lease: "l" }, soon());
   const results = Promise.allSettled([put("first"), put("fits"), put("full").finally(failed.resolve)]);
   expect(await results).toMatchObject([
     { status: "fulfilled" },

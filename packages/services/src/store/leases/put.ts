@@ -10,8 +10,9 @@ import {
   describeKey,
   registerOfKey,
 } from "../kv/kv.ts";
-import { type Expiry, LeaseChanges, type LeaseTarget, leaseFor, leaseFullError, pruneLease } from "./attach.ts";
+import { LeaseChanges, leaseFullError, pruneLease } from "./attach.ts";
 import { leasePrefix } from "./content.ts";
+import { registerOfLease } from "./lease.ts";
 import type { LeaseContext } from "./permissions.ts";
 
 /** The limits of one batch of puts with the same lease, and of the queue behind it. */
@@ -19,18 +20,18 @@ const batchMax = 100;
 const batchBytesMax = 1024 * 1024;
 const waitingMax = 10_000;
 
-/** A put of a key that expires. */
-export interface ExpiringPut {
+/** A put of a key that ends with a lease. */
+export interface LeasedPut {
   readonly key: string;
   readonly value: Uint8Array;
-  readonly expiry: Expiry;
+  readonly lease: string;
   readonly condition?: Condition | undefined;
   /** The same condition as data, if it has that form. Only then can another node check it. */
   readonly expected?: Expected | undefined;
 }
 
 /** A validated put that has no result yet. */
-export interface PendingPut extends Omit<ExpiringPut, "expiry"> {
+export interface PendingPut extends Omit<LeasedPut, "lease"> {
   readonly register: string;
   /** The request context of this put. Each put keeps its own, because puts of different users are batched together. */
   readonly context: LeaseContext;
@@ -41,7 +42,7 @@ export interface PendingPut extends Omit<ExpiringPut, "expiry"> {
 
 /** Puts of different keys with the same lease, which one transaction writes. */
 export interface PutBatch {
-  readonly lease: LeaseTarget;
+  readonly lease: string;
   readonly puts: readonly PendingPut[];
   readonly registers: readonly string[];
   readonly deadline: number;
@@ -55,10 +56,10 @@ type RouteBatch = (batch: PutBatch) => Promise<readonly PendingPut[]>;
 /** The puts that wait for the running batch of their lease, by replica and lease id. */
 const queuesByReplica = new WeakMap<Replica, Map<string, PendingPut[]>>();
 
-/** Writes a key that is deleted when its lease or TTL expires, unless it has been overwritten by then. */
+/** Writes a key that is deleted when its lease ends, unless it has been overwritten by then. */
 export function putWithLease(
   node: LeaseContext,
-  { key, value, expiry, condition, expected }: ExpiringPut,
+  { key, value, lease, condition, expected }: LeasedPut,
   deadline: number,
   route: RouteBatch = ({ runHere }) => runHere(),
 ): Promise<WriteResult> {
@@ -66,35 +67,33 @@ export function putWithLease(
     const register = registerOfKey(key);
     const copy = validateAndCopyValue(node, value);
     const put = { key, register, value: copy, condition, expected, deadline, context: node, resolve, reject };
-    const lease = leaseFor(key, expiry);
-    (lease.ttlMs === undefined ? enqueuePut(node, lease, put, route) : writeBatch(node, lease, [put], route)).catch(
-      reject,
-    );
+    registerOfLease(lease);
+    enqueuePut(node, lease, put, route).catch(reject);
   });
 }
 
 /** Batches concurrent puts with the same lease. Each put also changes the lease, so they would otherwise run serially. */
-async function enqueuePut(node: LeaseContext, lease: LeaseTarget, put: PendingPut, route: RouteBatch): Promise<void> {
+async function enqueuePut(node: LeaseContext, lease: string, put: PendingPut, route: RouteBatch): Promise<void> {
   const replica = node.replica();
   const queues = getOrInsert(queuesByReplica, replica, () => new Map());
-  const running = queues.get(lease.id);
+  const running = queues.get(lease);
   if (running !== undefined) {
     if (running.length >= waitingMax) throw overloadedError(lease);
     running.push(put);
     return;
   }
   const queue = [put];
-  queues.set(lease.id, queue);
+  queues.set(lease, queue);
   while (queue.length > 0) {
     const [batch, nowMs] = [takeBatch(queue, replica), node.clock.now()];
     for (const { deadline, reject } of batch) if (deadline <= nowMs) reject(overloadedError(lease));
     const puts = batch.filter(({ deadline }) => deadline > nowMs);
     if (puts.length > 0) await writeBatch(node, lease, puts, route);
   }
-  queues.delete(lease.id);
+  queues.delete(lease);
 }
 
-function overloadedError({ id }: LeaseTarget): ServiceError {
+function overloadedError(id: string): ServiceError {
   return new ServiceError("OVERLOADED", `too many concurrent puts use lease ${id}; retry later`);
 }
 
@@ -115,7 +114,7 @@ function takeBatch(queue: PendingPut[], replica: Replica): readonly PendingPut[]
 /** Writes a batch of puts. Every put of the batch is eventually resolved or rejected. */
 async function writeBatch(
   node: LeaseContext,
-  lease: LeaseTarget,
+  lease: string,
   puts: readonly PendingPut[],
   route: RouteBatch,
 ): Promise<void> {
@@ -124,9 +123,8 @@ async function writeBatch(
     unsettled = await writePutsThatFit(node, lease, puts, route);
     if (unsettled.length === 0) return;
     const wanted = unsettled.map(({ register }) => register);
-    await pruneLease(node, lease.id, wanted, latestDeadline(unsettled));
-    for (const { reject } of await writePutsThatFit(node, lease, unsettled, route))
-      reject(leaseFullError(node, lease.id));
+    await pruneLease(node, lease, wanted, latestDeadline(unsettled));
+    for (const { reject } of await writePutsThatFit(node, lease, unsettled, route)) reject(leaseFullError(node, lease));
   } catch (error) {
     if (unsettled.length > 1 && error instanceof OperationError && error.reason === "VALUE_TOO_LARGE") {
       // The batch does not fit into a commit record together with a long list of keys, but each of its puts does.
@@ -146,11 +144,11 @@ async function writeBatch(
  */
 function writePutsThatFit(
   node: LeaseContext,
-  lease: LeaseTarget,
+  lease: string,
   puts: readonly PendingPut[],
   route: RouteBatch,
 ): Promise<readonly PendingPut[]> {
-  const registers = [...puts.map(({ register }) => register), leasePrefix + lease.id];
+  const registers = [...puts.map(({ register }) => register), leasePrefix + lease];
   const runHere = (shouldYield?: () => boolean) => writeLocally(node, batch, shouldYield);
   const batch: PutBatch = { lease, puts, registers, deadline: latestDeadline(puts), runHere };
   return route(batch);
@@ -161,7 +159,6 @@ async function writeLocally(
   { lease, puts, registers, deadline }: PutBatch,
   shouldYield: (() => boolean) | undefined,
 ): Promise<readonly PendingPut[]> {
-  // Below format level 4, a revision stays unknown if another node completes the transaction.
   const revisions = new Map(registers.map((key) => [key, Promise.withResolvers<string>()]));
   const outcomes = await node.replica().transact(
     registers,
@@ -188,7 +185,7 @@ type Outcome = Omit<WriteResult, "revision"> | ServiceError | "full";
 
 /** The writes of a batch, and the outcome of each put. As in a transaction, the condition is checked before the lease. */
 function resolveBatch(
-  lease: LeaseTarget,
+  lease: string,
   puts: readonly PendingPut[],
   contents: Contents,
 ): Resolution<ReadonlyMap<PendingPut, Outcome>> {
@@ -205,7 +202,7 @@ function resolveBatch(
     outcomes.set(put, rejection ?? { created: current === undefined, version: (current?.version ?? 0) + 1 });
     if (rejection !== undefined) continue;
     writes.set(register, value);
-    tags.set(register, lease.id);
+    tags.set(register, lease);
   }
   leases.addTo(writes);
   return { writes, tags, output: outcomes };

@@ -1,7 +1,7 @@
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { ManualClock } from "../base/manual-clock.test-support.ts";
-import { MemoryReplica, memoryStoreNode, stableConfigurationOf } from "../../testing/store-nodes.test-support.ts";
+import { MemoryReplica, memoryStoreNode } from "../../testing/store-nodes.test-support.ts";
 import { lockCommands } from "./commands.ts";
 import { encodeContent, leasePrefix, parseLock, lockPrefix } from "../leases/content.ts";
 import { RestoredFences } from "./fencing-tokens.ts";
@@ -46,7 +46,7 @@ async function setUp(valueBytesMax = 1024 * 1024) {
     release: (by: string | number, lease?: string) => releaseLock(node, lockRequest(by, lease)),
     holder: () => readHolder(node, { name: "job", otherThan: undefined }, 0),
     /** Queues the callers 0 to `count` - 1, which get the tokens 1 to `count`. */
-    fill: async (count: number, leaseOf: (index: number) => string = () => "a") => {
+    fill: async (count: number, leaseOf: (index: number) => string = () => "a", valueLength = 0) => {
       await acquireLock(node, lockRequest(0, leaseOf(0)), 0);
       const rest = Array.from({ length: count - 1 }, (_, index) => lockRequest(index + 1, leaseOf(index + 1)));
       const { fence, places } = storedLock();
@@ -54,7 +54,14 @@ async function setUp(valueBytesMax = 1024 * 1024) {
         (JSON.parse(Buffer.from(replica.registers.get(leasePrefix + id)!.payload).toString()) as { grant: string })
           .grant;
       const added = rest.map(({ lease, by, value }, index) => {
-        return { lease, by, value, fence: fence + index + 1, grant: grantOf(lease), requests: [`request ${by}`] };
+        return {
+          lease,
+          by,
+          value: value.padEnd(valueLength),
+          fence: fence + index + 1,
+          grant: grantOf(lease),
+          requests: [`request ${by}`],
+        };
       });
       await replica.write(register, encodeContent({ fence: fence + added.length, places: [...places, ...added] }));
     },
@@ -121,13 +128,16 @@ describe("a lock with a long wait queue", () => {
   });
 
   it("rejects a waiter if the whole queue would no longer fit in its register", async () => {
-    const { replica, fill, page, join } = await setUp(8_000);
-    await fill(100);
+    const { node, party, fill, page } = await setUp(8_000);
+    const joinWithLargeValue = (by: string) => acquireLock(node, { ...party(by), value: "v".repeat(1_000) }, 0);
+    await fill(900, undefined, 1_000);
     await page();
-    // From level 5, a value limit below 1 MiB does not apply to locks.
-    await join("last");
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 4 };
-    await expect(join("new")).rejects.toMatchObject({ reason: "OVERLOADED" });
+    // A value limit below 1 MiB does not apply to locks.
+    await joinWithLargeValue("next");
+    const joinMore = async (): Promise<void> => {
+      for (let index = 0; index < 50; index++) await joinWithLargeValue(`new ${index}`);
+    };
+    await expect(joinMore()).rejects.toMatchObject({ reason: "OVERLOADED" });
   });
 
   it("does not revive a waiter that left while its queue page was being written", async () => {
@@ -301,16 +311,10 @@ describe("R24: a free lock", () => {
     expect(storedLock().places.map(({ fence }) => fence)).toEqual(isReleased ? [3] : [2, 3]);
   });
 
-  it("is deleted only from format level 4 on, while a held lock is kept", async () => {
-    const { node, replica, clock, join, keys: keysWithPrefix, maintain } = await setUp();
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
+  it("is deleted, while a held lock is kept", async () => {
+    const { node, replica, join, keys: keysWithPrefix, maintain } = await setUp();
     await replica.write(register, encodeContent({ fence: 700, places: [] }));
     await acquireLock(node, { name: "held", lease: "b", by: "", value: "" }, 0);
-    const reads = vi.spyOn(replica, "read");
-    node.lockMaintenance.begin(node);
-    await clock.advance(60_000);
-    expect(reads).not.toHaveBeenCalled();
-    delete replica.overrides.configuration;
     await maintain(() => expect(keysWithPrefix(lockPrefix)).toEqual([`${lockPrefix}held`]));
     expect(await join("")).toEqual({ fence: 701, ahead: 0 });
   });

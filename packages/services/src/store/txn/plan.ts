@@ -1,7 +1,7 @@
 import type { Txn, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import type { ServiceError } from "../base/error.ts";
-import type { LeaseChanges, LeaseTarget } from "../leases/attach.ts";
+import type { LeaseChanges } from "../leases/attach.ts";
 import { leasePrefix } from "../leases/content.ts";
 
 /** A fully validated transaction. */
@@ -35,7 +35,7 @@ export interface Operation {
   readonly mayChange: boolean;
   readonly deletesInstance?: true;
   /** The lease that a put attaches its key to. The transaction must include its register. */
-  readonly lease?: LeaseTarget | undefined;
+  readonly lease?: string | undefined;
   readonly evaluate: (current: Current | undefined, leases: LeaseChanges) => Evaluated | Promise<Evaluated>;
 }
 
@@ -60,7 +60,7 @@ export function registersOf({ compare, success, failure }: Plan): readonly strin
 
 /** The registers of the leases that a transaction attaches keys to. */
 export function leaseRegistersOf({ success, failure }: Plan): readonly string[] {
-  return [...new Set([...success, ...failure].flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : [])))];
+  return [...new Set([...success, ...failure].flatMap(({ lease }) => (lease ? [leasePrefix + lease] : [])))];
 }
 
 /** Whether a step is a put that keeps its key's TTL or lease, because the transaction depends on that key (R24). */

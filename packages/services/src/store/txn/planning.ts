@@ -66,8 +66,8 @@ function isRetriedPut({ retry, preview, success }: Txn<TxnStep>): boolean {
 async function pruneLeases(node: TxnContext, operations: readonly Operation[], deadline: number): Promise<void> {
   const wanted = new Map<string, string[]>();
   for (const { lease, register } of operations) {
-    if (lease === undefined || lease.ttlMs !== undefined) continue;
-    getOrInsert(wanted, lease.id, () => []).push(register);
+    if (lease === undefined) continue;
+    getOrInsert(wanted, lease, () => []).push(register);
   }
   await Promise.all([...wanted].map(([id, registers]) => pruneLease(node, id, registers, deadline)));
 }
@@ -162,15 +162,15 @@ export function checkUnconditional({ ifRevision }: { readonly ifRevision: string
 
 function planPut(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry | undefined): Operation {
   const [register, payload] = [registerOfKey(key), validateAndCopyValue(node, value)];
-  const { lease, tag } = expiry === undefined ? {} : resolveExpiry(node, key, expiry);
+  const { lease, tag } = expiry === undefined ? {} : resolveExpiry(expiry);
   return {
     register,
     mayChange: true,
     lease,
     evaluate: (current, leases) => {
-      const rejection = lease && leases.attach(node, lease, register);
+      const rejection = lease === undefined ? undefined : leases.attach(node, lease, register);
       if (lease !== undefined && rejection !== undefined)
-        return () => (rejection === "full" ? leaseFullError(node, lease.id) : rejection);
+        return () => (rejection === "full" ? leaseFullError(node, lease) : rejection);
       const answer = { kind: "put", revision: "", version: 0, created: current === undefined } as const;
       return { answer, write: { payload, tag } };
     },

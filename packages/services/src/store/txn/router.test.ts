@@ -203,11 +203,6 @@ describe("transaction routing", () => {
     expect(await countWrites(cluster.nodes[0])).toEqual([Math.ceil(done / 2), 0]);
   });
 
-  it("forwards nothing below format level 4", async () => {
-    const cluster = await startRoutedStoreCluster({ firstLevel: 3 });
-    expect((await runLoad(cluster, [...cluster.nodes, ...cluster.nodes], 300)).relayed).toBe(0);
-  });
-
   it("batches concurrent requests and their responses into one frame each", async () => {
     const { cluster, sender } = await startForwardingCluster();
     await send(sender);

@@ -11,9 +11,9 @@ import type { TxnContext } from "../txn/context.ts";
  * fit in the lease.
  */
 export function routePuts(node: TxnContext, batch: PutBatch): Promise<readonly PendingPut[]> {
-  const { lease, puts, registers, deadline, runHere } = batch;
+  const { puts, registers, deadline, runHere } = batch;
   const hasLocalCondition = puts.some(({ condition, expected }) => condition !== undefined && expected === undefined);
-  if (lease.ttlMs !== undefined || hasLocalCondition) return runHere();
+  if (hasLocalCondition) return runHere();
   const forward = async (coordinator: StoreId) => ((await forwardPuts(node, coordinator, batch)) ? [] : undefined);
   return node.router.route(node, { registers, mayWrite: true, followsOwner: false, runHere, forward }, deadline);
 }
@@ -37,14 +37,13 @@ async function forwardPuts(node: TxnContext, coordinator: StoreId, batch: PutBat
   if (result?.succeeded !== true) return false;
   for (const [at, put] of puts.entries()) {
     const { revision, version, created } = result.results[at] as WriteResult;
-    // The revision is empty if the response of a coordinator of release 0.5.0 was lost, because it records none.
     put.resolve({ revision, version, created });
   }
   return true;
 }
 
 function toTransaction({ lease, puts }: PutBatch): Txn<TxnStep> {
-  const expiry = { kind: "lease", lease: lease.id } as const;
+  const expiry = { kind: "lease", lease } as const;
   const compare = puts.flatMap(({ key, expected }): TxnComparison[] =>
     expected === undefined ? [] : [{ key, machine: "", id: "", result: "EQUAL", target: expected }],
   );

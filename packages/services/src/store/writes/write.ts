@@ -7,7 +7,8 @@ import {
   toPrecondition,
 } from "../idempotency/idempotency.ts";
 import { type WriteResult, deleteKey, putKey, putKeyIf } from "../kv/kv.ts";
-import { type Expiry, type NoExpiry, isNoExpiry, ttlForTag } from "../leases/attach.ts";
+import { type Expiry, type NoExpiry, isNoExpiry } from "../leases/attach.ts";
+import { checkTtl } from "../leases/lease.ts";
 import { putWithLease } from "../leases/put.ts";
 import { type TxnResult, transact } from "../txn/txn.ts";
 import type { TxnContext } from "../txn/context.ts";
@@ -44,12 +45,13 @@ export function put(node: TxnContext, request: Put, deadline: number): Promise<W
 
 async function putExpiring(node: TxnContext, request: Put, expiry: Expiry, deadline: number): Promise<WriteResult> {
   const { key, value, condition } = request;
-  const ttlMs = ttlForTag(node, key, expiry);
-  if (ttlMs === undefined) {
+  if ("lease" in expiry) {
     const expected = condition === undefined || "holds" in condition ? undefined : condition;
-    const expiring = { key, value, expiry, condition: toPrecondition(condition), expected };
-    return await putWithLease(node, expiring, deadline, (batch) => routePuts(node, batch));
+    const leased = { key, value, lease: expiry.lease, condition: toPrecondition(condition), expected };
+    return await putWithLease(node, leased, deadline, (batch) => routePuts(node, batch));
   }
+  const { ttlMs } = expiry;
+  checkTtl(ttlMs);
   return await (condition === undefined
     ? putKey(node, key, value, deadline, ttlMs)
     : putKeyIf(node, key, condition, value, deadline, ttlMs));
