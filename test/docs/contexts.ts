@@ -40,6 +40,30 @@ const copyIcbm = `cp "$REPOSITORY/packages/machine/examples/icbm.ts" .`;
 const saveScript = (name: string, body: string): string =>
   `printf '#!/bin/sh\\n%s\\n' '${body}' >${name}; chmod +x ${name}`;
 
+/** All hosts are this one. Remote commands are only parsed, so that its user accounts are not changed. */
+const stubRemoteHosts = `mkdir -p /etc/quorate
+  ssh() { bash -n -c "\${*:2}"; }
+  scp() { local target=\${!#}; cp "\${@:1:$#-1}" "\${target#*:}"; }`;
+
+/** Starts the cluster that the deployment guide sets up. `start_host NUMBER FLAGS...` starts one more of its nodes. */
+const startDeployedCluster = `quorate cert n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3
+  start_host() {
+    quorate start --name n$1 --data-dir host$1 --listen-url https://10.0.0.$1:4270 --listen-http-url https://10.0.0.$1:4280 \\
+      --cert-file certs/n$1.pem --key-file certs/n$1.key --trusted-ca-file certs/ca.pem --client-cert-auth "\${@:2}"
+  }
+  start_host 1 --form
+  for n in 2 3; do start_host $n --join https://10.0.0.1:4270; done
+  export QUORATE_ENDPOINTS=https://10.0.0.1:4270,https://10.0.0.2:4270,https://10.0.0.3:4270
+  export QUORATE_CACERT=certs/ca.pem QUORATE_CERT=certs/client.pem QUORATE_KEY=certs/client.key
+  quorate user add alice --role admin --out alice.token
+  quorate auth enable --token-file alice.token
+  export QUORATE_TOKEN_FILE=alice.token
+  quorate put greeting hello`;
+
+/** Runs a command that starts a node with the variables of a systemd environment file, and without the workstation's. */
+const startWithEnvironment = (file: string, command: string): string =>
+  `(unset \${!QUORATE_@}; set -a; source ${file}; ${command}) >${file}.json & await_output ready ${file}.json $!`;
+
 /** A machine definition with one transition, which accepts and stores any input. */
 function machineSource(name: string, initial: object, transition: string): string {
   const anyInput = `{ "~standard": { version: 1, vendor: "test", validate: (value) => ({ value }) } }`;
@@ -322,28 +346,32 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     },
   },
   "docs/operations/backup.md": {
-    setup: "start_node; quorate put greeting hello",
+    setup: startDeployedCluster,
     blocks: {
-      "backup save": {
-        before: "mkdir -p /etc/quorate; echo a long passphrase >/etc/quorate/backup.key",
-        after: "quorate backup get /backups/*.backup greeting --passphrase-file /etc/quorate/backup.key",
+      "--passphrase-file": {
+        before: `mkdir -p /etc/quorate; echo a long passphrase >/etc/quorate/backup.key
+          QUORATE_TOKEN_FILE=archiver.token`,
+        after: `quorate backup get /backups/*.backup greeting --passphrase-file /etc/quorate/backup.key
+          QUORATE_TOKEN_FILE=alice.token`,
         prints: /^hello/m,
       },
-      "--restore": {
-        before: "quorate backup save monday.backup",
-        after: "quorate get greeting --endpoints http://127.0.0.1:4370",
+      "quorate get greeting": { prints: /^hello$/m },
+      QUORATE_RESTORE: {
+        before: "stop_all; rm -r host?; cp monday.backup /etc/quorate",
+        saveAs: "restore.env",
+        after: startWithEnvironment("restore.env", "start_host 1"),
+      },
+      QUORATE_JOIN: {
+        saveAs: "join.env",
+        after: `${startWithEnvironment("join.env", "start_host 2")}
+          quorate get greeting --endpoints https://10.0.0.2:4270`,
         prints: /^hello$/m,
       },
     },
   },
   "docs/operations/deployment.md": {
     blocks: {
-      // All three machines are this host. Remote commands are only parsed, so that its user accounts are not changed.
-      "quorate cert": {
-        before: `mkdir -p /etc/quorate
-          ssh() { bash -n -c "\${*:2}"; }
-          scp() { local target=\${!#}; cp "\${@:1:$#-1}" "\${target#*:}"; }`,
-      },
+      "quorate cert": { before: stubRemoteHosts },
       QUORATE_NAME: { saveAs: "quorate.env", after: "start_machines quorate.env" },
       "--insecure": {
         before: `stop_all
@@ -364,6 +392,9 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "member replace": { prints: /^n1,.*\nn4,.*\ngreeting\nhello$/m },
       MemberRemove: { prints: /DONE"[^]*"name": "n5"[^]*DONE"[^]*DONE"/ },
       "node resize.mts": { prints: /^n1 n7$/m },
+      "quorate cert": { before: `stop_all\n${stubRemoteHosts}\n${startDeployedCluster}` },
+      QUORATE_NAME: { saveAs: "n4.env", after: startWithEnvironment("n4.env", "quorate start --data-dir host4") },
+      "-cacert": { after: "quorate member list", prints: /DONE"[^]*^n2,.*\nn4,/m },
     },
   },
   "docs/operations/witness.md": {

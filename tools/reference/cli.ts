@@ -45,12 +45,16 @@ function flagRows(command: Command): readonly Parameter[] {
     .map((option) => [code(option.flags), escapeMarkdown(help.optionDescription(option))]);
 }
 
-/** The notes and examples that `--help` prints after the flags. */
-function epilogueOf(command: Command): string {
+/** The notes that `--help` prints after the flags, without its examples. */
+function notesOf(command: Command): string {
   let text = "";
   command.configureOutput({ writeOut: (part) => (text += part), getOutHelpWidth: () => 120 }).outputHelp();
-  const epilogue = text.replace(command.helpInformation(), "").replace(/^\n+/, "").trimEnd();
-  return epilogue === "" ? "" : `\`\`\`text\n${epilogue}\n\`\`\``;
+  const epilogue = text.replace(command.helpInformation(), "");
+  const notes = epilogue
+    .replace(/^Examples:\n( .*\n?)*/m, "")
+    .replace(/^\n+/, "")
+    .trimEnd();
+  return notes === "" ? "" : `\`\`\`text\n${notes}\n\`\`\``;
 }
 
 function isIn(parameters: readonly Parameter[], [name, description]: Parameter): boolean {
@@ -81,7 +85,7 @@ function commandSection(command: Command): readonly string[] {
     renderParameters([...positionals, ...accepted.filter((flag) => !isIn(describedElsewhere, flag))]),
     shared.length === 0 ? "" : `[Shared flags](#shared-flags): ${shared.join(", ")}`,
     takesServerFlags ? "It also takes the [server flags](server-flags.md) that configure a node." : "",
-    epilogueOf(command),
+    notesOf(command),
   ];
 }
 
@@ -102,15 +106,18 @@ const program = await buildProgram(createShell(surroundings), surroundings, star
 const globalFlags = flagRows(program);
 const sharedFlags = findSharedFlags(descendantsOf(program)).filter((flag) => !isIn(globalFlags, flag));
 
-/** The reference of all subcommands, with the same text as `--help`. */
+/** The reference of all subcommands, with the same text as `--help`, which alone has the examples. */
 export function renderCliPage(): string {
   return renderPage([
     "# Command-line reference",
+    "`quorate SUBCOMMAND --help` prints the same text, with examples. `quorate --version` prints the version.",
     renderIndex(),
     "## Global flags",
     "These flags go before or after the subcommand. They do not apply to `start` and `dev`. Put a value that begins with a dash after `--`.",
-    renderParameters(globalFlags),
-    "An error is three lines on stderr (problem, subject, next step), or one object with `-w json`. See [exit codes](errors.md#exit-codes).",
+    // `--version` is accepted only without a subcommand.
+    renderParameters(globalFlags.filter(([name]) => name !== code("--version"))),
+    "Errors go to standard error, as text or, with `-w json`, as one object. See [exit codes](errors.md#exit-codes).",
+    "Control characters in the output are escaped as in JSON, so that stored text cannot control a terminal. If the output is redirected, the `simple` format prints keys and values exactly.",
     "## Shared flags",
     "Each subcommand lists those that it takes.",
     renderParameters(sharedFlags),
@@ -126,6 +133,10 @@ export function renderServerFlagsPage(): string {
     "# Server flags",
     "The flags of `quorate start`. As an environment variable, `--listen-url` is `QUORATE_LISTEN_URL`.",
     renderTable(["Flag", "Description"], rows),
-    epilogueOf(start),
+    notesOf(start),
+    "In a path, a leading `~` is the home directory.",
+    "## Text files",
+    "Configuration files, certificates, tokens, passwords, passphrases, transactions and imports must be UTF-8, or UTF-16 with a byte order mark. A passphrase file may also hold a binary key.",
+    "Each may be a pipe, such as `<(command)`. A process reads a pipe only once, so it does not reload certificates from one.",
   ]);
 }

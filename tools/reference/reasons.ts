@@ -73,7 +73,7 @@ export const clientReasons: Readonly<Record<string, string>> = {
 export const libraryReasons: Readonly<Record<string, string>> = {
   CANCELLED: "The caller's `AbortSignal` was aborted. For a write, see [when a retry is safe](#outcomes)",
   CLIENT_CLOSED: "The client or the embedded node was closed",
-  UNIMPLEMENTED: "The node runs an older release that lacks this call. [Upgrade](../operations/upgrading.md) it",
+  UNIMPLEMENTED: "The node's release lacks this call. [Upgrade](../operations/upgrading.md) it",
   LEASE_LOST: "The lease could not be renewed in time. Stop the work that it protects",
   LOG_TRIMMED: "The requested log entries were trimmed. Resume at the position in `metadata.begin`",
   CANNOT_LISTEN: "`open()` could not bind its listen address",

@@ -50,7 +50,7 @@ export interface AutopilotAttempt {
 export interface AutopilotStatus {
   /** `idle`: there is nothing to do. `waiting`: time must pass. `blocked`: an operator must act. */
   readonly state: "off" | "paused" | "idle" | "waiting" | "blocked" | "changing";
-  /** The cause of the state, as a stable code such as `no-standby`. See docs/reference/membership.md. */
+  /** The cause of the state, as a stable code such as `no-standby`. See docs/operations/autopilot.md. */
   readonly reason: string;
   /** What autopilot will do next and why, for humans. */
   readonly explanation: string;

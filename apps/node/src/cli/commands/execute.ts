@@ -18,7 +18,7 @@ export function executeCommand(shell: Shell): Command {
     [`execute icbm launch-1 sign '{"general":"Lee"}'`, "execute counter hits increment"],
   );
   return command
-    .argument("<machine>", "the name of a state machine that the nodes loaded with --machines")
+    .argument("<machine>", "the name of a state machine that the cluster runs")
     .argument("<id>", "the instance ID")
     .argument("<transition>", "the name of the transition")
     .argument("[json]", "the transition's input, as JSON")

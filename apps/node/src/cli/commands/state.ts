@@ -27,7 +27,7 @@ export function stateCommand(shell: Shell): Command {
     ],
   );
   return command
-    .argument("<machine>", "the name of a state machine that the nodes loaded with --machines")
+    .argument("<machine>", "the name of a state machine that the cluster runs")
     .argument("[id]", "the instance ID; omit it to list all instances that have a stored state")
     .option("--prefix <prefix>", "list only instances whose ID has this prefix")
     .option("--count-only", "print only the number of instances")

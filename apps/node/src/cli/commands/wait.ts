@@ -21,7 +21,7 @@ export function waitCommand(shell: Shell): Command {
     ],
   );
   return command
-    .argument("<machine>", "the name of a state machine that the nodes loaded with --machines")
+    .argument("<machine>", "the name of a state machine that the cluster runs")
     .argument("<id>", "the instance ID; the instance need not exist yet")
     .option(
       "--match <json>",
