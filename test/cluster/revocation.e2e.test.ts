@@ -1,46 +1,34 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Client, connect } from "@quorate/client";
-import { type Cluster, quorate } from "@quorate/harness";
-import { eventually, hangMs } from "@quorate/harness/wait";
-import { expect, it, onTestFinished } from "vitest";
-import { addAdministrator, withCluster } from "./support/cluster-fixture.ts";
+import { quorate } from "@quorate/harness";
+import { eventually } from "@quorate/harness/wait";
+import { expect, it } from "vitest";
+import { withCluster } from "./support/cluster-fixture.ts";
+import { longTimeoutFlags } from "./support/flags.ts";
 import { exchangeBytes } from "./support/peer-stream.ts";
+import {
+  clientOf,
+  credentialsOf,
+  enableAuthentication,
+  expectRevoked,
+  removeUnderWrites,
+} from "./support/revocation.ts";
 
-function clientOf(endpoints: readonly string[], token?: string): Client {
-  const client = connect({ endpoints, token, timeoutMs: hangMs });
-  onTestFinished(() => client.close());
-  return client;
-}
-
-/** Resolves when every member has saved the peer key and its own token. */
-async function enableAuthentication(cluster: Cluster): Promise<{ client: Client; token: string }> {
-  const token = await addAdministrator(clientOf(cluster.endpoints()));
-  const client = clientOf(cluster.endpoints(), token);
-  await client.auth.change({ enabled: true });
-  for (const { info } of cluster.runningNodes()) {
-    const own = await eventually(() => credentialsOf(cluster, info.name));
-    for (const url of cluster.endpoints()) await eventually(() => clientOf([url], own.token).auth.whoAmI());
-  }
-  return { client, token };
-}
-
-function credentialsOf(cluster: Cluster, name: string): { keys: string; token: string } {
-  const read = (file: string): string => readFileSync(join(cluster.node(name).directory, file), "utf8");
-  return {
-    keys: (JSON.parse(read("quorate-peers.json")) as { keys: string }).keys,
-    token: read("quorate-pass").trim(),
-  };
-}
-
-async function expectRevoked(cluster: Cluster, name: string, { keys, token } = credentialsOf(cluster, name)) {
-  for (const { info } of cluster.runningNodes().filter((node) => node.info.name !== name)) {
-    const stream = () => exchangeBytes(info.grpcUrl, [], { credential: keys });
-    await eventually(async () => expect((await stream()).code).toBe("UNAUTHENTICATED"));
-    const read = () => clientOf([info.grpcUrl], token).get("a");
-    await eventually(() => expect(read()).rejects.toMatchObject({ reason: "UNAUTHENTICATED" }));
-  }
-}
+it("replacing the peer key fails no write, and cuts no stream between the remaining members", async () => {
+  const flags = [...longTimeoutFlags, "--log-level", "debug"];
+  await withCluster({ names: ["n1", "n2", "n3", "n4", "n5"], flags }, async (cluster) => {
+    const { token } = await enableAuthentication(cluster);
+    const enabledAt = new Date().toISOString();
+    const reports = await removeUnderWrites(cluster, token, ["n5", "n4"]);
+    expect(reports.flatMap(({ notApplied, unknown }) => [...notApplied, ...unknown])).toEqual([]);
+    const cuts = cluster
+      .runningNodes()
+      .flatMap((node) => node.logs().filter((line) => line.includes('"peer disconnected"')))
+      .map((line) => JSON.parse(line) as { time: string; address: string })
+      .filter(({ time, address }) => time > enabledAt && cluster.endpoints().includes(address));
+    expect(cuts).toEqual([]);
+  });
+});
 
 it("removing a member or a standby revokes its peer key, and a member that was down learns the new one", async () => {
   await withCluster({ names: ["n1", "n2", "n3", "n4"], flags: [] }, async (cluster) => {

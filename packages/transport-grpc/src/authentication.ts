@@ -1,4 +1,5 @@
 import type { Metadata, ServerDuplexStream } from "@grpc/grpc-js";
+import type { StoreId } from "@quorate/replica";
 
 /** The identity of a peer that opens a stream to this node. */
 export interface PeerCaller {
@@ -23,6 +24,16 @@ export interface PeerAuthentication {
   refusalOf(caller: PeerCaller): string | undefined;
   /** Called when a stream is accepted. `cluster` is the cluster id that the peer claims. */
   accepted(caller: PeerCaller, cluster: string | undefined): void;
+  /**
+   * Whether an open stream has an outdated credential, but comes from a peer that is still trusted. `reauthenticate`
+   * then gives the peer time to replace the stream. `store` is the id that the peer has sent on it.
+   */
+  mayRenew?(caller: PeerCaller, store: StoreId): boolean;
+  /**
+   * Whether the peer of an outgoing stream is still trusted. If so, `reauthenticate` opens a stream with the new
+   * credential before it closes this one.
+   */
+  isTrustedAt?(address: string, store: StoreId): boolean;
 }
 
 const credentialKey = "quorate-peer-credential";

@@ -120,6 +120,16 @@ export class Dialer {
     if (this.#isRetryPending) this.#onProbeConnected(0);
   }
 
+  /** Ends all attempts, and starts a new one at once if a stream is still needed. */
+  restart(reason: string): void {
+    if (!this.#hooks.isWanted()) return this.stop(reason);
+    this.#failures = 0;
+    this.#quietUntilMs = 0;
+    this.#cancelRetry();
+    this.#endAttempts(reason);
+    this.startDialing();
+  }
+
   /** Stops dialing, and ends all attempts. */
   stop(reason: string): void {
     this.#cancelRetry();

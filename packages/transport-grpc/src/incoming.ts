@@ -1,38 +1,55 @@
 import { Metadata, status } from "@grpc/grpc-js";
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { messageOf } from "@quorate/primitives";
-import type { Frame, PeerConnection, StoreId } from "@quorate/replica";
+import type { Frame, PeerConnection, ProposerId, StoreId } from "@quorate/replica";
 import { type Hello, codecProtocol, handshakeMetadataOf, readHello, highestProtocolOf, storeIdOf } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { SendQueue } from "./send-queue.ts";
 import { encodeWithinLimit } from "./codec/split.ts";
 
-/** A stream opened by a peer. Responses use the stream on which the request arrived. */
+/** A link's callbacks to its transport. */
+export interface IncomingHooks {
+  receive(bytes: Buffer, from: IncomingLink): void;
+  /** Called once. */
+  ended(link: IncomingLink): void;
+  /** Returns the newest open stream from the process that opened an ended one. */
+  successorOf(link: IncomingLink): IncomingLink | undefined;
+}
+
+/** How long a trusted peer has to learn a new credential and replace its stream. */
+const renewalMs = 10_000;
+
+/**
+ * A stream opened by a peer. Responses use the stream on which the request arrived or, once that has ended, the one that
+ * has replaced it.
+ */
 export class IncomingLink implements PeerConnection {
   readonly address: string;
   readonly localProtocol: number = codecProtocol;
   readonly protocol: number;
+  readonly process: ProposerId;
   store: StoreId | null;
   readonly #call: ServerDuplexStream<Buffer, Buffer>;
   readonly #options: GrpcTransportOptions;
   readonly #queue: SendQueue;
-  readonly #onEnded: (link: IncomingLink) => void;
+  readonly #hooks: IncomingHooks;
+  #cancelRenewal: (() => void) | undefined;
   #isUp = true;
 
-  /** The handshake must be complete, with `hello` from the peer. `onEnded` is called once. */
+  /** The handshake must be complete, with `hello` from the peer. */
   constructor(
     call: ServerDuplexStream<Buffer, Buffer>,
     hello: Hello,
     options: GrpcTransportOptions,
-    receive: (bytes: Buffer, from: IncomingLink) => void,
-    onEnded: (link: IncomingLink) => void,
+    hooks: IncomingHooks,
   ) {
     this.address = call.getPeer();
     this.protocol = highestProtocolOf(hello);
     this.store = storeIdOf(hello);
     this.#call = call;
     this.#options = options;
-    this.#onEnded = onEnded;
+    this.#hooks = hooks;
+    this.process = hello.process;
     const onDropped = (frames: number): void =>
       this.#reportDropped(frames, "the peer is disconnected or reads too slowly");
     const { clock, limits } = options;
@@ -43,12 +60,12 @@ export class IncomingLink implements PeerConnection {
     call.on("cancelled", () => this.#end("the peer cancelled the stream, or its connection broke"));
     call.on("end", () => this.#end("the peer ended the stream"));
     call.on("data", (bytes: Buffer) => {
-      if (this.#isUp) receive(bytes, this);
+      if (this.#isUp) hooks.receive(bytes, this);
     });
   }
 
   send(frame: Frame): void {
-    if (!this.#isUp) return;
+    if (!this.#isUp) return this.#hooks.successorOf(this)?.send(frame);
     const encoded = encodeWithinLimit(frame, this.#options.limits.frameBytesMax, (reason) =>
       this.#reportDropped(1, reason),
     );
@@ -60,6 +77,11 @@ export class IncomingLink implements PeerConnection {
     this.#end("this node is closing its peer streams");
   }
 
+  /** Calls `onOverdue` unless the peer replaces the stream in time. A further call does not extend the time. */
+  awaitRenewal(onOverdue: () => void): void {
+    this.#cancelRenewal ??= this.#options.clock.after(renewalMs, onOverdue);
+  }
+
   /** Ends the stream of a peer that is no longer trusted. Frames that still arrive are dropped. */
   revoke(reason: string): void {
     rejectCall(this.#call, status.UNAUTHENTICATED, "UNAUTHENTICATED", reason);
@@ -68,10 +90,13 @@ export class IncomingLink implements PeerConnection {
   #end(reason: string): void {
     if (!this.#isUp) return;
     this.#isUp = false;
-    this.#queue.reset();
+    this.#cancelRenewal?.();
+    this.#hooks.ended(this);
+    const successor = this.#hooks.successorOf(this);
+    if (successor === undefined) this.#queue.reset();
+    else this.#queue.moveTo(successor.#queue);
     this.#call.end();
     this.#options.onEvent({ kind: "peer-down", direction: "incoming", address: this.address, reason });
-    this.#onEnded(this);
   }
 
   #reportDropped(frames: number, reason: string): void {

@@ -15,6 +15,9 @@ export interface StreamEnd {
   readonly reason: string;
 }
 
+/** The end of a stream without an error. After {@link PeerStream.finish}, it shows that the peer has read every frame. */
+export const endedByPeer: StreamEnd = { kind: "peer-down", reason: "the peer ended the stream" };
+
 /** A stream's callbacks to its link. None is called after `onEnded`. */
 export interface StreamHooks {
   onHandshake(stream: PeerStream, hello: Hello): void;
@@ -63,7 +66,7 @@ export class PeerStream implements FrameSink {
       const isRejected = error.code === status.UNAUTHENTICATED && !this.#hasHandshake;
       this.end({ kind: isRejected ? "refused" : "peer-down", reason: messageOf(error) });
     });
-    stream.on("end", () => this.end({ kind: "peer-down", reason: "the peer ended the stream" }));
+    stream.on("end", () => this.end(endedByPeer));
     stream.on("metadata", (metadata) => this.#onHandshake(metadata));
     stream.on("data", (bytes: Buffer) => {
       if (!this.#hasEnded && this.#hasHandshake) hooks.onReceived(this, bytes);

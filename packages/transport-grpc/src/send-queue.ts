@@ -64,6 +64,18 @@ export class SendQueue {
     this.#flush();
   }
 
+  /** Passes no more frames to the stream. They wait for the next one. */
+  pause(): void {
+    this.#sink = undefined;
+  }
+
+  /** Detaches the stream, and moves the frames that it has not taken to another queue. */
+  moveTo(other: SendQueue): void {
+    this.detach();
+    for (const { frame } of this.#waiting.splice(0)) other.push(frame);
+    this.#waitingBytes = 0;
+  }
+
   /** Detaches the stream and requeues its unanswered frames. */
   detach(): void {
     this.#sink = undefined;

@@ -5,6 +5,7 @@ import type { Clock, FrameReceiver, ProposerId, StoreId } from "@quorate/replica
 import { sleep } from "@quorate/primitives";
 import { realClock as clock } from "@quorate/replica/test-support/real-clock.test-support";
 import { type GrpcTransport, type TransportEvent, type TransportLimits, createGrpcTransport } from "./index.ts";
+import type { PeerAuthentication } from "./authentication.ts";
 import { peerServerOptions } from "./options.ts";
 
 const limits: TransportLimits = {
@@ -33,6 +34,7 @@ export interface PeerOptions {
   readonly node?: string;
   readonly process?: string;
   readonly limits?: Partial<TransportLimits>;
+  readonly authentication?: PeerAuthentication;
 }
 
 /** Starts peers with real sockets on loopback. Requires `useEventLoopClock`. Call `stop` after the test. */
@@ -69,6 +71,7 @@ async function startPeer(options: PeerOptions): Promise<GrpcPeer> {
     clock,
     random: { uint32: () => randomBytes(4).readUInt32LE() },
     limits: all,
+    authentication: options.authentication,
     onEvent: (event) => events.push(event),
   });
   transport.listen(receive ?? (() => undefined));

@@ -2,6 +2,8 @@ import { type Mutant, byTest } from "../mutant.ts";
 
 const nodesOnly = byTest("apps/node/src/grpc/peer-only.io.test.ts", "a client certificate cannot make peer RPCs");
 
+const peerTransport = "packages/transport-grpc/src/transport.ts";
+const rotationTest = "packages/transport-grpc/src/rotation.io.test.ts";
 const peerRules = "apps/node/src/start/security/peer-authenticator.test.ts";
 const admission = "apps/node/src/net/tls/peer-admission.io.test.ts";
 const toggled = byTest(
@@ -72,6 +74,29 @@ export const tls: readonly Mutant[] = [
       peerRules,
       "withKeyHolders replaces the key when a node has left, but not for a new node or an outdated view",
     ),
+  },
+  {
+    name: "rotation-cuts-member-stream",
+    rule: "R27",
+    breaks: "a new peer key ends the streams of members, and loses their frames",
+    rewrites: [{ file: peerTransport, from: "link.awaitRenewal(check)", to: "check()" }],
+    killer: byTest(rotationTest, "loses, repeats or reorders no frame"),
+  },
+  {
+    name: "old-peer-key-never-expires",
+    rule: "R27",
+    breaks: "a stream that claims to be a member's keeps the old peer key forever",
+    rewrites: [{ file: peerTransport, from: "link.awaitRenewal(check)", to: "link.awaitRenewal(() => {})" }],
+    killer: byTest(rotationTest, "does not renew its stream in time"),
+  },
+  {
+    name: "removed-node-renews-stream",
+    rule: "R27",
+    breaks: "the stream of a removed member outlasts its peer key",
+    rewrites: [
+      { file: "apps/node/src/start/security/peer-authenticator.ts", from: "return isMember && ", to: "return " },
+    ],
+    killer: byTest(peerRules, "lets only a member's stream outlast a key"),
   },
   {
     name: "unchosen-peer-key-required",

@@ -1,4 +1,4 @@
-import type { Current, ReplicaStatus } from "@quorate/replica";
+import type { Current, ReplicaStatus, StoreId } from "@quorate/replica";
 import { pino } from "pino";
 import { expect, it } from "vitest";
 import { Access } from "@quorate/services/store/auth/access";
@@ -104,6 +104,28 @@ it("PeerAuthenticator requires a key only once a quorum has confirmed it", () =>
   expect(isAccepted()).toBe(true);
   access.heardOf(current, systemClock.now());
   expect([isAccepted(), isAccepted("a")]).toEqual([false, true]);
+});
+
+it("PeerAuthenticator lets only a member's stream outlast a key, and none outlast `auth enable`", () => {
+  const { access, status, authenticator } = createAuthenticator("member", "ours");
+  const [store, removed] = ["member", "removed"] as [StoreId, StoreId];
+  const members = [{ node: "n2", store, address: "http://n2" }];
+  Object.assign(status, { configuration: { kind: "stable", members } });
+  let version = 0;
+  const adopt = (credential: string): void => {
+    const peerKeys = decodePeerKeys(credential, "ours") as PeerKeys;
+    access.heardOf({ payload: encodeUsers({ ...enabled, peerKeys }), version: ++version }, 0);
+  };
+  const mayRenew = (credential: string | undefined, from = store) =>
+    authenticator.mayRenew({ address: "there", credential, commonNames: [] }, from);
+  for (const keys of ["a", ",a", "b,a"]) adopt(keys);
+  expect([mayRenew(undefined), mayRenew("a")]).toEqual([false, false]);
+  for (const keys of ["c,b,a", "d,c,b,a"]) adopt(keys);
+  expect([mayRenew("c,b,a"), mayRenew("b,a"), mayRenew("a")]).toEqual([true, true, false]);
+  expect(mayRenew("c,b,a", removed)).toBe(false);
+  expect(authenticator.isTrustedAt("http://n2", store)).toBe(true);
+  expect(authenticator.isTrustedAt("http://n2", removed)).toBe(false);
+  expect(authenticator.isTrustedAt("http://elsewhere", store)).toBe(false);
 });
 
 it("a joining node adopts a received peer key only for the sender's cluster, and a voter adopts none", () => {

@@ -1,5 +1,5 @@
-import { membersOf } from "@quorate/membership";
-import type { ReplicaStatus } from "@quorate/replica";
+import { type Member, membersOf } from "@quorate/membership";
+import type { ReplicaStatus, StoreId } from "@quorate/replica";
 import type { PeerAuthentication, PeerCaller } from "@quorate/transport-grpc";
 import type { PeerVerification } from "../../net/tls/settings.ts";
 import {
@@ -36,6 +36,8 @@ export interface PeerAuthenticatorOptions {
 export class PeerAuthenticator implements PeerAuthentication {
   readonly #options: PeerAuthenticatorOptions;
   #keys: PeerKeys | undefined;
+  /** The keys that this process has required before the current one, since authentication was last enabled. */
+  #replacedKeys: readonly string[] = [];
 
   constructor(options: PeerAuthenticatorOptions) {
     this.#options = options;
@@ -80,6 +82,26 @@ export class PeerAuthenticator implements PeerAuthentication {
     if (offered !== undefined && this.#adoptKeys(offered)) this.#options.onChange(false);
   }
 
+  /**
+   * A member's stream outlasts a rotation, because the member proved its identity with a key that was secret then. That is
+   * not so for a stream from before `auth enable`.
+   */
+  mayRenew({ credential }: PeerCaller, store: StoreId): boolean {
+    const current = this.#ownKeys?.current;
+    if (current === undefined || presentsKey(credential, current)) return false;
+    const isMember = this.#members.some((member) => member.store === store);
+    return isMember && this.#replacedKeys.some((key) => presentsKey(credential, key));
+  }
+
+  isTrustedAt(address: string, store: StoreId): boolean {
+    return this.#members.some((member) => member.store === store && member.address === address);
+  }
+
+  get #members(): readonly Member[] {
+    const { configuration } = this.#options.status() ?? {};
+    return configuration === undefined ? [] : membersOf(configuration);
+  }
+
   get #ownKeys(): PeerKeys | undefined {
     const status = this.#options.status();
     // The replica opens its first streams before it is attached.
@@ -91,6 +113,8 @@ export class PeerAuthenticator implements PeerAuthentication {
   #adoptKeys(keys: PeerKeys | undefined): boolean {
     const [given, own] = [keys, this.#keys].map((each) => each && `${each.cluster} ${encodePeerKeys(each)}`);
     if (given === own) return false;
+    const required = [this.#keys?.current, ...this.#replacedKeys];
+    this.#replacedKeys = keys?.current === undefined ? [] : keys.previous.filter((key) => required.includes(key));
     this.#keys = keys;
     this.#options.file.save(keys);
     return true;
@@ -135,8 +159,6 @@ export class PeerAuthenticator implements PeerAuthentication {
   #isMember(caller: PeerCaller, name: string): boolean {
     const key = this.#ownKeys?.current;
     if (key !== undefined) return presentsKey(caller.credential, key);
-    const { configuration } = this.#options.status() ?? {};
-    const members = configuration === undefined ? [] : membersOf(configuration);
-    return members.some(({ node }) => node === name) || this.#options.ownNames().includes(name);
+    return this.#members.some(({ node }) => node === name) || this.#options.ownNames().includes(name);
   }
 }
