@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
-import { readPages } from "../docs/blocks.ts";
+import { readManual } from "../docs/pages.ts";
 import { runPage } from "../docs/run-pages.ts";
-import { buildSteps, isExecuted } from "../docs/steps.ts";
+import { isExecuted } from "../docs/steps.ts";
 import { installMs, removeInstallations } from "../support/installations.ts";
 import { buildCache, documentedCommands, systemPath } from "./guide.ts";
 import { checkInstallation } from "./installation.ts";
@@ -49,9 +49,8 @@ describe.each([
   });
 
   it("the deployment guide works, with TLS and authentication", (test) => {
-    const page = "docs/operations/deployment.md";
-    const steps = buildSteps(page, readPages().get(page) ?? []).filter(isExecuted);
-    expect(steps[0]?.code).toContain("quorate cert");
-    return runPage(test, page, steps, { folder, env });
+    const page = readManual().find(({ path }) => path === "docs/operations/deployment.md")!;
+    expect(page.steps.find(isExecuted)?.code).toContain("quorate cert");
+    return runPage(test, page, { folder, env });
   });
 });

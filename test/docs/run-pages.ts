@@ -9,10 +9,9 @@ import { run } from "../../tools/run.ts";
 import { catalogVersion, root } from "../../tools/workspace.ts";
 import { requireNetworkNamespace, requireProgram } from "../support/programs.ts";
 import { removeInstallations } from "../support/installations.ts";
-import { readPages } from "./blocks.ts";
-import { contexts } from "./contexts.ts";
+import type { Page } from "./pages.ts";
 import { stepMarker, buildScript } from "./script.ts";
-import { type Step, isExecuted, buildSteps } from "./steps.ts";
+import { type Step, isExecuted } from "./steps.ts";
 
 // Follows every page as a reader would: installs the packed tarballs, then runs the blocks in order in one Bash session.
 // The session has its own network namespace, in which 10.0.0.0/24 is local, so examples keep their addresses and ports.
@@ -42,26 +41,25 @@ async function installPackages(): Promise<void> {
   await runOrThrow("npm", ["install", ...tarballs, ...others], shared);
 }
 
-/** Registers the setup for the pages that do, or do not, install packages, and returns their steps by path. */
-export function usePages({ installing }: { readonly installing: boolean }): ReadonlyMap<string, readonly Step[]> {
+/** Registers the setup for the pages that do, or do not, install packages, and returns them. */
+export function usePages(pages: readonly Page[], { installing }: { readonly installing: boolean }): readonly Page[] {
   beforeAll(installPackages);
   if (installing) beforeAll(() => runOrThrow(process.execPath, ["tools/pack/whole.ts", join(clone, "packed")], root));
   afterAll(() => removeInstallations(folder));
-  const pages = [...readPages()].map(([page, blocks]) => [page, buildSteps(page, blocks).filter(isExecuted)] as const);
-  return new Map(
-    pages.filter(([, steps]) => steps.length > 0 && steps.some(({ action }) => action === "install") === installing),
+  return pages.filter(
+    ({ steps }) => steps.some(isExecuted) && steps.some(({ action }) => action === "install") === installing,
   );
 }
 
 /** Runs the steps of a page, and checks their output. `own` replaces the installation of {@link usePages}. */
 export async function runPage(
   test: TestContext,
-  page: string,
-  steps: readonly Step[],
+  page: Page,
   own?: { readonly folder: string; readonly env: NodeJS.ProcessEnv },
 ): Promise<void> {
   const namespace = requireNetworkNamespace(test);
-  const { setup = "", programs = [] } = contexts[page] ?? {};
+  const { setup, programs } = page;
+  const steps = page.steps.filter(isExecuted);
   const ip = requireProgram(test, "ip");
   const tools = programs.map((name) => dirname(requireProgram(test, name))).toReversed();
   const installs = steps.filter(({ action }) => action === "install");
@@ -94,7 +92,7 @@ export async function runPage(
 
   // An installation takes seconds, so only those in the manual and the examples run as written. A README reuses the
   // shared project's installation.
-  const npm = /^(docs|examples)\//.test(page) ? "" : `npm() { install_from_shared "$@"; }`;
+  const npm = /^(docs|examples)\//.test(page.path) ? "" : `npm() { install_from_shared "$@"; }`;
   if (installs.length > 0) await runSteps([], `echo {} >package.json\n${npm}`, installs);
   const network = `${ip} link set lo up; ${ip} address add 10.0.0.1/24 dev lo`;
   const others = steps.filter((step) => !installs.includes(step));

@@ -14,10 +14,11 @@ import { writeGatewayData } from "./support/gateway-log.ts";
 import { crashDuringTransactions, writeLevel5Data } from "./support/level-5.ts";
 import { archiveDeployedCluster } from "./support/level-6.ts";
 import { archiveUpgradedCluster } from "./support/level-7.ts";
+import { archiveManual, manualArchivePath } from "./support/manual.ts";
 import { writePendingWork } from "./support/pending-work.ts";
 import { dataArchivePath, extraArchivePath, packagesArchivePath, previousRelease } from "./support/release.ts";
 
-// Archives the packages of the current version and the data that its nodes store, for the tests in this directory:
+// Archives the packages and examples of the current version and the data that its nodes store, for the tests in this directory:
 // `npm run keep`. It needs etcdctl.
 
 const machines = ["tally.ts", "order.ts", "pending-work-machine.ts", "level-5-machine.ts"].map((file) =>
@@ -86,10 +87,12 @@ if (existsSync(dataArchivePath(version))) {
 } else {
   mkdirSync(join(import.meta.dirname, version), { recursive: true });
   await packPackages(await packAll(createTempDirectory("pack").path), packagesArchivePath(version));
+  archiveManual(version);
   await archiveDeployedCluster(extraArchivePath(version, "deployed"));
   await archiveEtcdMembers(extraArchivePath(version, "etcd-members"));
   await archiveUpgradedCluster(extraArchivePath(version, "upgraded"));
   await archiveData(dataArchivePath(version));
   rmSync(packagesArchivePath(previousRelease));
+  rmSync(manualArchivePath(previousRelease));
   console.log(`kept release ${version} in test/released/${version}`);
 }

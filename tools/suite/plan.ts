@@ -86,7 +86,8 @@ const rules: readonly Rule[] = [
   shard("conformance", ["test/conformance/**"]),
   shard("chaos", ["test/chaos/**"]),
   shard("etcd", ["{apps,test}/etcd/**"]),
-  shard("released", ["test/released/**"]),
+  { ...shard("released-manual", ["test/released/interfaces.*"]), readsEverything: true },
+  shard("released-data", ["test/released/**"]),
   shard("browser", ["test/browser/**", "apps/visualizer/**"]),
   // The commands in a page can use any file.
   { ...shard("docs", ["test/docs/**"]), readsEverything: true },

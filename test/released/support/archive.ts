@@ -15,10 +15,7 @@ export async function pack(folder: string, archive: string): Promise<void> {
   await captureOutput("tar", ["-czf", archive, "-C", folder, "."]);
 }
 
-/**
- * Packs the published packages in the layout of `node_modules`: the type declarations of all, and the JavaScript that a
- * node or gateway needs. Files that are needed neither to run nor to check types are omitted.
- */
+/** Packs the JavaScript that a node or gateway needs, in the layout of `node_modules`. */
 export async function packPackages(tarballs: readonly string[], archive: string): Promise<void> {
   const work = createTempDirectory("keep").path;
   const folders = new Map<string, string>();
@@ -33,8 +30,8 @@ export async function packPackages(tarballs: readonly string[], archive: string)
     const needed = Object.keys(readPackage(folders.get(name) ?? "").dependencies ?? {});
     for (const dependency of needed) if (folders.has(dependency)) running.add(dependency);
   }
-  for (const [name, folder] of folders) {
-    const files = ["package.json", "README.md", "dist/**/*.d.ts", ...(running.has(name) ? programs : [])];
+  for (const [name, folder] of [...folders].filter(([each]) => running.has(each))) {
+    const files = ["package.json", "dist/**/*.js", "**/*.proto"];
     for (const file of globSync(files, { cwd: folder, exclude: ["dist/web/**"] })) {
       const target = join(work, "slim", name, file);
       mkdirSync(dirname(target), { recursive: true });
@@ -50,10 +47,7 @@ export function readPackage(folder: string): Manifest {
   return manifest;
 }
 
-const programs = ["dist/**/*.js", "**/*.proto"];
-
 function minifyFile(file: string, text: string): string {
-  if (file.endsWith(".d.ts")) return text.replace(/\/\*\*.*?\*\/|^\/\/# .*$/gms, "");
   if (file.endsWith(".js")) return transformSync(text, { minifyWhitespace: true, minifySyntax: true }).code;
   // The archive has no TypeScript sources, so remove their export condition.
   return file === "package.json" ? text.replace(/^ *"@quorate\/source":.*\n/gm, "") : text;
