@@ -1,4 +1,7 @@
-/** The kernel's backlog in Node.js. A time limit would start work that slows the accepting of the rest. */
+/**
+ * The kernel's backlog in Node.js. Wait for a count, not a time: serving early delays the connections still in that
+ * backlog.
+ */
 const waitingMax = 512;
 
 /**

@@ -28,8 +28,8 @@ type Reduction = (tag: string) => string | undefined;
 const reductions: readonly Reduction[] = [(tag) => withHistory(tag, lastEntryOf(historyOf(tag))), withoutDiagnostics];
 
 function withReducedTags<Output>(transform: Transform<Output>, reduce: Reduction): Transform<Output> {
-  return async (contents) => {
-    const resolution = await transform(contents);
+  return async (contents, nextRevisionOf) => {
+    const resolution = await transform(contents, nextRevisionOf);
     const tags = new Map<string, string>();
     for (const [register, tag] of resolution.tags ?? []) {
       const reduced = reduce(tag);
