@@ -75,7 +75,7 @@ function migrationOf(source: Source, store: Store, { commands = Infinity, quotaB
     return store.apply(command, position, true, () => undefined);
   };
   const log = { machine: store, submit, sync: async () => undefined };
-  const destination = { log, clusterId: "test", quotaBytes, requireUpgraded: async () => undefined };
+  const destination = { log, clusterId: "test", quotaBytes };
   return new Migration({
     ...destination,
     source,

@@ -4,8 +4,6 @@ import { type Client, connect } from "@quorate/client";
 import { type Cluster, planMember, spawnMember, startGateway } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { membersPrefix } from "../../apps/etcd/src/gateway/namespace.ts";
-import { withDestination } from "../../apps/etcd/src/migration/destination.ts";
 import { restoreAtStart } from "../../apps/etcd/src/migration/first-start.ts";
 import { restoreSnapshot } from "../../apps/etcd/src/migration/restore.ts";
 import { Source } from "../../apps/etcd/src/migration/source.ts";
@@ -103,22 +101,15 @@ it("a truncated file, a bbolt file, a small quota and wrong flags are rejected b
   });
 });
 
-it("clients see nothing of an interrupted restore, which can be repeated beside a gateway of release 0.4.0", async () => {
+it("clients see nothing of an interrupted restore, which can be repeated", async () => {
   await withCluster(oneNode, async (cluster) => {
     const [client, file, { url }] = [clientOf(cluster), await createSnapshot("a"), await startGateway(cluster)];
     const options = { client, namespace: "default", ...silent };
-    const registration = methods.memberList.response.encode({ members: [{ name: "old" }] });
-    await client.put(`${membersPrefix("default", (await client.members()).clusterId)}1`, registration);
-    const withRole = new TestStore();
-    withRole.run({ auth: { roleAdd: { name: "app" } } });
-    await expect(restoreSnapshot(await createSnapshot("a", withRole), options)).rejects.toThrow("upgrade or stop old");
-
     const { path } = await createSnapshot("b");
     await expect(restoreSnapshot({ ...file, path }, options)).rejects.toThrow("the snapshot changed");
     await expect(listKeys(url)).rejects.toThrow("has not finished");
     await restoreSnapshot(file, options);
     expect(await listKeys(url)).toEqual(keysOf("a"));
-    expect(await withDestination(options, async ({ log }) => log.machine.usesFormat2)).toBe(false);
   });
 });
 

@@ -193,7 +193,7 @@ export const etcd: readonly Mutant[] = [
   {
     name: "etcd-new-command-in-old-format",
     rule: "E7",
-    breaks: "release 0.4.0 reads the entries with users, ignores them, and serves everyone",
+    breaks: "an entry with users is marked as format 1, whose readers ignore users",
     rewrites: [{ file: `${source}/log/format.ts`, from: "? 2 : 1", to: "? 1 : 1" }],
     killer: byTest(authTests, "keeps format 1 until"),
   },

@@ -92,7 +92,7 @@ function textOf(key: string, value: unknown): string {
   return key.endsWith("notify-interval") ? `${number}ns` : String(number);
 }
 
-/** Release 0.5.0 ignored keys with capital letters. Its members must not start with an empty directory. */
+/** A member's data may be in the directory that results from ignoring keys with capital letters. It must not start empty. */
 function keepDataDirectory(mapping: Mapping, warn: (message: string) => void): Mapping {
   const directoryOf = ({ name = null, "data-dir": directory = null }: Mapping): string =>
     textOf("data-dir", directory) || `${textOf("name", name) || "default"}.etcd`;

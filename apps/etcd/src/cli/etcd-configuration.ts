@@ -59,7 +59,7 @@ export function selectsMember(args: readonly string[], environment: NodeJS.Proce
   const hasMemberVariables = ["DATA_DIR", "INITIAL_CLUSTER"].some(isSet);
   const hasSecurityVariables = securityVariablesOf(environment).length > 0;
   if (args.length === 0) return hasMemberVariables || (hasSecurityVariables && isSet("LISTEN_CLIENT_URLS"));
-  // Release 0.4.0 ignored the variables, so they decide only where a gateway would refuse to start.
+  // The variables may be left over from an etcd on a gateway's host, so they decide only where a gateway would refuse to start.
   const isInvalidGateway =
     hasSecurityVariables ||
     has(`(experimental-)?(${[...foreignFlags.keys(), ...memberOnlyFlags].join("|")})`) ||

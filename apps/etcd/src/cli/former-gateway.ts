@@ -10,7 +10,7 @@ const gatewayAddress = /http:\/\/(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::\]):2379
 const timeoutMs = 1_000;
 
 /**
- * Whether only leftover variables select a member, on a host where release 0.4.0 may have ignored them and served the
+ * Whether only leftover variables select a member, on a host where a gateway may have ignored them and served the
  * local node. A new member would show the clients an empty store.
  */
 export async function isFormerGateway(args: readonly string[], environment: NodeJS.ProcessEnv): Promise<boolean> {
@@ -19,7 +19,7 @@ export async function isFormerGateway(args: readonly string[], environment: Node
   if (hasMember(ETCD_DATA_DIR || `${ETCD_NAME || "default"}.etcd`)) return false;
   // A gateway can have replaced an etcd at this address, and its node may be down or still starting.
   const hasGatewayAddress = !ETCD_LISTEN_CLIENT_URLS || gatewayAddress.test(ETCD_LISTEN_CLIENT_URLS);
-  // Release 0.4.0 could not run in a systemd unit that waits for a notification.
+  // A systemd unit that waits for a notification was written for etcd, so it runs a member.
   if (hasGatewayAddress && !environment["NOTIFY_SOCKET"]) return true;
   const socket = connect(defaultEndpoint);
   try {

@@ -12,7 +12,7 @@ export function gatewayHeapProfile(memoryBytes: number): HeapProfile {
   if (major >= 24) collectorFlags.push("--external-memory-accounted-in-global-limit");
   // The copies of large values die young. This starts a minor collection for them before a full one is due.
   if (major === 24) collectorFlags.push("--scavenger-max-new-space-capacity-mb=8");
-  // The old generation keeps V8's limit. With a lower one, a namespace that release 0.5.0 held might not load.
+  // The old generation keeps V8's limit. With a lower one, a large existing namespace might not load.
   return { semiSpaceMebibytes, collectorFlags };
 }
 

@@ -178,7 +178,7 @@ it.each([
   expect((await read(configFile(text))).flags).toMatchObject(expected);
 });
 
-it("does not abandon the directory that release 0.5.0 used in place of a capitalized key", async () => {
+it("does not abandon the directory that holds the data in place of the one that a capitalized key names", async () => {
   const name = join(folder, "former");
   mkdirSync(`${name}.etcd/node`, { recursive: true });
   const text = `name: ${name}\nData-Dir: ${folder}/intended\n`;

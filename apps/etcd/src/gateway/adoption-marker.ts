@@ -1,7 +1,7 @@
 import type { GatewayOptions } from "./api.ts";
 import { shortRevisionsKey } from "./namespace.ts";
 
-/** The cluster that last adopted a namespace, and a revision after that. Release 0.5.0 stored neither. */
+/** The cluster that last adopted a namespace, and a revision after that. An empty marker has neither. */
 export interface AdoptionMarker {
   readonly clusterId: string;
   readonly revision: number;

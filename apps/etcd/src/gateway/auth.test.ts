@@ -4,7 +4,6 @@ import { expect, it, vi } from "vitest";
 import { requestCodec } from "../log/format.ts";
 import { settle } from "../log/logs.test-support.ts";
 import { PermissionType } from "../wire/messages.ts";
-import { methods } from "../wire/methods.ts";
 import type { CallContext, Gateway } from "./api.ts";
 import { Passwords } from "./auth/passwords.ts";
 import { TestCluster, bytes, call, openWatch, put } from "./gateways.test-support.ts";
@@ -149,7 +148,7 @@ it("serves no peer request from a client that knows the cluster's ID", async () 
   await expect(settle(a.servePeer(bytes(`countdowns ${clusterId} test`)))).rejects.toThrow("another cluster");
 });
 
-it("keeps format 1 until a role is added, which waits for the upgrade of all members", async () => {
+it("keeps format 1 until a role is added, and moves to format 2 with it", async () => {
   const cluster = new TestCluster();
   const a = await cluster.open("a");
   const formats: unknown[] = [];
@@ -159,13 +158,8 @@ it("keeps format 1 until a role is added, which waits for the upgrade of all mem
       return a.servePeer(request);
     },
   });
-  const [key, entry] = [...cluster.entries].find(([name]) => name.includes("/members/"))!;
-  const value = methods.memberList.response.encode({ members: [{ id: 1n, name: "old" }] });
-  cluster.entries.set(`${key}0`, { ...entry, value });
   await put(b, "k");
-  await expect(call(b, "roleAdd", { name: "app" })).rejects.toThrow("upgrade or remove old");
   expect(new Set(formats)).toEqual(new Set([1]));
-  cluster.entries.delete(`${key}0`);
   await call(b, "roleAdd", { name: "app" });
   expect(formats).toContain(2);
 });

@@ -21,7 +21,7 @@ const timeoutMs = 1_000;
 /** Keeps a response within the size limit of a peer message. */
 const countdownsMax = 500_000;
 
-/** The peer request for the countdowns of a namespace. Release 0.4.0 rejects it. Clients cannot sign it (E8). */
+/** The peer request for the countdowns of a namespace. Clients cannot sign it (E8). */
 export function countdownsRequest(store: Store, namespace: string): Buffer {
   const text = `countdowns ${store.clusterId} ${namespace}`;
   return Buffer.from(store.auth.isEnabled ? `${text} ${sign(store, text)}` : text);

@@ -252,7 +252,7 @@ it("a restore reuses no revision, and ignores the gateways of the original clust
   expect(await put(a, "k")).toBe(5);
 });
 
-it("a backup that release 0.4.0 may have restored continues above the revisions of that restore", async () => {
+it("a backup without short-revisions continues above the revisions of a restore to the time in microseconds", async () => {
   const [copy, earlierRestore] = [new TestCluster(cluster), Date.now() * 1_000];
   expect(copy.entries.delete("etcd/test/short-revisions")).toBe(true);
   expect((await copy.open("b")).metrics.revision).toBeGreaterThan(earlierRestore);

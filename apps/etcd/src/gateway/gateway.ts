@@ -92,7 +92,7 @@ class Services implements Gateway {
     this.#log = log;
     this.#members = members;
     const replica = (this.#replica = new Replica(log, options));
-    const access = (this.#access = new Access(replica, members, options.tokenTtlMs));
+    const access = (this.#access = new Access(replica, options.tokenTtlMs));
     this.guard = new PortGuard(replica, options);
     const askPeers = () =>
       replica.store.leases.size === 0

@@ -58,7 +58,7 @@ export class LeaderTransfer {
     return noBytes;
   }
 
-  /** Release 0.4.0 rejects it. Clients cannot sign it (E8). */
+  /** Clients cannot sign it (E8). */
   #request(): Buffer {
     const { store } = this.#parts.replica;
     const text = `${verb} ${store.clusterId} ${this.#parts.options.namespace}`;

@@ -54,7 +54,7 @@ export function maintenanceCalls(
       access.permissions(context).requireRoot();
       const isActivated = replica.store.alarms.some((each) => each.alarm === alarm && each.memberId === memberId);
       if (action === AlarmAction.activate || isActivated)
-        return await access.administer<AlarmResponse>({ alarm: request }, context);
+        return await access.write<AlarmResponse>({ alarm: request }, context);
       // This alarm only reports: writes succeed again as soon as there is space.
       const alarms = action === AlarmAction.deactivate ? health.spaceAlarms.filter(isSelected) : [];
       if (alarms.length > 0) await health.quota.disarm().catch(throwUnavailable);

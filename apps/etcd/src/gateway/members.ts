@@ -1,7 +1,7 @@
 import { withTimeout } from "@quorate/primitives";
 import { type Peer, formatMax } from "../log/format.ts";
 import { timers } from "../log/timing.ts";
-import { EtcdError, etcdError } from "../wire/errors.ts";
+import { etcdError } from "../wire/errors.ts";
 import type { Member } from "../wire/messages.ts";
 import { methods } from "../wire/methods.ts";
 import type { GatewayOptions, Membership } from "./api.ts";
@@ -19,7 +19,7 @@ const codec = methods.memberList.response;
 interface Registration {
   readonly id: bigint;
   readonly url: string | undefined;
-  /** Absent or 0 before release 0.6.0. */
+  /** Absent or 0 if the stored registration has none. */
   readonly processHash: bigint | undefined;
   /** Changes each time that another gateway registers. */
   readonly revision?: string;
@@ -43,7 +43,6 @@ export class Members {
   #registrations: readonly Registration[] = [];
   #others: readonly Member[] = [];
   #nodes: readonly Member[] = [];
-  #outdated: readonly Member[] = [];
   #refreshing: Promise<void> | undefined;
 
   constructor(options: GatewayOptions, clusterId: string, processId: string) {
@@ -115,14 +114,6 @@ export class Members {
     return this.known;
   }
 
-  /** Rejects if a command of the newest format would stop a gateway (E7). */
-  async requireUpgraded(): Promise<void> {
-    await this.#refreshAgain();
-    const names = this.#outdated.map(({ name, id }) => `${name} (${id.toString(16)})`).join(", ");
-    if (names !== "")
-      throw new EtcdError(9, `users, roles and alarms need release 0.5.0 on every member; upgrade or remove ${names}`);
-  }
-
   /** A standalone gateway that is still running registers again. */
   async remove(id: bigint): Promise<void> {
     if ((await this.membership?.listMembers())?.some((node) => node.id === id))
@@ -152,7 +143,7 @@ export class Members {
   }
 
   async #read(signal: AbortSignal | undefined): Promise<void> {
-    const [others, outdated]: [Member[], Member[]] = [[], []];
+    const others: Member[] = [];
     const registrations: Registration[] = [];
     for await (const { key, value, revision } of this.#client.list({ prefix: this.#prefix, signal })) {
       try {
@@ -161,7 +152,6 @@ export class Members {
         others.push(...members);
         for (const { id, peerUrls } of members)
           registrations.push({ id, url: peerUrls[0], processHash: header?.memberId, revision });
-        if ((header?.revision ?? 1) < formatMax) outdated.push(...members);
       } catch {
         // A stray key never expires, so failing on it would freeze the list.
       }
@@ -171,7 +161,6 @@ export class Members {
     this.#nodes = nodes ?? [];
     this.#others = others.filter((gateway) => !obsolete.includes(gateway));
     this.#registrations = registrations.filter(({ id }) => !obsolete.some((gateway) => gateway.id === id));
-    this.#outdated = outdated.filter((gateway) => !obsolete.includes(gateway));
     for (const { id } of obsolete) await this.#client.delete(this.#prefix + id.toString(16), { signal });
   }
 

@@ -29,8 +29,8 @@ export function expiryPermitKey(namespace: string): string {
 }
 
 /**
- * The native key whose presence in a backup allows a restore to use short revisions (E6). Release 0.4.0 never wrote it,
- * and 0.5.0 left it empty. It now names the cluster that has adopted the namespace (E10).
+ * The native key whose presence in a backup allows a restore to use short revisions (E6). Unless it is empty, it
+ * names the cluster that has adopted the namespace (E10).
  */
 export function shortRevisionsKey(namespace: string): string {
   return `etcd/${namespace}/short-revisions`;

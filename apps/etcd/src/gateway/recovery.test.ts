@@ -83,7 +83,7 @@ it.each([
 
 it.each([
   ["its digest", false],
-  ["a repeated batch, in the format of release 0.5.0", true],
+  ["a repeated batch, in an entry without a digest", true],
 ])("drops an entry that was not chosen, which it recognizes by %s", async (_, isOldFormat) => {
   const rescued = rescueWithout((await start("abcd")).original);
   const stored = (position: number): Entry => rescued.entries.get(`${prefix}ring/${position}`)!;
@@ -198,7 +198,7 @@ it.each([1, 2, 3, 6, 20, 34, 36])("completes a repair that stopped after %i writ
   await expectStable(rescued, "ab");
 });
 
-it("does not roll back a damaged log that release 0.5.0 is serving", async () => {
+it("does not roll back a damaged log whose adoption marker is empty", async () => {
   const { original } = await start("abcde");
   await settle(original.createClient("old").put(shortRevisionsKey("test"), ""));
   original.entries.delete(`${prefix}ring/4`);

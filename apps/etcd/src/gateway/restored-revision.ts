@@ -10,7 +10,7 @@ const step = 1e12;
  * writes nor the other restores.
  */
 export function restoredRevision(backupRevision: number, nowMs: number, allowsShort = true): number {
-  // Release 0.4.0 restored to the time in microseconds, and may have done so with this backup too. A client that saw
+  // A backup without `short-revisions` may have been restored to the time in microseconds before. A client that saw
   // such a revision would wait for it forever.
   const clock = allowsShort && backupRevision < shortRevisionLimit ? (nowMs - epochMs) * revisionsPerMs : nowMs * 1_000;
   if (clock > backupRevision) return clock;

@@ -40,11 +40,7 @@ afterEach(async () => {
   vi.useRealTimers();
 });
 
-it.each([
-  ["this release", []],
-  ["release 0.6.0", ["a"]],
-])("a small write waits for a writer of %s that is sending a large entry", async (_, outdated) => {
-  for (const name of outdated) logs.outdated.add(name);
+it("a small write waits for a writer that is sending a large entry", async () => {
   await settle(submit(a, 100_000).then(() => b.sync()));
   slowDownChunks(600);
   const large = submit(a, 1_400_000);
@@ -171,18 +167,3 @@ it.each([
   expect(await settle(submit(b, 100_000))).toBe(3);
   expect(logs.receivedBytes.get("b")).toBeLessThan(1_000);
 });
-
-it.each([
-  ["fast", 0, 1],
-  ["full", 200, 0],
-])(
-  "a gateway of release 0.6.0 gets large entries from the writer unless its links are full: %s",
-  async (_, chunkMs, copies) => {
-    logs.outdated.add("b");
-    slowDownChunks(chunkMs);
-    await settle(submit(a, 600_000));
-    await vi.advanceTimersByTimeAsync(1_000);
-    expect(b.machine.values).toEqual(a.machine.values);
-    expect(Math.floor((logs.receivedBytes.get("b") ?? 0) / 600_000)).toBe(copies);
-  },
-);

@@ -22,9 +22,6 @@ interface RecentLimits {
   readonly bytes: number;
 }
 
-/** The number of entries that stand for the current load. */
-const lastEntries = 16;
-
 /** A gateway's state machine and what it remembers of the log. It holds only committed entries, and does no I/O. */
 export class LocalState<Machine extends StateMachine<Result>, Result> {
   machine: Machine;
@@ -123,11 +120,6 @@ export class LocalState<Machine extends StateMachine<Result>, Result> {
   /** Whether the batch is in one of the entries that are still in memory. */
   hasRecentBatch(id: string): boolean {
     return this.#recent.some(({ batchIds }) => batchIds.includes(id));
-  }
-
-  /** Whether one of the last few entries exceeds this size. */
-  endsWithEntryOver(bytes: number): boolean {
-    return this.#recent.slice(-lastEntries).some(({ encoded }) => encoded.length > bytes);
   }
 
   #remember(entry: RecentEntry): void {

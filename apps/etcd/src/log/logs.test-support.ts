@@ -2,7 +2,6 @@ import { type Entry, QuorateError } from "@quorate/client";
 import { sleep } from "@quorate/primitives";
 import { vi } from "vitest";
 import type { LogSizes, Registers, ReplicatedLog, StateMachine } from "./api.ts";
-import { requestCodec, responseCodec } from "./format.ts";
 import { openReplicatedLog } from "./replicated-log.ts";
 import { timers } from "./timing.ts";
 
@@ -65,8 +64,6 @@ export class TestLogs {
   readonly watchers: Set<string> = new Set();
   /** The gateways whose node stores the entries. */
   readonly voters: Set<string> = new Set();
-  /** The gateways whose messages lack the fields that release 0.6.0 does not know. */
-  readonly outdated: Set<string> = new Set();
   /** By gateway, the size of the responses that it has received from others. */
   readonly receivedBytes: Map<string, number> = new Map();
   /** Wraps each call, which is named like `a get log/manifest` or `a peer b`. */
@@ -146,13 +143,9 @@ export class TestLogs {
   }
 
   async #serve(from: string, to: string, request: Uint8Array): Promise<Uint8Array> {
-    const isOutdated = this.outdated.has(from) || this.outdated.has(to);
-    const known = requestCodec.decode(request);
-    // Release 0.6.0 returns all entries.
-    const sent = { ...known, awaitedBatchId: undefined, entryBytesMax: this.outdated.has(to) ? 0 : undefined };
-    const response = await (this.#logs.get(to) as CounterLog).serve(isOutdated ? requestCodec.encode(sent) : request);
+    const response = await (this.#logs.get(to) as CounterLog).serve(request);
     this.receivedBytes.set(from, (this.receivedBytes.get(from) ?? 0) + response.length);
-    return isOutdated ? responseCodec.encode({ ...responseCodec.decode(response), isBusy: undefined }) : response;
+    return response;
   }
 
   #call<Result>(call: string, act: () => Result | Promise<Result>): Promise<Result> {

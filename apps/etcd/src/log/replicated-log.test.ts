@@ -287,18 +287,11 @@ it("two distant gateways do not keep replacing each other's request for a turn",
   expect(await settle(storage.readTurn())).toMatchObject({ requester: "second" });
 });
 
-it("a request for a turn replaces one that release 0.5.0 left behind", async () => {
-  const storage = new Storage(logs.createClient("c"), "log/", defaultSizes, undefined);
-  const turns = new Turns("near", storage);
-  await settle(storage.request("turn"));
-  for (let count = 0; count < 2; count++) await settle(turns.giveWay(false, 10).then(() => turns.recordLoss()));
-  expect(await settle(storage.readTurn())).toMatchObject({ requester: "near" });
-});
-
 it.each([
-  ["a gateway that has died", "gone", 1_000],
-  ["release 0.5.0", "", 10],
-])("a request for a turn by %s delays the writes only once", async (_, requester, pauseMs) => {
+  ["a gateway that has died", "gone"],
+  ["no gateway", ""],
+])("a request for a turn by %s delays the writes only once", async (_, requester) => {
+  const pauseMs = 1_000;
   await settle(logs.close());
   await start({ ringSize: 4_096, chunkBytes: 10_000, segmentBytes: 100_000 });
   logs.entries.set("log/turn", { value: Buffer.from(requester), revision: "0", version: 1 });
@@ -307,7 +300,7 @@ it.each([
     for (let count = 0; count < 300; count++) {
       const startedAt = timers.now();
       await submit(log, "+n");
-      if (count > 0 || requester !== "") pauses.push(timers.now() - startedAt);
+      pauses.push(timers.now() - startedAt);
     }
   };
   await settle(write(a).then(() => b.withoutForwarding(() => write(b))));

@@ -3,9 +3,6 @@ import { timers } from "./timing.ts";
 
 /** The rate of a slow link, 4 Mbit/s. */
 const slowBytesPerMs = 512;
-/** A large transfer that takes longer than this indicates a full link, for `congestionMs`. */
-const congestedTransferMs = 100;
-const congestionMs = 5_000;
 
 /** The time that a slow link needs for these bytes. */
 export function transferMs(bytes: number): number {
@@ -22,7 +19,6 @@ export class Transfers {
   bytes = 0;
   readonly #sizes: LogSizes;
   #progressAt = 0;
-  #congestedUntil = Number.NEGATIVE_INFINITY;
 
   constructor(sizes: LogSizes) {
     this.#sizes = sizes;
@@ -38,18 +34,12 @@ export class Transfers {
     return this.areLarge && timers.now() - this.#progressAt <= silenceMsMax;
   }
 
-  get areCongested(): boolean {
-    return timers.now() < this.#congestedUntil;
-  }
-
   async track<Result>(bytes: number, transfer: Promise<Result>): Promise<Result> {
-    const startedAt = timers.now();
-    if (!this.areLarge) this.#progressAt = startedAt;
+    if (!this.areLarge) this.#progressAt = timers.now();
     this.bytes += bytes;
     try {
       const result = await transfer;
-      const now = (this.#progressAt = timers.now());
-      if (this.areLarge && now - startedAt > congestedTransferMs) this.#congestedUntil = now + congestionMs;
+      this.#progressAt = timers.now();
       return result;
     } finally {
       this.bytes -= bytes;

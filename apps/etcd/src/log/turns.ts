@@ -62,9 +62,8 @@ export class Turns {
     if (++this.#losses % lossesMax !== 0 && !isSenior) return false;
     // A near gateway loses more often than a distant one, and would keep replacing its request.
     const mustYield = wasRequested || this.#wasReplaced || !isSenior;
-    const leftover = this.#lastRead?.requester === "" ? this.#lastRead.revision : undefined;
     this.#ownRevision = await (mustYield
-      ? this.#storage.tryRequestTurn(this.#id, this.#ownRevision ?? leftover)
+      ? this.#storage.tryRequestTurn(this.#id, this.#ownRevision)
       : this.#storage.request("turn", this.#id));
     this.#wasReplaced ||= wasRequested && !this.#isRequested;
     return this.#isRequested && !(isSenior && wasRequested);
@@ -87,7 +86,7 @@ export class Turns {
     await this.#deleting;
   }
 
-  /** Waits while it is another gateway's turn. Releases up to 0.5.0 never withdraw a request, and get `pauseMs`. */
+  /** Waits while it is another gateway's turn. */
   async giveWay(isWriter: boolean, pauseMs: number): Promise<void> {
     // A senior gateway has no time for another read.
     if (this.#isSenior && this.#isRequested) return;
@@ -100,11 +99,11 @@ export class Turns {
     if (this.#isRequested && request.requester === this.#id) return;
     this.#grantedRevision = request.revision;
     if (request.requester === this.#id) this.#delete(request.revision);
-    else if (request.requester !== "") {
+    else {
       const next = await this.#awaitWithdrawal(request, deadline);
       // An entry at this point could cost a senior gateway its turn.
       if (next !== undefined) await this.#awaitWithdrawal(next, timers.now() + Math.max(turnMs, pauseMs));
-    } else if (isWriter) await sleep(timers, pauseMs);
+    }
   }
 
   /** Resolves with the request of another gateway, if it has replaced this one. */
@@ -118,8 +117,7 @@ export class Turns {
       // Between two reads of a distant gateway, near ones can have several turns, so it might never find none.
       if (current === undefined || (isDistant && current.revision !== revision)) break;
       this.#lastRead = current;
-      if (current.requester !== request.requester)
-        return [this.#id, ""].includes(current.requester) ? undefined : current;
+      if (current.requester !== request.requester) return current.requester === this.#id ? undefined : current;
       this.#grantedRevision = revision = current.revision;
     }
     // The requester has probably died.

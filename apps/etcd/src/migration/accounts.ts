@@ -14,7 +14,7 @@ export const noAccounts: Accounts = { isEnabled: false, users: [], roles: [] };
 const concurrentReads = 16;
 const unimplemented = 12;
 
-/** If false, a copy does not need log format 2 (E7). */
+/** Whether there is anything to copy. */
 export function hasAccounts({ users, roles }: Accounts): boolean {
   return users.length + roles.length > 0;
 }

@@ -1,15 +1,13 @@
 import { messageOf } from "@quorate/primitives";
 import type { GatewayOptions } from "../gateway/api.ts";
-import { logPrefix, membersPrefix } from "../gateway/namespace.ts";
+import { logPrefix } from "../gateway/namespace.ts";
 import { recoverNamespace } from "../gateway/recovery.ts";
 import type { StoreLog } from "../gateway/replica.ts";
-import { formatMax } from "../log/format.ts";
 import { openReplicatedLog } from "../log/replicated-log.ts";
 import { type Command, encodeCommand } from "../store/commands.ts";
 import { Store } from "../store/store.ts";
 import type { Sparse } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
-import { methods } from "../wire/methods.ts";
 
 /** Where a copy reports its progress. */
 export interface Output {
@@ -26,8 +24,6 @@ export interface Destination {
   /** The ID of the quorate cluster. */
   readonly clusterId: string;
   readonly quotaBytes: number | undefined;
-  /** Rejects if users and roles would stop a gateway (E7). */
-  readonly requireUpgraded: () => Promise<void>;
 }
 
 const logTimeoutMs = 60_000;
@@ -57,7 +53,7 @@ export async function withDestination<Result>(
   const close = (): void => void log.close();
   signal?.addEventListener("abort", close);
   try {
-    return await use({ log, clusterId, quotaBytes, requireUpgraded: () => requireUpgraded(options, clusterId) });
+    return await use({ log, clusterId, quotaBytes });
   } finally {
     signal?.removeEventListener("abort", close);
     await log.close();
@@ -68,18 +64,4 @@ export async function withDestination<Result>(
 export async function submit({ log, quotaBytes }: Destination, command: Sparse<Command>): Promise<void> {
   const result = await log.submit(encodeCommand({ ...command, quotaBytes }));
   if (result instanceof EtcdError) throw result;
-}
-
-async function requireUpgraded({ client, namespace, signal }: DestinationOptions, clusterId: string): Promise<void> {
-  const outdated: string[] = [];
-  for await (const { value } of client.list({ prefix: membersPrefix(namespace, clusterId), signal })) {
-    try {
-      const { header, members } = methods.memberList.response.decode(value);
-      if ((header?.revision ?? 1) < formatMax) outdated.push(...members.map(({ name }) => name));
-    } catch {
-      // A stray key is not a gateway.
-    }
-  }
-  if (outdated.length > 0)
-    throw new Error(`users and roles need release 0.5.0 on every gateway; upgrade or stop ${outdated.join(", ")}`);
 }

@@ -105,13 +105,12 @@ export class Migration {
   }
 
   async #readAccounts(): Promise<Accounts> {
-    const { source, passwords, skipsAuth, requireUpgraded } = this.#options;
+    const { source, passwords, skipsAuth } = this.#options;
     if (skipsAuth) return noAccounts;
     const accounts = await source.accounts().catch((cause: unknown) => {
       if (!isEtcdError(cause, "permissionDenied")) throw cause;
       throw new Error("cannot read etcd's users and roles; --from-user must have the root role", { cause });
     });
-    if (hasAccounts(accounts)) await requireUpgraded();
     const warnings = passwordWarnings(accounts.users, passwords);
     if (accounts.isEnabled && !findAdministrator(accounts, passwords)) {
       warnings.push(

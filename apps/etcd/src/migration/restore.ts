@@ -107,7 +107,6 @@ async function load(file: SnapshotFile, destination: Destination, options: Desti
   // Everything before the first revision of a migration counts as compacted (E6).
   const revision = restoredRevision(file.revision, Date.now());
   const unfinished = destination.log.machine.migration;
-  if (hasAccounts(accounts)) await destination.requireUpgraded();
   await write({ migrationBegin: { source, revision } });
   if (unfinished !== undefined) report(`discarded the unfinished copy of ${unfinished}`);
   report(`restoring ${file.keys} keys, ${file.leases} leases and ${accounts.users.length} users`);

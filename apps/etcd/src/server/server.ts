@@ -131,7 +131,7 @@ function starting(): EtcdError {
 }
 
 function unsupported(name: string): EtcdError {
-  // quorate's client takes UNIMPLEMENTED for an older release.
+  // For UNIMPLEMENTED, quorate's client would advise comparing releases.
   if (name.startsWith("/quorate."))
     return new EtcdError(9, "this is an etcd client URL; use a member's peer URL or a node's URL");
   return new EtcdError(12, `quorate-etcd does not support ${name}`);

@@ -25,7 +25,7 @@ export function changeAlarm({ state, write }: Context, { action, memberId, alarm
   const clears = action === AlarmAction.deactivate && others.length < active.length;
   if (raises && others.length >= alarmsMax) throw new EtcdError(8, `at most ${alarmsMax} alarms can be active`);
   const alarms = raises || clears ? [{ memberId, alarm }] : [];
-  // Every command of format 2 that succeeds leaves a record, which keeps release 0.4.0 from starting (E7).
+  // Every gateway must derive the same records from a command, also from one that changes no alarm.
   write({ alarms: { version: version + 1, active: raises ? [...others, ...alarms] : clears ? others : active } });
   return { header: { revision: state.revision }, alarms };
 }

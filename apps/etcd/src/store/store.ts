@@ -84,11 +84,6 @@ export class Store implements StateMachine<Result> {
     return this.migration !== undefined || hasAlarm(this.#state, wire.AlarmType.corrupt);
   }
 
-  /** Whether release 0.4.0 can no longer serve the namespace (E7). */
-  get usesFormat2(): boolean {
-    return this.#state.auth.revision > 1 || this.#state.alarms.version > 0;
-  }
-
   /** Use the result before the store changes. */
   permissionsOf(caller: Caller | undefined): Permissions {
     return new Permissions(this.#state, caller);

@@ -5,8 +5,7 @@ import type { Sparse } from "../../wire/codec.ts";
 import { etcdError, isEtcdError } from "../../wire/errors.ts";
 import type { Response } from "../../wire/messages.ts";
 import type { CallContext } from "../api.ts";
-import type { Members } from "../members.ts";
-import { type Replica, throwUnavailable } from "../replica.ts";
+import type { Replica } from "../replica.ts";
 import { Tokens } from "./tokens.ts";
 
 type Context = Pick<CallContext, "credentials"> | undefined;
@@ -15,12 +14,10 @@ type Context = Pick<CallContext, "credentials"> | undefined;
 export class Access {
   readonly tokens: Tokens;
   readonly #replica: Replica;
-  readonly #members: Members;
 
-  constructor(replica: Replica, members: Members, tokenTtlMs: number = 300_000) {
+  constructor(replica: Replica, tokenTtlMs: number = 300_000) {
     this.tokens = new Tokens(tokenTtlMs);
     this.#replica = replica;
-    this.#members = members;
   }
 
   /** If false, the client may have authenticated at a gateway that is ahead, so this one must catch up to decide. */
@@ -64,12 +61,6 @@ export class Access {
       if (caller || !replica.store.auth.isEnabled || !isEtcdError(error, "userEmpty")) throw error;
       return await this.write(command, context);
     }
-  }
-
-  /** Submits a command that needs the root role and log format 2 (E7). */
-  async administer<Message extends Response>(command: Sparse<Command>, context: Context): Promise<Message> {
-    if (!this.#replica.store.usesFormat2) await this.#members.requireUpgraded().catch(throwUnavailable);
-    return await this.write(command, context);
   }
 
   #identify(context: Context): Caller | undefined {

@@ -17,7 +17,7 @@ export function authCalls(
   guard: PortGuard,
 ): Pick<Calls, keyof Calls & `${"auth" | "user" | "role"}${string}`> {
   const passwords = new Passwords();
-  const change = (auth: AuthChange, context: CallContext | undefined) => access.administer({ auth }, context);
+  const change = (auth: AuthChange, context: CallContext | undefined) => access.write({ auth }, context);
   const setTokenKey = async (tokenKey: string, context: CallContext | undefined) => {
     const response = await change({ tokenKey }, context);
     await guard.updatePeerPort().catch(throwUnavailable);

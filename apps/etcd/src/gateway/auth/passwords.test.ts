@@ -12,7 +12,7 @@ vi.mock("node:crypto", async (original) => {
 });
 beforeEach(() => void vi.mocked(scrypt).mockClear());
 
-/** The format of release 0.5.0. */
+/** A hash whose salt has no count of trailing NULs. */
 const hashOf = (password: string, salt = "s"): string =>
   `scrypt1$${salt}$${scryptSync(password, salt, 32, { N: 2 }).toString("base64url")}`;
 const distinct = (length: number): string[] => Array.from({ length }, (_, index) => `p${index}`);
@@ -46,9 +46,12 @@ it.each(["", "p", "p".repeat(63), "p".repeat(64)])("distinguishes trailing NULs 
   }
 });
 
-it.each(["p", "p\0"])("the password %j survives an upgrade from release 0.5.0, and a rollback", async (password) => {
-  const passwords = new Passwords();
-  expect(await passwords.verify(password, hashOf(password))).toBe(true);
-  const hash = await passwords.hash(password);
-  expect(hashOf(password, hash.split("$")[1])).toBe(hash);
-});
+it.each(["p", "p\0"])(
+  "the password %j matches a hash without a count, and a new hash differs only in its salt",
+  async (password) => {
+    const passwords = new Passwords();
+    expect(await passwords.verify(password, hashOf(password))).toBe(true);
+    const hash = await passwords.hash(password);
+    expect(hashOf(password, hash.split("$")[1])).toBe(hash);
+  },
+);

@@ -43,8 +43,8 @@ function derive(password: string, salt: string): Promise<string> {
 }
 
 /**
- * scrypt pads a short password with zeros, so the salt ends with this count. Release 0.5.0 treats it as part of the salt.
- * Its own hashes lack the count, and must match with any.
+ * scrypt pads a short password with zeros, so the salt ends with this count. A stored hash that lacks the count
+ * must match with any.
  */
 function countTrailingNuls(password: string): number {
   let end = password.length;

@@ -45,7 +45,7 @@ export class CopyBack {
       if (!(cause instanceof EtcdError)) throw cause;
       const advice =
         cause.code === unimplemented
-          ? "--from must be a client URL of quorate-etcd 0.5.0 or later"
+          ? "--from must be a client URL of quorate-etcd"
           : "check its health, and that --from-user has the root role";
       throw new Error(`cannot read the source: ${cause.message}; ${advice}`, { cause });
     });
