@@ -184,7 +184,7 @@ function readField(reader: WireReader, { name, kind, shape, choice }: Field, mes
   }
 }
 
-/** Accepts packed and unpacked numbers. They are always written unpacked, which earlier releases require. */
+/** Accepts packed and unpacked numbers. They are always written unpacked. */
 function readElements(reader: WireReader, kind: FieldCodec, list: unknown[]): void {
   if (kind.packedAs === undefined) list.push(kind.read(reader));
   else reader.repeated(kind.packedAs, () => list.push(kind.read(reader)));

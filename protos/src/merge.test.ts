@@ -60,7 +60,7 @@ describe.each([
 });
 
 // Idempotency records store a hash of these bytes, so a retry after an upgrade must produce the same ones.
-it("txnRequestOf encodes a transaction to the same bytes as release 0.2.0", () => {
+it("txnRequestOf encodes a transaction to the bytes whose digest is in stored idempotency records", () => {
   const request = txnRequestOf({
     kind: "txn",
     compare: [{ key: "k", machine: "", id: "", result: "EQUAL", target: { kind: "absent" } }],

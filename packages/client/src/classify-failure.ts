@@ -56,19 +56,7 @@ const rejectedBeforeRunCodes: ReadonlySet<number> = new Set([
   status.PERMISSION_DENIED,
 ]);
 
-/** The exact messages with which earlier releases reject an operation that was added later. */
-const unknownOperation: ReadonlySet<string> = new Set([
-  "the request has no operation that this node knows",
-  "the request has no operation that this node supports",
-  "the transaction has an operation that this node does not know",
-]);
-
-/** Whether an older node rejected an operation that it does not support. */
-export function isUnknownOperation({ reason, message }: SessionFailure): boolean {
-  return reason === "INVALID_ARGUMENT" && unknownOperation.has(message);
-}
-
-/** Whether the node lacks a state machine that another node may have. An older node can record this error as final. */
+/** Whether the node lacks a state machine that another node may have. An error that an idempotency record holds is final. */
 export function isMachineMissing({ reason, outcome, metadata }: QuorateError): boolean {
   return reason === "UNKNOWN_MACHINE" && outcome === "not-applied" && metadata["recorded"] !== "true";
 }
@@ -79,8 +67,6 @@ export function isMachineMissing({ reason, outcome, metadata }: QuorateError): b
 export function classifyFailure(error: SessionFailure, kind: OperationKind, url: string): FailureClassification {
   const { reason, message, metadata } = error;
   if (reason === "") return classifyTransportFailure(error, kind, url);
-  if (isUnknownOperation(error))
-    return classifyTransportFailure({ ...error, code: status.UNIMPLEMENTED, reason: "" }, kind, url);
   // A membership change reports this reason without `expected`, about the new node.
   if (reason === "CLUSTER_ID_MISMATCH" && "expected" in metadata) {
     const facts = { metadata: { ...metadata, endpoint: url }, cause: error };
@@ -147,7 +133,7 @@ function classifyTransportFailure(error: SessionFailure, kind: OperationKind, ur
   const shown = reason === name ? "" : `${name} `;
   const advice = certain
     ? error.code === status.UNIMPLEMENTED
-      ? "; the node may run an older release that must be updated"
+      ? "; check that this is a quorate node, and that it runs the release of the client"
       : ""
     : `; the request may have been sent, so the outcome is unknown: ${unknownOutcomeAdvice}`;
   return {

@@ -103,10 +103,7 @@ export interface Client {
   readonly endpoints: readonly string[];
   /** Reads a key. Resolves with undefined if the key does not exist. */
   get(key: string, options?: CallOptions): Promise<Entry | undefined>;
-  /**
-   * Writes a key. The options add a condition, a TTL or lease, and an idempotency key, in any combination. A node of
-   * release 0.2.0 rejects a TTL or lease together with either of the others as `UNIMPLEMENTED`, and changes nothing.
-   */
+  /** Writes a key. The options add a condition, a TTL or lease, and an idempotency key, in any combination. */
   put(key: string, value: string | Uint8Array, options?: PutOptions): Promise<Written & { readonly created: boolean }>;
   /** Deletes a key. `deleted` is 1 if the key existed, otherwise 0. */
   delete(key: string, options?: DeleteOptions): Promise<{ readonly deleted: number }>;
@@ -222,8 +219,8 @@ export interface Client {
   /** Changes to an arbitrary member set, in a single membership change. */
   reconfigure(members: readonly TargetMember[], options?: ChangeOptions): Promise<Progress>;
   /**
-   * Raises the cluster to the newest storage format level. Resolves immediately if it is already there. Older releases
-   * cannot open any member's data afterwards; see docs/operations/upgrading.md.
+   * Raises the cluster to the newest storage format level. Resolves immediately if it is already there. It cannot be
+   * undone; see docs/operations/upgrading.md.
    */
   upgrade(options?: ChangeOptions): Promise<Progress>;
   /** Reports the progress of the current membership change, if any. */

@@ -59,7 +59,7 @@ describe("a membership change", () => {
     expect(received[0]).not.toHaveProperty("options.expectedEpoch");
   });
 
-  it("requests a witness with an RPC that an older node rejects, instead of a field that it would ignore", async () => {
+  it("requests a witness with MemberChange, the only RPC that accepts one", async () => {
     const [node] = await startFakeNodes(1);
     const received: object[] = [];
     for (const method of ["MemberAdd", "MemberChange", "Reconfigure"]) {

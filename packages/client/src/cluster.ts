@@ -29,7 +29,7 @@ export interface Member {
   readonly storeId: string;
   /** The URL at which other nodes reach the member. */
   readonly peerUrl: string;
-  /** Absent if the responding node runs a release before 0.3.0, in which every member is a voter. */
+  /** What the node does in the cluster. */
   readonly role?: MemberRole;
   /** The node's failure domain, if it has one. */
   readonly zone?: string;
@@ -82,18 +82,18 @@ export interface Progress {
   readonly keysDone: number;
   /** The estimated total number of keys. */
   readonly keysTotal: number;
-  /** The bytes of keys and values copied. Releases up to 0.6.0 omit keys that needed their own consensus round. */
+  /** The bytes of keys and values copied. */
   readonly bytesDone: number;
-  /** In phase `CATCH_UP`: the recent growth of `bytesDone`. Absent at first. Releases up to 0.6.0 do not report it. */
+  /** In phase `CATCH_UP`: the recent growth of `bytesDone`. Absent at first. */
   readonly bytesPerSecond?: number;
   /** In phase `CATCH_UP`: how long the remaining keys take at the recent rate. Absent while none are being copied. */
   readonly remainingMs?: number;
   readonly epoch: number;
   /** In phase `DONE`: the members of the new set that have not yet confirmed the new configuration, if any. */
   readonly silent?: readonly string[];
-  /** In phase `DONE`: the cluster's storage format level. Nodes of release 0.1.0 do not report it. */
+  /** In phase `DONE`: the cluster's storage format level. */
   readonly level?: number;
-  /** In phase `DONE` of a dry run: what the change would do. Nodes up to release 0.5.0 do not report it. */
+  /** In phase `DONE` of a dry run: what the change would do. */
   readonly preview?: ChangePreview;
 }
 
@@ -133,7 +133,7 @@ export interface ChangeOptions extends CallOptions {
 export interface NewMemberOptions extends ChangeOptions {
   /**
    * The role of the new node. By default an added node is a voter, and a replacement takes the role of the member that
-   * it replaces. A witness requires format level 4 and exactly two voters.
+   * it replaces. A witness requires exactly two voters.
    */
   readonly role?: "voter" | "witness" | undefined;
 }
@@ -248,7 +248,7 @@ export class Cluster {
         ...(role === undefined ? {} : { role: requireRole(role === "suspended" ? "voter" : role) }),
       })),
     };
-    // An older node ignores roles, which is harmless only for voters.
+    // Only MemberChange accepts a witness.
     if (request.members.some(({ role }) => role === "witness")) {
       return this.runChange("reconfigure", services.Cluster.MemberChange, { set: request }, options);
     }
@@ -293,7 +293,7 @@ export class Cluster {
 const significantChangeOptions = [...significant.condition, /^(roles?$|witness|learner|standby)/];
 const changeOptionNames = ["expectedEpoch", "dryRun", "allowDegraded", "onProgress"] as const;
 
-/** Earlier releases accepted null and numbers. A string is rejected, because "false" would count as true. */
+/** Accepts null and numbers. A string is rejected, because "false" would count as true. */
 function readBooleanOption(options: ChangeOptions, name: "dryRun" | "allowDegraded"): boolean {
   const given: unknown = options[name] ?? false;
   if (typeof given !== "number") requireBooleans({ [name]: given });

@@ -92,8 +92,6 @@ export class FakeNode {
   ownerUrl = "";
   /** The result of health checks. */
   isServing = true;
-  /** While true, sessions reject operations with write options, as release 0.2.0 does. */
-  isOutdated = false;
   /** Handler overrides by method name, such as `Put`. */
   readonly on: Record<string, Handler> = {};
   readonly onStream: Record<string, StreamHandler> = {};
@@ -247,7 +245,6 @@ export class FakeNode {
   }
 
   private methodNameFor({ kind }: SessionOperation): string {
-    if (this.isOutdated) return "Unknown";
     return kind === "txn" ? "TxnOnce" : "Write";
   }
 
@@ -264,10 +261,6 @@ export class FakeNode {
   }
 
   private readonly defaultHandlers: Record<string, Handler> = {
-    Unknown: () => {
-      const message = "the request has no operation that this node knows";
-      throw Object.assign(new NodeRejection(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied"), { message });
-    },
     Get: ({ key }: { key: string }) => {
       const value = this.values.get(key);
       return value === undefined ? {} : { value, revision: `r-${key}`, version: 1 };

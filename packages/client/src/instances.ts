@@ -74,8 +74,7 @@ export interface RepairResult {
 
 /**
  * Inspects and repairs the instances of state machines. Each repair is one atomic write, needs the admin permission on
- * the instance, and rejects with `KEY_NOT_FOUND` unless the instance is live. A node of release 0.4.0 or earlier rejects
- * all calls as `UNIMPLEMENTED`.
+ * the instance, and rejects with `KEY_NOT_FOUND` unless the instance is live.
  */
 export interface Instances {
   /** Atomically reads the status, the state and the pending work of an instance. */

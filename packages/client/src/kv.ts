@@ -106,10 +106,7 @@ export class KeyValue {
     return { revision, version };
   }
 
-  /**
-   * Sends a put. Uses operations that release 0.2.0 supports wherever they can express the options, so that a rolling
-   * upgrade does not interrupt writes.
-   */
+  /** Sends a put. The choice of operation must stay the same, because an idempotency record has a digest of it. */
   private write(
     name: string,
     put: { readonly kind: "put"; readonly key: string; readonly value: Buffer },

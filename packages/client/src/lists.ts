@@ -1,6 +1,6 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { ListPart, SessionOperation } from "@quorate/protos/contract";
-import { createError, QuorateError } from "./error.ts";
+import { QuorateError } from "./error.ts";
 import { significant } from "./input/options.ts";
 import {
   describeValue,
@@ -32,10 +32,7 @@ export interface ListOptions extends CallOptions {
    * changes meanwhile. After five attempts it rejects with `RANGE_CHANGED`. Cannot be combined with `after` or `limit`.
    */
   readonly snapshot?: boolean | undefined;
-  /**
-   * Returns the remaining TTL of each key in {@link ListedEntry.ttlMs}. Only `list` of keys accepts it. A node of release
-   * 0.2.0 or earlier rejects with UNIMPLEMENTED.
-   */
+  /** Returns the remaining TTL of each key in {@link ListedEntry.ttlMs}. Only `list` of keys accepts it. */
   readonly withTtl?: boolean | undefined;
 }
 
@@ -67,20 +64,12 @@ export async function* listEntries(operator: Operator, options: ListOptions = {}
   const pages = iteratePages(paging, (page) => fetchKeysPage(operator, { ...page, withTtl }, false, options));
   for await (const entries of pages) {
     for (const { key, value, revision, version, ttlMs } of entries) {
-      if (withTtl && ttlMs === undefined) throw ttlUnsupportedError();
       // Copy the value: a view would keep the whole received frame in memory. Each copy has its own ArrayBuffer, so
       // callers can wrap it in a typed array or transfer it to a worker.
       const entry = { key, value: new Uint8Array(value), revision, version };
       yield ttlMs === undefined || ttlMs === 0 ? entry : { ...entry, ttlMs };
     }
   }
-}
-
-/**
- * Creates the error for an older node that ignores `withTtl`, which would otherwise make every key appear permanent.
- */
-function ttlUnsupportedError(): QuorateError {
-  return createError("UNIMPLEMENTED", "the node cannot list TTLs; withTtl requires a release later than 0.2.0");
 }
 
 /** Lists keys without their values. */

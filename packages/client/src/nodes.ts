@@ -77,15 +77,9 @@ export interface NodeStatus {
   readonly stage: string;
   /** Whether a membership change is in progress. */
   readonly joint: boolean;
-  /**
-   * The cluster's storage format level, as known to the node. 0 until the node belongs to a cluster, and in release
-   * 0.1.0.
-   */
+  /** The cluster's storage format level, as known to the node. 0 until the node belongs to a cluster. */
   readonly level: number;
-  /**
-   * The format level recorded in the node's store. Releases that do not support it refuse to open the store. 0 in
-   * release 0.1.0.
-   */
+  /** The format level recorded in the node's store. Releases that do not support it refuse to open the store. */
   readonly storeLevel: number;
   /** The number of members. */
   readonly members: number;
@@ -95,13 +89,13 @@ export interface NodeStatus {
   readonly durableSequence: number;
   readonly pendingOperations: number;
   readonly collection: CollectionStatus;
-  /** The replica lag of each member. Empty during a membership change, and in release 0.1.0. */
+  /** The replica lag of each member. Empty during a membership change. */
   readonly standings: readonly MemberStanding[];
   /** Whether the node listens on a non-loopback address without TLS. */
   readonly insecure: boolean;
   /** The names of the registered state machines. */
   readonly machines: readonly string[];
-  /** Absent if the node is neither a member nor a registered standby, and in releases before 0.3.0. */
+  /** Absent if the node is neither a member nor a registered standby. */
   readonly role?: MemberRole;
   /** The node's failure domain, if it has one. */
   readonly zone?: string;
@@ -112,7 +106,7 @@ export interface NodeStatus {
   readonly failuresTolerated?: number;
   /** Present while a voter is suspended. The cluster serves, but has only one current copy of the data. */
   readonly degraded?: true;
-  /** The result of the option `checkHealth`. Absent in releases before 0.5.0. */
+  /** The result of the option `checkHealth`. */
   readonly health?: HealthReport;
 }
 

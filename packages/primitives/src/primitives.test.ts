@@ -133,7 +133,7 @@ describe("hash functions", () => {
 });
 
 describe("createRandom", () => {
-  it("yields the sequence that transitions draw in earlier releases", () => {
+  it("yields the sequence that recorded histories of transitions depend on", () => {
     const random = createRandom(1);
     expect(Array.from({ length: 3 }, () => random() * 2 ** 32)).toEqual([2693262067, 11749833, 2265367787]);
   });

@@ -714,7 +714,7 @@ export interface TxnRequest {
   readonly failure: readonly TxnOperation[];
   /** Dry run: returns the results without changing anything. */
   readonly preview: boolean;
-  /** Set when a read-modify-write is retried after conflicts, to give it priority on its node. It affects only the order in which transactions run. Releases before 0.3.0 ignore it. From format level 7 on, if `success` is a single put and there is no idempotency key, its result has the new revision. */
+  /** Set when a read-modify-write is retried after conflicts, to give it priority on its node. It affects only the order in which transactions run. If `success` is a single put and there is no idempotency key, its result has the new revision. */
   readonly retry?: TxnRetry | undefined;
 }
 

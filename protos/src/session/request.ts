@@ -72,10 +72,7 @@ export function writeRequest(
   lastBytes = writer.end();
 }
 
-/**
- * Whether the operation has an option that the sessions of release 0.2.0 do not support. Such an operation has its own
- * `oneof` case, so an older node rejects it instead of ignoring the option.
- */
+/** Whether the operation has a write option, for which it has its own `oneof` case. */
 export function hasWriteOptions(operation: SessionOperation): boolean {
   if (operation.kind === "txn") return operation.idempotencyKey !== undefined;
   return (

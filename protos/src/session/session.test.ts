@@ -329,7 +329,7 @@ describe("write options in a session", () => {
     ["write", { ...put, condition: { kind: "absent" } }],
     ["write", { ...put, condition: { kind: "revision", revision: "r" }, expiry: { kind: "lease", lease: "l" } }],
     ["write", { ...put, expiry: { kind: "ttlMs", ttlMs: 0 } }],
-  ])("are encoded as the separate operation %s, so that an older node cannot ignore them: %j", (name, operation) => {
+  ])("are encoded as the separate operation %s: %j", (name, operation) => {
     const writer = new WireWriter();
     writeRequest(writer, 1, 0, operation);
     const message = writer.finish();

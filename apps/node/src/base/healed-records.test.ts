@@ -9,7 +9,7 @@ function staleRegister(key: string): HealedRecord {
 describe("describeHealedRecords", () => {
   it("names no key if no read was wrong", () => {
     expect(describeHealedRecords([{ kind: "register", key: "kv/a", wasStale: false }])).toBe(
-      "healed 1 record that release 0.6.0 or earlier had misplaced in LevelDB",
+      "healed 1 record that had been misplaced in LevelDB",
     );
   });
 
@@ -23,7 +23,7 @@ describe("describeHealedRecords", () => {
       staleRegister("kv/f"),
     ];
     expect(describeHealedRecords(records)).toBe(
-      "healed 6 records that release 0.6.0 or earlier had misplaced in LevelDB; " +
+      "healed 6 records that had been misplaced in LevelDB; " +
         'this store may have returned old values of "kv/a", "kv/f"',
     );
   });

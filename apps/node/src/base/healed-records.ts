@@ -6,7 +6,7 @@ const namedMax = 10;
 
 /** Describes the records that opening a store has rewritten, and names the keys whose reads were wrong. */
 export function describeHealedRecords(records: readonly HealedRecord[]): string {
-  const healed = `healed ${pluralize(records.length, "record")} that release 0.6.0 or earlier had misplaced in LevelDB`;
+  const healed = `healed ${pluralize(records.length, "record")} that had been misplaced in LevelDB`;
   const stale = records.filter(({ kind, wasStale }) => wasStale && kind === "register");
   if (stale.length === 0) return healed;
   const named = stale.slice(0, namedMax).map(({ key }) => JSON.stringify(key));

@@ -87,7 +87,7 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   MEMBER_NOT_FOUND: "run `quorate member list` to see the member names",
   MEMBER_UNREACHABLE:
     "start the named node and check that the members can reach its URL; a new node needs --wait-to-join and an empty --data-dir",
-  UNIMPLEMENTED: "this node runs an older release; upgrade it, or use another endpoint",
+  UNIMPLEMENTED: "check that the endpoint is a quorate node, and that it runs the release of this command",
   MEMBER_OUTDATED: "upgrade the named nodes to the release that the others run, then retry",
   LAST_MEMBER: "a cluster must have at least one member; add another one first",
   UNSAFE_RECONFIG:
@@ -234,9 +234,6 @@ function suggestNextStep(
   }
   if (reason === "RECONFIG_ABORTED" && !message.includes(AUTOMATIC_ABORT)) {
     return "`quorate member list` shows the current members; repeat the change if you still need it";
-  }
-  if (reason === "MEMBER_OUTDATED" && /^(txn|backup|instances)/.test(context.command)) {
-    return "run `quorate upgrade` once every member runs the latest release";
   }
   if (context.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {
     return backupAdvice;

@@ -53,8 +53,7 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
     (method: string) =>
     async (...args: unknown[]) => {
       calls.push({ method, args });
-      const found =
-        given.answers?.[method] ?? (method === "pending" ? { alarms: [], messages: [], effects: [] } : undefined);
+      const found = given.answers?.[method];
       if (found instanceof Error) throw found;
       return typeof found === "function" ? (found as (...args: unknown[]) => unknown)(...args) : found;
     };
@@ -70,22 +69,16 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
           return { list: () => iterateResponse(list, []) };
         }
         if (method === "instances") {
-          // Without an answer, the fake acts as a node of release 0.4.0.
-          const answer = (name: string) =>
-            given.answers?.[name] === undefined
-              ? () => Promise.reject(createClientError("UNIMPLEMENTED", "not-applied", 12))
-              : respond(name);
           return {
-            describe: answer("describe"),
-            history: answer("history"),
-            list: () => iterateResponse(answer("instances"), []),
+            describe: respond("describe"),
+            history: respond("history"),
+            list: () => iterateResponse(async (...args: unknown[]) => (await respond("instances")(...args)) ?? [], []),
           };
         }
         if (method === "close") return () => void (closed += 1);
         if (method === "machine")
           return (...named: unknown[]) => ({
             execute: (...args: unknown[]) => respond("execute")(...named, ...args),
-            get: () => respond("state")(...named),
             delete: (...args: unknown[]) => respond("deleteState")(...named, ...args),
           });
         // These methods return async iterables.

@@ -47,9 +47,9 @@ function normalizeName(name: string): string {
 
 /** Matches an abbreviation, an extension of a long name, or a name with at most one edit per four letters. */
 function isSimilar(given: string, meant: string): boolean {
-  // Scripts may have their own QUORATE_WAIT, which releases without --wait-to-join ignore.
+  // Scripts may have their own QUORATE_WAIT.
   if (given.length >= 4 && given !== "WAIT" && meant.startsWith(given)) return true;
-  // Release 0.2.0 ignored QUORATE_DISCOVERY_PORT, which Kubernetes defines for a service named quorate-discovery.
+  // Kubernetes defines QUORATE_DISCOVERY_PORT for a service named quorate-discovery.
   if (meant.length >= 6 && meant !== "DISCOVERY" && given.startsWith(meant)) return true;
   return editDistance(given, meant) <= Math.floor(meant.length / 4);
 }

@@ -8,7 +8,7 @@ const answers = {
   get: entry,
   list: [entry],
   listKeys: [text],
-  state: entry,
+  describe: { ...entry, alarms: [], messages: [], effects: [] },
   execute: { ...entry, output: text },
   instances: [{ machine: "m", id: text }],
   put: createClientError("INVALID_ARGUMENT", "not-applied", 3, text),

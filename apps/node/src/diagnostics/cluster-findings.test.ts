@@ -136,36 +136,31 @@ describe("diagnoseCluster", () => {
   });
 
   it("distinguishes a development build from the previous and the next release", () => {
-    const versions = ["0.3.0", "0.4.0-dev", "0.4.0"].map((version, index) =>
+    const versions = ["1.0.0", "1.1.0-dev", "1.1.0"].map((version, index) =>
       createNodeReport(`n${index + 1}`, {}, { version }),
     );
     expect(findProblems(createSurvey(versions))).toEqual([
-      "note cluster versions: n1: 0.3.0; n2: 0.4.0-dev; n3: 0.4.0",
+      "note cluster versions: n1: 1.0.0; n2: 1.1.0-dev; n3: 1.1.0",
     ]);
   });
 
-  it("does not report a member as dead if its peers reach it or it runs an older release", () => {
+  it("does not report a member as dead if its peers reach it", () => {
     const alive = ["n1", "n2"].map((name) => createNodeReport(name));
     expect(findProblems(createSurvey(alive, { n3: "UNREACHABLE" }))).toEqual([
       expect.stringMatching(/^note cluster members: n3 .*not from here/),
     ]);
-    expect(findProblems(createSurvey(alive, { n3: "UNIMPLEMENTED" }))).toEqual([
-      "note cluster members: n3 runs an older release that does not support diagnostics",
-    ]);
   });
 
-  it.each(["UNREACHABLE", "UNIMPLEMENTED"])(
-    "reports no lost quorum if the other members are running but the request to them fails with %s",
-    (reason) => {
-      const lines = findProblems(createSurvey([createNodeReport("n1")], { n2: reason, n3: reason }));
-      expect(lines).toHaveLength(2);
-      expect(lines.filter((each) => !each.startsWith("note cluster members"))).toEqual([]);
-      const joint = createNodeReport("n1", { joint: true, joining: three });
-      expect(
-        findProblems(createSurvey([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must")),
-      ).toEqual([]);
-    },
-  );
+  it("reports no lost quorum if the other members are running but cannot be reached from here", () => {
+    const reason = "UNREACHABLE";
+    const lines = findProblems(createSurvey([createNodeReport("n1")], { n2: reason, n3: reason }));
+    expect(lines).toHaveLength(2);
+    expect(lines.filter((each) => !each.startsWith("note cluster members"))).toEqual([]);
+    const joint = createNodeReport("n1", { joint: true, joining: three });
+    expect(
+      findProblems(createSurvey([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must")),
+    ).toEqual([]);
+  });
 
   it("requires a majority of the new configuration too during a membership change", () => {
     const joining = ["n3", "n4", "n5"].map(createMember);

@@ -108,17 +108,14 @@ function autopilotUnavailableFinding({ message }: Error): Finding {
   return { urgency: "note", about: "cluster", check: "autopilot", found, todo: "run `quorate autopilot status`" };
 }
 
-/**
- * The stores that are running: those that responded, those that only their peers can reach, and those of an older
- * release.
- */
+/** The stores that are running: those that responded, and those that only their peers can reach. */
 function runningStoreIds({ newest, silent }: Survey<NodeReport>, reports: readonly NodeReport[]): ReadonlySet<string> {
   // A standby has no peer connections, so it cannot vouch for a member.
   const members = reports.filter((report) => !isStandby(report));
   const presumedRunning = allMembers(newest).filter(({ peerUrl }) => {
     const reason = silent.find(({ endpoint }) => endpoint === peerUrl)?.error.reason;
     const isReached = members.length > 0 && members.every(({ unreached }) => !unreached.includes(peerUrl));
-    return reason === "UNIMPLEMENTED" || (reason === "UNREACHABLE" && isReached);
+    return reason === "UNREACHABLE" && isReached;
   });
   return new Set([...reports, ...presumedRunning].map(({ storeId }) => storeId));
 }
@@ -151,8 +148,6 @@ function checkMembers(
         ? memberRecoveryAdvice(member, other !== undefined || error?.reason === "NOT_READY", condition)
         : "restart it, or wait until the membership change is aborted";
       findings.fail("members", `${name} did not respond: ${why}`, todo);
-    } else if (error?.reason === "UNIMPLEMENTED") {
-      findings.note("members", `${name} runs an older release that does not support diagnostics`, "upgrade that node");
     } else if (error !== undefined && badCertificate.test(error.message)) {
       // The other members still reach this member only because their connections predate its current certificate.
       const todo =

@@ -27,7 +27,7 @@ export function encodeGatewayReport(report: GatewayReport): Uint8Array {
   return Buffer.concat([Uint8Array.of(tag, json.length | 0x80, (json.length >> 7) | 0x80, json.length >> 14), json]);
 }
 
-/** Returns undefined for any other value, such as a registration from before release 0.6.0. */
+/** Returns undefined for any other value, such as a registration without a report. */
 export function decodeGatewayReport(registration: Uint8Array): GatewayReport | undefined {
   const [first, low = 0, middle = 0, high = 0] = registration;
   if (first !== tag) return undefined;

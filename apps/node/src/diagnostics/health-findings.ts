@@ -1,7 +1,7 @@
 import type { NodeMachines, NodeStatus } from "@quorate/client";
 import type { Finding } from "./finding.ts";
 
-/** Other checks report these problems, with advice that depends on the whole cluster, and also for older releases. */
+/** Other checks report these problems, with advice that depends on the whole cluster. */
 const reportedElsewhere: ReadonlySet<string> = new Set(["disk-full", "suspended", "catching-up", "unreachable"]);
 
 const checkNames: Readonly<Record<string, string>> = {

@@ -17,7 +17,7 @@ export interface ClusterCondition {
 /** The metadata of the NOT_READY error of a node that waits with a damaged store. */
 export const damagedStoreMetadata = { store: "damaged" } as const;
 
-/** Whether a member votes on data. Releases up to 0.2.0 have only voters, and report no role. */
+/** Whether a member votes on data. A member without a role is a voter. */
 export function isVoter({ role = "voter" }: Pick<Member, "role">): boolean {
   return role === "voter";
 }

@@ -50,8 +50,8 @@ async function reportCount(
     for await (const _ of entries) count++;
   } catch (error) {
     if (!isQuorateError(error)) throw error;
-    // Neither an older node nor a user who may read no instance has anything to report.
-    if (error.reason === "UNIMPLEMENTED" || error.reason === "PERMISSION_DENIED") return [];
+    // A user who may read no instance has nothing to report.
+    if (error.reason === "PERMISSION_DENIED") return [];
     return [{ ...note, found: `cannot list the ${noun}s: ${error.message}` }];
   }
   return count === 0

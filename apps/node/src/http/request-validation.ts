@@ -64,8 +64,8 @@ function checkQuery(route: Route, query: string): void {
   // An empty query after a key probably means that the key ends with an unescaped question mark.
   if (query === "" && !isKey) return;
   if (route.method === "GET" && route.query === undefined) {
-    // Release 0.1.0 ignored queries. That remains harmless for a cache-busting parameter, and for a path with no key or
-    // name that the query could belong to.
+    // It is harmless to ignore a cache-busting parameter, and the query of a path with no key or name that it could
+    // belong to.
     if (/^_=\d+$/.test(query) || !/[:*]/.test(route.path)) return;
   }
   const names = query.split("&").map((part) => part.split("=", 1)[0] ?? "");

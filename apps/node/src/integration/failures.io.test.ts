@@ -3,7 +3,7 @@ import { type Client, type Failure, type ListFailuresOptions, connect } from "@q
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { defineMachine, message, reject } from "@quorate/machine";
 import { expect, it } from "vitest";
-import { createClientError, runCli } from "../cli/fake-cluster.test-support.ts";
+import { runCli } from "../cli/fake-cluster.test-support.ts";
 import { addAdministrator, createTestNodes } from "../embedded/cluster.test-support.ts";
 import { createTestPki } from "../net/tls/pki.test-support.ts";
 import { connectClient } from "./client.test-support.ts";
@@ -226,17 +226,6 @@ it.each([
   ["list", "--json", "-w", "table"],
 ])("`quorate failures` exits with 64 for invalid arguments (%#)", async (...argv) => {
   expect(await runCli(["failures", ...argv])).toMatchObject({ code: 64, connected: [] });
-});
-
-it("`quorate state` shows only alarms for a node of release 0.2.0, which has no other pending work", async () => {
-  const answers = {
-    state: { state: 1, revision: "r", version: 1 },
-    pending: createClientError("UNIMPLEMENTED", "not-applied", 12),
-    failures: createClientError("UNIMPLEMENTED", "not-applied", 12),
-    alarms: [{ name: "wake", at: new Date(0), transition: "ring" }],
-  };
-  const stderr = "alarm wake: ring at 1970-01-01T00:00:00.000Z\n";
-  expect(await runCli(["state", "gate", "a"], { answers })).toMatchObject({ code: 0, stdout: "1\n", stderr });
 });
 
 it.each(["voter", "standby"] as const)(

@@ -39,8 +39,8 @@ export interface Backup {
   readonly members: readonly string[];
   /** The estimated number of registers. */
   readonly registers: number;
-  /** The format level of the entries. Absent if the node runs release 0.2.0, whose level is at most 3. */
-  readonly level?: number;
+  /** The format level of the entries. */
+  readonly level: number;
   /**
    * Batches of entries in key order, with each key once. The backup is complete if the iteration ends without an error.
    * Ending the iteration early releases the snapshot.
@@ -119,7 +119,7 @@ export async function startBackup(runner: Runner, options: CallOptions = {}): Pr
     epoch: parseUint64(epoch),
     members,
     registers: parseUint64(registers),
-    ...(level === 0 ? {} : { level }),
+    level,
     entries,
   };
 }

@@ -9,7 +9,7 @@ import { waitWithTimeout } from "../wait.ts";
 import { type Call, type CallEvents, createFailure, nodeTimeoutMs } from "./call.ts";
 import { type ExpectedCluster, withClusterId } from "./expected-cluster.ts";
 import type { CallResult, Method } from "./method.ts";
-import { type CallFailure, SessionCall, mayBeUnsupported } from "./session-call.ts";
+import { type CallFailure, SessionCall } from "./session-call.ts";
 import { Session, type SessionEvents } from "./session.ts";
 import { traceHeadersOf } from "./tracing.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
@@ -41,9 +41,8 @@ export class Endpoint {
   private session: Session | undefined;
   /** The node is draining, so a successful response does not make it preferable again. */
   private isDraining = false;
+  /** False if the endpoint has rejected a session as unimplemented, as a proxy without a route for it does. */
   private hasSessions = true;
-  /** The kinds of operation of which the node's sessions lack the newer forms. */
-  private readonly outdatedKinds = new Set<string>();
 
   constructor(url: string, transport: Transport, cluster: ExpectedCluster = { id: undefined }) {
     this.cluster = cluster;
@@ -107,11 +106,6 @@ export class Endpoint {
     return this.session?.isOpen === true ? this.session : undefined;
   }
 
-  /** False if the node is known to support the operation only as a unary call. */
-  sessionSupports(operation: SessionOperation): boolean {
-    return this.hasSessions && !(mayBeUnsupported(operation) && this.outdatedKinds.has(operation.kind));
-  }
-
   /** Opens the session ahead of the first operation, if there is a connection. */
   openSession(): void {
     if (this.connection?.isOpen === true && this.hasSessions && !this.retired) this.getOrOpenSession(this.connection);
@@ -127,7 +121,7 @@ export class Endpoint {
     const { connection } = this;
     if (connection === undefined || this.retired || signal.aborted) return { kind: "unsent" };
     const deadline = this.platform.now() + limitMs;
-    if (this.sessionSupports(operation)) {
+    if (this.hasSessions) {
       const answer = await runSessionCall(this.getOrOpenSession(connection), operation, kind, limitMs, signal);
       if (answer.kind !== "unsupported") return answer;
     }
@@ -292,7 +286,6 @@ export class Endpoint {
     this.isForeign = false;
     this.isDraining = false;
     this.hasSessions = true;
-    this.outdatedKinds.clear();
   }
 
   private getOrOpenSession(connection: Connection): Session {
@@ -304,9 +297,6 @@ export class Endpoint {
       hinted: (url) => (this.ownerUrl = url),
       silent: () => {
         if (isCurrent()) this.recordFailure();
-      },
-      outdated: (kind) => {
-        if (isCurrent()) this.outdatedKinds.add(kind);
       },
       doubted: () => this.replaceIfUnresponsive(connection),
       draining: () => {

@@ -42,7 +42,6 @@ it("a session drops expired calls while its stream is blocked by backpressure, s
   const session: Session = new Session(nodePlatform, connection, {
     ...events,
     hinted: ignore,
-    outdated: () => {},
     successor: () => session,
   });
   const [sent, waiting] = [new Read(), new Read()];
@@ -70,7 +69,6 @@ it("a busy session through a proxy moves to a new stream before the proxy limits
     new Session(nodePlatform, connection, {
       ...events,
       hinted: ignore,
-      outdated: ignore,
       successor: () => (session = open()),
     });
   let session = open();

@@ -1,4 +1,3 @@
-import { hasWriteOptions } from "@quorate/protos/calls";
 import type { SessionAnswer, SessionFailure, SessionHeader, SessionOperation, TxnStep } from "@quorate/protos/contract";
 import type { OperationKind } from "../classify-failure.ts";
 
@@ -11,7 +10,7 @@ export type CallFailure =
   | { readonly kind: "late" }
   /** The call was cancelled; `sent` is true if the request may have been sent. */
   | { readonly kind: "stopped"; readonly sent: boolean }
-  /** The node cannot serve a session, or this operation in a session. Nothing was applied. */
+  /** The node cannot serve a session. Nothing was applied. */
   | { readonly kind: "unsupported" };
 
 /**
@@ -44,11 +43,6 @@ export abstract class SessionCall {
 export function isIdempotent(operation: SessionOperation): boolean {
   if (operation.kind === "completeEffect") return true;
   return (operation.kind === "txn" || operation.kind === "put") && operation.idempotencyKey !== undefined;
-}
-
-/** Whether an earlier release supports the operation only as a unary call. */
-export function mayBeUnsupported(operation: SessionOperation): boolean {
-  return operation.kind === "completeEffect" || operation.kind === "pollEffects" || hasWriteOptions(operation);
 }
 
 /** Returns the size in bytes of the potentially large fields of an operation. */

@@ -3,7 +3,6 @@ import type { ReceivedResponse, SessionAnswer, SessionFailure, SessionHeader } f
 import type { Platform, Timer } from "../platform.ts";
 import { createFailure, type Call, type CallEvents, type Ended, nodeTimeoutMs } from "./call.ts";
 import type { CallMetadata, Connection } from "./transport.ts";
-import { isUnknownOperation } from "../classify-failure.ts";
 import {
   pingAfterMs,
   proxiedStreamBytesMax,
@@ -15,7 +14,7 @@ import {
   sweepMs,
   timeoutMsMax,
 } from "../limits.ts";
-import { SessionCall, mayBeUnsupported } from "./session-call.ts";
+import { SessionCall } from "./session-call.ts";
 import { status } from "../status.ts";
 import { traceHeadersOf } from "./tracing.ts";
 
@@ -36,8 +35,6 @@ export interface SessionEvents {
   doubted(): void;
   /** Called when the node reports that it forwards most of its writes to the member with this URL. */
   hinted(ownerUrl: string): void;
-  /** The node runs an older release, whose sessions lack the newer forms of this kind of operation. */
-  outdated(kind: string): void;
   /** The node is about to stop. */
   draining(): void;
   /** The session accepts no more calls, but pending calls may still complete. */
@@ -245,10 +242,7 @@ export class Session {
     if (result === undefined)
       call.onFailure({ kind: "refused", error: createFailure(status.INTERNAL, "the node sent an empty response") });
     else if (result.kind !== "error") call.onResponse(result, header);
-    else if (isUnknownOperation(result) && mayBeUnsupported(call.operation)) {
-      this.events.outdated(call.operation.kind);
-      call.onFailure({ kind: "unsupported" });
-    } else call.onFailure({ kind: "refused", error: result });
+    else call.onFailure({ kind: "refused", error: result });
   }
 
   /** Handles a draining node: queued calls are retried elsewhere, and sent calls still get their responses. */

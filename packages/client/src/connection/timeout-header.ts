@@ -1,6 +1,6 @@
 import { timerMsMax } from "@quorate/primitives";
 
-/** The header for a call's timeout. Nodes up to release 0.6.0 misread one that exceeds a timer's range. */
+/** The header for a call's timeout. One that exceeds a timer's range is sent as none. */
 export function timeoutHeader(timeoutMs: number | undefined): { readonly "grpc-timeout"?: string } {
   if (timeoutMs === undefined || timeoutMs > timerMsMax) return {};
   // The gRPC protocol allows at most eight digits.

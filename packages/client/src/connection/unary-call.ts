@@ -106,10 +106,7 @@ function toPolled({ effects, cancelled }: ReturnType<typeof services.Effect.Poll
 
 type Put = SessionOperation & { readonly kind: "put" };
 
-/**
- * Selects the RPC for a put. Prefers RPCs that release 0.2.0 supports, so that a rolling upgrade does not interrupt
- * writes.
- */
+/** Selects the most specific RPC that can express the options of a put. */
 function selectPutMethod(put: Put): typeof services.KV.Write {
   if (put.condition !== undefined || put.idempotencyKey !== undefined) return services.KV.Write;
   return put.expiry === undefined || put.expiry.kind === "noExpiry" ? services.KV.Put : services.Lease.Put;

@@ -116,8 +116,7 @@ export class EffectRun {
     try {
       const input: unknown = inputJson === "" ? undefined : JSON.parse(inputJson);
       const { handlers, migrations, version: own } = this.#owner.settings;
-      // A node of release 0.3.0 reports no version.
-      const version = Number(this.effect.version) || own;
+      const version = Number(this.effect.version);
       const migrate = version < own ? migrations.get(type) : undefined;
       const context = { effectId, signal, attempt, id, ...(version < own && { version }), [handlersKey]: handlers };
       const handle = async (): Promise<unknown> => {

@@ -27,13 +27,6 @@ const codeBytesMax = 256;
 const retryAfterMsMax = 24 * 60 * 60_000;
 const outputBytesMax = 128 * 1024;
 const dataBytesMax = 16 * 1024;
-/**
- * A deeply nested value that makes a node of release 0.3.0 record an undeliverable output as a failure. That release
- * has no special handling for such outputs, but fails any output that is not a valid input. It accepts 250 levels of
- * nesting in a request and only 200 in an input, so this value never reaches `onDone`, even with a schema that allows
- * any value.
- */
-const tooDeep: unknown = JSON.parse("[".repeat(205) + "]".repeat(205));
 
 /** The outcome of a handler that returned. Throws if JSON would lose a part of the output, or if it is too large. */
 export function successOutcome(output: unknown): Outcome {
@@ -51,7 +44,7 @@ export function successOutcome(output: unknown): Outcome {
 export function undeliverableOutcome(error: unknown): Outcome {
   const cause = cutText(errorOutcome(error).message, causeLengthMax).toWellFormed();
   const message = `the handler succeeded, but its output cannot be stored: ${cause}`;
-  const report = { "quorate.failure": { code: "INVALID_OUTPUT", message }, "the output cannot be stored": tooDeep };
+  const report = { "quorate.failure": { code: "INVALID_OUTPUT", message } };
   return { kind: "done", outputJson: JSON.stringify([report]), isPlaceholder: true };
 }
 

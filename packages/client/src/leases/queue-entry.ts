@@ -74,9 +74,8 @@ export class QueueEntry {
         this.join(value, isBusy ? 0 : Math.min(joinMs, endsAt - this.runner.platform.now()), call()),
       );
     }
-    // Release 0.2.0 ignores `resumeFence` and joins the queue, so on such a node an abandoned request can recreate the
-    // entry.
     const request = { ...this.request, value, resumeFence: this.fence };
+    // A wait can fail because the lease has ended, so the next lock must not share it.
     const onAbandoned = (): void => void (this.isInDoubt = true);
     const wait = {
       name: "lock",

@@ -155,7 +155,7 @@ function urlsOf(members: readonly MemberReceived[]): readonly string[] {
 
 function clusterMismatchError(url: string, found: string, expected: string, kind: OperationKind): QuorateError {
   const message = `${url} belongs to cluster ${found}, expected cluster ${expected}; check the client's endpoints`;
-  // A node of an older release does not check the cluster ID of a call, so it may have applied the write.
+  // The node has responded instead of rejecting the cluster ID of the call, so it may have applied the write.
   const outcome = kind === "read" ? "not-applied" : "unknown";
   return createError("CLUSTER_ID_MISMATCH", message, { outcome, metadata: { expected, found, endpoint: url } });
 }

@@ -113,23 +113,6 @@ describe("a write with an idempotency key", () => {
     const error = await rejectionOf(client.put("k", "v", once));
     expect(error).toMatchObject({ reason: "PERMISSION_DENIED", outcome: "unknown" });
   });
-
-  it.each(["a new", "an open"])(
-    "falls back to unary calls after an older node rejects it on %s session",
-    async (age) => {
-      const [node] = await startFakeNodes(1);
-      node.isOutdated = true;
-      const keys: string[] = [];
-      node.on["TxnOnce"] = ({ idempotencyKey }: { idempotencyKey: string }) => {
-        keys.push(idempotencyKey);
-        return { succeeded: true, results: [{ put: { version: 1 } }] };
-      };
-      const client = connectTo([node]);
-      if (age === "an open") await client.put("k", "v");
-      for (const idempotencyKey of ["a", "b"]) await client.put("k", "v", { idempotencyKey });
-      expect([keys, node.callCount("Unknown")]).toEqual([["a", "b"], 1]);
-    },
-  );
 });
 
 it("a write that cannot honour an idempotency key rejects it", async () => {

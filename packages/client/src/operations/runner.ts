@@ -172,7 +172,7 @@ export class Runner implements DirectCallOwner, Operator {
     this.admitOperation(operation);
     const time = this.platform.now();
     const endpoint = this.route?.endpointFor(operation, time) ?? this.pool.getHealthyPreferred(time);
-    const session = endpoint?.sessionSupports(operation) === true ? endpoint.getReadySession(kind, time) : undefined;
+    const session = endpoint?.getReadySession(kind, time);
     if (endpoint === undefined || session === undefined || resolved.signal?.aborted === true) {
       return this.runWithRetries(operation, kind, resolved) as Promise<ResponseTo<Operation>>;
     }

@@ -1,7 +1,6 @@
-import { status } from "@grpc/grpc-js";
 import { useEventLoopClock } from "@quorate/harness/clock";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { FakeNode, NodeRejection } from "../fake-node.test-support.ts";
+import { FakeNode } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
@@ -86,20 +85,4 @@ describe("txn", () => {
     expect(error.message).toContain(words);
     expect(node.calls).toEqual([]);
   });
-
-  it.each([true, false])(
-    "fails with UNIMPLEMENTED on a node that does not support transactions (sessions: %s)",
-    async (hasSessions) => {
-      FakeNode.hasSessions = hasSessions;
-      const [node] = await startFakeNodes(1);
-      // Release 0.1.0 returns this error for an unknown operation in a session. A unary call fails with UNIMPLEMENTED
-      // instead.
-      const unknown = new NodeRejection(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied");
-      unknown.message = "the request has no operation that this node knows";
-      if (hasSessions) node.on["Txn"] = () => Promise.reject(unknown);
-      const error = await rejectionOf(connectTo([node]).transaction((tx) => tx.put("a", "1")));
-      expect(error).toMatchObject({ reason: "UNIMPLEMENTED", outcome: "not-applied", retryable: false });
-      expect(node.callCount("Txn")).toBe(1);
-    },
-  );
 });

@@ -8,7 +8,7 @@ export interface Grouped {
   /**
    * Set if this change must be applied together with the events after it, up to and including the first one without
    * `more`, or up to `synced`. The state at that point has all or none of each transaction's writes to the watched keys. A group may contain
-   * several transactions and other writes. Requires format level 4.
+   * several transactions and other writes.
    */
   readonly more?: true;
 }

@@ -9,8 +9,8 @@ import type { Watch } from "./watches.ts";
 import type { WatchOptions, Watchable, WatchedKeys, WatchedMachines } from "./target.ts";
 
 /**
- * A read-only map, by key or instance ID, that a watch keeps up to date. It is empty until it is ready. From format
- * level 4, it has all or none of each transaction's writes to its keys.
+ * A read-only map, by key or instance ID, that a watch keeps up to date. It is empty until it is ready. It has
+ * all or none of each transaction's writes to its keys.
  */
 export interface Followed<Held, Event> extends ReadonlyMap<string, Held> {
   /** Resolves when the initial contents are loaded. Rejects if the watch fails or is closed before that. */

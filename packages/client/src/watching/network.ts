@@ -1,13 +1,10 @@
 import type { SessionFailure } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { isMachineMissing } from "../classify-failure.ts";
-import type { Endpoint } from "../connection/endpoint.ts";
-import type { CallResult } from "../connection/method.ts";
 import { QuorateError, isTransient } from "../error.ts";
 import { watchRetryMs } from "../limits.ts";
 import { sleepWithBackoff } from "../operations/operation.ts";
 import type { Runner } from "../operations/runner.ts";
-import { status } from "../status.ts";
 import { ProgressPoll } from "./progress.ts";
 import { WatchStream, type StreamEvents } from "./stream.ts";
 import type { Listener, Source, Target } from "./source.ts";
@@ -37,8 +34,6 @@ export class NetworkSource implements Source, StreamEvents {
   private openedAt = 0;
   /** The number of rejected watches that wait for their retry. */
   private retries = 0;
-  /** The URLs of nodes that do not support watches. */
-  private readonly unsupportedUrls = new Set<string>();
   /** The start of the first search that found only a different cluster, since this cluster last responded. */
   private foreignSince: number | undefined;
   private readonly poll: ProgressPoll;
@@ -161,7 +156,9 @@ export class NetworkSource implements Source, StreamEvents {
         ? undefined
         : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - this.runner.platform.now());
     try {
-      const stream = await this.runner.openStream("watch", { timeoutMs, signal }, this.openStreamAt.bind(this));
+      const stream = await this.runner.openStream("watch", { timeoutMs, signal }, (endpoint, limitMs, stop) =>
+        WatchStream.open(endpoint, limitMs, stop, this),
+      );
       if (stream.header?.clusterId) this.foreignSince = undefined;
       return stream;
     } catch (error) {
@@ -188,17 +185,5 @@ export class NetworkSource implements Source, StreamEvents {
       platform.now() - this.foreignSince >= otherClusterGraceMs ||
       pool.urls().every((url) => pool.find(url)?.isForeign === true)
     );
-  }
-
-  private async openStreamAt(endpoint: Endpoint, limitMs: number, stop: AbortSignal): Promise<CallResult<WatchStream>> {
-    const result = await WatchStream.open(endpoint, limitMs, stop, this);
-    this.unsupportedUrls.delete(endpoint.url);
-    if (result.kind !== "refused" || result.error.code !== status.UNIMPLEMENTED) return result;
-    this.unsupportedUrls.add(endpoint.url);
-    // During a rolling upgrade, other nodes may support watches.
-    const isLast = this.runner.pool.urls().every((url) => this.unsupportedUrls.has(url));
-    const message = "the node runs an older release that does not support watches; upgrade it";
-    const reason = isLast ? "UNIMPLEMENTED" : "NOT_READY";
-    return { kind: "refused", error: { ...result.error, message, reason, outcome: "not-applied" } };
   }
 }

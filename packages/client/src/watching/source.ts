@@ -25,7 +25,7 @@ export interface Told {
   readonly revision: string;
   readonly version: number;
   readonly position: string;
-  /** Whether this change must be applied together with the next event. Older nodes never set it. */
+  /** Whether this change must be applied together with the next event. */
   readonly more?: boolean | undefined;
 }
 

@@ -105,10 +105,10 @@ describe("backup file format", () => {
     }
   });
 
-  it("has a new format for each level from 4, so that an older release rejects it", async () => {
+  it("has format 5 up to level 7, and format 6 at level 8", async () => {
     const levels = Array.from({ length: newestLevel }, (_, index) => index + 1);
     const files = await Promise.all(levels.map((level) => writeBackup(undefined, entries, level)));
-    expect(files.map((file) => Number(file.toString("latin1", 15, 16)))).toEqual([1, 1, 1, 2, 3, 4, 5, 6]);
+    expect(files.map((file) => Number(file.toString("latin1", 15, 16)))).toEqual([5, 5, 5, 5, 5, 5, 5, 6]);
   });
 
   it("rejects trailing data, a newer format and a file that is not a backup", async () => {

@@ -6,11 +6,11 @@ import type { BackupDeployment } from "./deployed-code.ts";
 export const newestFormat = 6;
 
 /**
- * Returns the backup format for a cluster at this format level. All formats have the same layout. They exist so that an
- * older release rejects the registers of a higher level, which it would misread.
+ * Returns the backup format for a cluster at this format level. All formats have the same layout. Format 6 exists so that
+ * a release without level 8 rejects registers that it would misread.
  */
 export function backupFormatForLevel(level: number): number {
-  return Math.min(Math.max(1, level - 2), newestFormat);
+  return level < 8 ? 5 : newestFormat;
 }
 
 /** The start of every backup, which identifies the file type. */
@@ -38,7 +38,7 @@ export interface BackupMetadata extends BackupIdentity {
    * consistent snapshot.
    */
   readonly rescued?: readonly string[] | undefined;
-  /** What a restore will do to make rescued data consistent (R45). Releases up to 0.5.0 did not record it. */
+  /** What a restore will do to make rescued data consistent (R45). A rescued backup may lack the list. */
   readonly repairs?: readonly string[] | undefined;
 }
 
@@ -67,7 +67,7 @@ export interface BackupTotals {
   readonly prefixes: readonly GroupTotals[];
   /** The instances, grouped by machine name. */
   readonly instances: readonly GroupTotals[];
-  /** Absent if the backup has no list of deployments. Readers take it from the entries, because older trailers lack it. */
+  /** Absent if the backup has no list of deployments. Readers take it from the entries, because a trailer may lack it. */
   readonly deployments?: readonly BackupDeployment[];
 }
 

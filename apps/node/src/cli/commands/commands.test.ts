@@ -148,10 +148,14 @@ describe("quorate state", () => {
   const state = { state: { launched: true }, revision: "r", version: 2 };
 
   it("prints the state as JSON, and adds its revision and version with -w json", async () => {
-    const { code, stdout, calls } = await runCli(["state", "icbm", "l1"], { answers: { state } });
+    const work = { alarms: [], messages: [], effects: [] };
+    const answers = { describe: { ...state, ...work } };
+    const { code, stdout, calls } = await runCli(["state", "icbm", "l1"], { answers });
     expect([code, stdout, calls[0]?.args]).toEqual([0, '{"launched":true}\n', ["icbm", "l1"]]);
     const initial = { state: { launched: false }, revision: undefined, version: 0 };
-    const json = await runCli(["state", "icbm", "l1", "-w", "json"], { answers: { state: initial } });
+    const json = await runCli(["state", "icbm", "l1", "-w", "json"], {
+      answers: { describe: { ...initial, ...work } },
+    });
     expect(JSON.parse(json.stdout)).toEqual({ ...initial, revision: null });
   });
 
@@ -270,21 +274,14 @@ describe("member and reconfig commands", () => {
 });
 
 describe("endpoint health", () => {
-  it("exits with 5 for a member that is catching up", async () => {
-    const answers = { health: "serving", status: { storeId: "s1", standings: [laggingMember("s1", 7)] } };
-    const { code, stdout } = await runCli(["endpoint", "health"], { answers });
-    expect(code).toBe(5);
-    expect(stdout).toContain("7 keys remaining [CATCHING_UP]");
-  });
-
   it("reports each endpoint and exits with 5 if any is unhealthy", async () => {
-    const fakeHealth = (endpoint: string) => {
+    const notReady = { reason: "NOT_READY", message: "cause" };
+    const status = (endpoint: string) => {
       if (endpoint === "http://c:3") throw createClientError("NO_QUORUM", "not-applied", 14);
-      return endpoint === "http://b:2" ? "not-serving" : "serving";
+      return { health: { problems: [], ...(endpoint === "http://b:2" && { notReady }) } };
     };
-    const status = { stage: "member", members: 3, standings: [] };
     const argv = ["endpoint", "health", "--endpoints", "http://a:1,http://b:2,http://c:3"];
-    const { code, stdout } = await runCli(argv, { answers: { health: fakeHealth, status } });
+    const { code, stdout } = await runCli(argv, { answers: { status } });
     expect(code).toBe(5);
     expect(stdout.split("\n").map((line) => line.split(":", 2).join(":"))).toMatchObject([
       expect.stringContaining("http://a"),
@@ -294,19 +291,5 @@ describe("endpoint health", () => {
     ]);
     expect(stdout).toContain("http://a:1 is healthy");
     expect(stdout).toContain("http://c:3 is unhealthy: it went NO_QUORUM [NO_QUORUM]");
-    const whole = { health: "serving", status: { storeId: "s1", standings: [laggingMember("s2", 7)] } };
-    expect((await runCli(["endpoint", "health"], { answers: whole })).code).toBe(0);
-  });
-
-  it.each([
-    ["member", "cannot reach a quorum of the 3 members"],
-    ["blank", "has not joined a cluster yet (stage: blank)"],
-    ["joining", "has not joined a cluster yet (stage: joining)"],
-    ["retired", "was removed"],
-  ])("reports a node that responds but does not serve in stage %s as: %s", async (stage, words) => {
-    const answers = { health: "not-serving", status: { stage, members: 3 } };
-    const { code, stdout } = await runCli(["endpoint", "health"], { answers });
-    expect(code).toBe(5);
-    expect(stdout).toContain(`is unhealthy: the node ${words}`);
   });
 });

@@ -1,8 +1,7 @@
-import type { Client, HealthReport, MemberStanding, NodeStatus } from "@quorate/client";
+import type { Client, HealthReport } from "@quorate/client";
 import type { Command } from "commander";
 import { formatDurationMs } from "@quorate/services/values";
 import { ExitCode } from "../../base/exit-code.ts";
-import { pluralize } from "../../base/text.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { type Session, defineCommand, setReadAction } from "../command.ts";
 import { escapeControls, writeRows } from "../output.ts";
@@ -18,15 +17,6 @@ interface Health {
   /** For an endpoint that is ready but unhealthy, the members whose problems make it so. */
   readonly causedBy?: readonly string[];
 }
-
-const NO_VOTER = "the node is not a voter and cannot reach one that has a quorum, or is shutting down [NO_QUORUM]";
-/**
- * A degraded cluster is reported as unhealthy, so that a rolling restart does not proceed to the only active voter
- * (R31).
- */
-const DEGRADED = "the node is serving, but a voter is suspended, so the data has only one current copy [DEGRADED]";
-
-const DISK_FULL = "the node is serving, but a member's disk is full, so the cluster tolerates no failure [DEGRADED]";
 
 /** `quorate endpoint health`: runs the health check of each endpoint. */
 export function healthCommand(shell: Shell): Command {
@@ -64,13 +54,10 @@ async function checkEndpoint(session: Session, endpoint: string, warnings: Set<s
   const startedAt = shell.now();
   let causedBy: readonly string[] = [];
   const check = restrictToPermittedUrls(endpoints, discovery, async () => {
-    const status = await client.status(endpoint, { checkHealth: true });
-    if (status.health === undefined) return await checkOlderRelease(client, endpoint, status);
-    for (const { unhealthy, message, advice } of status.health.problems)
-      if (!unhealthy) warnings.add(`${message}; ${advice}`);
-    if (!status.health.notReady)
-      causedBy = status.health.problems.flatMap((each) => (each.unhealthy ? each.member : []));
-    return describeFailure(status.health);
+    const { health = { problems: [] } } = await client.status(endpoint, { checkHealth: true });
+    for (const { unhealthy, message, advice } of health.problems) if (!unhealthy) warnings.add(`${message}; ${advice}`);
+    if (!health.notReady) causedBy = health.problems.flatMap((each) => (each.unhealthy ? each.member : []));
+    return describeFailure(health);
   });
   const error = await check(endpoint).catch((cause: unknown) => {
     if (!isQuorateError(cause)) throw cause;
@@ -90,35 +77,6 @@ function describeFailure({ notReady, problems }: HealthReport): string {
   const problem = problems.find(({ unhealthy }) => unhealthy);
   if (problem === undefined) return "";
   return `the node is serving, but ${problem.message} [${problem.kind === "catching-up" ? "CATCHING_UP" : "DEGRADED"}]`;
-}
-
-/** Releases before 0.5.0 send no health report, so the result is derived from their status. */
-async function checkOlderRelease(client: Client, endpoint: string, status: NodeStatus): Promise<string> {
-  const { stage, members, storeId, standings, role, degraded, failuresTolerated } = status;
-  if ((await client.health(endpoint)) !== "serving")
-    return role === undefined || role === "voter" ? describeNotServing(stage, members) : NO_VOTER;
-  if (degraded === true) return DEGRADED;
-  if (failuresTolerated === 0 && (await client.members()).diskFull !== undefined) return DISK_FULL;
-  const own = standings.find((standing) => standing.storeId === storeId);
-  return own?.state === "catching up" ? describeLag(own) : "";
-}
-
-/** Explains why a responding node does not serve: it must be a member and reach a quorum. */
-function describeNotServing(stage: string, members: number): string {
-  switch (stage) {
-    case "member":
-      return `the node cannot reach a quorum of the ${members} members, or is shutting down [NO_QUORUM]`;
-    case "retired":
-      return "the node was removed from its cluster [NOT_A_MEMBER]";
-    default:
-      return `the node has not joined a cluster yet (stage: ${stage}) [NOT_READY]`;
-  }
-}
-
-/** A lagging node serves clients normally, but the data that it lacks has one replica fewer (R29). */
-function describeLag({ missing }: MemberStanding): string {
-  const known = missing === 0 ? "" : `, ${pluralize(missing, "key")} remaining`;
-  return `the node is serving, but is still catching up with the other members${known} [CATCHING_UP]`;
 }
 
 function formatHealth({ endpoint, healthy, tookMs, error }: Health): string {

@@ -58,29 +58,3 @@ describe("endpoint health", () => {
     });
   });
 });
-
-describe("endpoint health of an older release", () => {
-  it("fails while a voter is suspended", async () => {
-    const answers = { health: "serving", status: { ...status, role: "voter", degraded: true } };
-    expect(await runCli(["endpoint", "health"], { answers })).toMatchObject({
-      code: 5,
-      stdout: expect.stringContaining("[DEGRADED]"),
-    });
-  });
-
-  it("fails while a full disk leaves no fault tolerance", async () => {
-    const healthExitCode = async (failuresTolerated: number, members: object) => {
-      const answers = { health: "serving", status: { ...status, standings: [], failuresTolerated }, members };
-      return (await runCli(["endpoint", "health"], { answers })).code;
-    };
-    const full = { diskFull: ["s3"] };
-    expect([await healthExitCode(0, full), await healthExitCode(1, full), await healthExitCode(0, {})]).toEqual([
-      5, 0, 0,
-    ]);
-  });
-
-  it("reports NO_QUORUM, not NOT_READY, for a standby that reaches no voter", async () => {
-    const answers = { health: "not serving", status: { ...status, stage: "blank", role: "standby" } };
-    expect((await runCli(["endpoint", "health"], { answers })).stdout).toMatch(/is not a voter .*\[NO_QUORUM\]/);
-  });
-});

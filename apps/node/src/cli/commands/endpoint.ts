@@ -76,7 +76,7 @@ function statusCommand(shell: Shell): Command {
  * must be run again.
  */
 function formatLevel({ level, storeLevel }: NodeStatus): string {
-  // The node has no cluster yet, or runs release 0.1.0.
+  // The node has no cluster yet.
   if (level === 0) return "-";
   return storeLevel > level ? `${level} (store ${storeLevel})` : String(level);
 }

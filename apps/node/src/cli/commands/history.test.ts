@@ -51,13 +51,9 @@ it("`quorate history` prints the cause, changes and work of each entry, with con
 `);
 });
 
-it("`quorate history` says how to enable the history, and that an older node has none", async () => {
+it("`quorate history` says how to enable the history", async () => {
   const answers = { history: { ...history, isRecording: false, entries: [] } };
   expect((await runCli(["history", "order", "1"], { answers })).stderr).toContain("`history: true`");
-  expect(await runCli(["history", "order", "1"])).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining("older release"),
-  });
 });
 
 it("`quorate history` prints crashes in order, and a chart without the adapter's bookkeeping", async () => {

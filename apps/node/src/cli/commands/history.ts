@@ -33,12 +33,8 @@ function explainMissingEntries({
   entries,
   crashes = [],
 }: InstanceHistory): string | undefined {
-  if (!isRecording) {
-    return (
-      `state machine ${machine} records no history; add \`history: true\` to its definition and deploy it. ` +
-      "A cluster that was created by release 0.4.0 or earlier also needs `quorate upgrade`"
-    );
-  }
+  if (!isRecording)
+    return `state machine ${machine} records no history; add \`history: true\` to its definition and deploy it`;
   if (entries.length + crashes.length > 0) return undefined;
   if (status === "absent") return "the instance is absent: it was never written, or it was deleted with its history";
   return "no transition of this instance has been recorded";

@@ -21,7 +21,6 @@ const reloadErrors: Readonly<Record<string, readonly [ExitCode, string]>> = {
     "check the named nodes with `quorate doctor`; if they are down, use --skip-unreachable",
   ],
   LOCKED: [ExitCode.preconditionFailed, "wait for the other reload, then check `quorate machines status`"],
-  UNIMPLEMENTED: [ExitCode.error, "upgrade the named nodes, or deploy the code with a rolling restart"],
   OUTCOME_UNKNOWN: [ExitCode.outcomeUnknown, "reload again; `quorate machines status` shows the code of each node"],
 };
 

@@ -1,17 +1,13 @@
-import type { Client, ConnectedClient, InstanceDescription, PendingEffect, PendingWork } from "@quorate/client";
+import type { Client, InstanceDescription, PendingEffect, PendingWork } from "@quorate/client";
 import { ExitCode } from "../../base/exit-code.ts";
-import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import type { Session } from "../command.ts";
 import { CommandError } from "../failure.ts";
 import { escapeControls, writeJson, writeRows } from "../output.ts";
 import { formatOperands } from "../shell-words.ts";
 
-/** A node of release 0.4.0 or earlier reports no status. */
-type Description = Omit<InstanceDescription, "status"> & Partial<Pick<InstanceDescription, "status">>;
-
 /** Prints the state of an instance, its status and its pending work. */
 export async function printState({ client, shell, writeOut }: Session, machine: string, id: string): Promise<void> {
-  const described = await describeInstance(client, machine, id);
+  const described = await client.instances.describe(machine, id);
   const { state, revision, version, status, output, pausedAt, alarms, messages, effects, migrationError } = described;
   if (migrationError !== undefined) throw migrationFailure(migrationError, described);
   if (writeOut === "json") {
@@ -41,18 +37,11 @@ export async function printState({ client, shell, writeOut }: Session, machine: 
     for (const line of formatEffect(effect)) note(line);
     if (status === "live" && pausedAt === undefined) note(suggestRetry(effect, machine, id));
   }
-  note(await describeFirstFailure(client, machine, id).catch(ignoreUnimplemented));
-}
-
-async function describeInstance(client: ConnectedClient, machine: string, id: string): Promise<Description> {
-  const described = await client.instances.describe(machine, id).catch(ignoreUnimplemented);
-  return (
-    described ?? { ...(await client.machine(machine, id).get()), ...(await fetchPendingWork(client, machine, id)) }
-  );
+  note(await describeFirstFailure(client, machine, id));
 }
 
 /** A script must not take a state in an old format for a current one, but a repair needs that state and its revision. */
-function migrationFailure(message: string, { state, revision }: Description): CommandError {
+function migrationFailure(message: string, { state, revision }: InstanceDescription): CommandError {
   const repair = revision === undefined ? "" : ", or replace the state with `quorate instances replace-state`";
   return new CommandError(message, {
     exitCode: ExitCode.error,
@@ -63,7 +52,7 @@ function migrationFailure(message: string, { state, revision }: Description): Co
   });
 }
 
-function formatStatus({ status, output = null }: Description): string | undefined {
+function formatStatus({ status, output = null }: InstanceDescription): string | undefined {
   if (status === "absent") return "absent: no state is stored under this ID, so this is the initial state";
   if (status !== "finished") return undefined;
   return `finished: this is the final state${output === null ? "" : `; output: ${JSON.stringify(output)}`}`;
@@ -109,16 +98,4 @@ async function describeFirstFailure(client: Client, machine: string, id: string)
     return `failed ${kind}: ${message}; see \`quorate failures list\` for all failures`;
   }
   return undefined;
-}
-
-/** A node of release 0.2.0 has only alarms, and one of 0.1.0 has no pending work at all. */
-async function fetchPendingWork(client: Client, machine: string, id: string): Promise<PendingWork> {
-  const work = await client.pending(machine, id).catch(ignoreUnimplemented);
-  return (
-    work ?? { alarms: (await client.alarms(machine, id).catch(ignoreUnimplemented)) ?? [], messages: [], effects: [] }
-  );
-}
-
-function ignoreUnimplemented(error: unknown): undefined {
-  if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
 }

@@ -14,7 +14,7 @@ const phases = {
 export function upgradeCommand(shell: Shell): Command {
   const command = defineCommand(
     "upgrade",
-    "raise the cluster's storage format level once every member runs the new release; older releases cannot be used afterwards",
+    "raise the cluster's storage format level once every member runs the new release; this cannot be undone",
     ["upgrade --dry-run", "upgrade"],
   );
   return addCommonChangeFlags(command).action(async (flags: ChangeFlags) => {

@@ -146,7 +146,7 @@ export const instanceRoutes: readonly Route[] = [
     id: "pauseInstance",
     summary: "Hold the alarms, the outgoing messages and the waiting effects of an instance",
     path: "/v1/instances/:machine/:id/pause",
-    errors: [...repair.errors, "MEMBER_OUTDATED"],
+    errors: repair.errors,
     operation: instanceOperations.pause,
     input: ({ params }) => params,
   }),

@@ -73,7 +73,7 @@ export class PeerAdmission {
       const mismatch = await checking;
       return mismatch && `${mismatch}; ${addressAdvice}`;
     }
-    // Release 0.5.0 had no address check, and an upgrade must not disconnect members that are behind NAT.
+    // A member behind NAT connects from another address. Its certificate is the one that its own URL has presented.
     void checking.catch(String).then((mismatch) => {
       if (mismatch !== undefined && mismatch !== member.mismatch)
         this.#log.warn(`admitted a member although ${mismatch}; ${addressAdvice}`);

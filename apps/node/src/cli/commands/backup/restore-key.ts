@@ -133,7 +133,7 @@ function expiryInBackup(key: string, tag: string | undefined, takenAt: string): 
   if (tag === undefined) return { ttlMs: Number.POSITIVE_INFINITY };
   const leftMs = ttlLeftInBackup(tag, Date.parse(takenAt), Date.now());
   if (leftMs === undefined) {
-    // Below format level 4, a TTL is a lease that users cannot name.
+    // In a backup from below format level 4, a TTL is a lease that users cannot name.
     if (tag.startsWith("~")) throw expiredKeyError(`the backup does not record how long ${key} had left`);
     return { lease: tag };
   }

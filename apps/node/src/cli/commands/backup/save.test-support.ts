@@ -14,7 +14,7 @@ export function createBackup(keys: number): Backup {
   const entries = (async function* () {
     yield page;
   })();
-  return { clusterId: "c1", takenAt: new Date(0), epoch: 2, members: ["n1"], registers: keys, entries };
+  return { clusterId: "c1", takenAt: new Date(0), epoch: 2, members: ["n1"], level: 7, registers: keys, entries };
 }
 
 // As a script, this is the command line with real standard streams and a backup that is larger than a pipe's buffer.

@@ -3,7 +3,6 @@ import type { Command } from "commander";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { encodeValueForJson } from "../../../base/json-value.ts";
 import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand } from "../../command.ts";
-import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { CommandError, InvalidInput } from "../../failure.ts";
 import { writeCount } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
@@ -106,7 +105,7 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
     // Append a failure marker, so that an import can report why its input is incomplete.
     const { incompleteField } = await import("./formats.ts");
     if (output === "-" && shell.stdout.isTTY !== true) shell.stdout.write(`${withheld}{"${incompleteField}":true}\n`);
-    throw isQuorateError(error) && error.reason === "UNIMPLEMENTED" && flags.ttl ? ttlUnsupportedError() : error;
+    throw error;
   } finally {
     line.finish();
   }
@@ -127,14 +126,4 @@ async function* generateExportLines({ client, timeoutMs }: Session, flags: Expor
   for await (const { key, value, ttlMs } of client.list({ prefix, snapshot, withTtl, timeoutMs })) {
     yield `${JSON.stringify({ key, ...encodeValueForJson(value), ttlMs })}\n`;
   }
-}
-
-function ttlUnsupportedError(): CommandError {
-  return new CommandError("the node runs an older release that cannot list TTLs", {
-    exitCode: ExitCode.error,
-    reason: "UNIMPLEMENTED",
-    outcome: "not-applied",
-    next: "upgrade the nodes, or pass --no-ttl to export the keys without their TTLs",
-    metadata: {},
-  });
 }

@@ -116,15 +116,11 @@ class Importer {
     throw new RejectedRecord("KEY_EXISTS", write.position, message, existingKeyAdvice);
   }
 
-  /** Returns undefined if the key no longer exists, or if the node cannot list TTLs. */
+  /** Returns undefined if the key no longer exists. */
   async #hasTtl(key: string): Promise<boolean | undefined> {
     const { client, timeoutMs } = this.#session;
-    try {
-      for await (const entry of client.list({ prefix: key, limit: 1, withTtl: true, timeoutMs })) {
-        if (entry.key === key) return entry.ttlMs !== undefined;
-      }
-    } catch (error) {
-      if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
+    for await (const entry of client.list({ prefix: key, limit: 1, withTtl: true, timeoutMs })) {
+      if (entry.key === key) return entry.ttlMs !== undefined;
     }
     return undefined;
   }

@@ -1,5 +1,4 @@
 import type { Client } from "@quorate/client";
-import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 
 /** The caller's permissions on keys, to detect a denial before the first write. The nodes still enforce them. */
 export interface KeyPermissions {
@@ -8,12 +7,8 @@ export interface KeyPermissions {
 }
 
 export async function fetchKeyPermissions({ auth }: Client): Promise<KeyPermissions> {
-  const identity = await auth.whoAmI().catch((error: unknown) => {
-    // Release 0.1.0 has no authentication.
-    if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
-  });
-  if (identity?.enabled !== true || identity.user === undefined)
-    return { allows: () => true, allowsPrefix: () => true };
+  const identity = await auth.whoAmI();
+  if (!identity.enabled || identity.user === undefined) return { allows: () => true, allowsPrefix: () => true };
   const isPermitted = (wanted: string, key: string, isPrefix: boolean): boolean =>
     identity.permissions.some(
       ({ right, on, prefix }) =>

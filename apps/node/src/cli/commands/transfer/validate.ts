@@ -65,11 +65,8 @@ export async function validateInput(
     stats.add(write);
     onProgress(stats.count);
   }
-  const { count, largest, expiring, commonPrefix = "" } = stats;
+  const { count, largest, commonPrefix = "" } = stats;
   if (flags.allowPartial !== true) checkComplete(reader, stats);
-  // An older node rejects a conditional write with a TTL. Probe for that now, before any key is written.
-  if (expiring !== undefined && flags.ifExists !== "overwrite")
-    await probeWrite(client, expiring.key, "", expiring.ttlMs);
   const limit = largest && (await findExceededLimit(client, largest));
   valueBytesMax = limit ?? valueBytesMax;
   // Strictly sorted keys need no duplicate check. If the node has a lower value size limit, the check still runs,
@@ -121,14 +118,11 @@ class WriteStats {
   isSorted = true;
   commonPrefix: string | undefined;
   largest: Write | undefined;
-  /** The first write with a TTL. */
-  expiring: Write | undefined;
   #previous = Buffer.alloc(0);
 
   add(write: Write): void {
     const bytes = Buffer.from(write.key);
     this.count++;
-    if (write.ttlMs !== undefined) this.expiring ??= write;
     this.isSorted &&= Buffer.compare(this.#previous, bytes) < 0;
     this.#previous = bytes;
     if (write.value.length > (this.largest?.value.length ?? -1)) this.largest = write;
@@ -141,23 +135,13 @@ class WriteStats {
 /** Returns the node's value size limit if this write exceeds it. No call reports the limit directly. */
 async function findExceededLimit(client: Client, { key, value }: Write): Promise<number | undefined> {
   try {
-    await probeWrite(client, key, value, undefined);
+    // No key has this revision, so the node validates the write without applying it.
+    await client.put(key, value, { ifRevision: "none" });
     return undefined;
   } catch (error) {
+    if (isQuorateError(error) && error.reason === "REVISION_MISMATCH") return undefined;
     const limit = isQuorateError(error) && error.reason === "VALUE_TOO_LARGE" ? error.metadata["limit"] : undefined;
     if (limit === undefined) throw error;
     return Number(limit);
   }
-}
-
-/** Has a node validate a write without applying it, by requiring a revision that no key has. */
-async function probeWrite(
-  client: Client,
-  key: string,
-  value: string | Buffer,
-  ttlMs: number | undefined,
-): Promise<void> {
-  await client.put(key, value, { ifRevision: "none", ttlMs }).catch((error: unknown) => {
-    if (!isQuorateError(error) || error.reason !== "REVISION_MISMATCH") throw error;
-  });
 }
