@@ -78,23 +78,18 @@ function saveMachine(name: string, initial: object, transition: string): string 
 /** The contexts of all pages, by path. */
 export const contexts: Readonly<Record<string, PageContext>> = {
   "README.md": {
-    programs: ["grpcurl"],
     blocks: {
       "npm start": { notRun: "runs the demo and `npm test`, for minutes" },
       "git+file": { notRun: "builds for minutes; test/consume runs the same command from the installation guide" },
-      "--initial-cluster": {
-        replace: [" &", " >n$n.json &"],
-        after: "for n in 0 1 2; do await_output ready n$n.json %$((n + 1)); done",
-      },
       "quorate put greeting": { prints: /^OK \S+\ngreeting\nhello$/m },
-      "--wait-to-join": { replace: [" &", " >n3.json &"], after: "await_output ready n3.json $!" },
-      "Machine/Execute": { prints: /"output_?[jJ]son": "3"/ },
     },
   },
   "docs/getting-started/quick-start.md": {
     blocks: {
       "quorate put greeting": { prints: /^hello$[^]*^holding the lock$[^]*hello/m },
       compareAndSet: { after: "quorate get greeting", prints: /^bye$/m },
+      "quorate put survivors": { before: "kill -9 $!", prints: /^n3,.*voter/m },
+      "member replace": { prints: /n3 replaced by n4[^]*^2$/m },
     },
   },
   "docs/getting-started/installation.md": {
@@ -163,19 +158,66 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   },
   "docs/guides/etcd-migration.md": {
     programs: ["etcd", "etcdctl"],
-    setup: `etcd --unsafe-no-fsync --log-level error &
-      until etcdctl put greeting hello; do kill -0 $!; done
-      etcdctl user add root:secret; etcdctl user add app:word; etcdctl auth enable`,
+    // The blocks show the first host of each cluster. These functions do the same for the other two.
+    setup: `start_etcd() {
+        etcd --unsafe-no-fsync --log-level error --name e$1 \\
+          --{listen,advertise}-client-urls=http://10.0.0.$1:2379 --{listen,initial-advertise}-peer-urls=http://10.0.0.$1:2380 "\${@:2}" &
+      }
+      start_member() {
+        env quorate-etcd --name m$1 --data-dir $2 --insecure --log-level error --initial-cluster $members \\
+          --listen-client-urls http://10.0.0.1$1:2379 --listen-peer-urls http://10.0.0.1$1:2380 >$2.out &
+      }
+      members=m1=http://10.0.0.11:2380,m2=http://10.0.0.12:2380,m3=http://10.0.0.13:2380
+      start_etcd 1 --data-dir source.etcd --initial-cluster e1=http://10.0.0.1:2380
+      until etcdctl --endpoints 10.0.0.1:2379 put greeting hello; do kill -0 $!; done
+      for step in "user add root:secret" "user add app:word" "auth enable"; do etcdctl --endpoints 10.0.0.1:2379 $step; done`,
     blocks: {
+      "--listen-client-urls": {
+        before: "start_member 2 m2; start_member 3 m3",
+        replace: ["quorate-etcd", "background_until ready quorate-etcd"],
+      },
+      "migrate --from": { replace: ["quorate-etcd", "background_until following quorate-etcd"] },
       "--finish": { prints: /authentication is enabled[^]*^hello$/m },
       "snapshot status": { prints: /^totalKey +1$/m },
-      "start m2": { prints: /^hello$/m },
-      "start g3": { prints: /^hello$/m },
-      "start g4": { prints: /^hello$/m },
+      "quorate-etcd.old": {
+        before: "stop_all",
+        after: `for n in 2 3; do
+            quorate-etcd snapshot restore snapshot.db --data-dir restored$n \\
+              --name m$n --initial-advertise-peer-urls http://10.0.0.1$n:2380 --initial-cluster $members
+            start_member $n restored$n
+          done
+          start_member 1 /var/lib/quorate-etcd
+          await_output ready /var/lib/quorate-etcd.out $!
+          etcdctl --endpoints 10.0.0.11:2379 get greeting`,
+        prints: /^hello$/m,
+      },
+      "--namespace copy": {
+        after: `background_until ready quorate-etcd --namespace copy --listen-client-urls http://127.0.0.1:2373 \\
+            --endpoints http://10.0.0.11:2380 --token-file /var/lib/quorate-etcd/node/quorate-pass
+          etcdctl --endpoints 127.0.0.1:2373 get greeting`,
+        prints: /^hello$/m,
+      },
+      "backup save": {
+        after: `start_node --restore cluster.backup
+          background_until ready quorate-etcd --listen-client-urls http://127.0.0.1:2374 \\
+            --endpoints http://127.0.0.1:4270 --token-file n1.quorate/quorate-pass
+          etcdctl --endpoints 127.0.0.1:2374 get greeting`,
+        prints: /^hello$/m,
+      },
+      "--bump-revision": {
+        after: `for n in 2 3; do
+            etcdctl snapshot restore empty.db --bump-revision $((revision + 1000000000)) --mark-compacted \\
+              --data-dir e$n --name e$n --initial-advertise-peer-urls http://10.0.0.$n:2380 \\
+              --initial-cluster e1=http://10.0.0.1:2380,e2=http://10.0.0.2:2380,e3=http://10.0.0.3:2380
+            start_etcd $n --data-dir e$n
+          done
+          start_etcd 1 --data-dir /var/lib/etcd
+          until etcdctl --endpoints 10.0.0.1:2379 endpoint health; do kill -0 $!; done`,
+      },
       "copy-back": {
-        after: `etcdctl --endpoints 127.0.0.1:2376 get greeting -w fields
-          etcdctl --endpoints 127.0.0.1:2376 watch greeting --rev $revision 2>&1 || true`,
-        prints: /^hello$[^]*"ModRevision" : 1\d{9}$[^]*has been compacted/m,
+        after: `etcdctl --endpoints 10.0.0.1:2379 get greeting -w fields
+          etcdctl --endpoints 10.0.0.1:2379 watch greeting --rev $revision 2>&1 || true`,
+        prints: /^hello$[^]*"ModRevision" : \d{10,}$[^]*has been compacted/m,
       },
     },
   },
@@ -234,6 +276,10 @@ export const contexts: Readonly<Record<string, PageContext>> = {
         prints: /^consul$/m,
       },
     },
+  },
+  "docs/guides/keys.md": {
+    setup: "start_node",
+    blocks: { "client.listKeys(": { prints: /config\/limit 2\nconfig\/limit\n/ } },
   },
   "docs/guides/leases.md": { setup: "start_node" },
   "docs/guides/locks.md": {
@@ -476,13 +522,10 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   "packages/client/README.md": {
     setup: `provide @quorate/machine zod
       ${copyIcbm}
-      ${saveMachine("article", { stock: 5 }, "take")}
-      start_node --machines icbm.ts --machines article.ts`,
+      start_node --machines icbm.ts`,
     blocks: {
-      "client.listKeys(": { before: "quorate put config/limit 10", prints: /config\/limit 2\nconfig\/limit\n/ },
-      "client.transaction(": { prelude: `import article from "./article.ts";` },
       "client.addMember(": {
-        before: `quorate start --wait-to-join --name n4 --machines icbm.ts --machines article.ts \\
+        before: `quorate start --wait-to-join --name n4 --machines icbm.ts \\
           --insecure --listen-url http://10.0.0.4:4270 --listen-http-url http://10.0.0.4:4280`,
         prints: /^DONE /m,
       },
