@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type ConnectedClient, connect } from "@quorate/client";
+import { type Client, connect } from "@quorate/client";
 import { type ManagedProcess, resolveCliScript, runCommand, spawnMember } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { eventually, hangMs } from "@quorate/harness/wait";
@@ -52,7 +52,7 @@ function withSite(program: string, test: (site: Site) => Promise<void>): Promise
 }
 
 /** Retries a check with a client of one node. */
-function eventuallyAt(url: string, check: (client: ConnectedClient) => Promise<unknown>): Promise<unknown> {
+function eventuallyAt(url: string, check: (client: Client) => Promise<unknown>): Promise<unknown> {
   return eventually(async () => {
     const client = connect({ endpoints: [url], timeoutMs: hangMs, discovery: false });
     await check(client).finally(() => client.close());

@@ -1,4 +1,4 @@
-import { type ConnectedClient, type Entry, QuorateError, connect } from "@quorate/client";
+import { type Client, type Entry, QuorateError, connect } from "@quorate/client";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";
@@ -11,7 +11,7 @@ const amountOf = (entry: Pick<Entry, "value"> | undefined) => Number(Buffer.from
 const sumOf = (entries: Iterable<Entry | undefined>) => [...entries].reduce((sum, each) => sum + amountOf(each), 0);
 
 /** Moves half of a balance, or all of it and deletes the account. Every other primary key is outside the bank. */
-function transfer(client: ConnectedClient, turn: number): Promise<void> {
+function transfer(client: Client, turn: number): Promise<void> {
   const [from = "", to = ""] = [accounts.at(turn % 10), accounts.at((turn + 1 + (turn % 9)) % 10)];
   return client.transaction(async (tx) => {
     const [source, target] = await Promise.all([tx.get(from), tx.get(to)]);
@@ -26,7 +26,7 @@ describe("a bank with transfers from every node", () => {
   it("always shows the correct total through client.follow and snapshots, even while nodes are killed", async () => {
     await withCluster({ names, flags: [] }, async (cluster) => {
       const clients = names.map((name) => connect({ endpoints: cluster.endpoints(name), timeoutMs: hangMs }));
-      const [first] = clients as [ConnectedClient];
+      const [first] = clients as [Client];
       let [isOver, turn] = [false, 0];
       onTestFinished(() => {
         isOver = true;

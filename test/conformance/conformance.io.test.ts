@@ -1,11 +1,11 @@
-import type { OpenNode } from "@quorate/node";
+import type { EmbeddedNode } from "@quorate/node";
 import { beforeAll } from "vitest";
 import { declareCoverageTests } from "./coverage.ts";
 import { useNodes } from "./nodes.ts";
 import { declareConformanceTests } from "./suite.ts";
 
 const { start } = useNodes();
-let node: OpenNode;
+let node: EmbeddedNode;
 
 beforeAll(async () => {
   node = await start("n1");

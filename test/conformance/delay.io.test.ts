@@ -1,6 +1,6 @@
 import { Network } from "@quorate/harness/network";
 import { freePort } from "@quorate/harness/ports";
-import type { OpenNode, OpenOptions } from "@quorate/node";
+import type { EmbeddedNode, OpenOptions } from "@quorate/node";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { createSeededRandom } from "../chaos/random.ts";
 import { restDriver } from "./drivers/rest.ts";
@@ -16,7 +16,7 @@ afterAll(() => network.close());
 const nodes = useNodes();
 
 /** Starts a node whose peers connect through a proxy. */
-async function start(name: string, options: OpenOptions = {}): Promise<OpenNode> {
+async function start(name: string, options: OpenOptions = {}): Promise<EmbeddedNode> {
   const port = await freePort();
   const urls = { listen: `http://127.0.0.1:${port}`, advertise: await network.openProxy(name, port) };
   return await nodes.start(name, { ...urls, ...options });

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@quorate/client";
 import { startNode } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
-import type { OpenNode } from "@quorate/node";
+import type { EmbeddedNode } from "@quorate/node";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { runCli } from "../../apps/node/src/cli/fake-cluster.test-support.ts";
 import { collect } from "../support/collect.ts";
@@ -25,7 +25,7 @@ const ttlMs = 24 * 3_600_000;
 interface Cluster {
   readonly folder: string;
   readonly valueBytesMax: number;
-  readonly nodes: readonly [OpenNode, OpenNode, OpenNode];
+  readonly nodes: readonly [EmbeddedNode, EmbeddedNode, EmbeddedNode];
   readonly clients: readonly [Client, Client, Client];
   /** Returns a value of the maximum size, or of the fraction `share` of that size. */
   readonly value: (share?: number) => string;

@@ -1,5 +1,5 @@
 import { defineMachine, reject } from "@quorate/machine";
-import type { OpenNode } from "@quorate/node";
+import type { EmbeddedNode } from "@quorate/node";
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from "vitest";
 import { type Proxy, startShippedNginx } from "../cluster/proxy-servers.ts";
 import { requireProgram } from "../support/programs.ts";
@@ -17,7 +17,7 @@ const verbose = defineMachine({
 });
 
 const { folder, enableTls, start } = useNodes();
-let nodes: readonly [OpenNode, OpenNode, OpenNode];
+let nodes: readonly [EmbeddedNode, EmbeddedNode, EmbeddedNode];
 let ca: string;
 let proxy: Proxy | undefined;
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hangMs } from "@quorate/harness/wait";
-import { type OpenNode, type OpenOptions, open } from "@quorate/node";
+import { type EmbeddedNode, type OpenOptions, open } from "@quorate/node";
 import { afterAll } from "vitest";
 import { writeCertificates } from "../../apps/node/src/net/tls/issuing.ts";
 import { counter, valueBytesMax } from "./model.ts";
@@ -10,7 +10,7 @@ import { counter, valueBytesMax } from "./model.ts";
 /** Starts nodes in this process. They are closed, and their folder is removed, after the enclosing suite. */
 export function useNodes() {
   const folder = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
-  const nodes: OpenNode[] = [];
+  const nodes: EmbeddedNode[] = [];
   const trustedCaFile = join(folder, "ca.pem");
   let hasTls = false;
   afterAll(async () => {
@@ -25,7 +25,7 @@ export function useNodes() {
       hasTls = true;
       return readFileSync(trustedCaFile, "utf8");
     },
-    start: async (name: string, options: OpenOptions = {}): Promise<OpenNode> => {
+    start: async (name: string, options: OpenOptions = {}): Promise<EmbeddedNode> => {
       const [dir, anyPort] = [join(folder, name), `${hasTls ? "https" : "http"}://127.0.0.1:0`];
       const tls = { certFile: `${dir}.pem`, keyFile: `${dir}.key`, trustedCaFile, clientCertAuth: false };
       const common = { listen: anyPort, http: anyPort, machines: [counter], valueBytesMax, timeoutMs: hangMs };

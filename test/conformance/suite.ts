@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { type Client, QuorateError } from "@quorate/client";
-import type { OpenNode } from "@quorate/node";
+import type { EmbeddedNode } from "@quorate/node";
 import { mapConcurrently } from "@quorate/primitives";
 import { beforeAll, describe, expect, it } from "vitest";
 import { readAttemptMs } from "../../packages/client/src/limits.ts";
@@ -29,7 +29,7 @@ type Observer = Pick<Client, "get" | "put" | "list" | "machine" | "leases">;
 /** The cluster under test. */
 export interface Cluster {
   /** The node that receives the requests of the cases. */
-  readonly node: Observer & Pick<OpenNode, "url" | "auth"> & Partial<Pick<OpenNode, "httpUrl">>;
+  readonly node: Observer & Pick<EmbeddedNode, "url" | "auth"> & Partial<Pick<EmbeddedNode, "httpUrl">>;
   /** The node that prepares each case and reads the state afterwards. */
   readonly observer: Observer;
   readonly ca?: string;

@@ -1,6 +1,6 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
@@ -11,7 +11,7 @@ import { timeoutFlags } from "./support/release.ts";
 async function withStoredEffects(
   release: string,
   file: string,
-  body: (client: ConnectedClient) => Promise<void>,
+  body: (client: Client) => Promise<void>,
 ): Promise<void> {
   const { project } = await install();
   await withEmptyCluster({ flags: [...timeoutFlags, "--machines", join(project, file)] }, async (cluster) => {

@@ -9,8 +9,7 @@ import { timeoutFlags } from "./support/release.ts";
 
 const [key, register] = ["order", "kv/order"];
 const flags = [...timeoutFlags, "--max-value-bytes=2MiB"];
-const warning =
-  "healed 1 record that had been misplaced in LevelDB; " + `this store may have returned old values of "${register}"`;
+const warning = `healed 1 record that had been misplaced in LevelDB; this store may have returned old values of "${register}"`;
 
 /** Reads the value without its padding, which would flood the output of a failed test. */
 async function readValue(client: Client): Promise<string> {

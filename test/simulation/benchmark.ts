@@ -1,4 +1,4 @@
-import type { ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { defineMachine, message } from "@quorate/machine";
 import type { Stream } from "@quorate/simulator/services";
 import { z } from "zod";
@@ -10,7 +10,7 @@ const firstSeed = 84_500_000;
 const callers = 12;
 
 interface Caller {
-  readonly client: ConnectedClient;
+  readonly client: Client;
   readonly stream: Stream;
   readonly index: number;
   readonly lease: string;

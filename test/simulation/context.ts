@@ -1,4 +1,4 @@
-import { type BackupEntry, type CallOptions, type ConnectedClient, QuorateError } from "@quorate/client";
+import { type BackupEntry, type CallOptions, type Client, QuorateError } from "@quorate/client";
 import { type Transport, connectWith } from "@quorate/client/local";
 import { Owner, type Simulation, type Stream } from "@quorate/simulator/services";
 import type { ClientNetwork } from "@quorate/testing/internal";
@@ -28,7 +28,7 @@ export const longTimeoutMs = 3_000;
 export class ClientProcess extends Owner {
   readonly endpoints: readonly string[];
   readonly transport: Transport;
-  client: ConnectedClient;
+  client: Client;
   /** The total time for which the process has been frozen. */
   frozenMs = 0;
   /** The number of `Lease.Grant` attempts that the process has sent. */
@@ -58,7 +58,7 @@ export class ClientProcess extends Owner {
     this.spawn(() => old.close());
   }
 
-  #connect(): ConnectedClient {
+  #connect(): Client {
     return connectWith(this.transport, {
       endpoints: this.endpoints,
       discovery: this.#discovery,

@@ -1,23 +1,23 @@
 // @isolated: replaces globals
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import type { Frame } from "@quorate/replica";
 import { expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { type Setting, withHealthyCluster } from "./healthy-cluster.ts";
 
 /** Prepares one call with a name that no other uses, and returns the call. `other` is the client of another node. */
-type Operation = (client: ConnectedClient, name: string, other: ConnectedClient) => Promise<() => Promise<unknown>>;
+type Operation = (client: Client, name: string, other: Client) => Promise<() => Promise<unknown>>;
 
 const leaseMs = 3_600_000;
 const deposit = { id: 1, amount: 1 };
-const putBoth = (client: ConnectedClient, name: string) =>
+const putBoth = (client: Client, name: string) =>
   // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
   client.txn({ then: ["a", "b"].map((suffix) => ({ put: { key: `${name}/${suffix}`, value: "v" } })) });
 
 /** An operation on keys that the node has written before. */
-function onOwnKeys(call: (client: ConnectedClient, name: string) => Promise<unknown>): Operation {
+function onOwnKeys(call: (client: Client, name: string) => Promise<unknown>): Operation {
   return async (client, name) => {
     await Promise.all([name, `${name}/a`, `${name}/b`].map((key) => client.put(key, "0")));
     return () => call(client, name);
@@ -25,14 +25,14 @@ function onOwnKeys(call: (client: ConnectedClient, name: string) => Promise<unkn
 }
 
 /** An operation that repeats its first call, on the same keys. */
-function repeated(call: (client: ConnectedClient) => Promise<unknown>): Operation {
+function repeated(call: (client: Client) => Promise<unknown>): Operation {
   return async (client) => {
     await call(client);
     return () => call(client);
   };
 }
 
-function withLease(call: (client: ConnectedClient, lease: string, name: string) => Promise<unknown>): Operation {
+function withLease(call: (client: Client, lease: string, name: string) => Promise<unknown>): Operation {
   return async (client, name) => {
     const { id } = await client.leases.grant(leaseMs);
     await client.put(name, "v");

@@ -1,4 +1,4 @@
-import type { ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import type { AnyMachine } from "@quorate/machine";
 import { defaultReplicaLimits } from "@quorate/replica";
 import { Simulation, type Stream } from "@quorate/simulator/services";
@@ -9,7 +9,7 @@ import { Nodes, urlOf } from "./nodes.ts";
 import { generatePlan } from "./plan.ts";
 
 /** One call that a caller repeats in a loop. */
-export type Work = (client: ConnectedClient, stream: Stream, sleep: (ms: number) => Promise<void>) => Promise<unknown>;
+export type Work = (client: Client, stream: Stream, sleep: (ms: number) => Promise<void>) => Promise<unknown>;
 
 export interface Setting {
   readonly seed?: number;

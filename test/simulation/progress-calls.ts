@@ -1,4 +1,4 @@
-import { type ConnectedClient, QuorateError } from "@quorate/client";
+import { type Client, QuorateError } from "@quorate/client";
 import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
 import type { Work } from "./healthy-cluster.ts";
 
@@ -11,14 +11,14 @@ export interface Competition {
 const keys = Array.from({ length: 10 }, (_, index) => `k${index}`);
 const increment = (count = 0) => count + 1;
 const deposit = { id: 1, amount: 1 };
-const accountOf = (client: ConnectedClient) => client.machine("account", "a");
+const accountOf = (client: Client) => client.machine("account", "a");
 const uniqueName = (stream: Parameters<Work>[1]) => `n${stream.between(0, 1e9)}`;
 
 /** The shared lease of the current cluster. */
 let lease = "";
 
 /** Creates the keys, the instance and the lease that the calls compete for. */
-export async function createData(client: ConnectedClient): Promise<void> {
+export async function createData(client: Client): Promise<void> {
   await Promise.all(keys.map((key) => client.put(key, "0")));
   await accountOf(client).execute("deposit", deposit);
   lease = (await client.leases.grant(3_600_000)).id;
@@ -121,7 +121,7 @@ const onInstances: Competition = {
   },
 };
 
-const journalOf = (client: ConnectedClient) => client.machine("journal", "a");
+const journalOf = (client: Client) => client.machine("journal", "a");
 
 const onPendingWork: Competition = {
   loads: { "transitions of an instance with pending work": (client) => journalOf(client).execute("note", "") },

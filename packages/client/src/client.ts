@@ -15,7 +15,6 @@ import {
 } from "./cluster.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
 import { type BundleDeployment, createBundleDeploymentApi } from "./deploy.ts";
-import type { Deployment } from "./deployment.ts";
 import { type Failures, createFailuresApi } from "./failures.ts";
 import { type WorkOptions, parseWorkSettings } from "./effects/options.ts";
 import { PollingWorker, type Worker } from "./effects/worker.ts";
@@ -154,8 +153,10 @@ export interface Client {
   pending(machine: AnyMachine | string, id: string, options?: CallOptions): Promise<PendingWork>;
   /** Lists, retries and discards failed alarms, messages and effects. */
   readonly failures: Failures;
-  /** Reports and reloads the state machine code of the nodes. */
-  readonly machines: Deployment;
+  /** Reports, deploys and reloads the state machine code of the nodes. */
+  readonly machines: BundleDeployment;
+  /** Inspects and repairs the instances of state machines. */
+  readonly instances: Instances;
   /**
    * Starts a worker that runs the effects of a state machine, each at least once. `handlers` add to or replace those of
    * the definition. The worker claims only the effect types that it has a handler for. If the state machine is given by
@@ -249,16 +250,8 @@ export interface Client {
   close(): void;
 }
 
-/** The client that `connect` returns. It gains members in later releases, so implement {@link Client} in mocks. */
-export interface ConnectedClient extends Client {
-  /** Reports, deploys and reloads the state machine code of the nodes. */
-  readonly machines: BundleDeployment;
-  /** Inspects and repairs the instances of state machines. */
-  readonly instances: Instances;
-}
-
 /** Creates a client, which connects on first use. Throws a TypeError if an option is invalid. */
-export function connect(options: ConnectOptions): ConnectedClient {
+export function connect(options: ConnectOptions): Client {
   checkOptions(options);
   const runner = new Runner(
     options.endpoints.map(requireEndpoint),
@@ -275,7 +268,7 @@ export function connect(options: ConnectOptions): ConnectedClient {
  * Assembles a client. The operator runs key and machine operations, the source serves watches, and the runner handles
  * everything else.
  */
-export function createClient(runner: Runner, operator: Operator, source: Source): ConnectedClient {
+export function createClient(runner: Runner, operator: Operator, source: Source): Client {
   const [kv, cluster] = [new KeyValue(operator), new Cluster(runner)];
   const watch = createWatch(runner, source);
   const locks = new Locks(runner);

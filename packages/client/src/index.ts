@@ -8,7 +8,7 @@ export type {
 } from "./autopilot.ts";
 export type { Backup, BackupEntry, PutStateOptions } from "./backup/backup.ts";
 export type { Auth, AuthChange, Identity, Permission, Role, User } from "./users/auth.ts";
-export { type Client, connect, type ConnectedClient, type ConnectOptions } from "./client.ts";
+export { type Client, connect, type ConnectOptions } from "./client.ts";
 export type {
   ChangeOptions,
   ChangePreview,

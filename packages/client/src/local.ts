@@ -1,4 +1,4 @@
-import { type ConnectedClient, createClient } from "./client.ts";
+import { type Client, createClient } from "./client.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
 import type { Transport } from "./connection/transport.ts";
 import { closeWorkers } from "./effects/worker.ts";
@@ -24,7 +24,7 @@ export type { Target, Told } from "./watching/source.ts";
 
 /** A client of an embedded node, with the controls that the node's owner needs. */
 export interface LocalConnection {
-  readonly client: ConnectedClient;
+  readonly client: Client;
   /** Closes the client's workers. Returns undefined if there are none. */
   closeWorkers(): Promise<unknown> | undefined;
   /** Stops accepting new operations. Resolves when those in flight have finished. */
@@ -73,7 +73,7 @@ export function connectWith(transport: Transport, options: TransportOptions): Tr
   return { ...createLocalConnection(runner, client), renewedLeases: runner.renewedLeases };
 }
 
-function createLocalConnection(runner: Runner, client: ConnectedClient): LocalConnection {
+function createLocalConnection(runner: Runner, client: Client): LocalConnection {
   return {
     client,
     closeWorkers: () => closeWorkers(runner),

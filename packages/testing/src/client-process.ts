@@ -1,4 +1,4 @@
-import type { ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { type Platform, type Timer, type Transport, connectWith } from "@quorate/client/local";
 import { randomUuid } from "@quorate/services/internal";
 import { Owner, type Stream } from "@quorate/simulator/services";
@@ -17,7 +17,7 @@ export interface ClientHost {
 
 /** A simulated program with the real client, which runs on virtual timers and seeded randomness. */
 export class ClientProcess extends Owner {
-  readonly client: ConnectedClient;
+  readonly client: Client;
   /** The IDs of the leases that the client renews automatically. */
   readonly renewedLeases: ReadonlySet<string>;
 

@@ -1,4 +1,4 @@
-import type { ConnectedClient, ReloadOptions, Worker } from "@quorate/client";
+import type { Client, ReloadOptions, Worker } from "@quorate/client";
 import type { AnyMachine } from "@quorate/machine";
 import { inlineMachines } from "@quorate/services";
 import { type Incompatibility, checkCompatibility } from "@quorate/services/internal";
@@ -26,7 +26,7 @@ export type Participant = string | Worker;
 /** An in-memory cluster in virtual time. Close it with `close()` or `await using`. */
 export interface TestCluster extends AsyncDisposable {
   /** The real client. Each `client.work` starts a simulated process, which can crash on its own. */
-  readonly client: ConnectedClient;
+  readonly client: Client;
   /** The names of the nodes. */
   readonly nodes: readonly string[];
   /** The cluster's time, as Unix time in milliseconds. */

@@ -1,4 +1,4 @@
-import type { ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import type { RealIo } from "./real-io.ts";
 
 /**
@@ -15,7 +15,7 @@ const unbounded = new Set(["lock", "campaign"]);
  * Returns a client that passes each of its calls, and those of its handles and lists, through `observe`. Virtual time
  * waits for real I/O in the function of a transaction or an update.
  */
-export function wrapClient(client: ConnectedClient, observe: Observe, realIo: RealIo): ConnectedClient {
+export function wrapClient(client: Client, observe: Observe, realIo: RealIo): Client {
   // Returns the same promise, because the function of a transaction need not await or catch its operations.
   const waitFor: Observe = (operation) => {
     const endWait = realIo.beginWait();
@@ -28,14 +28,14 @@ export function wrapClient(client: ConnectedClient, observe: Observe, realIo: Re
     wrap: (given: Given) => unknown = (given) => given,
   ) =>
     typeof callback === "function" ? (given: Given) => realIo.track(() => callback(wrap(given) as Given)) : callback;
-  const tracking: Pick<ConnectedClient, "transaction" | "update"> = {
+  const tracking: Pick<Client, "transaction" | "update"> = {
     transaction: (callback, options) => {
       const observedAct = trackCallback(callback, (transaction) => withObserver(transaction, "transaction", waitFor));
       return client.transaction(observedAct, options);
     },
     update: (key, callback, options) => client.update(key, trackCallback(callback), options),
   };
-  return withObserver(Object.setPrototypeOf(tracking, client), "client", observe) as ConnectedClient;
+  return withObserver(Object.setPrototypeOf(tracking, client), "client", observe) as Client;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import type { AnyHandlers, AnyMachine } from "@quorate/machine";
 import type { NodeId } from "@quorate/replica";
 import { type Logger, inlineMachines } from "@quorate/services";
@@ -41,7 +41,7 @@ export class World {
   readonly nodes: readonly TestNode[];
   readonly workers: WorkerProcess[] = [];
   /** The test's client. */
-  readonly client: ConnectedClient;
+  readonly client: Client;
   readonly networks: Networks;
   /** Called for each write, client call and worker start. */
   onActivity = (): void => {};
@@ -204,7 +204,7 @@ export class World {
     }
   }
 
-  #wrapClient(client: ConnectedClient): ConnectedClient {
+  #wrapClient(client: Client): Client {
     const work = (machine: Work["machine"], handlers: Work["handlers"], options: Work["options"]): unknown => {
       // The real client validates the arguments. With an aborted signal, its worker never polls.
       client.work(machine, handlers as AnyHandlers, { ...options, signal: AbortSignal.abort() });
@@ -232,7 +232,7 @@ export class World {
     const extended = Object.create(client, {
       work: { value: work, configurable: true },
       close: { value: close, configurable: true },
-    }) as ConnectedClient;
+    }) as Client;
     return wrapClient(extended, (...args) => this.#trackCall(...args), this.driver.realIo);
   }
 

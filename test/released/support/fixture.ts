@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type ConnectedClient, type ConnectOptions, connect } from "@quorate/client";
+import { type Client, type ConnectOptions, connect } from "@quorate/client";
 import type { Cluster, ReadyNode } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { eventually, hangMs } from "@quorate/harness/wait";
@@ -16,7 +16,7 @@ export async function install(release?: string): Promise<{ readonly project: str
 }
 
 /** Opens a client until the test ends. */
-export function openClient(options: ConnectOptions): ConnectedClient {
+export function openClient(options: ConnectOptions): Client {
   const client = connect({ timeoutMs: hangMs, ...options });
   onTestFinished(() => client.close());
   return client;
@@ -37,7 +37,7 @@ export interface Nodes {
   readonly start: (name: string, flags?: readonly string[]) => Promise<ReadyNode>;
   readonly urlOf: (name: string) => string;
   /** Opens a client that uses only this node. */
-  readonly clientOf: (name: string, token?: string) => ConnectedClient;
+  readonly clientOf: (name: string, token?: string) => Client;
 }
 
 /** Assigns new ports to the members of an unpacked cluster, and to `others`. */

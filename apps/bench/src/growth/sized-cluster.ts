@@ -1,6 +1,6 @@
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { type Cluster, createMemoryProbe, type MemoryProbe, readDirectoryMiB, startCluster } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
 import { importClient } from "../client-module.ts";
@@ -16,11 +16,11 @@ const memorySampleMs = 100;
 
 /** Three voters that are sized for {@link limitMiB}, and what they use. */
 export class SizedCluster {
-  readonly client: ConnectedClient;
+  readonly client: Client;
   readonly nodes: Cluster;
   readonly #probe: MemoryProbe;
 
-  private constructor(nodes: Cluster, probe: MemoryProbe, client: ConnectedClient) {
+  private constructor(nodes: Cluster, probe: MemoryProbe, client: Client) {
     this.nodes = nodes;
     this.#probe = probe;
     this.client = client;

@@ -1,4 +1,4 @@
-import type { Client, ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { importClient } from "../client-module.ts";
 import { type QuorateCluster, type QuorateOptions, startQuorate } from "../clusters/quorate.ts";
 import type { DeployContext } from "../suite.ts";
@@ -7,15 +7,15 @@ import type { DeployContext } from "../suite.ts";
 export async function deployWithClients(
   { system, onClose }: DeployContext,
   options: QuorateOptions & { readonly timeoutMs?: number } = {},
-): Promise<{ readonly cluster: QuorateCluster; readonly clients: readonly [ConnectedClient, ...ConnectedClient[]] }> {
+): Promise<{ readonly cluster: QuorateCluster; readonly clients: readonly [Client, ...Client[]] }> {
   const cluster = await startQuorate(system, options);
   onClose(() => cluster.close());
   const { connect } = await importClient(system.clientModule);
-  const clients: ConnectedClient[] = cluster.nodes.map(({ endpoint }) =>
+  const clients: Client[] = cluster.nodes.map(({ endpoint }) =>
     connect({ endpoints: [endpoint], timeoutMs: options.timeoutMs }),
   );
   for (const client of clients) onClose(() => client.close());
-  return { cluster, clients: clients as [ConnectedClient, ...ConnectedClient[]] };
+  return { cluster, clients: clients as [Client, ...Client[]] };
 }
 
 /** Runs `count` copies of a task, spread evenly over the clients. */

@@ -1,4 +1,4 @@
-import type { Client, ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { audited, invoice, plain } from "../machines/audited.ts";
 import type { Cell, Suite } from "../suite.ts";
@@ -70,7 +70,7 @@ export function retryingSuite(instances: number): Suite {
   };
 }
 
-async function measureListing(client: ConnectedClient): Promise<number> {
+async function measureListing(client: Client): Promise<number> {
   const startedAt = performance.now();
   let count = 0;
   for await (const _ of client.instances.list({ condition: "retrying" })) count++;

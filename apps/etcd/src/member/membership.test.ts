@@ -1,4 +1,4 @@
-import type { OpenNode } from "@quorate/node";
+import type { EmbeddedNode } from "@quorate/node";
 import { expect, it, vi } from "vitest";
 import { clientError } from "../log/logs.test-support.ts";
 import { createMembership } from "./membership.ts";
@@ -16,7 +16,7 @@ it.each(["UNSAFE_RECONFIG", "MEMBER_UNREACHABLE", "NO_QUORUM"])(
   async (reason) => {
     const [change, log] = [vi.fn<() => Promise<never>>().mockRejectedValue(clientError(reason)), vi.fn<NodeLog>()];
     const membership = createMembership(
-      { addMember: change, removeMember: change } as unknown as OpenNode,
+      { addMember: change, removeMember: change } as unknown as EmbeddedNode,
       roster,
       log,
     );

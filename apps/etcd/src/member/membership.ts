@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { QuorateError } from "@quorate/client";
-import type { OpenNode } from "@quorate/node";
+import type { EmbeddedNode } from "@quorate/node";
 import type { Membership } from "../gateway/api.ts";
 import { idOf } from "../gateway/namespace.ts";
 import { EtcdError, etcdError } from "../wire/errors.ts";
@@ -13,7 +13,7 @@ const seatsMax = 64;
 const unhealthyReasons = new Set(["UNSAFE_RECONFIG", "MEMBER_UNREACHABLE", "NO_QUORUM"]);
 
 /** Performs etcd's member changes on the node's cluster. A learner is a standby. */
-export function createMembership(node: OpenNode, roster: Roster, log: NodeLog): Membership {
+export function createMembership(node: EmbeddedNode, roster: Roster, log: NodeLog): Membership {
   return {
     async listMembers() {
       return (await roster.read()).seats.map((seat) => ({
@@ -62,7 +62,7 @@ export function createMembership(node: OpenNode, roster: Roster, log: NodeLog): 
   };
 }
 
-async function removeMember(node: OpenNode, roster: Roster, id: bigint, log: NodeLog): Promise<void> {
+async function removeMember(node: EmbeddedNode, roster: Roster, id: bigint, log: NodeLog): Promise<void> {
   // If the member has just joined, this records its name, so that its admission ends with it.
   if (isUnsettled(findSeat(await roster.read(), id))) {
     await roster.update((admissions, view) => {

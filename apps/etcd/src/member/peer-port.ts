@@ -1,5 +1,5 @@
 import type { AuthChange } from "@quorate/client";
-import type { OpenNode } from "@quorate/node";
+import type { EmbeddedNode } from "@quorate/node";
 import type { Membership } from "../gateway/api.ts";
 import { rosterKey } from "../gateway/namespace.ts";
 import type { Roster } from "./roster.ts";
@@ -16,7 +16,7 @@ const formedEpoch = 3;
  */
 export function withPeerPort(
   membership: Membership,
-  node: OpenNode,
+  node: EmbeddedNode,
   roster: Roster,
   { namespace, seeds }: NodeSettings,
 ): Membership & Pick<NodeCalls, "restrictPeerPort"> {

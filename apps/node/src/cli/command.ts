@@ -1,4 +1,4 @@
-import type { ConnectedClient, ConnectOptions, TlsOptions } from "@quorate/client";
+import type { Client, ConnectOptions, TlsOptions } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import { Command, InvalidArgumentError } from "commander";
 import { parseDurationArgument, parseEndpointsArgument, type WriteOut, parseWriteOutArgument } from "./arguments.ts";
@@ -41,7 +41,7 @@ export interface CommonOptions {
 
 /** The context of a running command: its options and a connected client. */
 export interface Session extends CommonOptions {
-  readonly client: ConnectedClient;
+  readonly client: Client;
   /** The authentication token, if any. */
   readonly token: string | undefined;
   readonly shell: Shell;
@@ -152,7 +152,7 @@ export async function runWithClient(
     failUsage(command, `--timeout must be at most 24h, got ${formatDurationMs(options.timeoutMs)}`);
   }
   const connectMs = explicitTimeout(command, shell) ?? kind.connectTimeoutMs ?? kind.timeoutMs;
-  let client: ConnectedClient | undefined;
+  let client: Client | undefined;
   try {
     checkEncoding(shell.argv);
     const { endpoints, clusterId, tls } = options;
@@ -179,7 +179,7 @@ export function setReadAction(command: Command, shell: Shell, action: (session: 
 }
 
 /** Creates a client, and reports unusable TLS files as invalid input. */
-async function connectClient(shell: Shell, options: ConnectOptions): Promise<ConnectedClient> {
+async function connectClient(shell: Shell, options: ConnectOptions): Promise<Client> {
   try {
     return await shell.connect(options);
   } catch (error) {

@@ -1,4 +1,4 @@
-import { type ConnectOptions, type ConnectedClient, QuorateError } from "@quorate/client";
+import { type ConnectOptions, type Client, QuorateError } from "@quorate/client";
 import { Command } from "commander";
 import { runProgram } from "./program.ts";
 
@@ -21,7 +21,7 @@ export interface CliRunOptions {
   readonly leases?: object;
   readonly auth?: object;
   /** Replaces the fake client, for example with a real one. */
-  readonly connect?: (options: ConnectOptions) => ConnectedClient;
+  readonly connect?: (options: ConnectOptions) => Client;
   /** Aborted by Ctrl-C. */
   readonly interruption?: AbortSignal;
   readonly ends?: (program: readonly string[]) => string | undefined;
@@ -87,7 +87,7 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
         return respond(method);
       },
     },
-  ) as unknown as ConnectedClient;
+  ) as unknown as Client;
   const code = await runProgram(
     {
       argv,

@@ -1,4 +1,4 @@
-import type { ConnectedClient, ConnectOptions } from "@quorate/client";
+import type { Client, ConnectOptions } from "@quorate/client";
 import { escapeLines } from "@quorate/primitives";
 import type { execute, runProcessGroup } from "./execute.ts";
 import { ExitCode } from "../base/exit-code.ts";
@@ -36,7 +36,7 @@ export interface ProcessContext {
   readonly interruption: () => AbortSignal;
   /** Sleeps for this many milliseconds. */
   readonly pause: (ms: number) => Promise<void>;
-  readonly connect: (options: ConnectOptions) => ConnectedClient | Promise<ConnectedClient>;
+  readonly connect: (options: ConnectOptions) => Client | Promise<Client>;
 }
 
 /** One run of the CLI: its process environment and its exit code so far. */

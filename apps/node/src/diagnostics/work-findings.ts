@@ -1,4 +1,4 @@
-import type { CallOptions, ConnectedClient } from "@quorate/client";
+import type { CallOptions, Client } from "@quorate/client";
 import { pluralize } from "../base/text.ts";
 import { isQuorateError } from "./client-errors.ts";
 import type { Finding } from "./finding.ts";
@@ -10,10 +10,7 @@ const limit = 100;
  * Reports failed and held background work of the instances that the caller may read. The findings are only notes,
  * because an application's problem does not make the cluster unhealthy.
  */
-export async function diagnoseWork(
-  { failures, instances }: ConnectedClient,
-  options: CallOptions,
-): Promise<readonly Finding[]> {
+export async function diagnoseWork({ failures, instances }: Client, options: CallOptions): Promise<readonly Finding[]> {
   const list = (condition: "retrying" | "paused") => instances.list({ ...options, condition, limit });
   const findings = await Promise.all([
     reportCount(

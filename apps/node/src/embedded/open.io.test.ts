@@ -7,7 +7,7 @@ import { eventually, hangMs } from "@quorate/harness/wait";
 import { defineMachine, reject } from "@quorate/machine";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { LogEntry } from "./log.ts";
-import { type OpenNode } from "./open.ts";
+import { type EmbeddedNode } from "./open.ts";
 import type { OpenOptions } from "./options.ts";
 import { openEmbeddedNode } from "./cluster.test-support.ts";
 
@@ -27,7 +27,7 @@ const counter = defineMachine({
 });
 
 let folder: string;
-let opened: OpenNode[];
+let opened: EmbeddedNode[];
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "quorate-embedded-"));
@@ -39,7 +39,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-async function openTestNode(name: string, options: OpenOptions = {}): Promise<OpenNode> {
+async function openTestNode(name: string, options: OpenOptions = {}): Promise<EmbeddedNode> {
   const node = await openEmbeddedNode({ name, dir: join(folder, name), listen, machines: [counter], ...options });
   opened.push(node);
   return node;

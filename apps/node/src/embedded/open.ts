@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { CallOptions, Client, ConnectedClient, Health, NodeStatus } from "@quorate/client";
+import type { CallOptions, Client, Health, NodeStatus } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
 import type { Logger } from "../base/log.ts";
 import { createGuardedClock } from "../base/guarded-clock.ts";
@@ -20,7 +20,7 @@ import { describeType } from "../base/text.ts";
 /** Why an embedded node stopped: it was closed, it was removed from its cluster, or it failed with `error`. */
 export type End = { readonly reason: "closed" | "removed" } | { readonly reason: "failed"; readonly error: unknown };
 
-/** The options of {@link OpenNode.close}. */
+/** The options of {@link EmbeddedNode.close}. */
 export interface CloseOptions {
   /**
    * Set this if the node will not return. A voter then first transfers its vote to a standby if autopilot has one, and
@@ -34,7 +34,7 @@ export interface CloseOptions {
  * A member or standby that runs in this process, with the methods of a client. Calls go directly to the node, without a
  * socket.
  */
-export interface OpenNode extends Omit<Client, "status" | "health" | "close">, AsyncDisposable {
+export interface EmbeddedNode extends Omit<Client, "status" | "health" | "close">, AsyncDisposable {
   /** The node's name. */
   readonly name: string;
   /** The gRPC URL at which other nodes and clients reach this node. */
@@ -47,18 +47,13 @@ export interface OpenNode extends Omit<Client, "status" | "health" | "close">, A
   status(endpoint?: string, options?: CallOptions): Promise<NodeStatus>;
   /** Returns the gRPC health status of this node, or of the node at `endpoint`. */
   health(endpoint?: string, options?: CallOptions): Promise<Health>;
+  /** Returns the node's metrics in Prometheus's text format, as its HTTP server does at `/metrics`. */
+  metrics(): Promise<string>;
   /**
    * Finishes running operations, disconnects from peers and closes the store. A member remains a member of its cluster,
    * unless `leave` is set.
    */
   close(options?: CloseOptions): Promise<void>;
-}
-
-/** The result of {@link open}. */
-export interface EmbeddedNode extends OpenNode, Pick<ConnectedClient, "instances"> {
-  readonly machines: ConnectedClient["machines"];
-  /** Returns the node's metrics in Prometheus's text format, as its HTTP server does at `/metrics`. */
-  metrics(): Promise<string>;
 }
 
 /** How often `open()` checks for a quorum while it waits. */

@@ -3,13 +3,13 @@ import { freePort } from "@quorate/harness/ports";
 import { eventually } from "@quorate/harness/wait";
 import { expect, it, onTestFinished } from "vitest";
 import { addAdministrator, createTestNodes } from "./cluster.test-support.ts";
-import type { OpenNode } from "./open.ts";
+import type { EmbeddedNode } from "./open.ts";
 import { rescue } from "./rescue.ts";
 
-const waitForRole = (node: OpenNode, role: string): Promise<void> =>
+const waitForRole = (node: EmbeddedNode, role: string): Promise<void> =>
   eventually(async () => expect([(await node.status()).role, await node.health()]).toEqual([role, "serving"]));
 
-const getText = async (node: OpenNode, key: string): Promise<string> =>
+const getText = async (node: EmbeddedNode, key: string): Promise<string> =>
   Buffer.from((await node.get(key))?.value ?? []).toString();
 
 /** Waits for a log message, and returns the groups of its match. */

@@ -5,10 +5,10 @@ import { eventually } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { expect, it } from "vitest";
 import { addAdministrator, createTestNodes } from "./cluster.test-support.ts";
-import type { OpenNode } from "./open.ts";
+import type { EmbeddedNode } from "./open.ts";
 import { connectClient } from "../integration/client.test-support.ts";
 
-function connectTo({ url }: OpenNode, token?: string): Client {
+function connectTo({ url }: EmbeddedNode, token?: string): Client {
   return connectClient(url, { token, discovery: false });
 }
 
@@ -18,7 +18,7 @@ const getText = async (client: Pick<Client, "get">, key: string): Promise<string
 const listStandbyNames = async (node: Pick<Client, "members">): Promise<string[]> =>
   ((await node.members()).standbys ?? []).map(({ name }) => name);
 
-const waitForRole = (node: OpenNode, role: string): Promise<void> =>
+const waitForRole = (node: EmbeddedNode, role: string): Promise<void> =>
   eventually(async () => expect([(await node.status()).role, await node.health()]).toEqual([role, "serving"]));
 
 it("a standby proxies keys, watches, locks and transitions to a voter", async () => {

@@ -9,7 +9,7 @@ import { eventually, hangMs } from "@quorate/harness/wait";
 import { defineMachine } from "@quorate/machine";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { runCli } from "../cli/fake-cluster.test-support.ts";
-import { type OpenNode, type OpenOptions } from "../index.ts";
+import { type EmbeddedNode, type OpenOptions } from "../index.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 import { startTestServers } from "./interfaces.test-support.ts";
 import { openEmbeddedNode } from "../embedded/cluster.test-support.ts";
@@ -27,10 +27,10 @@ const matchOpen = '{"status":"open"}';
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-results-"));
 const caFile = join(folder, "ca.pem");
-const nodes = new Map<string, OpenNode>();
+const nodes = new Map<string, EmbeddedNode>();
 const tokens = { root: "", guest: "" };
 
-async function start(name: string, options: OpenOptions = {}): Promise<OpenNode> {
+async function start(name: string, options: OpenOptions = {}): Promise<EmbeddedNode> {
   const listen = "https://127.0.0.1:0";
   const tls = { certFile: join(folder, `${name}.pem`), keyFile: join(folder, `${name}.key`), trustedCaFile: caFile };
   const common = { listen, http: listen, machines: [job], tls, log: () => {} };
@@ -39,7 +39,7 @@ async function start(name: string, options: OpenOptions = {}): Promise<OpenNode>
   return node;
 }
 
-async function rest({ httpUrl }: OpenNode, id: string, query: Record<string, string> = {}, token = tokens.root) {
+async function rest({ httpUrl }: EmbeddedNode, id: string, query: Record<string, string> = {}, token = tokens.root) {
   const url = `${httpUrl}/v1/machines/job/${id}/wait?${new URLSearchParams(query).toString()}`;
   const options = { ca: readFileSync(caFile), headers: { authorization: `Bearer ${token}` }, agent: false };
   const response = await new Promise<IncomingMessage>((resolve, reject) =>
@@ -48,7 +48,7 @@ async function rest({ httpUrl }: OpenNode, id: string, query: Record<string, str
   return { ...((await json(response)) as object), status: response.statusCode };
 }
 
-function cli({ url }: OpenNode, ...words: string[]) {
+function cli({ url }: EmbeddedNode, ...words: string[]) {
   const flags = ["--endpoints", url, "--no-discovery", "--cacert", caFile, "--token", tokens.root];
   return runCli(["wait", "job", ...flags, "--timeout", `${hangMs}ms`, ...words], { connect });
 }

@@ -1,4 +1,4 @@
-import type { ConnectedClient } from "@quorate/client";
+import type { Client } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { createClientError, runCli } from "../fake-cluster.test-support.ts";
@@ -61,7 +61,7 @@ describe("quorate lock", () => {
   });
 
   it.each([["me"], ["--ttl", "5s"]])("elect --listen ignores %s with a warning", async (...words) => {
-    const connect = () => ({ election: () => ({ observe: () => [] }), close: () => {} }) as unknown as ConnectedClient;
+    const connect = () => ({ election: () => ({ observe: () => [] }), close: () => {} }) as unknown as Client;
     expect(await runCli(["elect", "job", "--listen", ...words], { connect })).toMatchObject({
       code: 0,
       stderr: "warning: a proposal and --ttl have no effect with --listen\n",
@@ -70,7 +70,7 @@ describe("quorate lock", () => {
 
   it("elect --listen prints each proposal on one line", async () => {
     const observe = () => [{ fence: 1, proposal: "a\nb" }];
-    const connect = () => ({ election: () => ({ observe }), close: () => {} }) as unknown as ConnectedClient;
+    const connect = () => ({ election: () => ({ observe }), close: () => {} }) as unknown as Client;
     expect((await runCli(["elect", "job", "--listen"], { connect })).stdout).toBe("a\\nb\n");
   });
 

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { type ConnectedClient, connect } from "@quorate/client";
+import { type Client, connect } from "@quorate/client";
 import { createTempDirectory } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -8,7 +8,7 @@ import { writeCertificates } from "./issuing.ts";
 
 const { path: folder, remove } = createTempDirectory("joining-node");
 const nodes: NodeProcess[] = [];
-let client: ConnectedClient;
+let client: Client;
 
 function tlsFlags(name: string, issuer = "own", trusted = "own"): readonly string[] {
   const fileOf = (extension: string) => join(folder, issuer, `${name}.${extension}`);

@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { eventually } from "@quorate/harness/wait";
 import { expect, it } from "vitest";
 import { type TestNodes, addAdministrator, createTestNodes } from "../../embedded/cluster.test-support.ts";
-import type { OpenNode } from "../../embedded/open.ts";
+import type { EmbeddedNode } from "../../embedded/open.ts";
 import { peerKeyFileName } from "./peer-key-file.ts";
 import { openPeerStream, readSavedCredential } from "./peer-stream.test-support.ts";
 
 async function startThreeNodes(): Promise<
-  TestNodes & Record<"n1" | "n2" | "n3", OpenNode> & { readonly token: string }
+  TestNodes & Record<"n1" | "n2" | "n3", EmbeddedNode> & { readonly token: string }
 > {
   const nodes = createTestNodes();
   const n1 = await nodes.start("n1");

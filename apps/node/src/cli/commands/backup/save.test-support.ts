@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Backup, ConnectedClient } from "@quorate/client";
+import type { Backup, Client } from "@quorate/client";
 import { Command } from "commander";
 import { execute, createInterruptSignal, runProcessGroup } from "../../execute.ts";
 import { handleWriteErrors } from "../../write-errors.ts";
@@ -21,7 +21,7 @@ export function createBackup(keys: number): Backup {
 if (process.argv[1] === import.meta.filename) {
   const { stdin, stdout, stderr } = process;
   handleWriteErrors(stdout);
-  const client = { backup: async () => createBackup(2_000), close: () => {} } as unknown as ConnectedClient;
+  const client = { backup: async () => createBackup(2_000), close: () => {} } as unknown as Client;
   const streams = { argv: process.argv.slice(2), env: {}, stdin, stdout, stderr };
   const rest = {
     now: () => 0,
