@@ -38,7 +38,7 @@ export interface MemberStanding {
 export interface HealthProblem {
   /**
    * `disk-stalled`, `disk-slow`, `disk-full`, `sandbox-failed`, `suspended`, `catching-up`, `partitioned`,
-   * `unreachable`, `code-differs`, `code-not-loaded`, `indexing`, `memory-low`, `task-failing` or `alarm-delayed`. Later releases may
+   * `unreachable`, `incompatible`, `code-differs`, `code-not-loaded`, `indexing`, `memory-low`, `task-failing` or `alarm-delayed`. Later releases may
    * add kinds.
    */
   readonly kind: string;

@@ -136,8 +136,6 @@ export interface ProbeResponse {
   readonly isFull?: true;
   /** The id of the process that answered, if the host knows it. */
   readonly process?: string;
-  /** The peer protocol versions that the transports at both ends of the probe declare, if the host knows them. */
-  readonly protocols?: { readonly local: number; readonly remote: number };
 }
 
 /** One page of a store's keys. */

@@ -2,7 +2,7 @@ import type { ChangeRequest, ProbeResponse, ChangeRejection, Target } from "./ch
 import { type Configuration, type Member, type NodeId, type Stable, levelOf, findMember } from "./configuration.ts";
 import { featureLevels, supports } from "./level.ts";
 import { validateRoleLayout, roleFields, roleOf } from "./roles.ts";
-import { breaksEncryption, checkJoiningTransport } from "./transport-checks.ts";
+import { breaksEncryption } from "./transport-checks.ts";
 
 /** The plan for one requested member. */
 export type PlanEntry =
@@ -87,7 +87,7 @@ function checkRoles(current: Stable, targets: readonly Target[], replace: readon
   const problem = validateRoleLayout(targets);
   if (problem !== undefined) return rejectWith("INVALID_ARGUMENT", problem);
   if (!supports(current, "roles") && targets.some(({ role }) => role !== undefined)) {
-    const detail = `a witness requires format level ${featureLevels.roles}, but the cluster is at level ${levelOf(current)}; run \`quorate upgrade\` first`;
+    const detail = `a witness requires format level ${featureLevels.roles}, but the cluster is at level ${levelOf(current)}; retry when the cluster has raised its level`;
     return rejectWith("MEMBER_OUTDATED", detail);
   }
   for (const { node, role } of targets) {
@@ -144,8 +144,6 @@ export function validateProbeResponse(
       `${label} must have a blank (empty) store to join, but the stage of its store ${response.store} is "${response.stage}"`,
     );
   }
-  const outdatedTransport = checkJoiningTransport(current, response);
-  if (outdatedTransport !== undefined) return rejectWith("MEMBER_OUTDATED", `${label} ${outdatedTransport}`);
   if (response.role === "witness" && target.role !== "witness") {
     const detail = `${label} was started as a witness and cannot join as a voter; request the role witness, or restart it as a voter`;
     return rejectWith("INVALID_ARGUMENT", detail);

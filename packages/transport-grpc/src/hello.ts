@@ -1,6 +1,6 @@
 import { Metadata } from "@grpc/grpc-js";
 import { helloType } from "@quorate/protos/contract";
-import { type ProposerId, type StoreId, leastPeerProtocol } from "@quorate/replica";
+import type { ProposerId, StoreId } from "@quorate/replica";
 
 /** The identity of one end of a stream (R12). It changes when the node joins a cluster or its store is reformatted. */
 export interface PeerIdentity {
@@ -18,22 +18,29 @@ export interface PeerIdentity {
 
 /** The handshake that both ends send when a stream opens. */
 export interface Hello extends PeerIdentity {
-  /** The base version of the peer protocol, which must be the same on both ends. */
+  /** The version of the handshake itself, which must be the same on both ends. */
   readonly protocol: number;
-  /** The highest peer protocol version that the node supports. Release 0.1.0 does not send it. */
+  /** The highest peer protocol version that the node supports. Default: `protocol`. */
   readonly speaks?: number | undefined;
 }
 
 /** The highest peer protocol version that the codec implements. A literal, because the replica may be a later release. */
 export const codecProtocol = 8;
 
+/** The lowest version with which the codec can work. A peer with a higher one than `codecProtocol` adapts, or refuses. */
+const leastProtocol = 8;
+
+const handshakeVersion = 3;
+
+/** The end of the reason for which a peer with too low a protocol version is refused. */
+export const outdatedPeerAdvice =
+  "its release is too old for a rolling restart: stop all members, then start all of them with the newer release";
+
 const helloKey = "quorate-hello-bin";
 
-/**
- * Builds this node's handshake. Release 0.1.0 rejects any other base version, so the highest one is sent separately.
- */
+/** Builds this node's handshake. */
 export function handshakeMetadataOf(identity: PeerIdentity): Metadata {
-  return encodeHandshake({ ...identity, protocol: leastPeerProtocol, speaks: codecProtocol });
+  return encodeHandshake({ ...identity, protocol: handshakeVersion, speaks: codecProtocol });
 }
 
 /** Encodes the handshake metadata, which both ends send. */
@@ -78,9 +85,19 @@ export function readHello(metadata: Metadata): HandshakeResult {
   if (hello === undefined) {
     return { kind: "refused", reason: `the peer did not send a valid ${helloKey} header` };
   }
-  if (hello.protocol === leastPeerProtocol) return { kind: "greeted", hello };
-  const versions = `this node uses peer protocol version ${leastPeerProtocol}, but ${hello.node} uses version ${hello.protocol}`;
-  return { kind: "refused", reason: `${versions}: run the same release of quorate on both` };
+  const reason = describeMismatch(hello);
+  return reason === undefined ? { kind: "greeted", hello } : { kind: "refused", reason };
+}
+
+/** Both ends may log the result, so it does not say "this node". */
+function describeMismatch(hello: Hello): string | undefined {
+  if (hello.protocol !== handshakeVersion) {
+    const versions = `${hello.node} uses version ${hello.protocol} of the peer handshake, but version ${handshakeVersion} is required`;
+    return `${versions}: run the same release of quorate on all members`;
+  }
+  const highest = highestProtocolOf(hello);
+  if (highest >= leastProtocol) return undefined;
+  return `${hello.node} supports peer protocol versions up to ${highest}, but version ${leastProtocol} is required; ${outdatedPeerAdvice}`;
 }
 
 function parseHello(metadata: Metadata): Hello | undefined {

@@ -111,9 +111,9 @@ export function acceptHandshake(
 ): Hello | undefined {
   const handshake = readHello(call.metadata);
   const address = call.getPeer();
-  // Sent even on rejection, so that the peer can log which node it reached.
-  call.sendMetadata(handshakeMetadataOf(identity()));
   if (handshake.kind === "greeted") {
+    // A rejected caller gets none, because it would count its attempt as a success, and redial without a backoff.
+    call.sendMetadata(handshakeMetadataOf(identity()));
     onEvent({ kind: "peer-up", direction: "incoming", address, hello: handshake.hello });
     return handshake.hello;
   }

@@ -1,9 +1,7 @@
 export type { PeerAuthentication, PeerCaller } from "./authentication.ts";
 export { decodeFrame } from "./codec/decode.ts";
 export { encodeFrame } from "./codec/encode.ts";
-export { type Hello, type PeerIdentity, restoredRejection } from "./hello.ts";
-// Alias for compatibility with release 0.1.0.
-export { leastPeerProtocol as protocolVersion } from "@quorate/replica";
+export { type Hello, type PeerIdentity, outdatedPeerAdvice, restoredRejection } from "./hello.ts";
 export {
   type Direction,
   type GrpcTransportOptions,

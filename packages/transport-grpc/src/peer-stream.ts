@@ -30,6 +30,9 @@ const healthCheckMethod = overBytes("/grpc.health.v1.Health/Check");
 const reachableStatuses: ReadonlySet<status> = new Set([status.UNIMPLEMENTED, status.NOT_FOUND]);
 const healthCheckTimeoutMs = 3_000;
 
+/** The statuses with which a peer rejects this node's credentials or protocol version. */
+const rejectionStatuses: ReadonlySet<status> = new Set([status.UNAUTHENTICATED, status.FAILED_PRECONDITION]);
+
 /** One stream to a peer and its dedicated connection, from the connection attempt until it ends. */
 export class PeerStream implements FrameSink {
   readonly startedAtMs: number;
@@ -63,7 +66,7 @@ export class PeerStream implements FrameSink {
     stream.on("error", (error: ServiceError) => {
       // A revoked stream is reopened immediately, because this node has usually just learned the new credential, or is
       // about to.
-      const isRejected = error.code === status.UNAUTHENTICATED && !this.#hasHandshake;
+      const isRejected = rejectionStatuses.has(error.code) && !this.#hasHandshake;
       this.end({ kind: isRejected ? "refused" : "peer-down", reason: messageOf(error) });
     });
     stream.on("end", () => this.end(endedByPeer));

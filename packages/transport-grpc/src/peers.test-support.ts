@@ -4,13 +4,14 @@ import { Client, type Metadata, Server, credentials } from "@grpc/grpc-js";
 import type { ClientDuplexStream, ServerDuplexStream, sendUnaryData } from "@grpc/grpc-js";
 import { startProxy } from "@quorate/harness/network";
 import { exchangeMethod, overBytes } from "@quorate/protos/contract";
-import { type Frame, type Message, type ProposerId, type StoreId, leastPeerProtocol } from "@quorate/replica";
+import type { Frame, Message, ProposerId, StoreId } from "@quorate/replica";
 import { frameWith } from "@quorate/replica/testing";
 import { GrpcTestbed, type GrpcPeer, advanceUntil, listen } from "./testbed.test-support.ts";
 import { type Hello, encodeHandshake } from "./hello.ts";
 
 export const hello: Hello = {
-  protocol: leastPeerProtocol,
+  protocol: 3,
+  speaks: 8,
   cluster: undefined,
   node: "raw",
   store: "store-raw" as StoreId,
@@ -120,11 +121,11 @@ export async function openTcpProxy(target: string) {
 }
 
 /**
- * Starts a server that responds to each stream with `peerHello` after `handshakeDelayMs`, and passes the stream to
- * `serve`. It responds to health checks, and calls `onHealthCheck` for each.
+ * Starts a server that responds to each stream with `peerHello`, if any, after `handshakeDelayMs`, and passes the stream
+ * to `serve`. It responds to health checks, and calls `onHealthCheck` for each.
  */
 export async function openFakePeer(
-  peerHello: Hello,
+  peerHello: Hello | undefined,
   serve: (call: ServerDuplexStream<Buffer, Buffer>) => void,
   onHealthCheck: () => void = () => undefined,
   handshakeDelayMs: number = 0,
@@ -133,7 +134,7 @@ export async function openFakePeer(
   cleanups.push(() => server.forceShutdown());
   const Exchange = (call: ServerDuplexStream<Buffer, Buffer>): void => {
     call.on("error", () => undefined);
-    const sendHello = (): void => call.sendMetadata(encodeHandshake(peerHello));
+    const sendHello = (): void => peerHello && call.sendMetadata(encodeHandshake(peerHello));
     if (handshakeDelayMs === 0) sendHello();
     else setTimeout(sendHello, handshakeDelayMs);
     serve(call);

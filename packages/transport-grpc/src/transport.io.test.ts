@@ -3,13 +3,13 @@ import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
 import { exchangeMethod } from "@quorate/protos/contract";
-import { type PeerConnection, leastPeerProtocol } from "@quorate/replica";
-import { newestPeerProtocol } from "@quorate/replica/steps";
+import type { PeerConnection } from "@quorate/replica";
 import { frameWith, transportSuite } from "@quorate/replica/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { GrpcTestbed, advanceUntil } from "./testbed.test-support.ts";
 import { encodeFrame } from "./codec/encode.ts";
-import { encodeHandshake } from "./hello.ts";
+import { encodeHandshake, outdatedPeerAdvice } from "./hello.ts";
+import { rejectCall } from "./incoming.ts";
 import {
   cleanUp,
   hello,
@@ -64,12 +64,12 @@ describe("the handshake", () => {
     const [a, b] = [await testbed.start({ node: "a" }), await testbed.start({ node: "b" })];
     a.transport.connect(b.address).send(requestFrame(1));
     const [atA, atB] = await Promise.all([a.waitForEvent(isKind("peer-up")), b.waitForEvent(isKind("peer-up"))]);
-    const common = { protocol: leastPeerProtocol, cluster: "c1" };
+    const common = { protocol: 3, speaks: 8, cluster: "c1" };
     expect(atA).toMatchObject({ direction: "outgoing", hello: { ...common, node: "b", store: "store-b" } });
     expect(atB).toMatchObject({ direction: "incoming", hello: { ...common, node: "a", process: "process-a" } });
   });
 
-  it("exchanges the highest supported protocol version, and treats a peer that sends none as release 0.1.0", async () => {
+  it("exchanges the highest supported protocol version, and admits a peer with a later one", async () => {
     const testbed = openTestbed();
     const links: PeerConnection[] = [];
     const [a, b] = [
@@ -79,19 +79,31 @@ describe("the handshake", () => {
     const link = a.transport.connect(b.address);
     expect(link.protocol).toBeUndefined();
     link.send(requestFrame(1));
-    await eventually(() => expect(links.map(({ protocol }) => protocol)).toEqual([newestPeerProtocol]));
+    await eventually(() => expect(links.map(({ protocol }) => protocol)).toEqual([8]));
     await waitForPeerUp(a, "outgoing");
-    expect(link.protocol).toBe(newestPeerProtocol);
-    expect([link.localProtocol, links[0]?.localProtocol]).toEqual([newestPeerProtocol, newestPeerProtocol]);
-    openRawStream(b, encodeHandshake(hello)).write(encodeFrame(requestFrame(1)));
-    await eventually(() => expect(links.map(({ protocol }) => protocol)).toEqual([newestPeerProtocol, 3]));
-    const old = a.transport.connect(await openFakePeer(hello, () => undefined));
-    old.send(requestFrame(1));
-    await eventually(() => expect(old.protocol).toBe(3));
-    expect(hello.protocol).toBe(3);
+    expect(link.protocol).toBe(8);
+    expect([link.localProtocol, links[0]?.localProtocol]).toEqual([8, 8]);
+    openRawStream(b, encodeHandshake({ ...hello, speaks: 9 })).write(encodeFrame(requestFrame(1)));
+    await eventually(() => expect(links.map(({ protocol }) => protocol)).toEqual([8, 9]));
+    const later = a.transport.connect(await openFakePeer({ ...hello, speaks: 9 }, () => undefined));
+    later.send(requestFrame(1));
+    await eventually(() => expect(later.protocol).toBe(9));
   });
 
-  it("rejects a peer with a different base protocol version, and reports the reason to it", async () => {
+  it.each([7, undefined])("refuses a caller that speaks version %s, and tells both ends what to do", async (speaks) => {
+    const inbox = openInbox();
+    const peer = await openTestbed().start({ receive: inbox.receive });
+    const stream = openRawStream(peer, encodeHandshake({ ...hello, speaks }));
+    stream.write(encodeFrame(requestFrame(1)));
+    // A caller that gets a handshake takes the attempt for a success, and redials without a backoff.
+    const first = await new Promise((resolve) => stream.on("metadata", resolve).on("error", resolve));
+    const reason = `raw supports peer protocol versions up to ${speaks ?? 3}, but version 8 is required; ${outdatedPeerAdvice}`;
+    expect(first).toMatchObject({ code: status.FAILED_PRECONDITION, details: reason });
+    expect(peer.events).toMatchObject([{ kind: "refused", direction: "incoming", reason }]);
+    expect(inbox.frames).toEqual([]);
+  });
+
+  it("rejects a peer with a different handshake version, and reports the reason to it", async () => {
     const peer = await openTestbed().start({ node: "a" });
     const stream = openRawStream(peer, encodeHandshake({ ...hello, protocol: 99 }));
     const error = await new Promise<ServiceError>((resolve) => stream.on("error", resolve));
@@ -113,12 +125,15 @@ describe("the handshake", () => {
     expect(peer.events.map(({ kind }) => kind)).toEqual(["refused", "refused"]);
   });
 
-  it("sends no frames to a server with a different base protocol version, and reports it once", async () => {
+  it.each([
+    ["a different handshake version", { protocol: 4 }, "run the same release"],
+    ["peer protocol version 7", { speaks: 7 }, outdatedPeerAdvice],
+  ])("sends no frames to a server with %s, and reports it once", async (_, versions, advice) => {
     const testbed = openTestbed();
     const a = await testbed.start({ limits: { backoffMaxMs: 20 } });
     let streams = 0;
     let frames = 0;
-    const address = await openFakePeer({ ...hello, protocol: hello.protocol + 1 }, (call) => {
+    const address = await openFakePeer({ ...hello, ...versions }, (call) => {
       streams++;
       call.on("data", () => frames++);
     });
@@ -128,8 +143,18 @@ describe("the handshake", () => {
       () => link.send(requestFrame(1)),
     );
     expect(frames).toBe(0);
-    expect(a.events.filter(isKind("refused"))).toMatchObject([{ direction: "outgoing" }]);
+    expect(a.events.filter(isKind("refused"))).toMatchObject([{ direction: "outgoing", reason: link.failure }]);
+    expect(link.failure).toContain(advice);
     expect(a.events.filter(isKind("peer-up"))).toEqual([]);
+  });
+
+  it("reports a server that refuses this node's protocol version", async () => {
+    const a = await openTestbed().start();
+    const refuse = (call: Parameters<typeof rejectCall>[0]) =>
+      rejectCall(call, status.FAILED_PRECONDITION, "PROTOCOL_MISMATCH", outdatedPeerAdvice);
+    a.transport.connect(await openFakePeer(undefined, refuse)).send(requestFrame(1));
+    const event = await a.waitForEvent(({ kind }) => kind === "refused" || kind === "peer-down");
+    expect(event).toMatchObject({ kind: "refused", reason: expect.stringContaining(outdatedPeerAdvice) });
   });
 });
 

@@ -24,6 +24,7 @@ export function createWarningObservers(
 
 function describeReplicaProblem(event: ReplicaEvent): string | undefined {
   if (event.kind === "absurd-counter") return "rejected a peer message with an implausibly high ballot counter";
+  if (event.kind === "error") return `continues after an error: ${event.error.message}`;
   return event.kind === "unfit-link" ? `rejected an invalid membership configuration: ${event.detail}` : undefined;
 }
 

@@ -14,9 +14,9 @@ export interface StreamEnd {
 const OPEN_MS = 500;
 const RESPONSE_TIMEOUT_MS = 10_000;
 
-/** The handshake of a 0.1.0 node. */
-const firstRelease: Hello = {
+const stranger: Hello = {
   protocol: 3,
+  speaks: 8,
   cluster: "c".repeat(24),
   node: "stranger",
   store: "s".repeat(24),
@@ -52,7 +52,7 @@ export function exchangeBytes(
     credential,
   }: { readonly hello?: boolean; readonly expectsEnd?: boolean; readonly credential?: string } = {},
 ): Promise<StreamEnd> {
-  const { call, close } = openStream(url, hello ? firstRelease : undefined, credential);
+  const { call, close } = openStream(url, hello ? stranger : undefined, credential);
   const ended = new Promise<StreamEnd>((resolve) => {
     call.on("data", () => undefined);
     call.on("error", (error: ServiceError) => {
@@ -72,9 +72,9 @@ interface PeerResponses {
   readonly messages: readonly PeerMessageReceived[];
 }
 
-/** Opens a stream as a 0.1.0 node does, sends one frame of requests, and waits for all of their responses. */
-export function requestAsFirstRelease(url: string, frame: Buffer, requestCount: number): Promise<PeerResponses> {
-  const { call, close } = openStream(url, firstRelease);
+/** Opens a stream as a node with a later protocol version does, sends one frame of requests, and waits for all of their responses. */
+export function requestAsLaterVersion(url: string, frame: Buffer, requestCount: number): Promise<PeerResponses> {
+  const { call, close } = openStream(url, { ...stranger, speaks: 9 });
   const responses = new Promise<PeerResponses>((resolve, reject) => {
     const messages: PeerMessageReceived[] = [];
     let hello: Hello | undefined;

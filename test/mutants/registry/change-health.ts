@@ -65,17 +65,11 @@ export const changeHealth: readonly Mutant[] = [
     killer: byTest(`${health}/machine-coverage.test.ts`, "the last voter with a machine"),
   },
   {
-    name: "outdated-transport-ignored",
-    rule: "R26, R31",
-    breaks: "a member receives a configuration of which its codec drops a field, and never serves again",
-    rewrites: [
-      {
-        file: "packages/membership/src/transport-checks.ts",
-        from: "trustedSinceProtocol = 8",
-        to: "trustedSinceProtocol = 7",
-      },
-    ],
-    killer: byTest("packages/replica/src/membership/outdated-transport.test.ts", "cannot carry"),
+    name: "version-7-admitted",
+    rule: "R26",
+    breaks: "a peer with protocol version 7 connects, although its codec drops a field of the configuration",
+    rewrites: [{ file: "packages/transport-grpc/src/hello.ts", from: "leastProtocol = 8", to: "leastProtocol = 7" }],
+    killer: byTest("packages/transport-grpc/src/transport.io.test.ts", "refuses a caller that speaks version 7"),
   },
   {
     name: "slow-standby-selected",

@@ -99,17 +99,10 @@ export const conditionalAccepts: readonly Mutant[] = [
     killer: bySimulator("conditional-accepts"),
   },
   {
-    name: "conditional-accept-beside-older-node",
-    rule: "R50",
-    breaks: "conditional accepts are used although a voter cannot receive them",
-    rewrites: [{ file: rule, from: 'peers.supports(store, "acceptIf")', to: "true" }],
-    killer: byTest(tests, "beside a node of release"),
-  },
-  {
     name: "conditional-accept-without-quorum",
     rule: "R50",
     breaks: "every write of an outage is sent in an accept, and ends as unknown",
-    rewrites: [{ file: rule, from: "!rounds.hadQuorum || ", to: "" }],
+    rewrites: [{ file: rule, from: "rounds.hadQuorum && ", to: "" }],
     killer: byTest(tests, "only the first write of an outage"),
   },
   {
@@ -182,13 +175,6 @@ export const conditionalAccepts: readonly Mutant[] = [
       { file: `${replica}/peers/peers.ts`, from: " && members.some(({ store }) => this.#full.has(store))", to: "" },
     ],
     killer: byTest(tests, "is not used beside a full voter"),
-  },
-  {
-    name: "silent-voter-counts-as-older",
-    rule: "R50",
-    breaks: "a voter that has sent no frame disables conditional accepts",
-    rewrites: [{ file: rule, from: " || peers.processOf(store) === undefined", to: "" }],
-    killer: byTest(tests, "the third voter has been silent"),
   },
   {
     name: "repeated-request-measures-distance",

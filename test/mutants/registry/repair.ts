@@ -86,15 +86,6 @@ export const repair: readonly Mutant[] = [
     killer: byTest("packages/replica/src/peers/transfer-window.test.ts", "starts small again"),
   },
   {
-    name: "stale-read-starts-rounds",
-    rule: "R54",
-    breaks: "an interrupted repair from a member of 0.1.0 rewrites every missing value with a round",
-    rewrites: [
-      { file: "packages/replica/src/repair/requests.ts", from: '      if (isStale(response)) return "stale";', to: "" },
-    ],
-    killer: byTest("packages/replica/src/repair/requests.test.ts", "later configuration"),
-  },
-  {
     name: "stale-fetch-starts-rounds",
     rule: "R54",
     breaks: "a repair that a membership change interrupts rewrites every missing value with a round",
@@ -154,22 +145,6 @@ export const repair: readonly Mutant[] = [
     killer: byTest(
       "packages/replica/src/acceptor/copies.test.ts",
       "is skipped if it is a tombstone for an absent key, has a reserved key, or is from a future epoch",
-    ),
-  },
-  {
-    name: "younger-question-repeated",
-    rule: "R26, R29",
-    breaks: "a downgraded member is sent requests that it does not support, and drops the accepts in the same frames",
-    rewrites: [
-      {
-        file: "packages/replica/src/repair/requests.ts",
-        from: "if (needsDigests && !supportsDigests(member)) return giveUp();",
-        to: "",
-      },
-    ],
-    killer: byTest(
-      "packages/replica/src/repair/requests.test.ts",
-      "is not retried if the member was downgraded to a release that would drop the frame",
     ),
   },
   {

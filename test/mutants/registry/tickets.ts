@@ -12,8 +12,8 @@ export const tickets: readonly Mutant[] = [
     rewrites: [
       {
         file: holder,
-        from: "return quorumContext().members.every(",
-        to: "return peers === undefined && quorumContext().members.every(",
+        from: "if (this.#isClosed) return;",
+        to: "return;",
       },
     ],
     killer: bySimulator(),

@@ -219,6 +219,7 @@ function createHostDiagnostics(
       return advertiseUrl ?? (isWildcard(listen) || listen.port === 0 ? undefined : formatUrl(listen));
     },
     storeBytes: () => measureStore(directory),
+    incompatibilityAt: (address) => peers.incompatibilityAt(address),
     unreached: () => peers.peerStates(status()).flatMap(([address, up]) => (up ? [] : [address])),
   };
 }

@@ -16,6 +16,8 @@ export function logEvent(event: ReplicaEvent, log: Logger): void {
     );
   } else if (event.kind === "unfit-link") {
     log.error({ epoch: event.epoch }, `rejected an invalid membership configuration: ${event.detail} (rule R3)`);
+  } else if (event.kind === "error") {
+    log.error({ err: event.error }, "unexpected error in the replica");
   }
 }
 

@@ -147,6 +147,7 @@ function createEventObserver(
       case "retired":
       case "change":
       case "unfit-link":
+      case "error":
       case "fatal":
         return;
       default:

@@ -1,4 +1,4 @@
-import type { TransportEvent } from "@quorate/transport-grpc";
+import { type TransportEvent, outdatedPeerAdvice } from "@quorate/transport-grpc";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { MemoryReplica, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
@@ -38,4 +38,19 @@ it("PeerMonitor logs one line when a member becomes unreachable and one when it 
   replica.overrides.configuration = stableConfigurationOf(["n1"]);
   vi.advanceTimersByTime(5_000);
   expect(messages).toHaveLength(2);
+});
+
+it("PeerMonitor logs a rejected caller once, and reports an outdated peer until its stream changes", () => {
+  const log = pino({ level: "silent" });
+  const warn = vi.spyOn(log, "warn");
+  const monitor = new PeerMonitor(() => undefined, log);
+  const reason = `n2 is outdated; ${outdatedPeerAdvice}`;
+  for (const address of ["host:1", "host:2"])
+    monitor.observe({ kind: "refused", direction: "incoming", address, reason });
+  expect(warn).toHaveBeenCalledOnce();
+  const link = { direction: "outgoing", address: "http://n2" } as const;
+  monitor.observe({ kind: "refused", ...link, reason });
+  expect(monitor.incompatibilityAt(link.address)).toBe(reason);
+  monitor.observe({ kind: "peer-down", ...link, reason: "connection refused" });
+  expect(monitor.incompatibilityAt(link.address)).toBeUndefined();
 });

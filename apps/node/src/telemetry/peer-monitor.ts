@@ -1,10 +1,14 @@
 import { type Member, membersOf } from "@quorate/membership";
+import { BoundedMap } from "@quorate/primitives";
 import type { ReplicaStatus } from "@quorate/replica";
-import { type Hello, type TransportEvent, restoredRejection } from "@quorate/transport-grpc";
+import { type Hello, type TransportEvent, outdatedPeerAdvice, restoredRejection } from "@quorate/transport-grpc";
 import type { Logger } from "../base/log.ts";
 
 /** How long a stream must stay up or down before that is logged, so that quick reconnects are not. */
 const debounceMs = 1_000;
+
+/** The number of reasons for rejecting a caller that are remembered, and so not logged again. */
+const rejectionsMax = 64;
 
 /** How the handshake of an outgoing stream ended. */
 type Handshake = Pick<Hello, "cluster" | "restoredFrom"> | "rejected-by-restored";
@@ -24,6 +28,10 @@ export class PeerMonitor {
    * and a rejection is reported only once.
    */
   readonly #earlyHandshakes = new Map<string, Handshake>();
+  /** The reason for each address whose last handshake failed because of a protocol version. */
+  readonly #incompatible = new Map<string, string>();
+  /** A rejected caller keeps trying, several times per second. */
+  readonly #loggedRejections = new BoundedMap<string, true>(rejectionsMax);
   readonly #debounceTimers = new Map<string, ReturnType<typeof setTimeout>>();
 
   constructor(status: () => ReplicaStatus | undefined, log: Logger) {
@@ -42,10 +50,7 @@ export class PeerMonitor {
         this.#log.debug(facts, "peer disconnected");
         break;
       case "refused":
-        this.#log.warn(facts, "a peer connection was rejected");
-        if (event.direction === "outgoing" && event.reason.endsWith(restoredRejection))
-          this.#checkHandshake(event.address, "rejected-by-restored");
-        return;
+        return this.#onRefused(event);
       case "malformed":
         this.#log.warn(facts, "dropped a malformed frame from a peer");
         return;
@@ -55,6 +60,7 @@ export class PeerMonitor {
     }
     if (event.direction === "incoming") return;
     const { address } = event;
+    this.#incompatible.delete(address);
     if (kind === "peer-up") this.#up.add(address);
     else this.#up.delete(address);
     const reason = kind === "peer-down" ? event.reason : undefined;
@@ -67,10 +73,23 @@ export class PeerMonitor {
     return otherMembersOf(status).map(({ address }) => [address, this.#up.has(address)]);
   }
 
+  /** Why this node and the one at an address have no protocol version in common, if that is so. */
+  incompatibilityAt(address: string): string | undefined {
+    return this.#incompatible.get(address);
+  }
+
   /** Checks the handshakes that preceded the opening of the store. */
   onStoreOpened(): void {
     for (const [address, outcome] of this.#earlyHandshakes) this.#checkHandshake(address, outcome);
     this.#earlyHandshakes.clear();
+  }
+
+  #onRefused({ direction, address, reason }: Extract<TransportEvent, { readonly kind: "refused" }>): void {
+    if (direction === "incoming" && this.#loggedRejections.has(reason)) return;
+    this.#log.warn({ direction, address, reason }, "a peer connection was rejected");
+    if (direction === "incoming") this.#loggedRejections.set(reason, true);
+    else if (reason.endsWith(restoredRejection)) this.#checkHandshake(address, "rejected-by-restored");
+    else if (reason.endsWith(outdatedPeerAdvice)) this.#incompatible.set(address, reason);
   }
 
   /**

@@ -8,7 +8,6 @@ import type {
   Effect,
   Page,
   Phase,
-  ProbeResponse,
   Progress,
   ScanPage,
 } from "../change.ts";
@@ -241,8 +240,6 @@ export type UpgradeTask =
   | {
       readonly kind: "ask";
       readonly known: ReadonlyMap<StoreId, number>;
-      /** The peer protocol versions of the connection to each member that has answered. */
-      readonly protocols?: ReadonlyMap<StoreId, NonNullable<ProbeResponse["protocols"]>>;
       /** The last error for each address that has not answered. */
       readonly silences: ReadonlyMap<string, string>;
     }

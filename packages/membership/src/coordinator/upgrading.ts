@@ -1,4 +1,4 @@
-import { type StoreId, assert, isQuorum, quorumOf } from "@quorate/synod";
+import { assert, isQuorum, quorumOf } from "@quorate/synod";
 import type { ChangeEvent, EventOf, Effect, ChangeRejection } from "../change.ts";
 import {
   type ChangeStage,
@@ -12,7 +12,6 @@ import { isValidSuccessor } from "../history.ts";
 import { type ConfigurationEntry, type Member, levelOf, storesIn, withLevel, membersNotIn } from "../configuration.ts";
 import { newestLevel } from "../level.ts";
 import { outdatedReleaseMessage } from "../plan.ts";
-import { outdatedTransportMessage, requiredProtocolOf } from "../transport-checks.ts";
 import {
   concurrentChangeRejection,
   finishSuccessfully,
@@ -79,7 +78,7 @@ export function advanceUpgrading(state: ChangeState, stage: Upgrading): ChangeSt
     case "ask": {
       const isAnswered = members.every(({ store }) => task.known.has(store));
       if (!isAnswered && waitedMs < probeMs) return stage;
-      const refusal = checkLevelSupport(stage, task) ?? checkTransports(state, stage, task);
+      const refusal = checkLevelSupport(stage, task);
       if (refusal !== undefined) return rejectChange(state, refusal);
       if (stage.asksOnly) return finishChange(state, { kind: "done", link: current });
       return { ...stage, task: { kind: "note", noted: new Set() }, sinceMs: state.nowMs };
@@ -131,11 +130,8 @@ function handleProbeResponse(
 ): Task<"ask"> {
   const member = current.configuration.members.find((each) => each.address === address);
   if (member === undefined) return task;
-  if (answer.store === member.store) {
-    const protocols = new Map(task.protocols);
-    if (answer.protocols !== undefined) protocols.set(answer.store, answer.protocols);
-    return { ...task, known: new Map(task.known).set(answer.store, answer.level ?? 1), protocols };
-  }
+  if (answer.store === member.store)
+    return { ...task, known: new Map(task.known).set(answer.store, answer.level ?? 1) };
   const detail = `expected store ${member.store} at this address, found ${answer.store}`;
   return { ...task, silences: new Map(task.silences).set(address, detail) };
 }
@@ -159,19 +155,6 @@ function checkLevelSupport(
   if (missing.length + outdated.length === 0) return undefined;
   const reason = outdated.length > 0 ? "MEMBER_OUTDATED" : "MEMBER_UNREACHABLE";
   return { reason, detail: `nothing was changed: ${[...outdated, ...missing].join("; ")}` };
-}
-
-/** Returns a rejection that names the members whose transports cannot carry the new configuration (R31). */
-function checkTransports({ self }: ChangeState, { next }: Upgrading, task: Task<"ask">): ChangeRejection | undefined {
-  const { protocols = new Map<StoreId, never>() } = task;
-  const own = Math.min(...[...protocols.values()].map(({ local }) => local));
-  const outdated = next.members.flatMap(({ node, store, address }) => {
-    const declared = store === self ? own : (protocols.get(store)?.remote ?? Number.POSITIVE_INFINITY);
-    if (declared >= requiredProtocolOf(next)) return [];
-    return [`${node} at ${address} ${outdatedTransportMessage(declared, next)}`];
-  });
-  if (outdated.length === 0) return undefined;
-  return { reason: "MEMBER_OUTDATED", detail: `nothing was changed: ${outdated.join("; ")}` };
 }
 
 function levelNotRecordedRejection({ current, next }: Upgrading, missing: readonly Member[]): ChangeRejection {

@@ -34,7 +34,7 @@ export interface PeerChannel {
   ask?(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined>;
   /**
    * Like {@link PeerChannel.ask}, but also for a probed node with a blank store, whose `ChangeAssessor` serves the request.
-   * Resolves with "declined" if the node does not serve it, for example because it runs an older release.
+   * Resolves with "declined" if the node does not serve it.
    */
   askNode?(node: Member, request: Uint8Array, deadline: number): Promise<Uint8Array | "declined" | undefined>;
   /** Excludes a member from being the coordinator for a short time, for example because it is shutting down. */

@@ -145,15 +145,15 @@ export interface PeerConnection {
   /** Queues a frame for sending. It never throws or blocks, and drops the frame if the peer is unreachable. */
   send(frame: Frame): void;
   /**
-   * The highest peer protocol version that the peer supports. Undefined before the handshake, or if the transport does
-   * not report it; {@link leastPeerProtocol} is then assumed.
+   * The highest peer protocol version that the peer has announced. Undefined before the handshake. The replica ignores
+   * the frames of a connection on which it is not at least 8.
    */
   readonly protocol?: number | undefined;
   /**
-   * The highest peer protocol version that this end can encode and decode. Write it as a literal, and announce the same
-   * number to the peer. Default: {@link peerProtocol}.
+   * The highest peer protocol version that this end can encode and decode, which must be at least 8. Write it as a
+   * literal, and announce the same number to the peer.
    */
-  readonly localProtocol?: number | undefined;
+  readonly localProtocol: number;
   /** The peer's store id. Null while disconnected, and undefined if the transport does not report it. */
   readonly store?: StoreId | null | undefined;
   /** Why the last attempt to connect failed, for error messages. Undefined while connected, or if it is unknown. */
@@ -225,6 +225,8 @@ export type ReplicaEvent =
   /** A peer sent a configuration that is not a valid successor of this store's, and it was rejected (R3). */
   | { readonly kind: "unfit-link"; readonly epoch: number; readonly detail: string }
   | { readonly kind: "change"; readonly detail: string }
+  /** The replica continues after an unexpected error in background work, or ignores a peer that it cannot work with. */
+  | { readonly kind: "error"; readonly error: Error }
   | { readonly kind: "fatal"; readonly error: Error };
 
 /** Receives a replica's events. */

@@ -68,15 +68,9 @@ export interface ReplicaLimits {
   readonly hasPriority?: ((key: string) => boolean) | undefined;
   /** How long a round waits for a quorum before it is retried with a higher ballot. */
   readonly roundMs: number;
-  /**
-   * The lower bound of the jittered backoff after a ballot conflict. Half the latency of a Paxos phase applies if that
-   * is longer.
-   */
+  /** The pause before a round is retried after a ballot conflict. */
   readonly backoffMinMs: number;
-  /**
-   * The upper bound of the jittered backoff after a ballot conflict. Four times the latency of a Paxos phase applies if
-   * that is longer.
-   */
+  /** The upper bound of the jittered pause after any other failed round, which is at most four times `backoffMinMs`. */
   readonly backoffMaxMs: number;
   /**
    * The delay before each of the two steps that garbage-collect a deleted key. A promise without a value is kept a few

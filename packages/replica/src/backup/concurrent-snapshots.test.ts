@@ -143,7 +143,7 @@ describe("concurrent backup snapshots (R25)", () => {
     await expect(waitUntilAllClosed()).resolves.toBeUndefined();
   });
 
-  it("a snapshot is released only after pending page reads finish, because 0.2.0 members exit otherwise", async () => {
+  it("a snapshot can be released while its pages are being read", async () => {
     const { snapshots, waitUntilAllClosed } = await startCluster(["a", "b", "c"]);
     const a = cluster.node("a");
     await Promise.all(Array.from({ length: 600 }, (_, at) => cluster.put(a, `key ${at}`, "1")));
@@ -154,6 +154,7 @@ describe("concurrent backup snapshots (R25)", () => {
       await cut.close();
       await waitUntilAllClosed();
     }
-    expect(snapshots.closedWhileRead).toBe(0);
+    expect(snapshots.closedWhileRead).toBeGreaterThan(0);
+    expect(cluster.nodes.flatMap(({ events }) => events.filter(({ kind }) => kind === "fatal"))).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import type { BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import type { Frame, Message } from "../api/frame.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
@@ -6,8 +6,7 @@ import { readRecords } from "../encoding/transaction-record.ts";
 import { createMemoryStore } from "../memory/index.ts";
 import { BackupResolver } from "../restore/backup-resolver.ts";
 import { findUndecidedTransactions, mergeStoreRegisters } from "../restore/merge-stores.ts";
-import { type TestNode, formCluster } from "../test-support/cluster.test-support.ts";
-import { announcing } from "../test-support/older-transport.test-support.ts";
+import { type TestNode } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
@@ -112,21 +111,6 @@ describe("backup of unfinished transactions (M11)", () => {
     expect(await recordsOn(a)).toEqual(["unmarked"]);
   });
 
-  it("fails until a member that now announces peer protocol 5 has recovered its transactions", async () => {
-    await startCluster({ x: "old", y: "old" });
-    await abandonOnMinority([["x", "y"]]);
-    // Like a codec of version 6 that announces `peerProtocol`, the transport still carries every message.
-    const open = cluster.network.transport.bind(cluster.network);
-    vi.spyOn(cluster.network, "transport").mockImplementation((address) => announcing(open(address), 5));
-    b.crash();
-    c.crash();
-    for (const node of [a, b]) await node.restart();
-    await expect(backUp(b)).rejects.toThrow("a is still recovering transactions");
-    cluster.network.filter(undefined);
-    await cluster.pause(30_000);
-    expect(await backUp(b)).toEqual({ x: "old", y: "later" });
-  });
-
   it("keeps an acknowledged transaction that no snapshot has marked committed", async () => {
     // These keys sort between y and the cursor from which y is read.
     const neighbors = { "x\u{10ffff}1": "other", "x\u{10ffff}2": "other" };
@@ -161,20 +145,6 @@ describe("backup of unfinished transactions (M11)", () => {
     });
     expect(await backUp(b)).toEqual({ ...large, ...Object.fromEntries(pairs.map(([, y]) => [y, "later"])) });
     expect(pages).toBe(3);
-  });
-
-  it.each([
-    ["below format level 5", { firstLevel: 4 }, {}],
-    ["on transports with peer protocol 5", {}, { protocol: 5 }],
-  ])("requests no records %s", async (_, options, transportOptions) => {
-    cluster = await startVirtualCluster([], seed, options);
-    for (const name of ["a", "b"])
-      await cluster.start(name, { transport: cluster.network.transport(`memory://${name}`, transportOptions) });
-    await formCluster(cluster);
-    a = cluster.node("a");
-    dropFrames((frame) => carries(frame, "records"));
-    await transact(["x", "y"]);
-    expect(await backUp(a)).toEqual({ x: "new", y: "new" });
   });
 });
 

@@ -14,9 +14,7 @@ export interface SnapshotReaderOptions extends Requester, Pick<BackupSnapshot, "
   readonly roundMs: number;
   /** The members that hold a store snapshot for this backup. */
   readonly snapshotMembers: readonly Member[];
-  /** Those of `snapshotMembers` that can have transaction records. The others do not know the request for them. */
-  readonly recordMembers: readonly Member[];
-  /** Called once, when this reader is closed and none of its requests is outstanding. */
+  /** Called once, when this reader is closed. */
   readonly onClosed: () => void;
 }
 
@@ -57,7 +55,6 @@ export class SnapshotReader implements BackupSnapshot {
   readonly #options: SnapshotReaderOptions;
   #pageEntries = pageEntries;
   #isClosed = false;
-  readonly #outstanding = new Set<Promise<unknown>>();
 
   constructor(options: SnapshotReaderOptions) {
     this.#options = options;
@@ -85,13 +82,12 @@ export class SnapshotReader implements BackupSnapshot {
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // A member on release 0.2.0 exits if its snapshot is released while it reads a page.
-    void Promise.all(this.#outstanding).then(this.#options.onClosed);
+    this.#options.onClosed();
   }
 
   async #openRecordSource(member: Member): Promise<RecordSource> {
     return {
-      records: this.#options.recordMembers.includes(member) ? await this.#readRecords(member) : [],
+      records: await this.#readRecords(member),
       readPage: async (after, end, entriesMax) =>
         toSnapshotPage(await this.#page(member, { after, end, entriesMax, sum: undefined })),
     };
@@ -156,12 +152,6 @@ export class SnapshotReader implements BackupSnapshot {
 
   async #page(member: Member, request: PageRequest): Promise<ScanPage> {
     const { page } = await this.#request(member, { kind: "cut", epoch: this.epoch, ...request }, "scanned");
-    // A member that restarts with a lower protocol version keeps its records until it has recovered them (M9). Without
-    // them, the backup could contain half of a transaction.
-    if (page.recorded?.length && !this.#options.recordMembers.includes(member)) {
-      const detail = `${member.node} is still recovering transactions; retry the backup in a few seconds`;
-      throw notAppliedError("MEMBER_UNREACHABLE", detail);
-    }
     return page;
   }
 
@@ -172,10 +162,7 @@ export class SnapshotReader implements BackupSnapshot {
   ): Promise<Extract<ResponseBody, { readonly kind: Kind }>> {
     const { epoch, roundMs } = this.#options;
     for (let tries = 0; tries < attemptsMax && !this.#isClosed; tries++) {
-      const pending = sendToMembers(this.#options, [member], body, roundMs, (response) => response);
-      this.#outstanding.add(pending);
-      const response = await pending;
-      this.#outstanding.delete(pending);
+      const response = await sendToMembers(this.#options, [member], body, roundMs, (each) => each);
       if (response?.kind === expected) return response as Extract<ResponseBody, { readonly kind: Kind }>;
       if (response !== undefined) break;
     }

@@ -1,7 +1,6 @@
 import { type Ballot, compareBallots } from "@quorate/synod";
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { hashKeys } from "../acceptor/reservations.ts";
-import { Tickets } from "../peers/tickets.ts";
 import type { ForwardReply } from "../api/frame.ts";
 import { type Forwarding, processOf, forwardRepliesOf, startForwardingNode } from "./forwarding.test-support.ts";
 import { acceptedReply, append, proposalOf, rivalEnvelope } from "../proposer/proposer.test-support.ts";
@@ -135,8 +134,6 @@ describe("operations forwarded by another node", () => {
   });
 
   it("are declined at once if they would wait for their sender's ticket", async () => {
-    const takesTickets = vi.spyOn(Tickets.prototype, "isAvailable", "get").mockReturnValue(true);
-    onTestFinished(() => takesTickets.mockRestore());
     await takeOwnership();
     const ticket = node.ballotOfB(1);
     node.request(node.b, node.last, { kind: "ticket", ticket, keyHashes: hashKeys(["k"]), ttlMs: 1_000 });

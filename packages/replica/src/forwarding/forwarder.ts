@@ -171,7 +171,7 @@ export class Forwarder {
         return forwarded.end({ kind: "chosen", results });
       }
       default:
-        // The batch was declined, or rejected by a release that does not support forwarding.
+        // The batch was declined or rejected.
         this.#options.placement.recordDeclined(key, forwarded.owner);
         return forwarded.end({ kind: "declined" });
     }

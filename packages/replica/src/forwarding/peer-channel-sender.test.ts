@@ -3,7 +3,6 @@ import { describe, expect, it, vi } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { PeerChannelSender, type PeerChannelSenderOptions } from "./peer-channel-sender.ts";
 import { Peers } from "../peers/peers.ts";
-import { peerProtocol } from "../api/protocol.ts";
 
 type StoreId = PeerChannelSenderOptions["self"];
 
@@ -12,7 +11,7 @@ async function sendUntilTimeout(roundTripMs?: number) {
   const clock = createManualClock();
   const store = "coordinator" as StoreId;
   const peers = new Peers();
-  const receiveFrame = () => peers.recordFrame(store, "process" as ProposerId, clock.now(), peerProtocol);
+  const receiveFrame = () => peers.recordFrame(store, "process" as ProposerId, clock.now());
   receiveFrame();
   vi.spyOn(peers, "roundTripMsOf").mockReturnValue(roundTripMs);
   const sender = new PeerChannelSender({

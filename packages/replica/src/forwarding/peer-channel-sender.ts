@@ -125,7 +125,7 @@ export class PeerChannelSender implements PeerChannel {
   async askNode(member: Member, request: Uint8Array, deadline: number): Promise<Uint8Array | "declined" | undefined> {
     const { clock, peers } = this.#options;
     const process = peers.processOf(member.store);
-    if (process === undefined || !peers.supports(member.store, "relay")) return "declined";
+    if (process === undefined) return "declined";
     const timeoutMs = Math.max(0, deadline - clock.now());
     return await waitForCallback<Uint8Array | "declined">(clock, timeoutMs, (end) =>
       this.#sendRequest({ member, process }, request, timeoutMs, (response) => end(response ?? "declined")),
@@ -154,7 +154,7 @@ export class PeerChannelSender implements PeerChannel {
     const member = currentConfiguration.configuration && findMember(currentConfiguration.configuration, store);
     const process = peers.processOf(store);
     if (this.#isClosed || member === undefined || process === undefined) return undefined;
-    return peers.supports(store, "relay") ? { member, process } : undefined;
+    return { member, process };
   }
 
   /** Sends a request. Returns a function that stops listening for the response. */

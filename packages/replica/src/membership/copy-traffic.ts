@@ -16,7 +16,7 @@ export interface CopyTrafficOptions extends Pick<Dependencies, "self" | "pageByt
 /** A request for a page, and the function that measures its response. */
 export interface PageRequest {
   readonly body: FencedBody;
-  readonly onPage: (page: ScanPage) => ScanPage;
+  readonly onPage: (page: ScanPage) => void;
 }
 
 interface SentBatch {
@@ -129,12 +129,9 @@ export class CopyTraffic {
     const isLocal = member.store === self;
     const [sentAtMs, end] = [clock.now(), this.#pageWindow.begin(0)];
     const bytesMax = isLocal ? pageBytesMax : this.#pageWindow.bytes;
-    const onPage = (page: ScanPage): ScanPage => {
+    const onPage = (page: ScanPage): void => {
       this.#throttle.recordPage(member.store, clock.now() - sentAtMs);
       if (!isLocal) end({ idleMs: this.#roundTripMsOf(member.store), bytes: sizeOf(page) });
-      if (page.values !== undefined || page.sizes !== undefined) return page;
-      // Releases up to 0.6.0 report no sizes, but end a page when its values exceed the limit.
-      return { ...page, sizes: page.keys.map(() => Math.ceil(pageBytesMax / page.keys.length)) };
     };
     const { entriesMax } = this.#throttle;
     return { body: { kind: "scan", after, values, entriesMax, bytesMax, isPassing: true }, onPage };

@@ -14,13 +14,15 @@ function jointConfigWith(node: string, id: string): Configuration {
   return enterJoint(stable, [memberOf("a"), memberOf(node)], id as ConfigurationId);
 }
 
+const idleTicket = { isBlocked: false, reserve() {}, release() {} } as unknown as Ticket;
+
 /**
  * Creates a register whose quorum promises and returns this configuration. `written` collects the values sent in
  * accepts.
  */
 function createRegisterWith(
   found: Configuration,
-  { isAccepted = true, conflicts = 0, ticket = undefined as Ticket | undefined } = {},
+  { isAccepted = true, conflicts = 0, ticket = idleTicket } = {},
 ): {
   readonly register: ConfigurationRegister;
   readonly written: Configuration[];
@@ -92,7 +94,7 @@ describe("configuration register (R9)", () => {
     const context = { cluster: "cluster", epoch: last.configuration.epoch, configuration: last.configuration.id };
     const rejectRound = () => Promise.reject(new Error("no round is expected"));
     const register = new ConfigurationRegister({
-      tickets: { take: () => undefined, isBlocked: () => false },
+      tickets: { take: () => idleTicket, isBlocked: () => false },
       clock: { now: () => 0 },
       currentConfiguration: {
         entryAt: (epoch) => (epoch === context.epoch ? last : undefined),

@@ -1,8 +1,6 @@
-import type { ProposerId } from "@quorate/synod";
 import { useEventLoopClock } from "@quorate/harness/clock";
 import { describe, expect, it } from "vitest";
 import type { PeerConnection, Transport } from "../api/ports.ts";
-import { newestPeerProtocol } from "../api/protocol.ts";
 import { realClock as clock } from "../test-support/real-clock.test-support.ts";
 import { frameWith } from "../testing/sample-frames.ts";
 import { type TransportBed, transportSuite } from "../testing/transport-suite.ts";
@@ -74,24 +72,6 @@ describe("the in-memory network", () => {
     network.filter(undefined);
     a.connect("b").send(frameWith([], 1));
     expect(settle()).toEqual(["b received 1", "a received 2"]);
-  });
-
-  it("simulates an older release by dropping frames with messages from a newer protocol", () => {
-    const { network, a, settle } = openPair();
-    const received: number[] = [];
-    network.transport("old", { protocol: 3 }).listen(({ durable }) => received.push(durable));
-    const link = a.connect("old");
-    expect([link.protocol, a.connect("b").protocol, a.connect("nobody").protocol]).toEqual([
-      3,
-      newestPeerProtocol,
-      undefined,
-    ]);
-    const newer = { kind: "refused", why: "unknown-message", detail: "" } as const;
-    const process = "p" as ProposerId;
-    link.send(frameWith([{ kind: "answer", attempt: 1, process, body: newer }], 4));
-    link.send(frameWith([], 5));
-    settle();
-    expect(received).toEqual([5]);
   });
 
   it("drops frames to and from a disconnected peer, but delivers those it sent earlier", () => {

@@ -1,18 +1,15 @@
 import type { StoreId } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
 import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
-import { isFrameReadableBy, newestPeerProtocol } from "../api/protocol.ts";
+import { requiredProtocol } from "../api/protocol.ts";
 
 /** Decides whether to deliver or drop a frame between two addresses. */
 export type FrameFilter = (frame: Frame, from: string, to: string) => "deliver" | "drop";
 
 /** An in-process network. Frames are copied and delivered asynchronously, in order. */
 export interface MemoryNetwork {
-  /**
-   * Creates a transport at `address`, and disconnects any previous one there. `protocol` limits its peer protocol
-   * version, to simulate an older release.
-   */
-  transport(address: string, options?: { readonly protocol?: number }): Transport;
+  /** Creates a transport at `address`, and disconnects any previous one there. */
+  transport(address: string): Transport;
   /** Drops all frames between two addresses, in both directions, until {@link MemoryNetwork.heal} is called. */
   cut(a: string, b: string): void;
   /** Removes all partitions. */
@@ -27,6 +24,8 @@ export interface MemoryNetwork {
 export function createMemoryNetwork({ clock }: { readonly clock: Pick<Clock, "defer"> }): MemoryNetwork {
   return new Network(clock);
 }
+
+const versions = { protocol: requiredProtocol, localProtocol: requiredProtocol };
 
 interface Delivery {
   readonly frame: Frame;
@@ -46,9 +45,9 @@ class Network implements MemoryNetwork {
     this.#clock = clock;
   }
 
-  transport(address: string, { protocol = newestPeerProtocol }: { readonly protocol?: number } = {}): Transport {
+  transport(address: string): Transport {
     this.disconnect(address);
-    const peer = new Peer(address, protocol, this);
+    const peer = new Peer(address, this);
     this.#peers.set(address, peer);
     return peer;
   }
@@ -70,11 +69,6 @@ class Network implements MemoryNetwork {
     this.#peers.delete(address);
   }
 
-  /** Returns the protocol version of the peer that is currently at an address. */
-  protocolAt(address: string): number | undefined {
-    return this.#peers.get(address)?.protocol;
-  }
-
   /** The store of the peer at an address: null if there is no peer, undefined if it has not sent a frame yet. */
   storeAt(address: string): StoreId | null | undefined {
     const peer = this.#peers.get(address);
@@ -94,7 +88,6 @@ class Network implements MemoryNetwork {
       // A frame in flight is lost if a partition begins or its receiver stops, but not if its sender stops.
       if (receiver === undefined || !receiver.isUp) continue;
       if (this.#partitions.has(routeKey(from.address, receiver.address))) continue;
-      if (!isFrameReadableBy(receiver.protocol, frame)) continue;
       if (this.#frameFilter?.(frame, from.address, receiver.address) === "drop") continue;
       receiver.receive(frame, from);
     }
@@ -103,7 +96,6 @@ class Network implements MemoryNetwork {
 
 class Peer implements Transport {
   readonly address: string;
-  readonly protocol: number;
   readonly #network: Network;
   readonly #connections = new Map<string, PeerConnection>();
   readonly #replyConnections = new WeakMap<Peer, PeerConnection>();
@@ -111,9 +103,8 @@ class Peer implements Transport {
   store: StoreId | undefined;
   isUp = true;
 
-  constructor(address: string, protocol: number, network: Network) {
+  constructor(address: string, network: Network) {
     this.address = address;
-    this.protocol = protocol;
     this.#network = network;
   }
 
@@ -123,10 +114,7 @@ class Peer implements Transport {
     const network = this.#network;
     const connection: PeerConnection = {
       send: (frame) => this.#post(frame, address),
-      localProtocol: this.protocol,
-      get protocol() {
-        return network.protocolAt(address);
-      },
+      ...versions,
       get store() {
         return network.storeAt(address);
       },
@@ -158,8 +146,7 @@ class Peer implements Transport {
     if (known !== undefined) return known;
     const connection: PeerConnection = {
       send: (frame) => this.#post(frame, peer),
-      protocol: peer.protocol,
-      localProtocol: this.protocol,
+      ...versions,
     };
     this.#replyConnections.set(peer, connection);
     return connection;

@@ -49,7 +49,11 @@ function withLatency(transport: Transport, clock: Clock): Transport {
   return {
     connect: (address) => {
       const link = transport.connect(address);
-      const far = links.get(address) ?? { send: (frame: Frame) => void clock.after(2, () => link.send(frame)) };
+      const far = links.get(address) ?? {
+        protocol: 8,
+        localProtocol: 8,
+        send: (frame: Frame) => void clock.after(2, () => link.send(frame)),
+      };
       links.set(address, far);
       return far;
     },

@@ -4,7 +4,6 @@ import type { Change } from "../api/change.ts";
 import type { Message } from "../api/frame.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
 import type { AcceptorStore } from "../api/ports.ts";
-import { newestPeerProtocol } from "../api/protocol.ts";
 import type { Transform } from "../api/transaction.ts";
 import { defaultReplicaLimits } from "../default-limits.ts";
 import { decodeEnvelope } from "../encoding/envelope.ts";
@@ -12,7 +11,6 @@ import { decodeText, encodeText } from "../encoding/text.ts";
 import { type TestNode, formCluster, reconfigure } from "../test-support/cluster.test-support.ts";
 import { increment, incrementCommand, incrementCommands } from "../test-support/increment.test-support.ts";
 import { withOneWayLatency, wrapConnections } from "../test-support/latency.test-support.ts";
-import { announcing } from "../test-support/older-transport.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 type Kind = Message["body"]["kind"];
@@ -22,8 +20,6 @@ const roundTripMs = 80;
 interface Setting {
   readonly voters?: number;
   readonly roundTripMsOf?: (from: string, to: string) => number;
-  /** Makes n3 run release 0.5.0, or gives n1 a codec that does not declare its version. */
-  readonly older?: "release" | "codec";
 }
 
 const incrementAll: Transform<string> = (contents) => {
@@ -31,7 +27,7 @@ const incrementAll: Transform<string> = (contents) => {
   return { writes: new Map(counts.map(([key, count]) => [key, encodeText(count)])), output: counts.join(" ") };
 };
 
-async function start({ voters = 3, roundTripMsOf = () => roundTripMs, older }: Setting = {}) {
+async function start({ voters = 3, roundTripMsOf = () => roundTripMs }: Setting = {}) {
   const faults = {
     /** The extra delay of a message. An infinite one drops it. */
     delayMsOf: (_kind: Kind, _from: string, _to: string): number => 0,
@@ -57,12 +53,8 @@ async function start({ voters = 3, roundTripMsOf = () => roundTripMs, older }: S
   const sent: Kind[] = [];
   for (let index = 1; index <= voters; index++) {
     const name = `n${index}`;
-    const plain = cluster.network.transport(
-      `memory://${name}`,
-      index === 3 && older === "release" ? { protocol: 7 } : {},
-    );
-    const base = index === 1 && older === "codec" ? announcing(plain, newestPeerProtocol) : plain;
-    const distant = withOneWayLatency(base, cluster.clock, name, (from, to) => roundTripMsOf(from, to) / 2);
+    const plain = cluster.network.transport(`memory://${name}`);
+    const distant = withOneWayLatency(plain, cluster.clock, name, (from, to) => roundTripMsOf(from, to) / 2);
     const transport = wrapConnections(distant, (connection, peer) => (frame) => {
       for (const message of frame.messages) {
         sent.push(message.body.kind);
@@ -234,8 +226,6 @@ describe("a node runs the prepare phase", () => {
   it.each<[string, Setting]>([
     ["if another voter is near", { roundTripMsOf: (from, to) => (from === "n3" || to === "n3" ? roundTripMs : 10) }],
     ["among four voters", { voters: 4 }],
-    ["beside a node of release 0.5.0", { older: "release" }],
-    ["with a custom transport", { older: "codec" }],
   ])("%s", async (_, setting) => {
     const { n1, sent, add, transact } = await start(setting);
     expect([await add(n1), await transact(n1), await transact(n1)]).toEqual(["1", "x,1 y,1", "x,2 y,2"]);

@@ -7,7 +7,7 @@ import type { QuorumContext } from "./phase.ts";
 
 export interface DeliveryOptions {
   readonly self: StoreId;
-  readonly peers: Pick<Peers, "supports">;
+  readonly peers: Pick<Peers, "isKnown">;
   readonly exchange: Pick<Exchange, "request">;
   readonly quorumContext: Pick<QuorumContext, "members" | "context">;
   readonly onResponse: OnResponse;
@@ -34,7 +34,7 @@ export class ConditionalDelivery {
     const { members, context } = quorumContext;
     this.#options = options;
     this.#accept = body.accept;
-    this.#asked = members.filter(({ store }) => store !== self && peers.supports(store, body.kind));
+    this.#asked = members.filter(({ store }) => store !== self && peers.isKnown(store));
     this.#waiting = members.filter((member) => !this.#asked.includes(member));
     if (this.#asked.length > 0)
       this.#cancels.push(exchange.request(this.#asked, context, body, (from, reply) => this.#receive(from, reply)));

@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { memberOf } from "../test-support/acceptor.test-support.ts";
 import { Exchange } from "./exchange.ts";
 import type { ResponseBody, FencedBody, Frame, FrameHeader, Message } from "../api/frame.ts";
+import type { PeerConnection } from "../api/ports.ts";
 import { type ManualClock, createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Outbox } from "./outbox.ts";
 import type { ReplicaEvent } from "../api/ports.ts";
@@ -53,9 +54,9 @@ function createOutbox(bytesMax: number): Outbox {
   return new Outbox({ clock, bytesMax, observe: (event) => events.push(event), completeHeader });
 }
 
-const links = new Map<string, { send(frame: Frame): void }>();
-function connectionTo(address: string): { send(frame: Frame): void } {
-  const link = links.get(address) ?? { send: (frame: Frame) => void sent.push({ address, frame }) };
+const links = new Map<string, PeerConnection>();
+function connectionTo(address: string): PeerConnection {
+  const link = links.get(address) ?? { localProtocol: 8, send: (frame: Frame) => void sent.push({ address, frame }) };
   links.set(address, link);
   return link;
 }

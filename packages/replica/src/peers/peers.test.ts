@@ -1,7 +1,6 @@
 import type { ProposerId, StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { Peers } from "./peers.ts";
-import { protocolOf } from "../api/protocol.ts";
 
 const [b, c] = ["store-b" as StoreId, "store-c" as StoreId];
 const process = "process-b" as ProposerId;
@@ -23,17 +22,11 @@ describe("Peers", () => {
     expect(peers.lastFrameAtMs(c)).toBeUndefined();
   });
 
-  it("derives the supported message kinds from a store's last frame, and supports all for the local store", () => {
+  it("knows the local store, and another one from its first frame", () => {
     const peers = new Peers(c);
-    const supportedKinds = (store: StoreId) => [peers.supports(store, "scan"), peers.supports(store, "compare")];
-    expect([supportedKinds(b), supportedKinds(c)]).toEqual([
-      [false, false],
-      [true, true],
-    ]);
-    peers.recordFrame(b, process, 0, protocolOf("compare"));
-    expect(supportedKinds(b)).toEqual([true, true]);
-    peers.recordFrame(b, "an older release" as ProposerId, 1, undefined);
-    expect(supportedKinds(b)).toEqual([true, false]);
+    expect([peers.isKnown(b), peers.isKnown(c)]).toEqual([false, true]);
+    peers.recordFrame(b, process, 0);
+    expect(peers.isKnown(b)).toBe(true);
   });
 
   it("reports the minimum round-trip time of the last two windows", () => {

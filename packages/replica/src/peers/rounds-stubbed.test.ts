@@ -2,7 +2,6 @@ import type { Member } from "@quorate/membership";
 import { type ProposerId, type StoreId, quorumOf } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { Ballots } from "../acceptor/ballots.ts";
-import { newestPeerProtocol } from "../api/protocol.ts";
 import type { Exchange, OnResponse } from "./exchange.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Peers } from "./peers.ts";
@@ -80,7 +79,7 @@ it.each([
     clock.defer(() => onAnswer(members.at(0)!.store, { kind: "accepted", nextPromised: true }));
     return () => void pendingRequests--;
   });
-  for (const each of [near, far]) peers.recordFrame(each, "other" as ProposerId, clock.now(), newestPeerProtocol);
+  for (const each of [near, far]) peers.recordFrame(each, "other" as ProposerId, clock.now());
   await clock.advance(silentMs);
   const stores = [store, near, far];
   const members = stores.map((each) => ({ store: each }) as Member);

@@ -2,7 +2,6 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import type { Change } from "../api/change.ts";
 import type { Message } from "../api/frame.ts";
 import { PendingDecision } from "../api/pending-decision.ts";
-import { newestPeerProtocol } from "../api/protocol.ts";
 import type { Contents, Transform } from "../api/transaction.ts";
 import { defaultReplicaLimits } from "../default-limits.ts";
 import { encodeText } from "../encoding/text.ts";
@@ -19,15 +18,15 @@ const writeAll = (contents: Contents) => ({
 });
 const distantN3: RoundTripMs = (from, to) => (from === "n3" || to === "n3" ? 80 : 4);
 
-async function start(roundTripMs: RoundTripMs, protocolOfN2 = newestPeerProtocol) {
-  const cluster = await startVirtualCluster([], 1, { limits: defaultReplicaLimits });
+async function start(roundTripMs: RoundTripMs, alwaysLocks = false) {
+  const cluster = await startVirtualCluster([], 1, { limits: { ...defaultReplicaLimits, alwaysLocks } });
   const load = { isRunning: true };
   onTestFinished(() => {
     load.isRunning = false;
     return cluster.close();
   });
   const add = (name: string) => {
-    const plain = cluster.network.transport(`memory://${name}`, name === "n2" ? { protocol: protocolOfN2 } : {});
+    const plain = cluster.network.transport(`memory://${name}`);
     const transport = withOneWayLatency(plain, cluster.clock, name, (from, to) => roundTripMs(from, to) / 2);
     return cluster.start(name, { transport });
   };
@@ -109,21 +108,18 @@ describe("the oldest ticket goes first (R39)", () => {
     }
   });
 
-  it.each([
-    ["with tickets", newestPeerProtocol, true],
-    ["with locks beside an older member", 6, false],
-  ])("a slow transaction commits %s", async (_, protocol, usesTickets) => {
-    const { cluster, n1, n3, sent, write, timeOf } = await start(() => 4, protocol);
+  it("a slow transaction commits with tickets", async () => {
+    const { cluster, n1, n3, sent, write, timeOf } = await start(() => 4);
     const slow = { isDone: false };
     const committing = timeOf(write(n3, (contents) => cluster.pause(200).then(() => writeAll(contents))));
     void Promise.allSettled([committing]).then(() => (slow.isDone = true));
     while (!slow.isDone) await cluster.put(n1, "a", "w").then(() => cluster.pause(20));
     expect(await committing).toBeLessThan(2_000);
-    expect(sent.has("ticket")).toBe(usesTickets);
+    expect(sent.has("ticket")).toBe(true);
   });
 
   it("writes with short deadlines do not abort every attempt of a transaction that takes locks", async () => {
-    const { cluster, n1, n3, write, timeOf } = await start(() => 4, 6);
+    const { cluster, n1, n3, write, timeOf } = await start(() => 4, true);
     const slow = { isDone: false };
     const committing = timeOf(write(n3, (contents) => cluster.pause(300).then(() => writeAll(contents))));
     void Promise.allSettled([committing]).then(() => (slow.isDone = true));

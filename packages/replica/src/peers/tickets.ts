@@ -22,7 +22,7 @@ export interface TicketsOptions {
   readonly clock: Pick<Clock, "now">;
   readonly ballots: Pick<Ballots, "draw" | "proposer">;
   readonly exchange: Pick<Exchange, "notify">;
-  readonly peers: Pick<Peers, "supports" | "processOf">;
+  readonly peers: Pick<Peers, "isKnown">;
   /** The reservations at the local store. */
   readonly reservations: Reservations;
   /** Returns the members that vote on the keys. */
@@ -39,17 +39,9 @@ export class Tickets {
     this.#options = options;
   }
 
-  /** False while a member has no tickets, because reservations would starve it. */
-  get isAvailable(): boolean {
-    const { peers, quorumContext } = this.#options;
-    return quorumContext().members.every(
-      ({ store }) => peers.supports(store, "ticket") || peers.processOf(store) === undefined,
-    );
-  }
-
-  /** Draws a ticket, which is younger than all that this node has seen. Undefined if tickets are not available. */
-  take(quorumContext: TicketsOptions["quorumContext"] = this.#options.quorumContext): Ticket | undefined {
-    return this.isAvailable ? new IssuedTicket({ ...this.#options, quorumContext }, this.#byKeyHash) : undefined;
+  /** Draws a ticket, which is younger than all that this node has seen. */
+  take(quorumContext: TicketsOptions["quorumContext"] = this.#options.quorumContext): Ticket {
+    return new IssuedTicket({ ...this.#options, quorumContext }, this.#byKeyHash);
   }
 
   /** Whether the local store shows that a round of a process, by default this one, on the keys would be refused. */
@@ -189,5 +181,5 @@ export function announce(options: TicketsOptions, ticket: Ballot, keyHashes: rea
   const body = { kind: "ticket", ticket, keyHashes, ttlMs } as const;
   reservations.apply(body, 0);
   for (const member of members)
-    if (member.store !== self && peers.supports(member.store, "ticket")) exchange.notify(member, context, body);
+    if (member.store !== self && peers.isKnown(member.store)) exchange.notify(member, context, body);
 }

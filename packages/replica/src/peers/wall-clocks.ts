@@ -7,7 +7,7 @@ import type { Clock } from "../api/ports.ts";
 /** The interval at which the wall-clock time is piggybacked on a frame to each member. */
 const reportIntervalMs = 1_000;
 
-/** A member that sends frames without the time for this long runs a release that does not report it. */
+/** A member that sends frames without the time for this long has a clock without the method `wall`. */
 const reportTimeoutMs = 5_000;
 
 /** The maximum number of stores that are tracked. A cluster has far fewer. */

@@ -56,9 +56,9 @@ export class Contention {
   }
 
   /** Asks the other proposers for a turn on the key. */
-  reserve(key: string, tickets: Pick<Tickets, "take">): Ticket | undefined {
+  reserve(key: string, tickets: Pick<Tickets, "take">): Ticket {
     this.#ticket ??= tickets.take();
-    this.#ticket?.reserve([key]);
+    this.#ticket.reserve([key]);
     return this.#ticket;
   }
 

@@ -103,6 +103,6 @@ export class KeyLoop {
       if (!contention.hasTriedForwarding && this.#planForward(queue) !== undefined) return;
       contention.reserve(key, tickets);
     }
-    await backOff(this.#options, contention.failures, end);
+    await backOff(this.#options, end);
   }
 }

@@ -2,7 +2,7 @@ import type { ScanPage } from "@quorate/membership";
 import { type Ballot, type StoreId, compareBallots } from "@quorate/synod";
 import { compareKeys, isAtOrBelow } from "../encoding/keys.ts";
 import type { StorePage } from "../api/ports.ts";
-import { type MissingRegister, diffRegisters } from "./difference.ts";
+import { type MissingRegister, findMissingRegisters } from "./difference.ts";
 
 /** One anti-entropy pass: a comparison of this store with others, from the first key on. */
 export interface AntiEntropyPass {
@@ -51,8 +51,6 @@ export type PeerComparison = "silent" | "same" | ScanPage;
 export interface RangeComparison {
   /** The registers that this store is missing, grouped by the store that has their highest ballot. */
   readonly lacking: ReadonlyMap<StoreId, readonly MissingRegister[]>;
-  /** The keys that each other store is missing, within the part of the range that its page covers. */
-  readonly ahead: ReadonlyMap<StoreId, readonly string[]>;
   /** The part of the range that did not fit in a store's reply, and must be compared again. */
   readonly rest: LocalRange | undefined;
 }
@@ -69,11 +67,8 @@ export function compareRange(range: LocalRange, comparisons: ReadonlyMap<StoreId
   );
   const end = pages.reduce((least, [, page]) => minUpperBound(least, page.end), range.end);
   const highest = new Map<string, MissingRegister & { readonly from: StoreId }>();
-  const ahead = new Map<StoreId, readonly string[]>();
   for (const [from, page] of pages) {
-    const difference = diffRegisters(range.entries, page, end);
-    ahead.set(from, difference.ahead);
-    for (const missing of difference.lacking) {
+    for (const missing of findMissingRegisters(range.entries, page, end)) {
       if (isAbove(missing.ballot, highest.get(missing.key)?.ballot)) highest.set(missing.key, { ...missing, from });
     }
   }
@@ -83,7 +78,7 @@ export function compareRange(range: LocalRange, comparisons: ReadonlyMap<StoreId
     if (known === undefined) lacking.set(from, [missing]);
     else known.push(missing);
   }
-  return { lacking, ahead, rest: rangeAfter(range, end) };
+  return { lacking, rest: rangeAfter(range, end) };
 }
 
 /** Returns the part of a range after `end`. */

@@ -2,12 +2,12 @@ import { type Register, zeroBallot } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
 import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
-import { diffRegisters } from "./difference.ts";
+import { findMissingRegisters } from "./difference.ts";
 
 const live = Uint8Array.of(1);
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(9) });
 
-it("a range comparison reports which keys each store lacks, including a tombstone that only the local store has", () => {
+it("a range comparison reports only the keys that the local store lacks", () => {
   const registerAt = (counter: number, value: Uint8Array): Register => ({
     promised: ballotOf(counter),
     accepted: ballotOf(counter),
@@ -23,7 +23,6 @@ it("a range comparison reports which keys each store lacks, including a tombston
   ] as const;
   const there = { "a deleted, older there": 5, "c older there": 5, "f newer there": 9, "g only there": 9 };
   const page = { keys: Object.keys(there), ballots: Object.values(there).map((counter) => ballotOf(counter)) };
-  const { lacking, ahead } = diffRegisters(own, { ...page, values: undefined, end: undefined, total: 4 }, undefined);
+  const lacking = findMissingRegisters(own, { ...page, values: undefined, end: undefined, total: 4 }, undefined);
   expect(lacking.map(({ key }) => key)).toEqual(["f newer there", "g only there"]);
-  expect(ahead).toEqual(["a deleted, older there", "c older there", "d nothing there"]);
 });

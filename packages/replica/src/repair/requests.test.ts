@@ -19,7 +19,7 @@ function createFixture(response?: ResponseBody) {
   let nowMs = 0;
   let timers: { readonly atMs: number; readonly task: () => void }[] = [];
   const asked: FencedBody["kind"][] = [];
-  const member = { supportsDigests: true, lastFrameAtMs: Number.POSITIVE_INFINITY };
+  const member = { lastFrameAtMs: Number.POSITIVE_INFINITY };
   const requests = new RepairRequests({
     exchange: {
       request: (_members, _context, body, onResponse) => {
@@ -28,7 +28,6 @@ function createFixture(response?: ResponseBody) {
         return () => undefined;
       },
     },
-    supportsDigests: () => member.supportsDigests,
     clock: {
       now: () => nowMs,
       defer: (task) => task(),
@@ -53,9 +52,8 @@ function createFixture(response?: ResponseBody) {
   return { requests, asked, member, wait: advancePastTimeout };
 }
 
-it.each([true, false])("R54: a fetch reports a member's later configuration (digests: %s)", async (supportsDigests) => {
-  const { requests, member: state } = createFixture({ kind: "refused", why: "stale" } as ResponseBody);
-  state.supportsDigests = supportsDigests;
+it("R54: a fetch reports a member's later configuration", async () => {
+  const { requests } = createFixture({ kind: "refused", why: "stale" } as ResponseBody);
   expect(await requests.fetch(member, {} as Context, ["k"], 1_000)).toBe("stale");
 });
 
@@ -84,14 +82,5 @@ describe("a repair request that times out", () => {
     state.lastFrameAtMs = timeoutMs / 2;
     advancePastTimeout();
     expect(asked).toEqual(["fetch", "fetch"]);
-  });
-
-  it("is not retried if the member was downgraded to a release that would drop the frame", async () => {
-    const { requests, asked, member: state, wait: advancePastTimeout } = createFixture();
-    const found = requests.compare([member], {} as Context, range);
-    state.supportsDigests = false;
-    advancePastTimeout();
-    expect(await found).toEqual([{ finding: "silent", standing: undefined }]);
-    expect(asked).toEqual(["compare"]);
   });
 });

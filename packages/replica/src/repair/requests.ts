@@ -1,5 +1,5 @@
 import type { Copies, Member } from "@quorate/membership";
-import type { Ballot, StoreId } from "@quorate/synod";
+import type { StoreId } from "@quorate/synod";
 import type { Context, Exchange } from "../peers/exchange.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
@@ -18,15 +18,8 @@ const initialTimeoutFactor = 5;
  */
 const retriesMax = 5;
 
-/** The maximum number of concurrent reads from a member that does not support digests, because values may be large. */
-const readsMax = 16;
-
 export interface RepairRequestsOptions {
   readonly exchange: Pick<Exchange, "request">;
-  /** Whether a member supports digest comparison and reports its lag. Release 0.1.0 does not. */
-  readonly supportsDigests: (member: Member) => boolean;
-  /** Whether registers may have transaction records, which a read does not report (M9). */
-  readonly mayHaveRecords?: () => boolean;
   readonly clock: Clock;
   /** How long to wait for a member's response once another member has responded. */
   readonly timeoutMs: number;
@@ -44,7 +37,7 @@ type ComparedRange = LocalRange & { readonly standing: ReplicationLag };
 /** A member's reply to a comparison, with its lag. */
 export interface CompareResponse {
   readonly finding: PeerComparison;
-  /** Undefined if the member did not respond, or does not report its lag. */
+  /** Undefined if the member did not respond. */
   readonly standing: ReplicationLag | undefined;
 }
 
@@ -56,10 +49,7 @@ export interface Fetched {
   readonly rest: readonly string[];
 }
 
-/**
- * Sends the requests of anti-entropy. For members that do not support digests, it falls back to scans without values
- * and reads of single registers, which every release supports.
- */
+/** Sends the requests of anti-entropy. */
 export class RepairRequests {
   readonly #options: RepairRequestsOptions;
   readonly #waiting = new Set<() => void>();
@@ -82,11 +72,6 @@ export class RepairRequests {
     request: CompareBody,
     others: Set<() => void>,
   ): Promise<CompareResponse> {
-    if (!this.#options.supportsDigests(member)) {
-      const { after } = request;
-      const response = await this.#sendWithRetries(member, context, { kind: "scan", after, values: false }, others);
-      return { finding: response?.kind === "scanned" ? response.page : "silent", standing: undefined };
-    }
     const response = await this.#sendWithRetries(member, context, request, others);
     if (response?.kind === "same") return { finding: "same", standing: response.standing };
     if (response?.kind === "differs") return { finding: response.page, standing: response.standing };
@@ -103,9 +88,6 @@ export class RepairRequests {
     keys: readonly string[],
     bytesMax: number,
   ): Promise<Fetched | "stale" | undefined> {
-    const { supportsDigests, mayHaveRecords } = this.#options;
-    if (!supportsDigests(member))
-      return mayHaveRecords?.() === true ? undefined : this.#fetchByReads(member, context, keys);
     const response = await this.#sendWithRetries(member, context, { kind: "fetch", keys, bytesMax });
     if (isStale(response)) return "stale";
     if (response?.kind !== "fetched") return undefined;
@@ -118,27 +100,6 @@ export class RepairRequests {
     for (const end of this.#waiting) end();
   }
 
-  async #fetchByReads(
-    member: Member,
-    context: Context,
-    keys: readonly string[],
-  ): Promise<Fetched | "stale" | undefined> {
-    const copies = { keys: [] as string[], ballots: [] as Ballot[], values: [] as Uint8Array[] };
-    const requested = keys.slice(0, readsMax);
-    const responses = await Promise.all(
-      requested.map((key) => this.#sendWithRetries(member, context, { kind: "read", key })),
-    );
-    for (const [index, response] of responses.entries()) {
-      if (isStale(response)) return "stale";
-      if (response?.kind !== "observed") return undefined;
-      if (response.value === undefined) continue;
-      copies.keys.push(requested[index] as string);
-      copies.ballots.push(response.accepted);
-      copies.values.push(response.value);
-    }
-    return { copies, recorded: [], rest: keys.slice(readsMax) };
-  }
-
   /**
    * Sends a request to a member. Resolves with undefined on timeout or after `stop`. The first reply shortens the
    * timeouts of the `others`, which received the same request.
@@ -149,9 +110,8 @@ export class RepairRequests {
     body: FencedBody,
     others: Set<() => void> = new Set(),
   ): Promise<ResponseBody | undefined> {
-    const { exchange, supportsDigests, clock, timeoutMs, hasReceivedSince, onRetry } = this.#options;
-    const needsDigests = body.kind === "compare" || body.kind === "fetch";
-    const asksForValues = body.kind === "fetch" || body.kind === "read";
+    const { exchange, clock, timeoutMs, hasReceivedSince, onRetry } = this.#options;
+    const asksForValues = body.kind === "fetch";
     return new Promise((resolve) => {
       let sentAtMs = clock.now();
       const attempts: (() => void)[] = [];
@@ -174,8 +134,6 @@ export class RepairRequests {
         const recentMs = clock.now() - (initialTimeoutFactor - 1) * timeoutMs;
         const sinceMs = asksForValues ? sentAtMs : Math.max(sentAtMs, recentMs);
         if (attempts.length > retriesMax || !hasReceivedSince(member.store, sinceMs)) return giveUp();
-        // The member was restarted with an earlier release, which would drop the entire frame (R26).
-        if (needsDigests && !supportsDigests(member)) return giveUp();
         onRetry(member.store);
         sentAtMs = clock.now();
         cancel = clock.after(initialTimeoutFactor * timeoutMs, retry);

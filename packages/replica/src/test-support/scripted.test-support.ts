@@ -57,6 +57,8 @@ const processOf = ({ node }: Member): ProposerId => `process-of-${node}` as Prop
 /** One sequence is shared by all replicas of a test, so that no two processes have the same id (R1). */
 let drawn = 0;
 
+const versions = { protocol: 8, localProtocol: 8 };
+
 export async function startScriptedReplica(
   limits: Partial<ReplicaLimits> = {},
   disk?: MemoryDisk,
@@ -76,6 +78,7 @@ export async function startScriptedReplica(
     transport: {
       connect: (address) => {
         const connection = connections.get(address) ?? {
+          ...versions,
           send: (frame) => {
             sent.push({ frame, to: address });
             for (const message of frame.messages) if (message.kind === "answer") responded.push(message.body);
@@ -138,12 +141,13 @@ export async function startScriptedReplica(
       const reply = { kind: "answer", attempt: request.attempt, process: frame.from.process, body } as const;
       receive(
         { ...frameFrom(from, frame.epoch, frame.configuration), messages: [reply], ...change },
-        { send: () => {} },
+        { ...versions, send: () => {} },
       );
     },
     request: (from, link, body, change = {}) => {
       const responses: ResponseBody[] = [];
       const back: PeerConnection = {
+        ...versions,
         send: ({ messages }) => {
           for (const message of messages) if (message.kind === "answer") responses.push(message.body);
         },

@@ -1,6 +1,6 @@
 import type { Frame, Message } from "../api/frame.ts";
 import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
-import { commonProtocolOf, isReadableBy, protocolOf } from "../api/protocol.ts";
+import { checkProtocols } from "../api/protocol.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { TestRunner } from "./runner.ts";
 import { assertDeepEqual } from "./same.ts";
@@ -42,6 +42,7 @@ export function transportSuite(runner: TestRunner, open: () => Promise<Transport
     });
   };
   runner.describe("a transport", () => {
+    declareConnectionTests(test);
     declareDeliveryTests(test);
     declareFailureTests(test);
   });
@@ -49,7 +50,7 @@ export function transportSuite(runner: TestRunner, open: () => Promise<Transport
 
 type Test = (name: string, body: (bed: TransportBed) => Promise<void>) => void;
 
-function declareDeliveryTests(test: Test): void {
+function declareConnectionTests(test: Test): void {
   test("delivers a frame, and delivers the response on the same connection", async (bed) => {
     const requester = new Mailbox(bed.clock);
     const responder = new Mailbox(bed.clock);
@@ -65,12 +66,25 @@ function declareDeliveryTests(test: Test): void {
     assertDeepEqual((await responder.next()).frame, numberedFrame(3), "the second question");
   });
 
+  test("reports peer protocol version 8 at both ends of a connection", async (bed) => {
+    const [requester, responder] = [new Mailbox(bed.clock), new Mailbox(bed.clock)];
+    const { transport } = await bed.start(requester.receive);
+    const link = transport.connect((await bed.start(responder.receive)).address);
+    link.send(numberedFrame(1));
+    const { from } = await responder.next();
+    from.send(numberedFrame(2));
+    const problem = checkProtocols(from) ?? checkProtocols((await requester.next()).from) ?? checkProtocols(link);
+    if (problem !== undefined) throw new Error(problem);
+  });
+
   test("returns the same connection for the same address", async (bed) => {
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const peer = await bed.start(new Mailbox(bed.clock).receive);
     assertDeepEqual(transport.connect(peer.address) === transport.connect(peer.address), true, "sameness");
   });
+}
 
+function declareDeliveryTests(test: Test): void {
   test("delivers many frames in order", async (bed) => {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
@@ -93,9 +107,8 @@ function declareDeliveryTests(test: Test): void {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
-    const messages = await supportedSamples(link, mailbox);
-    for (const message of messages) link.send(frameWith([message]));
-    for (const message of messages) {
+    for (const message of sampleMessages) link.send(frameWith([message]));
+    for (const message of sampleMessages) {
       assertDeepEqual((await mailbox.next()).frame, frameWith([message]), `${message.kind} ${message.body.kind}`);
     }
   });
@@ -104,8 +117,7 @@ function declareDeliveryTests(test: Test): void {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
-    const messages = await supportedSamples(link, mailbox);
-    const frame = { ...frameWith(messages), ...(supportsTransactions(link) && { floorCounter: 2 ** 40 }) };
+    const frame = { ...frameWith(sampleMessages), floorCounter: 2 ** 40 };
     link.send(frame);
     assertDeepEqual((await mailbox.next()).frame, frame, "the frame");
     await expectArrival(bed, probeFrame);
@@ -169,27 +181,6 @@ function declareFailureTests(test: Test): void {
     other.transport.connect(peer.address).send(numberedFrame(5));
     assertDeepEqual((await mailbox.next()).frame.durable, 5, "the number of the frame after the closing");
   });
-}
-
-/**
- * Returns the samples that the receiver supports. A transport that reports no version supports those of release 0.1.0.
- */
-async function supportedSamples(link: PeerConnection, mailbox: Mailbox): Promise<readonly Message[]> {
-  // When this frame arrives, the handshake is complete.
-  link.send(probeFrame);
-  await mailbox.next();
-  const protocol = commonProtocolOf(link);
-  const readable = sampleMessages.filter((message) => isReadableBy(protocol, message));
-  return supportsTransactions(link) ? readable : readable.filter((message) => !reportsRecords(message));
-}
-
-function supportsTransactions(link: PeerConnection): boolean {
-  return commonProtocolOf(link) >= protocolOf("acceptAll");
-}
-
-/** Whether a response of an older kind has a field that was added for transactions. */
-function reportsRecords({ body }: Message): boolean {
-  return "record" in body || "recorded" in body || (body.kind === "scanned" && "recorded" in body.page);
 }
 
 function numberedFrame(number: number): Frame {

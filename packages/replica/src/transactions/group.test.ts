@@ -353,6 +353,8 @@ describe("a group commit with locks", () => {
     const delayed: (() => void)[] = [];
     const transport = (plain: Transport): Transport => ({
       connect: (to) => ({
+        protocol: 8,
+        localProtocol: 8,
         send: (frame) => {
           const send = (messages: Message[]) => plain.connect(to).send({ ...frame, messages });
           const late = frame.messages.filter((message) => isDelayed(message, to));

@@ -182,8 +182,7 @@ export class LockResolver {
   async #resolveLock(key: string, { transaction, primaryKey }: Lock): Promise<void> {
     const { proposer, clock } = this.#options;
     const deadline = clock.now() + cleanupTimeoutMs;
-    // A quorum read is not enough: the round's ballot must preempt a primary lock that is still in flight. A
-    // stored secondary lock may have been requested at the same time as its primary lock (R23).
+    // A quorum read is not enough, because a transaction that still locks its primary key must be aborted (R23).
     const { output: status } = await proposer.runStep(primaryKey, abortUnlessCommitted(transaction), deadline);
     if (key === primaryKey) return;
     const update =

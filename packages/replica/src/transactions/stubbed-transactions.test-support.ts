@@ -7,7 +7,6 @@ export function createLockingTransactions(
   proposer: Pick<TransactionsOptions["proposer"], "runStep" | "cancel">,
   overrides: Partial<TransactionsOptions> = {},
 ): Transactions {
-  // Without a configuration the format level is the lowest, so the parts that propose several keys are never used.
   const options = {
     proposer: { ...proposer, checkOverload: () => undefined, isContended: () => false },
     currentConfiguration: { configuration: undefined },
@@ -23,8 +22,9 @@ export function createLockingTransactions(
     clock,
     random: { uint32: () => 0 },
     process: "p",
-    bounds: { payloadBytesMax: 100, hasSpace: () => true, mayTag: () => true },
-    limits: {},
+    bounds: { payloadBytesMax: 100, hasSpace: () => true },
+    limits: { alwaysLocks: true },
+    levelGate: { isClosed: false },
     roundMs: 100,
     frameBytesMax: 1_000_000,
     ...overrides,

@@ -234,32 +234,26 @@ describe("watch on a node that receives accepts at once, but their notifications
   });
 });
 
-describe("watch on a cluster of 0.1.0 members, which send no accept notifications", () => {
+describe("watch whose subscriptions never reach the other members", () => {
   it("still delivers changes, by polling", async () => {
-    // This transport does not report the peers' protocol versions, so they are treated as release 0.1.0.
-    const old = await startVirtualCluster(["a", "b", "c"], 23, {
-      transport: (transport) => ({
-        connect: (address) => transport.connect(address),
-        listen: (receive) => transport.listen((frame, from) => receive(frame, { send: (reply) => from.send(reply) })),
-        close: () => transport.close(),
-      }),
+    const lossy = await startVirtualCluster(["a", "b", "c"], 23, {
+      transport: (transport) =>
+        wrapConnections(
+          transport,
+          (connection) => (frame) =>
+            connection.send({ ...frame, messages: frame.messages.filter(({ body }) => body.kind !== "follow") }),
+        ),
     });
-    const sentKinds = new Set<string>();
-    old.network.filter((frame) => {
-      for (const { body } of frame.messages) sentKinds.add(body.kind);
-      return "deliver";
-    });
-    const [one, other] = old.nodes as [TestNode, TestNode];
-    await old.put(one, "x01", "before");
+    const [one, other] = lossy.nodes as [TestNode, TestNode];
+    await lossy.put(one, "x01", "before");
     const seen = recordWatch(other, "x");
-    await old.until("the synced event", () => seen.eventLog.includes("synced"));
-    await old.put(one, "x02", "after");
-    await old.remove(one, "x01");
-    await old.until("the changes", () => seen.eventLog.length === 4);
+    await lossy.until("the synced event", () => seen.eventLog.includes("synced"));
+    await lossy.put(one, "x02", "after");
+    await lossy.remove(one, "x01");
+    await lossy.until("the changes", () => seen.eventLog.length === 4);
     seen.watch.progress();
-    await old.until("progress", () => seen.eventLog.includes("progress"));
+    await lossy.until("progress", () => seen.eventLog.includes("progress"));
     expect(seen.eventLog).toEqual(["x01=before", "synced", "x02=after", "-x01", "progress"]);
-    expect(sentKinds).not.toContain("follow");
-    await old.close();
+    await lossy.close();
   });
 });

@@ -33,7 +33,7 @@ function createRangeLearner(runs: Map<StoreId, number>, single?: SingleKey) {
       runs: () => new Map(runs),
       hasAcknowledged: (store, run, number) => runs.get(store) === run && number <= answered,
       hasQuorum: () => runs.size >= 2,
-      isSupported: true,
+      isQuorumKnown: true,
       requestAcknowledgement: () => ++echo,
     },
     commitDetector: {

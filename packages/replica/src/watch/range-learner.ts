@@ -23,7 +23,10 @@ export interface RangeLearnerOptions {
   readonly range: KeyRange;
   /** The number of the first subscription request that covers the range. */
   readonly number: number;
-  readonly streams: Pick<Streams, "runs" | "hasAcknowledged" | "hasQuorum" | "isSupported" | "requestAcknowledgement">;
+  readonly streams: Pick<
+    Streams,
+    "runs" | "hasAcknowledged" | "hasQuorum" | "isQuorumKnown" | "requestAcknowledgement"
+  >;
   readonly commitDetector: Pick<CommitDetector, "read" | "readFromQuorum" | "waitUntilLearned" | "size">;
   readonly missedKeys: Pick<MissedKeys, "read">;
   readonly host: Pick<AcceptorHost, "cachedValueSize">;
@@ -199,7 +202,7 @@ export class RangeLearner {
         continue;
       }
       if (this.#isCovered) return;
-      const isAwaited = this.#isAwaited || this.#options.streams.isSupported;
+      const isAwaited = this.#isAwaited || this.#options.streams.isQuorumKnown;
       const remainingMs = endedAtMs + (isAwaited ? leastMs : pollMs) - clock.now();
       if (remainingMs <= 0) return;
       await this.#waitForResponse(remainingMs);
@@ -240,11 +243,11 @@ export class RangeLearner {
     return false;
   }
 
-  /** Scans the whole range, after subscribing to the members that support it. */
+  /** Scans the whole range, after subscribing to the members. */
   async #subscribeAndScan(): Promise<boolean> {
     const { streams, clock, number, scanSlots } = this.#options;
     const endMs = clock.now() + timeoutMs;
-    while (streams.isSupported && !streams.hasQuorum(number) && clock.now() < endMs && !this.#isStopped) {
+    while (streams.isQuorumKnown && !streams.hasQuorum(number) && clock.now() < endMs && !this.#isStopped) {
       await this.#waitForResponse(endMs - clock.now());
     }
     if (!isSingleKeyRange(this.range)) return scanSlots.run(() => this.#scanRange());

@@ -27,7 +27,7 @@ function createStreams(unresponsive: Set<StoreId>) {
       }),
     },
     currentConfiguration: { dataQuorumContext: () => ({ context, members, quorum: quorumOf([a, b, c]), since: 1 }) },
-    peers: { supports: () => true },
+    peers: { isKnown: () => true },
     clock,
     onAcceptReported: () => {},
     onChange: () => {},

@@ -12,7 +12,7 @@ import { GapDetector } from "./gap-detector.ts";
 export interface StreamsOptions {
   readonly exchange: Pick<Exchange, "openAttempt">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext">;
-  readonly peers: Pick<Peers, "supports">;
+  readonly peers: Pick<Peers, "isKnown">;
   readonly clock: Clock;
   /** A store accepted this ballot for a key. */
   readonly onAcceptReported: (store: StoreId, key: string, ballot: Ballot) => void;
@@ -106,12 +106,14 @@ export class Streams {
     return this.#range !== undefined && isQuorum(quorum, [...this.runs(number).keys()]);
   }
 
-  /** Whether a quorum supports subscriptions. Release 0.1.0 does not (R26). */
-  get isSupported(): boolean {
+  /** Whether a quorum has sent a frame to this process. Only such members are subscribed to. */
+  get isQuorumKnown(): boolean {
     const { currentConfiguration, peers } = this.#options;
     const { members, quorum } = currentConfiguration.dataQuorumContext();
-    const supporting = storesIn(members).filter((store) => peers.supports(store, "follow"));
-    return isQuorum(quorum, supporting);
+    return isQuorum(
+      quorum,
+      storesIn(members).filter((store) => peers.isKnown(store)),
+    );
   }
 
   /** Resubscribes after a configuration change, which ends the previous subscriptions. */
@@ -131,11 +133,7 @@ export class Streams {
     const request = { kind: "follow", ...this.#range, number: this.#number } as const;
     let hasGap = false;
     for (const member of currentConfiguration.dataQuorumContext().members) {
-      if (!peers.supports(member.store, "follow")) {
-        // A member may be downgraded to a release that sends no notifications (R26).
-        hasGap = this.#streams.get(member.store)?.gaps.restart() === true || hasGap;
-        continue;
-      }
+      if (!peers.isKnown(member.store)) continue;
       const stream = this.#streams.get(member.store) ?? this.#openStream(member);
       if (now - stream.receivedAtMs > streamTimeoutMs) hasGap = stream.gaps.restart() || hasGap;
       hasGap = stream.gaps.expireGap(now) || hasGap;

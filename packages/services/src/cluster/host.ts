@@ -17,6 +17,8 @@ export interface HostDiagnostics {
   readonly host: () => Promise<HostReport>;
   /** The addresses of the members that this node cannot reach. */
   readonly unreached: () => readonly string[];
+  /** Why this node and the one at an address have no peer protocol version in common, if that is so. */
+  readonly incompatibilityAt?: (address: string) => string | undefined;
   /** The URL that the node's settings give it. Undefined if they give none, as with a wildcard listener. */
   readonly advertisedUrl?: () => string | undefined;
   /** Measures the size of the store on disk. */

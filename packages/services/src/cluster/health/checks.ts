@@ -30,11 +30,22 @@ export function currentHealth(node: HealthContext): Health {
     reports: node.surveyor.reports,
   });
   const local = [
+    ...findIncompatibleMembers(node),
     ...findMemoryProblems(status, node.heap.usages),
     ...findTaskProblems(node),
     ...findAlarmProblems(node),
   ];
   return { ...health, problems: [...health.problems, ...local] };
+}
+
+/** Such a member is also reported as unreachable, which decides whether this node is unhealthy. */
+function findIncompatibleMembers(node: HealthContext): readonly HealthProblem[] {
+  return currentMembership(node).members.flatMap(({ node: member, address }): HealthProblem[] => {
+    const reason = node.host.incompatibilityAt?.(address);
+    if (reason === undefined) return [];
+    const message = `${node.name} cannot connect to ${member}: ${reason}`;
+    return [{ kind: "incompatible", member, message, advice: "run the same release on all members", unhealthy: false }];
+  });
 }
 
 /** Only the log names the instances, because their IDs are the application's data. */

@@ -39,7 +39,7 @@ export interface ConditionContext extends BaseContext {
   readonly probes: SharedProbes;
   readonly code: CodeStatus;
   readonly deployment?: { condition(): DeploymentCondition };
-  readonly host: Pick<HostDiagnostics, "unreached">;
+  readonly host: Pick<HostDiagnostics, "unreached" | "incompatibilityAt">;
   readonly heap?: { readonly storedBytesMax: number };
 }
 

@@ -21,6 +21,7 @@ export const problemKinds = [
   "catching-up",
   "partitioned",
   "unreachable",
+  "incompatible",
   "code-differs",
   "code-not-loaded",
   "indexing",

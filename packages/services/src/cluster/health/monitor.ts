@@ -11,6 +11,7 @@ const loggedElsewhere: readonly HealthProblem["kind"][] = [
   "suspended",
   "catching-up",
   "unreachable",
+  "incompatible",
   "task-failing",
   "alarm-delayed",
 ];
