@@ -1,10 +1,9 @@
 import { inspect } from "node:util";
+import { durationMs } from "@quorate/primitives";
 
 /** Milliseconds, or text such as `"500ms"`, `"30m"`, `"1.5h"`, `"29m 59s"` or `"30d"`. */
 export type Duration = number | string;
 
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-const part = /(\d+(?:\.\d+)?)(ms|s|m|h|d) ?/g;
 /** 100 years. Much later times would lose precision. */
 const durationMsMax = 36_500 * 86_400_000;
 
@@ -17,7 +16,8 @@ export function millisecondsOf(name: string, duration: Duration): number {
   );
 }
 
-function parse(text: string): number | undefined {
-  if (text === "" || text.replace(part, "") !== "") return undefined;
-  return [...text.matchAll(part)].reduce((ms, [, count, unit = ""]) => ms + Number(count) * (unitsMs[unit] ?? 0), 0);
+/** Adds days, and a space after a unit, to the syntax of flags. */
+function parse(text: string): number {
+  const inHours = text.replaceAll(/(\d+(?:\.\d+)?)d/g, (_, days: string) => `${Number(days) * 24}h`);
+  return durationMs(inHours.replaceAll(/(?<=[smh]) /g, ""));
 }

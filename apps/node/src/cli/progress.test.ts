@@ -24,12 +24,12 @@ describe("membership change progress", () => {
     line.finish();
     expect(sink.text().split("\r\u001b[K")).toHaveLength(3);
     expect(sink.text().match(/\n/g)).toHaveLength(1);
-    expect(sink.text()).toContain("2 of about 10 keys, 2.0 MiB");
+    expect(sink.text()).toContain("2 of about 10 keys, 2 MiB");
   });
 
   it("shows the rate and the time left if the node reports them", () => {
     const progress = { ...createProgress("CATCH_UP", 2), bytesPerSecond: 1_536, remainingMs: 90_400 };
-    expect(describeProgress(progress)).toContain("2.0 MiB, 1.5 KiB/s, about 1m 30s left");
+    expect(describeProgress(progress)).toContain("2 MiB, 1.5 KiB/s, about 1m 30s left");
   });
 
   it("prints a line per phase, and at most one per second within a phase, if the output is not a terminal", () => {

@@ -13,8 +13,6 @@ export interface ProgressLine {
 /** The minimum interval between lines for the same phase, if the output is not a terminal. */
 const PLAIN_LINE_INTERVAL_MS = 1_000;
 
-const MEBIBYTE = 1024 * 1024;
-
 /** A description for each phase. */
 export type PhaseDescriptions = Readonly<Record<string, string>>;
 
@@ -54,7 +52,7 @@ export function describeProgress(
   descriptions: PhaseDescriptions = {},
 ): string {
   const keys = keysDone + keysTotal > 0 ? `, ${keysDone} of about ${Math.max(keysTotal, keysDone)} keys` : "";
-  const bytes = bytesDone > 0 ? `, ${(bytesDone / MEBIBYTE).toFixed(1)} MiB` : "";
+  const bytes = bytesDone > 0 ? `, ${formatSize(bytesDone)}` : "";
   const rate = bytesPerSecond === undefined ? "" : `, ${formatSize(bytesPerSecond)}/s`;
   const left =
     remainingMs === undefined

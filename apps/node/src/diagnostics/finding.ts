@@ -1,5 +1,6 @@
 import type { CertificateFacts, HostFacts } from "@quorate/client";
 import { memoryShortageAdvice } from "../base/memory-budget.ts";
+import { formatSize } from "../base/text.ts";
 import { expiresSoon } from "../net/tls/expiry.ts";
 
 /** The result of one check. With urgency `must`, action is required and `todo` describes it. */
@@ -34,9 +35,6 @@ export class Findings {
   }
 }
 
-const mebibyte = 1024 ** 2;
-const gibibyte = 1024 ** 3;
-
 /**
  * The sync latencies at which a finding is informational and at which it requires action. Every write waits for a sync.
  */
@@ -44,7 +42,7 @@ const slowSyncUs = 20_000;
 const criticalSyncUs = 100_000;
 
 /** Below this much free space, a node is close to rejecting writes (docs/operations/sizing.md). */
-const lowSpaceBytes = gibibyte;
+const lowSpaceBytes = 1024 ** 3;
 const recommendedFilesMax = 1_024;
 /** The fraction of a limit above which usage is reported. */
 const usageWarningRatio = 0.9;
@@ -61,9 +59,9 @@ export function diagnoseHost(about: string, facts: HostFacts): readonly Finding[
   else if (filesMax > 0 && filesMax < recommendedFilesMax)
     findings.note("files", `${files}; each connection needs one`, raise);
   else findings.ok("files", files);
-  const memory = `${memoryBytes === 0 ? "" : `${formatBytes(memoryBytes)} used of `}${formatBytes(memoryBytesMax)}`;
+  const memory = `${memoryBytes === 0 ? "" : `${formatSize(memoryBytes)} used of `}${formatSize(memoryBytesMax)}`;
   if (memoryBytesMax < memoryBytesNeeded) {
-    const needs = `the node needs ${formatBytes(memoryBytesNeeded)}`;
+    const needs = `the node needs ${formatSize(memoryBytesNeeded)}`;
     findings.fail(
       "memory",
       `${memory}: ${needs}`,
@@ -111,7 +109,7 @@ function addDiskFindings(
   findings: Findings,
   { directory, syncUs, syncUsMax = 0, problem, freeBytes }: HostFacts,
 ): void {
-  const free = `${formatBytes(freeBytes)} free in ${directory}`;
+  const free = `${formatSize(freeBytes)} free in ${directory}`;
   if (syncUs === undefined) {
     findings.fail(
       "disk",
@@ -128,13 +126,6 @@ function addDiskFindings(
   if (freeBytes < lowSpaceBytes)
     findings.note("space", free, "free up disk space; the node rejects new data when the disk is nearly full");
   else findings.ok("space", free);
-}
-
-/** Formats a size in MiB or GiB, with about two significant digits. */
-function formatBytes(bytes: number): string {
-  const [unit, size] = bytes >= gibibyte ? (["GiB", gibibyte] as const) : (["MiB", mebibyte] as const);
-  const count = bytes / size;
-  return `${count < 10 ? Number(count.toFixed(1)) : Math.round(count)} ${unit}`;
 }
 
 function formatMilliseconds(us: number): string {
