@@ -27,6 +27,7 @@ async function expectRefused({ peerUrl, dataDir }: MemberPlan): Promise<void> {
   for (const command of commands) {
     const { code, stderr } = await quorate([...command, "--endpoints", peerUrl]);
     expect(stderr, command.join(" ")).toContain("quorate-pass");
+    expect(stderr, command.join(" ")).not.toContain("token add");
     expect(code).not.toBe(0);
   }
 }

@@ -220,6 +220,9 @@ function suggestNextStep(
   if ("paused" in metadata) return "run `quorate instances resume MACHINE ID`, then retry";
   if (metadata["cause"] === "contention")
     return "nothing was changed; retry, or use these keys from fewer callers at once";
+  // The cluster's own authentication is disabled at an etcd peer URL, so `quorate token add` is refused there too.
+  if (reason === "UNAUTHENTICATED" && message.includes("a member's token"))
+    return "repeat the command with that --token-file on a member's host, as the user that runs the member; etcd's users and passwords do not apply at a peer URL";
   if (reason === "EPOCH_MISMATCH" && context.command === "reconfig abort") {
     return "there is no membership change to abort; `quorate member list` shows the current members";
   }
