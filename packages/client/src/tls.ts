@@ -10,7 +10,7 @@ export {
   readCredentials,
   trustIntermediates,
 } from "./tls/credentials.ts";
-export { isDowngrade } from "./tls/downgrade.ts";
+export { isDowngrade } from "./input/url.ts";
 export { createReloader } from "./tls/reloader.ts";
 export type { Encryption } from "./tls/renewal.ts";
 export { type Pem, TlsError, certificatesIn, readPem } from "./tls/pem.ts";

@@ -1,6 +1,6 @@
 import type { Client, ConnectOptions, TlsOptions } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
-import { Command, InvalidArgumentError } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { parseDurationArgument, parseEndpointsArgument, type WriteOut, parseWriteOutArgument } from "./arguments.ts";
 import { InvalidInput, reportFailure } from "./failure.ts";
 import type { Shell } from "./shell.ts";
@@ -241,4 +241,15 @@ function parseVariable<Value>(
     if (!(error instanceof InvalidArgumentError)) throw error;
     failUsage(command, `the environment variable ${name} is invalid. ${error.message}`);
   }
+}
+
+/** Adds `--json` as a shorthand for `-w json`. */
+export function addJsonOption(command: Command): Command {
+  return command
+    .addOption(new Option("--json", "the same as -w json").implies({ writeOut: "json" }))
+    .hook("preAction", () => {
+      const { json, writeOut } = command.opts<{ json?: true; writeOut?: string }>();
+      if (json === true && writeOut !== "json")
+        failUsage(command, `--json cannot be used with --write-out ${writeOut}`);
+    });
 }

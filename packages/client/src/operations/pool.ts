@@ -3,7 +3,7 @@ import type { ExpectedCluster } from "../connection/expected-cluster.ts";
 import type { Transport } from "../connection/transport.ts";
 import { failbackIntervalMs, endpointsMax } from "../limits.ts";
 import { type Platform, nodePlatform } from "../platform.ts";
-import { isDowngrade } from "../tls/downgrade.ts";
+import { isDowngrade } from "../input/url.ts";
 
 /** The endpoints of a client, and the order in which operations try them. */
 export class EndpointPool {

@@ -1,7 +1,6 @@
 import type { InstanceHistory } from "@quorate/machine";
 import type { Command } from "commander";
-import { READ, defineCommand, runWithClient } from "../command.ts";
-import { addJsonOption } from "../json-flag.ts";
+import { READ, defineCommand, runWithClient, addJsonOption } from "../command.ts";
 import { drawTable, writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { formatTimeline, timelineRows } from "./timeline.ts";

@@ -3,8 +3,7 @@ import { mapConcurrently } from "@quorate/primitives";
 import type { Command } from "commander";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { type Session, WRITE, defineCommand, runWithClient } from "../command.ts";
-import { addJsonOption } from "../json-flag.ts";
+import { type Session, WRITE, defineCommand, runWithClient, addJsonOption } from "../command.ts";
 import { escapeControls, writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
 

@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import type { TxnOperation, TxnRequest, TxnResponse, TxnResult } from "@quorate/client";
 import { createTextDecoder, decodeText, messageOf } from "@quorate/primitives";
 import type { Command } from "commander";
-import { txnResultToJson } from "../../base/txn-json.ts";
+import { txnResultToJson } from "../../base/json-value.ts";
 import { writeEntry } from "../entry.ts";
 import { type EtcdKeysFlag, checkEtcdKey, etcdKeysOption } from "../etcd-keys.ts";
 import { InvalidInput } from "../failure.ts";

@@ -1,7 +1,7 @@
 import { type Txn, TxnError, type TxnStep, readTxnDocument, txnOutcomes } from "@quorate/protos/contract";
 import { anyUser, invalidArgument, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
-import { txnResultToJson } from "../../base/txn-json.ts";
+import { txnResultToJson } from "../../base/json-value.ts";
 import { parseJsonBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, boolean, withDescription, integer, revision, string, ttl, valueFields, version } from "../schemas.ts";

@@ -1,6 +1,6 @@
 import { ServiceError } from "../../store/base/error.ts";
 import type { FailureCause } from "../failures/content.ts";
-import { isObject } from "../../store/base/is-object.ts";
+import { isObject } from "../../store/base/parse-json.ts";
 
 // Pure functions for the output of an effect handler that succeeded. Rejecting the output would let the attempt time
 // out, and then the handler would run again or `onError` would be called. If it cannot be stored, the effect is

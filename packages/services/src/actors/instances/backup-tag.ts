@@ -2,7 +2,7 @@ import { invalidArgument } from "../../store/base/error.ts";
 import { keyBytesMax } from "../../store/base/context.ts";
 import { marksMax } from "../history/copies.ts";
 import type { Tag } from "../transitions/tag.ts";
-import { isObject } from "../../store/base/is-object.ts";
+import { isObject } from "../../store/base/parse-json.ts";
 
 // Pure functions that validate the instance metadata (tag) of a backup entry that a client supplies. Readers of stored
 // metadata check only its top-level structure.

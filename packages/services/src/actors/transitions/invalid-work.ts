@@ -1,5 +1,5 @@
 import type { PendingMessage } from "./tag.ts";
-import { isObject } from "../../store/base/is-object.ts";
+import { isObject } from "../../store/base/parse-json.ts";
 
 /** An object that a transition returned as work, but that cannot run. See `reportInvalidWork` in `@quorate/machine`. */
 export interface InvalidWork {

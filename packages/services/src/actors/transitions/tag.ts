@@ -1,7 +1,7 @@
 import type { AlarmRun, Moment, SentMessage, SetAlarm, StartedEffect } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { machinePrefix } from "../../store/base/instance-register.ts";
-import { isObject } from "../../store/base/is-object.ts";
+import { isObject } from "../../store/base/parse-json.ts";
 import type { Marks } from "../history/copies.ts";
 import { historyOf, withHistory, withStacks } from "./tag-text.ts";
 

@@ -20,3 +20,8 @@ export function parseJson(what: string, text: string): unknown {
   const problem = `the ${what} contains the number ${cutText(inexact, 100)}, which would be rounded to ${Number(inexact)}`;
   throw invalidArgument(what, `${problem}; send it as a string`);
 }
+
+/** Whether a JSON value is an object. */
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

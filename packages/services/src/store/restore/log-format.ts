@@ -1,4 +1,4 @@
-import { isObject } from "../base/is-object.ts";
+import { isObject } from "../base/parse-json.ts";
 import { decodeJson } from "../base/commands.ts";
 import { keyPrefix } from "./key-prefix.ts";
 

@@ -1,5 +1,5 @@
 import type { StagedRegisters } from "@quorate/replica";
-import { isObject } from "../base/is-object.ts";
+import { isObject } from "../base/parse-json.ts";
 import { encodeJson } from "../base/commands.ts";
 import { LogExtent } from "./log-extent.ts";
 import {
