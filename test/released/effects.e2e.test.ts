@@ -22,17 +22,14 @@ async function withStoredEffects(
   });
 }
 
-it("the pending effect of release 0.3.0 runs, and limits wait for the upgrade", async () => {
+it("the pending effect of release 0.3.0 runs, and a new one may have a limit", async () => {
   await withStoredEffects("0.3.0", "job.mjs", async (client) => {
     client.work("job", { mail: () => {} }, { onError: () => {} });
     const finalStateOf = async (id: string): Promise<unknown> =>
       (await client.machine("job", id).waitFor((state) => state !== "started", { timeoutMs: hangMs })).state;
     expect(await finalStateOf("stored")).toBe("sent");
 
-    const startLimited = () => client.machine("job", "limited").execute("limited");
-    await expect(startLimited()).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
-    await client.upgrade();
-    await startLimited();
+    await client.machine("job", "limited").execute("limited");
     expect(await finalStateOf("limited")).toBe("sent");
   });
 });

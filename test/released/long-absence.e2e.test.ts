@@ -3,8 +3,8 @@ import type { Cluster } from "@quorate/harness";
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it } from "vitest";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
-import { type Nodes, planNodes, unpackMembers, waitUntilHealthy } from "./support/fixture.ts";
-import { currentLevel, timeoutFlags } from "./support/release.ts";
+import { type Nodes, planNodes, unpackMembers } from "./support/fixture.ts";
+import { timeoutFlags } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
 
@@ -24,20 +24,19 @@ describe("a member that was down for 300 backups", () => {
     });
   });
 
-  it("does so in a stored cluster of release 0.2.0, and restarts after the format upgrade", async () => {
+  it("retires if that happened below format level 4, and is replaced (T5)", async () => {
     await withEmptyCluster({ flags: timeoutFlags }, async (cluster) => {
       const nodes = await planNodes(cluster, await unpackMembers(cluster, "0.2.0", "long-absence"), ["n4"]);
       await Promise.all(["n1", "n2"].map((name) => nodes.start(name)));
-      await read(nodes.clientOf("n1"));
-      await rejoinWithNewMember(cluster, nodes);
+      for (const name of ["n1", "n2"]) await nodes.clientOf(name).put("raised", "v");
+      const absent = await nodes.start("n3");
+      await absent.exited;
+      expect(absent.logs().join("\n")).toContain("removed");
 
-      await waitUntilHealthy(await nodes.start("n1"));
-      const client = nodes.clientOf("n4");
-      await client.upgrade();
-      await Promise.all(cluster.runningNodes().map((node) => node.stop()));
-      await Promise.all(["n1", "n3", "n4"].map((name) => nodes.start(name)));
-      expect((await client.status(nodes.urlOf("n3"))).level).toBe(currentLevel);
-      expect(await read(client)).toBe("written by n3");
+      await nodes.start("n4", ["--standby"]);
+      await nodes.clientOf("n1").replaceMember("n3", "n4", nodes.urlOf("n4"));
+      await cluster.node("n1").kill();
+      expect(await read(nodes.clientOf("n4"))).toBe("written without n3");
     });
   });
 });

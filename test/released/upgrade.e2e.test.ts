@@ -86,7 +86,7 @@ it.each(releases)(
       await Promise.all(cluster.runningNodes().map((node) => node.kill()));
       expect((await readContents(await startAll(), Object.keys(keys), headers)).keys).toEqual(keys);
       if (features === undefined) return;
-      // A cluster that enabled authentication below level 4 gets its peer key from the upgrade.
+      // A cluster that enabled authentication below level 4 gets its peer key when the level is raised.
       for (const url of urls) {
         await eventually(async () => expect((await exchangeBytes(url, [])).code).toBe("UNAUTHENTICATED"));
       }

@@ -42,8 +42,8 @@ export function withSnapshot(from: Stable, cut: readonly StoreId[], id: Configur
 
 /**
  * Returns the first epoch with the current members. A value chosen since then is on a majority of them, so reads can
- * treat it as chosen in the current epoch (R8, R25). Below the format level that supports backup snapshots, some
- * members may not know this rule, so the current epoch is returned.
+ * treat it as chosen in the current epoch (R8, R25). Below the format level that supports backup snapshots, the
+ * current epoch is returned.
  */
 export function membersUnchangedSince(history: ConfigurationHistory): number {
   let at = history.length - 1;

@@ -11,7 +11,7 @@ export interface Target {
   readonly address: string;
   /**
    * The requested role. Default: the role of the existing member with this name, or `voter` for a new one. A suspended
-   * voter that stays in the list is restored, so `suspended` means the same as `voter`. `witness` requires format level 4.
+   * voter that stays in the list is restored, so `suspended` means the same as `voter`.
    */
   readonly role?: Role | undefined;
 }

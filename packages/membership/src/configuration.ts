@@ -95,8 +95,8 @@ export function withSoleVoter(members: readonly Member[], survivor: StoreId): re
 
 /**
  * Returns the membership epochs that `child` inherits from `parent` (T1). The members of a
- * parent below format level 4 count as having joined in its epoch: each of them recorded the new level in that epoch,
- * so none is further behind (T5).
+ * parent below format level 4 count as having joined in its epoch: a member that is further behind must replay
+ * the history, or else retires (T5).
  */
 export function inheritLineage(parent: Configuration, child: Configuration, since: number = parent.epoch): Lineage {
   if (!supports(child, "truncation")) return {};

@@ -75,7 +75,7 @@ function isValidDescendant(ancestor: Configuration, descendant: Configuration): 
 }
 
 /**
- * Returns the last `retained` entries (T4), or the entire history if a member may run a release that cannot skip
+ * Returns the last `retained` entries (T4), or the entire history at a format level at which members cannot skip
  * missing epochs (T5).
  */
 export function truncateHistory(history: ConfigurationHistory, retained: number): ConfigurationHistory {

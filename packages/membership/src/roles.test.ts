@@ -157,12 +157,12 @@ describe("planChange with roles", () => {
     });
   });
 
-  it("rejects a witness below format level 4, and suggests the upgrade command", () => {
+  it("rejects a witness below format level 4", () => {
     const { kind, epoch, parent, members } = createStableConfig("a b");
     expect(
       plan({ kind, epoch, id: toConfigurationId("c7"), parent, level: 3, members }, parseMembers("a b w:witness")),
     ).toMatchObject({
-      refusal: { reason: "MEMBER_OUTDATED", detail: expect.stringContaining("quorate upgrade") },
+      refusal: { reason: "MEMBER_OUTDATED", detail: expect.stringContaining("raised its level") },
     });
   });
 

@@ -35,8 +35,13 @@ export const clientFaults: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/transactions/group.ts",
-        from: "this.#isChaining = isChaining;",
-        to: "this.#isChaining = isChaining && this.#bytesOf(first) <= keysBytesMax;",
+        from: "const needsLocks = ",
+        to: "const needsLocks = this.#keysBytes > keysBytesMax || ",
+      },
+      {
+        file: "packages/replica/src/transactions/lock-attempt.ts",
+        from: "=> draft.writeOf(key);",
+        to: "=> [draft.writeOf(key)].map((write) => write && { payload: write.payload, tag: write.tag })[0];",
       },
     ],
     killer: bySimulator("large-transactions"),

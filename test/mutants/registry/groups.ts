@@ -95,13 +95,6 @@ export const groups: readonly Mutant[] = [
     killer: byTest(tests, "leaves the writes that do not fit"),
   },
   {
-    name: "group-record-before-level",
-    rule: "R26",
-    breaks: "a commit record assigns revisions at a format level at which members cannot read them",
-    rewrites: [{ file: `${folder}transactions.ts`, from: '"groupCommit"', to: '"transactions"' }],
-    killer: byTest(tests, "below format level 4"),
-  },
-  {
     name: "group-reuses-stale-run",
     rule: "R15, R23",
     breaks: "the result of a slow transform is committed although its keys have changed since it read them",

@@ -1,6 +1,10 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-/** Mutants of format level upgrades. */
+const migration = "packages/replica/src/membership/level-migration.ts";
+const migrationTest = "packages/replica/src/membership/level-migration.test.ts";
+const replica = "packages/replica/src/open-replica.ts";
+
+/** Mutants of format level upgrades, and of the automatic raise. */
 export const levels: readonly Mutant[] = [
   {
     name: "level-raised-before-all-record-it",
@@ -54,5 +58,84 @@ export const levels: readonly Mutant[] = [
       "packages/membership/src/coordinator/upgrading.test.ts",
       "rejects joining nodes that do not support the level, and keeps the level across membership changes",
     ),
+  },
+  {
+    name: "change-before-raise",
+    rule: "R26",
+    breaks: "a node writes a key while the cluster is below the oldest served level",
+    rewrites: [{ file: replica, from: "if (levelGate.isClosed) await levelGate.wait(deadline);", to: "" }],
+    killer: byTest(migrationTest, "a change waits"),
+  },
+  {
+    name: "transaction-before-raise",
+    rule: "R26",
+    breaks: "a node commits a transaction while the cluster is below the oldest served level",
+    rewrites: [
+      {
+        file: "packages/replica/src/transactions/transactions.ts",
+        from: "if (this.#options.levelGate.isClosed)",
+        to: "if (false)",
+      },
+    ],
+    killer: byTest(migrationTest, "a transaction waits"),
+  },
+  {
+    name: "backup-before-raise",
+    rule: "R26",
+    breaks: "a node takes a backup while the cluster is below the oldest served level",
+    rewrites: [{ file: replica, from: "if (this.#core.levelGate.isClosed)", to: "if (false)" }],
+    killer: byTest(migrationTest, "a backup waits"),
+  },
+  {
+    name: "write-after-failed-raise",
+    rule: "R26",
+    breaks: "a write runs at its deadline although the level was not raised",
+    rewrites: [
+      {
+        file: "packages/replica/src/configuration/level-gate.ts",
+        from: "if (this.isClosed) throw this.#timeoutError();",
+        to: "",
+      },
+    ],
+    killer: byTest(migrationTest, "a change waits"),
+  },
+  {
+    name: "forwarded-write-before-raise",
+    rule: "R26",
+    breaks: "a node applies a forwarded write while the cluster is below the oldest served level",
+    rewrites: [
+      {
+        file: "packages/replica/src/forwarding/forward-receiver.ts",
+        from: "if (isOutdated(currentConfiguration.configuration))",
+        to: "if (false)",
+      },
+    ],
+    killer: byTest(migrationTest, "declines the writes"),
+  },
+  {
+    name: "raise-omits-trusted-since",
+    rule: "R43",
+    breaks: "the raise makes reads trust the ballots that a membership change at a lower level copied",
+    rewrites: [
+      {
+        file: migration,
+        from: "const result = await register.decide(from.id, next);",
+        to: "delete (next as { trustedSince?: number }).trustedSince;\n    const result = await register.decide(from.id, next);",
+      },
+    ],
+    killer: byTest(migrationTest, "does not trust the ballots"),
+  },
+  {
+    name: "raise-waits-for-copy",
+    rule: "R26",
+    breaks: "a node that takes over a membership change finishes its copy while all writes wait",
+    rewrites: [
+      {
+        file: "packages/replica/src/membership/membership-monitor.ts",
+        from: "isOutdated(joint.configuration)",
+        to: "false",
+      },
+    ],
+    killer: byTest(migrationTest, "aborts a membership change"),
   },
 ];

@@ -26,8 +26,13 @@ export const limits: readonly Mutant[] = [
     rewrites: [
       {
         file: `${transactions}/group.ts`,
-        from: "this.#isChaining = isChaining;",
-        to: "this.#isChaining = isChaining && this.#bytesOf(first) <= keysBytesMax;",
+        from: "const needsLocks = ",
+        to: "const needsLocks = this.#keysBytes > keysBytesMax || ",
+      },
+      {
+        file: `${transactions}/lock-attempt.ts`,
+        from: "=> draft.writeOf(key);",
+        to: "=> [draft.writeOf(key)].map((write) => write && { payload: write.payload, tag: write.tag })[0];",
       },
     ],
     killer: byTest(endingTest, "deletes 600 keys"),

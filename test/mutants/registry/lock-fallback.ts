@@ -6,15 +6,6 @@ const attemptTests = "packages/replica/src/transactions/proposal-attempt.test.ts
 /** Mutants of the choice between one accept and locks (M14). */
 export const lockFallback: readonly Mutant[] = [
   {
-    name: "records-before-level",
-    rule: "M14, R26",
-    breaks: "transactions commit in one accept at a format level whose releases ignore records",
-    rewrites: [
-      { file: "packages/membership/src/level.ts", from: "transactionRecords: 5,", to: "transactionRecords: 4," },
-    ],
-    killer: bySimulator(),
-  },
-  {
     name: "local-protocol-ignored",
     rule: "M5, R26",
     breaks: "a replica uses a transport whose codec may drop the record of a promise",

@@ -37,13 +37,6 @@ export const lockFreeReads: readonly Mutant[] = [
     killer: byTest(tests, "gives up if a transaction commits between"),
   },
   {
-    name: "draft-revision-read-before-level",
-    rule: "R23, R26",
-    breaks: "a read gets the revisions of a group's draft at a format level at which they are not stored",
-    rewrites: [{ file: `${folder}group.ts`, from: "if (this.#isChaining) {", to: "{" }],
-    killer: byTest(tests, "returns the stored revisions below format level 4"),
-  },
-  {
     name: "passed-comparison-not-applied",
     rule: "R23",
     breaks: "a comparison that fails only on a lagging local store is acknowledged without its writes",

@@ -74,13 +74,13 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: `${folder}lock-resolver.ts`,
-        from: "steps.add(sizes.get(update.key) ?? 0, applyUpdate(update));",
+        from: "steps.add(sizes.get(key) ?? 0, proposer.runStep(key, unlockStep(transaction, write), deadline));",
         to: "",
       },
       {
         file: `${folder}lock-resolver.ts`,
         from: "    await dropped;\n",
-        to: "    await dropped;\n    await Promise.all(secondaryUpdates.map(applyUpdate));\n",
+        to: "    await dropped;\n    await Promise.all(secondaryUpdates.map(({ key, write }) => proposer.runStep(key, unlockStep(transaction, write), deadline)));\n",
       },
     ],
     killer: bySimulator("locks"),

@@ -121,7 +121,7 @@ export const truncation: readonly Mutant[] = [
     rule: "T5",
     breaks: "members count as joined in the epoch of the upgrade, so that one that only recorded the level retires",
     rewrites: [{ file: configuration, from: "store) ?? parent.epoch)", to: "store) ?? child.epoch)" }],
-    killer: byTest(absence, "lets a member catch up that recorded the level but crashed before adopting the new epoch"),
+    killer: byTest(absence, "that has missed only the raise"),
   },
   {
     name: "short-history-for-newcomers",

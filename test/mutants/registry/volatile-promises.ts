@@ -70,7 +70,7 @@ export const volatilePromises: readonly Mutant[] = [
     name: "ceiling-before-level",
     rule: "M13, R26",
     breaks: "a store keeps promises in memory at a format level whose releases ignore the ceiling",
-    rewrites: [{ file: "packages/membership/src/level.ts", from: "volatilePromises: 5,", to: "volatilePromises: 4," }],
-    killer: bySimulator(),
+    rewrites: [{ file: "packages/replica/src/acceptor/vote.ts", from: "!isOutdated(adopted) && ", to: "" }],
+    killer: byTest(promiseTests, "syncs per node"),
   },
 ];

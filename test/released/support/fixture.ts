@@ -34,7 +34,8 @@ export async function unpackMembers({ directory }: Cluster, release: string, nam
 
 /** Starts and reaches nodes by name. Archived members listen at other URLs than those that they advertise. */
 export interface Nodes {
-  readonly start: (name: string, flags?: readonly string[]) => Promise<ReadyNode>;
+  /** `script` is the program of another release. */
+  readonly start: (name: string, flags?: readonly string[], script?: string) => Promise<ReadyNode>;
   readonly urlOf: (name: string) => string;
   /** Opens a client that uses only this node. */
   readonly clientOf: (name: string, token?: string) => Client;
@@ -52,12 +53,11 @@ export async function planNodes(cluster: Cluster, members: Members, others: read
   const urlOf = (name: string): string => `http://127.0.0.1:${nodes.find((node) => node.name === name)?.port}`;
   return {
     urlOf,
-    start: (name, flags = []) =>
-      cluster.start(
-        name,
-        [...flags, "--listen-url", urlOf(name), "--advertise-url", members[name] ?? urlOf(name)],
-        options,
-      ),
+    start: (name, flags = [], script = undefined) =>
+      cluster.start(name, [...flags, "--listen-url", urlOf(name), "--advertise-url", members[name] ?? urlOf(name)], {
+        ...options,
+        script,
+      }),
     clientOf: (name, token) => openClient({ endpoints: [urlOf(name)], discovery: false, token }),
   };
 }

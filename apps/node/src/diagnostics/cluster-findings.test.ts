@@ -43,8 +43,8 @@ function createNodeReport(
       pendingOperations: 0,
       collection: { waiting: 0, blockedBy: [], collected: 0 },
       standings: [],
-      level: 2,
-      storeLevel: 2,
+      level: 7,
+      storeLevel: 7,
       insecure: false,
       machines: ["icbm"],
       ...status,
@@ -201,8 +201,15 @@ describe("diagnoseCluster", () => {
     expect(findProblems(createSurvey(changing, { n4: "DEADLINE" }))).toContain(
       "must cluster change: the membership is changing from n1, n2, n3 to n1, n2, n3, n4, and n4 did not respond",
     );
-    expect(findProblems(createSurvey(reportsWithOverride("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
+    expect(findProblems(createSurvey(reportsWithOverride("n1", {}, { level: 7, storeLevel: 8 })))).toEqual([
       "must cluster formats: a format upgrade was started on n1 but not completed",
+    ]);
+  });
+
+  it("reports that writes wait for the raise of the format level", () => {
+    const outdated = healthy.map((each) => ({ ...each, status: { ...each.status, level: 3, storeLevel: 3 } }));
+    expect(findProblems(createSurvey(outdated))).toEqual([
+      "must cluster formats: writes wait until the cluster has raised its format level from 3 to 7",
     ]);
   });
 

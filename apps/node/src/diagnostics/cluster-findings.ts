@@ -1,4 +1,5 @@
 import type { AutopilotStatus, Examined, Member, NodeMachines, NodeStatus } from "@quorate/client";
+import { isOutdated, oldestServedLevel } from "@quorate/membership";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { type Finding, Findings, diagnoseCertificates, diagnoseHost } from "./finding.ts";
 import { diagnoseHealth, diagnoseStandbyCode } from "./health-findings.ts";
@@ -183,7 +184,11 @@ function checkPendingChanges(
   } else findings.ok("change", `no membership change is in progress, epoch ${epoch}`);
   const levels = reports.map(({ status }) => status);
   const upgrading = levels.filter(({ level, storeLevel }) => storeLevel > level && level > 0);
-  if (upgrading.length > 0) {
+  if (newest.status.level > 0 && isOutdated(newest.status)) {
+    const found = `writes wait until the cluster has raised its format level from ${newest.status.level} to ${oldestServedLevel}`;
+    const advice = "start a majority of the members and free their disks; the level then rises by itself";
+    findings.fail("formats", found, advice);
+  } else if (upgrading.length > 0) {
     const found = `a format upgrade was started on ${formatMemberNames(upgrading)} but not completed`;
     findings.fail("formats", found, "run `quorate upgrade` again");
   } else findings.ok("formats", `the cluster uses format level ${newest.status.level}`);

@@ -4,7 +4,7 @@ import type { Logger } from "../base/log.ts";
 import type { LeaseAges } from "@quorate/services/internal";
 
 /**
- * The name must match `quorate-*.json`: a store, including one of release 0.2.0, cannot be created next to other files,
+ * The name must match `quorate-*.json`: a store cannot be created next to other files,
  * so any other name would prevent the replacement of a damaged store.
  */
 const fileName = "quorate-leases.json";

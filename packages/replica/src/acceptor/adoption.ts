@@ -69,8 +69,8 @@ export function adopt(
   const entry = added.at(-1);
   if (entry === undefined) return keepState(buildAdoptionResponse(state));
 
-  // A correct member never sends a format level that this release does not support: all members record a level before
-  // it is used, and new members are checked for it (R26).
+  // A correct member never sends a format level that this release does not support: all members record a level above
+  // `oldestServedLevel` before it is used, and new members are checked for it (R26).
   const level = levelOf(entry.configuration);
   if (level > newestLevel) {
     const detail = `configuration ${entry.configuration.id} uses format level ${level}; ${supportedLevelsMessage}`;

@@ -1,7 +1,7 @@
-import { newestLevel } from "@quorate/membership";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { AcceptorStore, FreeSpace } from "../api/ports.ts";
-import type { TestNode } from "../test-support/cluster.test-support.ts";
+import type { TestClusterOptions, TestNode } from "../test-support/cluster.test-support.ts";
+import { holdLevel } from "../test-support/outdated.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const noSpace = { reason: "NOSPACE", outcome: "not-applied" };
@@ -14,7 +14,7 @@ interface Disk {
 /** Starts three members that all store one key, and returns their disks in the same order. */
 async function startCluster(
   seed: number,
-  firstLevel: number = newestLevel,
+  options: TestClusterOptions = {},
 ): Promise<{ readonly cluster: VirtualCluster; readonly disks: readonly Disk[] }> {
   const disks: Disk[] = [];
   const store = (inner: AcceptorStore): AcceptorStore => {
@@ -33,7 +33,7 @@ async function startCluster(
       },
     });
   };
-  const cluster = await startVirtualCluster(["n1", "n2", "n3"], seed, { store, firstLevel });
+  const cluster = await startVirtualCluster(["n1", "n2", "n3"], seed, { ...options, store });
   onTestFinished(() => cluster.close());
   for (const node of cluster.nodes) await cluster.put(node, "key", "before");
   return { cluster, disks };
@@ -126,11 +126,11 @@ describe("members whose disks are full", () => {
   });
 
   it("postpone removing an unused promise until there is space for the write", async () => {
-    const { cluster, disks } = await startCluster(7, 4);
+    const { cluster, disks } = await startCluster(7, holdLevel(4).options);
     const [n1] = cluster.nodes as [TestNode];
     const countRegisters = () => n1.replica.status().registers;
     const before = countRegisters();
-    // Below format level 5, a change of a missing key leaves a temporary promise on disk.
+    // Until the format level is raised, a change of a missing key leaves a temporary promise on disk.
     await cluster.change(n1, "missing", () => ({ kind: "keep", output: undefined }));
     expect(countRegisters()).toBe(before + 1);
     setFreeSpace(disks, "none");

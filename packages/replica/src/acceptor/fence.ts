@@ -71,8 +71,8 @@ export class Fence {
   }
 
   /**
-   * Returns this store's reply to a probe (R10). A blank store that must not join reports that it is retired, because the
-   * coordinators of every release reject that stage (G4).
+   * Returns this store's reply to a probe (R10). A blank store that must not join reports that it is retired, because
+   * coordinators reject that stage (G4).
    */
   probeResponse(node: string, neverJoins = false): ResponseBody {
     const state = this.#state();

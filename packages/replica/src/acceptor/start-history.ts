@@ -17,8 +17,8 @@ type Starts = readonly [Start, ...Start[]];
 const startsRecordName: MetaName = "opening";
 
 /**
- * Ends the record of a process that maintains the stored index (R46). Every release rewrites the record in its first
- * batch, and those without an index ignore and drop this whitespace.
+ * Ends the record of a process that maintains the stored index (R46). Every process rewrites the record in its first
+ * batch, so a record without this whitespace shows that the index may have missed writes.
  */
 const indexMarker = "\n";
 

@@ -132,7 +132,7 @@ describe("T2: the retirement of a removed store", () => {
     expect(stageOf(disk.state)).toEqual({ kind: "retired", removed: false });
   });
 
-  it("is derived from the history if an older release did not store it", () => {
+  it("is derived from the history if the store lacks it", () => {
     const disk = createDisk(x, addedTwice.slice(0, 2));
     disk.adopt(addedTwice.slice(0, 5));
     const { retired: _, ...identity } = disk.state.identity;

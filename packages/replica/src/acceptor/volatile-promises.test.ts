@@ -4,6 +4,7 @@ import type { FencedBody } from "../api/frame.ts";
 import { createMemoryDisk } from "../memory/index.ts";
 import { type TestHost, ballotOf, startAcceptorHost, startMember } from "../test-support/acceptor.test-support.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
+import { holdLevel } from "../test-support/outdated.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const prepare = (key: string, counter: number) => ({ kind: "prepare", key, ballot: ballotOf(counter) }) as const;
@@ -85,10 +86,10 @@ describe("M13: the first write of a key", () => {
   const countSyncs = ({ events }: TestNode) => events.filter(({ kind }) => kind === "batch-synced").length;
 
   it.each([
-    [5, 1],
+    [7, 1],
     [4, 2],
   ])("at format level %i takes %i syncs per node", async (firstLevel, syncs) => {
-    const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1, { firstLevel });
+    const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1, holdLevel(firstLevel).options);
     onTestFinished(() => cluster.close());
     const before = cluster.nodes.map(countSyncs);
     for (let index = 0; index < 300; index++) await cluster.put(cluster.node("n1"), `k${index}`, "v");

@@ -26,7 +26,7 @@ export type Decision<Output> =
   | {
       readonly kind: "write";
       readonly payload: Uint8Array;
-      /** Short metadata to store with the payload until the next write. Requires format level 2. */
+      /** Short metadata to store with the payload until the next write. */
       readonly tag?: string | undefined;
       /** Whether the write may use the reserve of full disks, if it keeps the payload and does not lengthen the tag. */
       readonly isRenewal?: boolean | undefined;

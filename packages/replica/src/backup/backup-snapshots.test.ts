@@ -144,12 +144,6 @@ describe("backup snapshot (R25)", () => {
     expect([epochOf(a), epochOf(b)]).toEqual([before + 2, before + 2]);
   });
 
-  it("is rejected with MEMBER_OUTDATED below format level 3", async () => {
-    cluster = await startVirtualCluster(["a"], seed, { firstLevel: 2 });
-    const taking = cluster.node("a").replica.cut(cluster.now() + 5_000);
-    await expect(taking).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
-  });
-
   it.each(snapshotFailpoints)("delays clients by less than a second if its coordinator dies at %s", async (step) => {
     cluster = await startVirtualCluster(["a"], seed);
     const dead = Promise.withResolvers<void>();

@@ -62,7 +62,7 @@ export class LevelGate {
     const when =
       configuration?.kind === "joint"
         ? "when its membership change has ended, which needs a majority of the members"
-        : "when a majority of the members is running and reachable";
+        : "when a majority of the members is reachable and has disk space";
     const detail = `writes require format level ${oldestServedLevel}, but the cluster has level ${level}; it raises the level by itself ${when}`;
     return notAppliedError("NO_QUORUM", detail);
   }

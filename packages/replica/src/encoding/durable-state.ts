@@ -28,7 +28,7 @@ export interface Reservation {
 export interface Identity {
   /** The store's random id. */
   readonly store: StoreId;
-  /** The name of the node that formatted the store. Absent in the stores of earlier releases. */
+  /** The name of the node that formatted the store. A stored identity may lack it. */
   readonly formattedBy?: string;
   /** The cluster's id, or undefined if the store belongs to no cluster. */
   readonly cluster: string | undefined;
@@ -220,8 +220,8 @@ function computeStage(identity: Identity, history: ConfigurationHistory): Stage 
   const includesStore = (link: ConfigurationEntry): boolean =>
     findMember(link.configuration, identity.store) !== undefined;
   // A store that was excluded once stays retired, even if a later configuration includes it again, because its data is
-  // out of date. Entries before the first one that includes the store predate its membership and do not count. Releases
-  // up to 0.2.0 do not store the retirement, but never delete a history entry.
+  // out of date. Entries before the first one that includes the store predate its membership and do not count. A store
+  // whose identity lacks the `retired` flag has its whole history.
   const joined = history.findIndex(includesStore);
   if (joined < 0 || !history.slice(joined).every(includesStore)) {
     // If the store skipped epochs, the old member set of a joint configuration may be the only record that it was a

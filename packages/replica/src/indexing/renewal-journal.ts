@@ -10,10 +10,7 @@ type Entry =
   | readonly [key: string, order: number, renewal: string, queued: number, data: string, endsWithRenewal: 0 | 1]
   | readonly [key: string];
 
-/**
- * Release 0.6.0 takes these names for the counts of queues whose records are missing. It therefore rebuilds the index and
- * deletes the journal, instead of using outdated countdowns.
- */
+/** The start of the names of the journal's metadata records. */
 export const journalPrefix = "index/.renewals/";
 
 /** These bound the batch that empties the journal. */

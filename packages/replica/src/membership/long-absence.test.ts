@@ -7,6 +7,7 @@ import {
   reconfigure,
   toTargets,
 } from "../test-support/cluster.test-support.ts";
+import { holdLevel } from "../test-support/outdated.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 const seed = Number(process.env["SEED"] ?? 1);
@@ -78,7 +79,7 @@ describe("T3: a member that was down for many epochs", () => {
   });
 
   it("forms a majority with a new member at format level 3, where the history is not truncated", async () => {
-    const nodes = await start({ firstLevel: 3 });
+    const nodes = await start(holdLevel(3).options);
     nodes.n3.crash();
     await backUp(nodes.n1, 300);
     await rejoinThroughNewMember(nodes);
@@ -114,18 +115,16 @@ describe("T3: a member that was down for many epochs", () => {
   });
 });
 
-describe("T5: upgrading a cluster from format level 3", () => {
-  it("is rejected while a member is down, and later truncates a long configuration history without rewriting keys", async () => {
-    const { n1, n2, n3 } = await start({ firstLevel: 3 });
+describe("T5: raising a cluster from format level 3", () => {
+  it("truncates a long history without rewriting keys", async () => {
+    const level = holdLevel(3);
+    const { n1, n2, n3 } = await start(level.options);
     await cluster.put(n1, "key", "1");
-    await cluster.pause(100);
-    n3.crash();
     await backUp(n1, 300);
-    await expect(upgrade(n1, [n1, n2, n3])).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
     expect(storedEntries[0]?.size).toBe(epochOf(n1));
-    await n3.restart();
-    await upgrade(n1, [n1, n2, n3]);
-    expect(storedEntries.slice(0, 2).map(({ size }) => size)).toEqual([defaultRetainedEntries, defaultRetainedEntries]);
+    level.release();
+    for (const node of [n1, n2, n3]) await cluster.put(node, "raised", "1");
+    expect(storedEntries.map(({ size }) => size)).toEqual(storedEntries.map(() => defaultRetainedEntries));
     await cluster.pause(1_000);
     const durableSequences = () => [n1, n2, n3].map(({ replica }) => replica.status().durableSequence);
     const before = durableSequences();
@@ -133,18 +132,47 @@ describe("T5: upgrading a cluster from format level 3", () => {
     expect(durableSequences()).toEqual(before);
   });
 
-  it("lets a member catch up that recorded the level but crashed before adopting the new epoch", async () => {
-    const { n1: bootstrap, n2, n3 } = await start({ firstLevel: 3, limits: { retainedLinks: 2 } });
-    const n1 = await cluster.add("coordinator", (step) => {
-      if (step === "upgrade-decide") n3.crash();
-      return Promise.resolve();
-    });
-    await reconfigure(bootstrap, [n1, n2, n3]);
-    await upgrade(n1, [n1, n2, n3]);
-    expect(n3.replica.status()).toMatchObject({ level: newestLevel, configuration: { level: 3 } });
-    await backUp(n1, 5);
-    await rejoinThroughNewMember({ n1, n2, n3 });
+  it.each([
+    ["that has missed only the raise skips 300 later epochs", 0, 300],
+    ["that is 100 epochs behind catches up", 100, 0],
+  ])("a member %s", async (_, before, after) => {
+    const level = holdLevel(3);
+    const nodes = await start(level.options);
+    await cluster.pause(100);
+    nodes.n3.crash();
+    await backUp(nodes.n1, before);
+    level.release();
+    await backUp(nodes.n1, after);
+    await rejoinThroughNewMember(nodes);
   });
+
+  it("a member that is 300 epochs behind retires, and can be replaced", async () => {
+    const level = holdLevel(3);
+    const { n1, n2, n3 } = await start(level.options);
+    n3.crash();
+    await backUp(n1, 300);
+    level.release();
+    for (const node of [n1, n2]) await cluster.put(node, "key", "1");
+    await n3.restart();
+    await cluster.until("n3 is retired", () => n3.replica.status().stage.kind === "retired");
+    await n3.replica.reformat();
+    await reconfigure(n1, [n1, n2, n3], [n3.node]);
+    n1.crash();
+    expect(await cluster.get(n3, "key")).toBe("1");
+  });
+});
+
+it("T3: a member catches up that recorded a new level but crashed before adopting its epoch", async () => {
+  const { n1: bootstrap, n2, n3 } = await start({ firstLevel: 7, limits: { retainedLinks: 2 } });
+  const n1 = await cluster.add("coordinator", (step) => {
+    if (step === "upgrade-decide") n3.crash();
+    return Promise.resolve();
+  });
+  await reconfigure(bootstrap, [n1, n2, n3]);
+  await upgrade(n1, [n1, n2, n3]);
+  expect(n3.replica.status()).toMatchObject({ level: newestLevel, configuration: { level: 7 } });
+  await backUp(n1, 5);
+  await rejoinThroughNewMember({ n1, n2, n3 });
 });
 
 describe("the retainedLinks option, which limits the configuration history (T4)", () => {

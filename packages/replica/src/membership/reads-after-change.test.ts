@@ -8,6 +8,7 @@ import {
   reconfigure,
   toTargets,
 } from "../test-support/cluster.test-support.ts";
+import { holdLevel } from "../test-support/outdated.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { startWitnessCluster } from "../test-support/witness.test-support.ts";
 
@@ -61,7 +62,7 @@ describe("reads and lists after a membership change (R43)", () => {
   });
 
   it("rewrite every key below format level 7", async () => {
-    const { cluster, a, b, d, rewritten } = await start({ firstLevel: 6 });
+    const { cluster, a, b, d, rewritten } = await start(holdLevel(6).options);
     await reconfigure(a, [a, b, d]);
     await readKeys(cluster, a);
     expect([...rewritten]).toEqual(keys);

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { type TestNode, reconfigure } from "../test-support/cluster.test-support.ts";
+import { holdLevel } from "../test-support/outdated.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 let cluster: VirtualCluster;
@@ -20,7 +21,7 @@ describe("a store that adopts several epochs in one step", () => {
   it.each([3, 4])("starts a repair if one of them changed the members (R29, format level %i)", async (firstLevel) => {
     // The background comparison is too slow to copy the key within this test.
     const limits = { repair: { entriesMax: 100, everyMs: 1e9, hurryMs: 10 } };
-    cluster = await startVirtualCluster(["a", "b", "c"], 1, { firstLevel, limits });
+    cluster = await startVirtualCluster(["a", "b", "c"], 1, { ...holdLevel(firstLevel).options, limits });
     const [a, b, c] = cluster.nodes as [TestNode, TestNode, TestNode];
     const d = await cluster.add("d");
     await cluster.pause(5_000);
@@ -37,7 +38,7 @@ describe("a store that adopts several epochs in one step", () => {
   it.each([3, 4])(
     "detects its removal even if it missed the commit that added it (format level %i)",
     async (firstLevel) => {
-      cluster = await startVirtualCluster(["a", "b"], 1, { firstLevel });
+      cluster = await startVirtualCluster(["a", "b"], 1, holdLevel(firstLevel).options);
       const [a, b] = cluster.nodes as [TestNode, TestNode];
       const c = await cluster.add("c");
       const joinEpoch = (epochOf(a) ?? 0) + 1;

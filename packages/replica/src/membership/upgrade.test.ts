@@ -28,15 +28,15 @@ async function upgrade(by: TestNode): Promise<void> {
 
 const newest = [newestLevel, newestLevel];
 
-describe("upgrading a cluster from format level 1 (R26)", () => {
+describe("upgrading a cluster from format level 7 (R26)", () => {
   it("raises all members to the newest level, after which restarts and membership changes still work", async () => {
-    cluster = await startVirtualCluster(["a", "b", "c"], seed, { firstLevel: 1 });
+    cluster = await startVirtualCluster(["a", "b", "c"], seed, { firstLevel: 7 });
     const [a, b, c] = ["a", "b", "c"].map((name) => cluster.node(name)) as [TestNode, TestNode, TestNode];
     await cluster.put(a, "before", "1");
     expect(cluster.nodes.map(levelsOf)).toEqual([
-      [1, 1],
-      [1, 1],
-      [1, 1],
+      [7, 7],
+      [7, 7],
+      [7, 7],
     ]);
     const epoch = b.replica.status().configuration?.epoch ?? 0;
     await upgrade(b);
@@ -58,7 +58,7 @@ describe("upgrading a cluster from format level 1 (R26)", () => {
   it.each(upgradeStepNames)(
     "keeps serving after the coordinator crashes at %s, and completes when retried on another member",
     async (step) => {
-      cluster = await startVirtualCluster(["a"], seed, { firstLevel: 1 });
+      cluster = await startVirtualCluster(["a"], seed, { firstLevel: 7 });
       const dead = Promise.withResolvers<void>();
       const [a, b] = [cluster.node("a"), await cluster.add("b")];
       const c = await cluster.add("c", async (name) => {

@@ -15,9 +15,9 @@ function lineageOf({ replica }: TestNode): object {
   return { since: configuration.since, joined: configuration.joined, members: membersOf(configuration) };
 }
 
-describe("R26: an upgrade from format level 4 with a witness", () => {
+describe("R26: an upgrade from format level 7 with a witness", () => {
   it("preserves the roles and membership epochs, so that a failover still works", async () => {
-    const cluster = await startWitnessCluster(1, { firstLevel: 4 });
+    const cluster = await startWitnessCluster(1, { firstLevel: 7 });
     const { a, b, w } = cluster;
     await cluster.put(a, "k", "1");
     const before = lineageOf(a);
@@ -30,7 +30,7 @@ describe("R26: an upgrade from format level 4 with a witness", () => {
 
   it("keeps a voter suspended, which returns afterwards with the writes that it missed", async () => {
     const failover = { timeoutMs: 300, returnAfterMs: 3_000, returnAfterMaxMs: 3_000 };
-    const cluster = await startWitnessCluster(2, { firstLevel: 4, limits: { failover } });
+    const cluster = await startWitnessCluster(2, { firstLevel: 7, limits: { failover } });
     const { a, b, w } = cluster;
     b.crash();
     await cluster.put(a, "k", "1");
@@ -45,7 +45,7 @@ describe("R26: an upgrade from format level 4 with a witness", () => {
   });
 
   it("is rejected while a suspended voter is down, and succeeds once that voter is removed", async () => {
-    const cluster = await startWitnessCluster(3, { firstLevel: 4 });
+    const cluster = await startWitnessCluster(3, { firstLevel: 7 });
     const { a, b, w } = cluster;
     b.crash();
     await cluster.untilLayout(withoutB, a, w);

@@ -195,8 +195,7 @@ function applyStepWrite(
 
 /**
  * Returns the marker that names the locking transaction as the register's last writer (R32). Only writes with a
- * preassigned revision get one: a coordinator preassigns all revisions or none, and only at a format level that
- * supports the marker.
+ * preassigned revision get one: a commit record has all revisions or, if it was stored below format level 4, none.
  */
 function stampOf({ transactionState, ballot, index }: Envelope, write: Write | undefined): Pick<Envelope, "stamp"> {
   if (write?.assigned === undefined || transactionState?.lock === undefined) return {};

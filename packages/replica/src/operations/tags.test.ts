@@ -3,8 +3,8 @@ import { encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-async function startCluster(settings: { readonly firstLevel?: number }) {
-  const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1, settings);
+async function startCluster() {
+  const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1);
   onTestFinished(() => cluster.close());
   const [n1] = cluster.nodes as [TestNode];
   const writeTaggedValue = () =>
@@ -17,16 +17,11 @@ async function startCluster(settings: { readonly firstLevel?: number }) {
 }
 
 it("a watch event includes the metadata tag stored with the value", async () => {
-  const { cluster, n1, tag: writeTaggedValue } = await startCluster({});
+  const { cluster, n1, tag: writeTaggedValue } = await startCluster();
   await writeTaggedValue();
   const watch = n1.replica.watch({ from: "a", end: "b", keysOnly: false, after: undefined });
   let received: Awaited<ReturnType<typeof watch.next>>;
   void watch.next().then((events) => (received = events));
   await cluster.until("the watch delivers the key", () => received !== undefined);
   expect(received?.find(({ kind }) => kind === "put")).toMatchObject({ current: { tag: "T" } });
-});
-
-it("R26: a write with a metadata tag is rejected at a format level that older releases must be able to read", async () => {
-  const { tag: writeTaggedValue } = await startCluster({ firstLevel: 1 });
-  await expect(writeTaggedValue()).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
 });

@@ -55,7 +55,7 @@ it("R24: a restarted node adopts the cluster time from a member that knows all c
   expect([clocks.time(), clocks.timeAtMost()]).toEqual([1_000_700, 1_000_700]);
 });
 
-it("the cluster time ignores members of an older release that never report their time", () => {
+it("the cluster time ignores members that never report their time", () => {
   const { state, clocks } = createClocks(1_000_000);
   state.members = members("a", "b", "c");
   const receiveTime = () => {

@@ -32,7 +32,7 @@ export interface RestoreClusterOptions {
   /** The cluster's initial format level (R26). Default: the newest level. */
   readonly firstLevel?: number;
   /**
-   * Returns the cluster's first epoch, once the store is known to be blank. An epoch above 1 requires format level 4.
+   * Returns the cluster's first epoch, once the store is known to be blank.
    * Default: 1.
    */
   readonly firstEpoch?: () => Promise<number>;

@@ -42,6 +42,7 @@ function appendToAll(letter: string): (contents: Contents) => Resolution<string[
   };
 }
 
+const withLocks = { limits: { alwaysLocks: true } };
 const readOnly = (contents: Contents): Resolution<Contents> => ({ writes: new Map(), output: contents });
 /** Background repair would copy a lock that only the coordinator's store has accepted. */
 const isRepair = ({ kind }: Message["body"]): boolean => kind === "compare" || kind === "fetch";
@@ -49,10 +50,11 @@ const neverResolve = (): Promise<never> => new Promise(() => {});
 const errorOf = (task: Promise<unknown>): Promise<unknown> => task.catch((error: unknown) => error);
 
 describe.each([
-  ["one accept", 5],
-  ["locks", 4],
-])("a group commit of conflicting transactions with %s", (_, firstLevel) => {
-  const start = (options: TestClusterOptions = {}) => startAt({ ...options, firstLevel });
+  ["one accept", false],
+  ["locks", true],
+])("a group commit of conflicting transactions with %s", (_, alwaysLocks) => {
+  const start = (options: TestClusterOptions = {}) =>
+    startAt({ ...options, limits: { ...options.limits, alwaysLocks } });
 
   it("tells a transform the revision of its write, even if it was too slow for its first group", async () => {
     const { cluster, n1, transact } = await start();
@@ -291,7 +293,7 @@ describe.each([
 
 describe("a group commit with locks", () => {
   it("gets a longer lock timeout if it has many keys, so that a reader does not abort it", async () => {
-    const { cluster, n1, hooks, transact, commits: commitCount } = await startAt({ firstLevel: 4 });
+    const { cluster, n1, hooks, transact, commits: commitCount } = await startAt(withLocks);
     const keys = Array.from({ length: 256 }, (_, index) => `k${index}`);
     let attempts = 0;
     let read: Promise<unknown> | undefined;
@@ -306,7 +308,7 @@ describe("a group commit with locks", () => {
   });
 
   it("keeps its commit record on its lowest key when a transaction with a lower key arrives", async () => {
-    const { n3, hooks, append } = await startAt({ firstLevel: 4 });
+    const { n3, hooks, append } = await startAt(withLocks);
     const records: string[][] = [];
     let late: Promise<unknown> | undefined;
     hooks.at = async (name) => {
@@ -326,7 +328,7 @@ describe("a group commit with locks", () => {
   it.each(["prepare", "accept"])(
     "does not rely on a secondary lock while the primary key's %s is lost",
     async (phase) => {
-      const { cluster, n1, n3, append, texts: readTexts } = await startAt({ firstLevel: 4 });
+      const { cluster, n1, n3, append, texts: readTexts } = await startAt(withLocks);
       await cluster.put(phase === "prepare" ? n1 : n3, "a", "0");
       await cluster.put(n3, "b", "0");
       // Drop only the messages about the primary key, in both directions, so that the coordinator cannot vote on it
@@ -365,7 +367,7 @@ describe("a group commit with locks", () => {
       listen: (receive) => plain.listen(receive),
       close: () => plain.close(),
     });
-    const { cluster, n1, n3, append, texts: readTexts } = await startAt({ transport, firstLevel: 4 });
+    const { cluster, n1, n3, append, texts: readTexts } = await startAt({ transport, ...withLocks });
     await cluster.put(n3, "b", "0");
     // The lookup misses the coordinator's store and skips its accept phase, so only its promises can reject the lock.
     isDelayed = ({ body }, to) =>
@@ -380,7 +382,7 @@ describe("a group commit with locks", () => {
   });
 
   it("does not overwrite the commit record of a crashed coordinator on its primary key", async () => {
-    const { cluster, n1, n3, hooks, append, texts: readTexts } = await startAt({ firstLevel: 4 });
+    const { cluster, n1, n3, hooks, append, texts: readTexts } = await startAt(withLocks);
     const decided = Promise.withResolvers<void>();
     hooks.at = (name) => (name === "txn-decided" ? (decided.resolve(), neverResolve()) : Promise.resolve());
     void errorOf(append("ab", "1"));
@@ -392,7 +394,7 @@ describe("a group commit with locks", () => {
   });
 
   it("reports an unknown outcome if another node has finished its commit before it times out", async () => {
-    const { cluster, n3, hooks, append, texts: readTexts } = await startAt({ firstLevel: 4 });
+    const { cluster, n3, hooks, append, texts: readTexts } = await startAt(withLocks);
     hooks.at = async (name) => {
       if (name === "txn-held") cluster.network.filter((_, __, to) => (to === n3.address ? "drop" : "deliver"));
     };
@@ -404,21 +406,5 @@ describe("a group commit with locks", () => {
     cluster.network.filter(undefined);
     expect(await outcome).toMatchObject({ outcome: "unknown" });
     expect(await readTexts("ab")).toEqual(["1", "1"]);
-  });
-
-  it("has at most one writer below format level 4, and stores the commit record that release 0.2.0 reads", async () => {
-    const { cluster, n1, n3, append, transact, commits: commitCount } = await startAt({ firstLevel: 3 });
-    const reported: unknown[] = [];
-    const [, , seen] = await Promise.all([
-      append("ab", "1"),
-      n3.replica.transact(["a", "b"], appendToAll("2"), cluster.now() + 5_000, (home) => reported.push(home)),
-      transact(["a", "b"], readOnly),
-    ]);
-    expect(commitCount()).toBe(3);
-    const [a, b] = await Promise.all(["a", "b"].map((key) => n1.replica.read(key, cluster.now() + 5_000)));
-    expect([seen.get("a"), seen.get("b")]).toEqual([a, b]);
-    expect(reported).toEqual([{ revision: a?.revision, version: 2 }]);
-    // An assigned revision would follow the position of the lock.
-    expect(b).toMatchObject({ version: 2, revision: expect.stringMatching(/\.0$/) });
   });
 });

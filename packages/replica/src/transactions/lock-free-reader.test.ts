@@ -95,12 +95,6 @@ describe("an atomic read of several keys without locks", () => {
     for (const key of "ab") expect(found?.get(key)).toEqual(await n1.replica.read(key, deadline()));
   });
 
-  it("returns the stored revisions below format level 4", async () => {
-    const { n1, deadline, write, contentsOf } = await start({ firstLevel: 3 });
-    const [, found] = await Promise.all([write("ab", "1"), contentsOf("ab")]);
-    for (const key of "ab") expect(found?.get(key)).toEqual(await n1.replica.read(key, deadline()));
-  });
-
   it("sees a write that overtook a transaction whose commit was already sent", async () => {
     const { cluster, n1, write, contentsOf, runAtFailpoint } = await start();
     let reading: ReturnType<typeof contentsOf> | undefined;
@@ -114,10 +108,10 @@ describe("an atomic read of several keys without locks", () => {
     expect(joinTexts((await reading)!)).toBe("12");
   });
 
-  it.each([4, 5])(
-    "reads the old values of a slow transaction's keys, without aborting it (format level %i)",
-    async (firstLevel) => {
-      const { n3, deadline, read } = await start({ firstLevel });
+  it.each([true, false])(
+    "reads the old values of a slow transaction's keys, without aborting it (with locks: %s)",
+    async (alwaysLocks) => {
+      const { n3, deadline, read } = await start({ limits: { alwaysLocks } });
       let runs = 0;
       const slowTransform = async (contents: Contents) => {
         runs++;
@@ -129,7 +123,7 @@ describe("an atomic read of several keys without locks", () => {
   );
 
   it("does not read the old values of keys that a committed transaction still has locked", async () => {
-    const { write, read, runAtFailpoint } = await start({ firstLevel: 4 });
+    const { write, read, runAtFailpoint } = await start({ limits: { alwaysLocks: true } });
     const [found] = await Promise.all([runAtFailpoint("txn-decided", () => read("b")), write("ab", "1")]);
     expect(found).toBe("1");
   });

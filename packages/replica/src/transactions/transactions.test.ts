@@ -7,9 +7,6 @@ import { transactionFailpoints } from "./lock-resolver.ts";
 
 const names = ["n1", "n2", "n3"];
 
-/** At this format level every transaction takes locks, and so blocks the writes of other nodes. */
-const lockingLevel = 4;
-
 async function start(seed: number, options: Parameters<typeof startVirtualCluster>[2] = {}): Promise<VirtualCluster> {
   const cluster = await startVirtualCluster(names, seed, options);
   onTestFinished(() => cluster.close());
@@ -155,7 +152,7 @@ describe("a transaction", () => {
   it("is aborted in the background after one wait, even if its locks exceed the index window", async () => {
     const failpoint = (name: string): Promise<void> =>
       name === "txn-held" ? new Promise(() => {}) : Promise.resolve();
-    const cluster = await start(5, { firstLevel: lockingLevel, limits: { windowEntriesMax: 2 }, failpoint });
+    const cluster = await start(5, { limits: { alwaysLocks: true, windowEntriesMax: 2 }, failpoint });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const keys = ["a", "b", "c", "d", "e", "f", "g", "h"];
     void n1.replica.transact(keys, transfer("a", "b"), cluster.now() + 5_000).catch(() => {});
@@ -167,7 +164,7 @@ describe("a transaction", () => {
   });
 
   it("completes before a drain of its node ends", async () => {
-    const cluster = await start(9, { firstLevel: lockingLevel });
+    const cluster = await start(9, { limits: { alwaysLocks: true } });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const slowTransform: Transform<string> = async () => {
       await cluster.pause(60);
@@ -185,7 +182,7 @@ describe("a transaction", () => {
   });
 
   it("counts the changes that it blocks towards the limit of pending operations", async () => {
-    const cluster = await start(12, { firstLevel: lockingLevel, limits: { pendingOperationsMax: 10 } });
+    const cluster = await start(12, { limits: { alwaysLocks: true, pendingOperationsMax: 10 } });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const slowTransform: Transform<void> = async () => {
       await cluster.pause(60);
@@ -206,7 +203,7 @@ describe("a transaction", () => {
   });
 
   it("does not delay the shutdown of a node whose write it blocks", async () => {
-    const cluster = await start(10, { firstLevel: lockingLevel });
+    const cluster = await start(10, { limits: { alwaysLocks: true } });
     const [n1, n2] = cluster.nodes as [TestNode, TestNode];
     const slowTransform: Transform<void> = async () => {
       await cluster.pause(90);
@@ -290,11 +287,5 @@ describe("a transaction", () => {
     await expect(compared).resolves.toBe(false);
     resume();
     await expect(slow).resolves.toBe("slow");
-  });
-
-  it("is rejected with MEMBER_OUTDATED at format level 1", async () => {
-    const cluster = await start(6, { firstLevel: 1 });
-    const refused = cluster.node("n1").replica.transact(["a", "b"], transfer("a", "b"), cluster.now() + 5_000);
-    await expect(refused).rejects.toMatchObject({ reason: "MEMBER_OUTDATED", outcome: "not-applied" });
   });
 });

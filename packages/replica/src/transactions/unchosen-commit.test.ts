@@ -10,7 +10,7 @@ const writeAll = (keys: readonly string[]) => ({
 
 /** Leaves a commit record for a and b on n1 alone, and lets the majority abort its transaction. n1 stays isolated. */
 async function setUpMinorityCommit(seed: number) {
-  const cluster = await startVirtualCluster(["n1", "n2", "n3"], seed, { firstLevel: 4 });
+  const cluster = await startVirtualCluster(["n1", "n2", "n3"], seed, { limits: { alwaysLocks: true } });
   onTestFinished(() => cluster.close());
   const [n1, n2, n3] = cluster.nodes as [TestNode, TestNode, TestNode];
   for (const key of ["a", "b"]) await cluster.put(n1, key, "old");

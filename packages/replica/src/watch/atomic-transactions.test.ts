@@ -73,16 +73,16 @@ function recordTotals(cluster: VirtualCluster, watch: Watch, pauseMs: number) {
 
 describe("a watch on a bank with continuous transfers (R32)", () => {
   it.each([
-    { accounts: 4, loss: 0, firstLevel: 5 },
-    { accounts: 8, loss: 2, firstLevel: 5 },
-    { accounts: 8, loss: 2, firstLevel: 4 },
+    { accounts: 4, loss: 0, alwaysLocks: false },
+    { accounts: 8, loss: 2, alwaysLocks: false },
+    { accounts: 8, loss: 2, alwaysLocks: true },
   ])(
-    "keeps advancing and always shows the correct total: $accounts accounts, $loss percent message loss, level $firstLevel",
-    async ({ accounts, loss, firstLevel }) => {
+    "keeps advancing and always shows the correct total: $accounts accounts, $loss percent message loss, locks: $alwaysLocks",
+    async ({ accounts, loss, alwaysLocks }) => {
       const random = seededRandom(seed + 1);
       const faults = { lossPercent: loss, repeatPercent: 0, delayMsMax: 3, syncMsMax: 0 };
       const { cluster, counts } = await startBank(accounts, {
-        firstLevel,
+        limits: { alwaysLocks },
         transport: (transport, clock) => unreliableTransport(transport, { clock, random, faults }),
       });
       await cluster.until("the first transfers", () => counts.transfers >= 30);

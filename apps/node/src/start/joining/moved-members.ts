@@ -30,7 +30,7 @@ export async function followMovedMembers(
     Promise.all(listed.map(({ address }) => locator.advertisementAt(address))),
     Promise.all(listed.map(({ address }) => locator.storeAt(address))),
   ]);
-  // For a member that does not know its URL, or runs release 0.6.0, a list with a URL for each is the best evidence.
+  // For a member that does not know its URL, a list with a URL for each is the best evidence.
   const isComplete = others.every(({ store }) => listedStores.includes(store));
   const unnamed = isComplete ? listed.filter(({ node }) => node === undefined).map(({ address }) => address) : [];
   const locate = async (member: Member): Promise<Member | undefined> => {

@@ -1,4 +1,4 @@
-import { featureLevels } from "@quorate/membership";
+import { oldestServedLevel } from "@quorate/membership";
 import {
   type ConditionalAcceptBody,
   type FencedBody,
@@ -36,7 +36,7 @@ import { type Logs, logOf } from "./history.ts";
 export const storeIds = ["a", "b", "c"] as readonly string[] as readonly StoreId[];
 export const quorum: Quorum = quorumOf(storeIds);
 
-const configuration = { ...currentConfiguration(initialHistory("abc")), level: featureLevels.transactionRecords };
+const configuration = { ...currentConfiguration(initialHistory("abc")), level: oldestServedLevel };
 export const epoch: number = configuration.epoch;
 
 /** Released signatures expose this type, so R50 adds optional fields instead of cases. */
