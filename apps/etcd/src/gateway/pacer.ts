@@ -1,3 +1,4 @@
+/** The bulk work that may run in one turn of the event loop. */
 const bytesPerTurn = 2 ** 20;
 // Work slows to about 12 MiB/s during congestion. If it stopped, slow clients could block all others.
 const congestedIntervalMs = 10;

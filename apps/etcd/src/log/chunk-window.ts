@@ -1,5 +1,6 @@
 import { Condition, timers } from "./timing.ts";
 
+/** The maximum number of parts that are read or written at once. */
 const chunksMax = 16;
 /** Half the time after which the client repeats a read. */
 const slowMs = 600;

@@ -4,6 +4,7 @@ import { BoundedMap, MultiMap } from "@quorate/primitives";
 
 const suspectedMs = 60_000;
 const instancesMax = 3;
+/** How long a transition that exceeded a limit is blocked (R30). */
 const blockedMs = 10_000;
 
 /** One attempt of a transition. `on` is the state that it received, or "input" for an input check. */

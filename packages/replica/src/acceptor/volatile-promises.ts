@@ -11,6 +11,7 @@ const ceilingStep = 256;
 /** The approximate memory overhead of a promise, excluding its key. */
 const promiseBytes = 160;
 
+/** The default memory for the promises of absent keys (M13). */
 const defaultBytesMax = 4 * 1024 * 1024;
 
 export interface VolatilePromisesOptions {

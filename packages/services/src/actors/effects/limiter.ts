@@ -57,6 +57,7 @@ export interface LimiterUpdate extends LimiterEvents {
   readonly nowAtMost: number;
 }
 
+/** The maximum number of permits that a limiter holds, whatever its limits (R36). */
 const permitsMax = 1_000;
 /** Starts are rounded up to this many steps per period, so that the register's size does not depend on the rate. */
 const stepsPerPeriod = 100;

@@ -1,6 +1,7 @@
 import { type HealthContext, currentHealth } from "./checks.ts";
 import type { HealthProblem } from "./model.ts";
 
+/** The interval of the background health survey (R38). */
 const intervalMs = 3_000;
 /** While there is a problem, surveys are more frequent, so that its end is seen soon. */
 const degradedIntervalMs = 500;
