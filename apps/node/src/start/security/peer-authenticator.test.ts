@@ -21,7 +21,6 @@ import {
 import { systemClock } from "@quorate/transport-grpc/system";
 
 const enabled: Users = { ...emptyUsers, isEnabled: true };
-const facts = { cluster: "ours", level: 4 };
 
 function createAuthenticator(stage: string, cluster: string | undefined, saved?: PeerKeys) {
   const log = pino({ level: "silent" });
@@ -43,24 +42,23 @@ function createAuthenticator(stage: string, cluster: string | undefined, saved?:
   return { access, status, authenticator, accepts: isAccepted, offer: acceptPeerWithKeys };
 }
 
-it("withPeerKeys creates a key only from format level 4, and never reuses one", () => {
-  expect(withPeerKeys(enabled, { ...facts, level: 3 }, "a")).toBe(enabled);
-  const first = withPeerKeys(enabled, facts, "a");
-  expect(withPeerKeys(first, facts, "b")).toBe(first);
+it("withPeerKeys never reuses a key", () => {
+  const first = withPeerKeys(enabled, "ours", "a");
+  expect(withPeerKeys(first, "ours", "b")).toBe(first);
   const second = withPeerKeys(
-    { ...withPeerKeys({ ...first, isEnabled: false }, facts, "b"), isEnabled: true },
-    facts,
+    { ...withPeerKeys({ ...first, isEnabled: false }, "ours", "b"), isEnabled: true },
+    "ours",
     "c",
   );
   expect(second.peerKeys).toEqual({ cluster: "ours", current: "c", previous: ["a"] });
-  const restored = withPeerKeys(second, { ...facts, cluster: "new" }, "d");
+  const restored = withPeerKeys(second, "new", "d");
   expect(restored.peerKeys).toEqual({ cluster: "new", current: "d", previous: [] });
 });
 
 it("withPeerKeys keeps at most 64 previous keys, so that they fit in a credential", () => {
   let users = enabled;
   for (let round = 0; round <= 200; round++) {
-    users = withPeerKeys({ ...users, isEnabled: round % 2 === 0 }, facts, `key${round}`);
+    users = withPeerKeys({ ...users, isEnabled: round % 2 === 0 }, "ours", `key${round}`);
   }
   const keys = users.peerKeys as PeerKeys;
   expect(keys.previous).toHaveLength(64);
@@ -70,7 +68,7 @@ it("withPeerKeys keeps at most 64 previous keys, so that they fit in a credentia
 it("withKeyHolders replaces the key when a node has left, but not for a new node or an outdated view", () => {
   const at = (epoch: number, ...stores: string[]) => ({ epoch, directoryVersion: 0, stores });
   const grown = withKeyHolders(
-    withKeyHolders(withPeerKeys(enabled, facts, "a"), at(1, "x"), "a"),
+    withKeyHolders(withPeerKeys(enabled, "ours", "a"), at(1, "x"), "a"),
     at(3, "x", "y"),
     "b",
   );
@@ -78,12 +76,12 @@ it("withKeyHolders replaces the key when a node has left, but not for a new node
   expect(withKeyHolders(grown, at(1, "x"), "b")).toBe(grown);
   expect(withKeyHolders(grown, at(4, "y", "x"), "b")).toBe(grown);
   expect(withKeyHolders(grown, at(5, "x", "z"), "b").peerKeys).toMatchObject({ current: "b", previous: ["a"] });
-  const unrecorded = withPeerKeys(enabled, facts, "a");
+  const unrecorded = withPeerKeys(enabled, "ours", "a");
   expect(withKeyHolders(unrecorded, at(1, "x"), "b").peerKeys?.current).toBe("b");
 });
 
 it("withoutPeerKeys removes the peer keys from a backup entry", () => {
-  const payload = encodeUsers(withPeerKeys(enabled, facts, "a"));
+  const payload = encodeUsers(withPeerKeys(enabled, "ours", "a"));
   expect(decodeUsers(withoutPeerKeys({ key: accessRegister, payload, version: 1 }).payload)).toEqual(enabled);
 });
 
@@ -99,7 +97,7 @@ it("PeerAuthenticator accepts a credential only if it contains the current key",
 
 it("PeerAuthenticator requires a key only once a quorum has confirmed it", () => {
   const { access, accepts: isAccepted } = createAuthenticator("member", "ours");
-  const current = { payload: encodeUsers(withPeerKeys(enabled, facts, "a")), version: 1 } as Current;
+  const current = { payload: encodeUsers(withPeerKeys(enabled, "ours", "a")), version: 1 } as Current;
   access.stored(current);
   expect(isAccepted()).toBe(true);
   access.heardOf(current, systemClock.now());

@@ -21,7 +21,6 @@ export class PeerSecurity {
   readonly #options: PeerSecurityOptions;
   readonly #file: PeerKeyFile;
   #isBusy = false;
-  #hasWarned = false;
 
   constructor(node: Services, options: PeerSecurityOptions) {
     const { access, clock, log, requestTimeoutMs } = node;
@@ -54,13 +53,8 @@ export class PeerSecurity {
    */
   refresh(): void {
     this.#options.reauthenticate();
-    // The replica reports a new configuration before its status shows the new format level.
-    queueMicrotask(() => {
-      const warning = this.#node.access.peerWarning();
-      if (warning !== undefined && !this.#hasWarned) this.#node.log.warn(`${warning.found}: ${warning.todo}`);
-      this.#hasWarned = warning !== undefined;
-      void this.#maintainKey();
-    });
+    // The replica reports a new configuration before its status shows it.
+    queueMicrotask(() => void this.#maintainKey());
   }
 
   close(): Promise<void> {

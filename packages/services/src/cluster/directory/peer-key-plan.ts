@@ -1,4 +1,4 @@
-import { levelOf, membersOf } from "@quorate/membership";
+import { membersOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import type { UsersChange } from "../../store/auth/change.ts";
 import type { Users } from "../../store/auth/content.ts";
@@ -26,7 +26,7 @@ export function planPeerKey(
   const standbys = entries.filter(({ kind, tokenHash }) => kind !== "member" && tokenHash !== undefined);
   const stores = [...new Set([...membersOf(configuration), ...standbys].map(({ store }) => store))];
   const holders = { epoch: configuration.epoch, directoryVersion, stores };
-  const keyed = withPeerKeys(users, { cluster, level: levelOf(configuration) }, "");
+  const keyed = withPeerKeys(users, cluster, "");
   const after = withKeyHolders(keyed, holders, "");
   if (after === users) return undefined;
   return { change: { kind: "peerKeys", holders }, isRotation: after.peerKeys?.current !== keyed.peerKeys?.current };

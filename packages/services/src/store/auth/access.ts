@@ -35,11 +35,6 @@ export interface AccessOptions {
   readonly lacksUsers?: () => boolean;
   /** The timeout of a background read. */
   readonly askMs: number;
-  /**
-   * Whether peers are unauthenticated: the peer service requires no certificate, and the format level is too low for
-   * the peer key.
-   */
-  readonly arePeersUnchecked?: () => boolean;
 }
 
 /** Whom the node's listeners serve while authentication is disabled. */
@@ -128,15 +123,6 @@ export class Access {
    */
   get isConfirmed(): boolean {
     return this.#version >= 0;
-  }
-
-  /** A warning for the operator if users must authenticate but peers need not. */
-  peerWarning(): { readonly found: string; readonly todo: string } | undefined {
-    if (!this.#userIndex.users.isEnabled || this.#options.arePeersUnchecked?.() !== true) return undefined;
-    return {
-      found: "peers are not authenticated, so anyone who reaches the gRPC port can read and write all data as a node",
-      todo: "run this release on every member and then `quorate upgrade`, or use TLS with --peer-trusted-ca-file",
-    };
   }
 
   /** A warning for the operator if clients need no credentials at a URL where one would expect them to. */
