@@ -46,7 +46,7 @@ export const messages: readonly Mutant[] = [
     name: "message-not-taken-over",
     rule: "R33",
     breaks: "only the node that wrote a message delivers it",
-    rewrites: [{ file: pathOf("dispatcher"), from: "if (isDelivered) return", to: "if (ageMs > 0) return" }],
+    rewrites: [{ file: pathOf("dispatcher"), from: "if (isDelivered === true) return", to: "if (ageMs > 0) return" }],
     killer: byTest(deliveryTest, "by another member"),
   },
   {

@@ -69,8 +69,8 @@ export const relay: readonly Mutant[] = [
     rewrites: [
       {
         file: `${services}/store/txn/router.ts`,
-        from: '.catch(() => "unknown" as const)',
-        to: '.catch(() => "not-applied" as const)',
+        from: '?.output ?? "unknown"',
+        to: '?.output ?? "not-applied"',
       },
     ],
     killer: byTest(routerTest, "has an unknown outcome if its sender is partitioned after sending it"),

@@ -17,6 +17,7 @@ import { rankOf } from "../store/leases/lease.ts";
 import { AlarmScheduler } from "./alarms/alarm-scheduler.ts";
 import { fireAlarm } from "./alarms/fire.ts";
 import { DeploymentFollower, type DeploymentOptions } from "./deployment/follower.ts";
+import { type ReloadRetries, createReloadRetries } from "./deployment/retry-after-reload.ts";
 import { deploymentsRegister } from "./deployment/store.ts";
 import { serveAnnouncement } from "./effects/announcements.ts";
 import { createEffectTasks } from "./effects/background.ts";
@@ -55,6 +56,7 @@ export interface ActorServices extends Pick<ActorOptions, "isSoleCode" | "record
   /** Replaces `machines` in a reload. */
   readonly code: MachineCode;
   readonly deployment: DeploymentFollower;
+  readonly reloadRetries: ReloadRetries;
   readonly alarms: AlarmScheduler;
   readonly messages: MessageDispatcher;
   readonly effects: EffectIndex;
@@ -81,12 +83,14 @@ export function createActors(
   const { isSoleCode, recordsHistory } = options;
   const { machines } = code;
   const workCounters = new WorkCounters();
+  const deployment = new DeploymentFollower({ ...base, code, role, relay, access }, options.deployment);
   const services: ActorServices = {
     machines,
     code,
     isSoleCode,
     recordsHistory,
-    deployment: new DeploymentFollower({ ...base, code, role, relay, access }, options.deployment),
+    deployment,
+    reloadRetries: createReloadRetries({ code, deployment }),
     alarms: new AlarmScheduler(clock),
     messages: new MessageDispatcher(clock),
     effects: new EffectIndex({ clock, random, machines, workCounters, leaseExpiry }),
@@ -96,7 +100,7 @@ export function createActors(
     workCounters,
     upkeep: new Upkeep(),
   };
-  const { deployment, alarms, messages, effects, upkeep } = services;
+  const { alarms, messages, effects, upkeep } = services;
   return {
     services,
     commands: actorCommands(machines, { ...base, machines, recordsHistory, valueBytesMax }),
@@ -158,7 +162,8 @@ function startSchedulers(node: ActorContext & AuthContext): void {
     load: (register) => node.registerBudget.load(register),
     fire: (register, alarm, bytes) => {
       node.upkeep.sampleTime();
-      return node.registerBudget.runInBackground(bytes, () => fireAlarm(node, register, alarm));
+      const firing = node.registerBudget.runInBackground(bytes, () => fireAlarm(node, register, alarm));
+      return node.taskErrors.observe("fire an alarm", firing, { register });
     },
   });
 }

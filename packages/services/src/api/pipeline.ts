@@ -1,5 +1,4 @@
 import { ChurnMap } from "@quorate/replica";
-import { isOutdated, retryAfterReload } from "../actors/deployment/retry-after-reload.ts";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import { withCaller } from "../store/auth/context.ts";
 import { type Credentials, system } from "../store/auth/caller.ts";
@@ -88,14 +87,13 @@ export class Pipeline {
     this.#running.set(call, noShare);
     this.#services.inFlight.begin();
     if (!this.#isSweeping) this.#scheduleSweep();
-    const { generation } = context.code;
+    const generation = context.reloadRetries.generation();
     this.#runWithinBudgets(context, operation, input, call).then(
       (output) => {
         if (this.#finishCall(call)) call.resolve(output);
       },
       (error: unknown) => {
-        if (!isOutdated(error)) return this.#failCall(call, error);
-        void retryAfterReload(this.#services, error, generation, {
+        const isRetried = context.reloadRetries.retry(error, generation, {
           deadline: call.deadline,
           run: () => {
             this.#throwIfAbandoned(call);
@@ -104,6 +102,7 @@ export class Pipeline {
           resolve: (output) => void (this.#finishCall(call) && call.resolve(output)),
           reject: (thrown) => this.#failCall(call, thrown),
         });
+        if (!isRetried) this.#failCall(call, error);
       },
     );
   }

@@ -15,7 +15,7 @@ export async function previewChange(
   const tolerated = before !== undefined &&
     after !== undefined && { failuresToleratedBefore: before, failuresToleratedAfter: after };
   if (copyTo.length === 0) return { ...tolerated, copyTo: [], keysToCopy: 0, bytesToCopy: 0 };
-  const measuring = node.host.storeBytes?.().catch(() => undefined);
+  const measuring = node.host.storeBytes?.().catch(node.ignoreOperationError);
   const bytesToCopy = measuring && (await withTimeout(node.clock, readyMsMax, measuring));
   // One register holds the configuration.
   const keysToCopy = Math.max(0, node.replica().status().registers - 1);

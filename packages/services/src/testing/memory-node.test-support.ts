@@ -18,6 +18,7 @@ import { Directory } from "../cluster/directory/directory.ts";
 import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
 import type { HostReport } from "../cluster/host.ts";
 import { type RequestContext, type ServicesOptions, createServices } from "../assembly/services.ts";
+import { createInstanceSteps } from "../actors/steps/instance-steps.ts";
 import { FailureIndex } from "../actors/failures/failure-index.ts";
 import { isTrackedInMemory } from "../store/leases/content.ts";
 import { TtlExpiry } from "../store/leases/ttl-expiry.ts";
@@ -93,7 +94,9 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
   const directory = new Directory({ ...services, replica: () => replica, access: () => access, isVoter: () => true });
   services.role.isServing = true;
   const autopilot = new Autopilot({ ...services, replica: () => replica, directory });
-  return { ...store, failureIndex: new FailureIndex(() => replica.index), directory, autopilot, ...changes };
+  const [failureIndex, instanceSteps] = [new FailureIndex(() => replica.index), createInstanceSteps(() => node)];
+  const node: RequestContext = { ...store, failureIndex, instanceSteps, directory, autopilot, ...changes };
+  return node;
 }
 
 /** The settings of a {@link memoryNode}. */
@@ -114,7 +117,7 @@ export function bindStore<Services extends StoreServices>(
   replica: Replica,
   givenAccess?: Access,
 ): WithCaller<Services> {
-  const { leaseExpiry, log } = services;
+  const { leaseExpiry, log, ignoreOperationError } = services;
   const ttlExpiry = new TtlExpiry(services, () => replica.index, leaseExpiry);
   if (replica instanceof MemoryReplica) {
     replica.dueOf = (key, countdown) => ttlExpiry.countdowns.dueOf(key, countdown);
@@ -125,7 +128,9 @@ export function bindStore<Services extends StoreServices>(
     replica.attention = { prefix: "", stored: onStored };
   }
   const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
-  const access = givenAccess ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: hangMs });
+  const access =
+    givenAccess ??
+    new Access({ clock: realClock, log, ignoreOperationError, read, isMember: () => true, askMs: hangMs });
   if (givenAccess === undefined) access.heardOf(undefined, realClock.now());
   return {
     ...services,

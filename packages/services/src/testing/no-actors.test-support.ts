@@ -36,7 +36,7 @@ const noInstances: InstanceSteps = {
   fingerprintOf: rejectInstance,
   commit: rejectInstance,
   visible: (_register, current) => current,
-  runAttempts: async (_node, _plan, _deadline, attempt) => await attempt(() => {}),
+  runAttempts: async (_caller, _plan, _deadline, attempt) => await attempt(() => {}),
 };
 
 const noCode: CodeStatus = {

@@ -25,7 +25,14 @@ const enabled: Users = { ...emptyUsers, isEnabled: true };
 function createAuthenticator(stage: string, cluster: string | undefined, saved?: PeerKeys) {
   const log = pino({ level: "silent" });
   const read = () => Promise.resolve(undefined);
-  const access = new Access({ clock: systemClock, log, read, isMember: () => false, askMs: 1 });
+  const access = new Access({
+    clock: systemClock,
+    log,
+    ignoreOperationError: () => undefined,
+    read,
+    isMember: () => false,
+    askMs: 1,
+  });
   const status = { cluster, stage: { kind: stage } as ReplicaStatus["stage"], configuration: undefined };
   const authenticator = new PeerAuthenticator({
     access,

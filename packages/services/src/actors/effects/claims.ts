@@ -100,7 +100,7 @@ export async function releaseClaims(
       .filter(({ claim, at }) => claim !== undefined && claims.includes(claim) && now < at)
       .map((effect) => withClaimReleased(effect, now));
   // A claim that remains is released by the worker's next poll, or expires.
-  await updateEffects(node, register, update, claimDeadline(node)).catch(() => {});
+  await updateEffects(node, register, update, claimDeadline(node)).catch(node.ignoreOperationError);
 }
 
 /** Releases a claim that no worker has received, and its permit, which then does not count towards a rate. */

@@ -50,7 +50,7 @@ export async function reportToLimiter(
   deadline: number,
 ): Promise<void> {
   if (Object.values(events).every((claims: readonly unknown[]) => claims.length === 0)) return;
-  await changeLimiter(node, register, events, deadline).catch(() => {});
+  await changeLimiter(node, register, events, deadline).catch(node.ignoreOperationError);
 }
 
 /** Releases the permit of an attempt whose worker has reported a result. `register` is its limiter, if that is known. */
@@ -114,7 +114,8 @@ async function changeLimiter(
   const before = node.effects.limiters.get(register);
   const { output } = await node.replica().change(register, limiterChange(update), deadline, limiterCommand(update));
   // The local store lags, and its outdated content would prompt the same update again.
-  if (node.effects.limiters.get(register) === before) await readLimiter(node, register, deadline).catch(() => {});
+  if (node.effects.limiters.get(register) === before)
+    await readLimiter(node, register, deadline).catch(node.ignoreOperationError);
   return output;
 }
 

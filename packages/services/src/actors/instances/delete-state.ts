@@ -30,7 +30,7 @@ export async function deleteState(
   if (node.failureIndex.hasOwned) {
     // The deletion has succeeded in any case, and the voters delete the failures that remain.
     const until = (node.clock.now() + deadline) / 2;
-    await awaitLocalRead(node, deleteOrphansOf(node, register, until), until).catch(() => undefined);
+    await awaitLocalRead(node, deleteOrphansOf(node, register, until), until).catch(node.ignoreOperationError);
   }
   return output.count;
 }

@@ -146,7 +146,7 @@ export function parseInput(node: MachineContext, text: string): unknown {
 }
 
 /** Looks up a machine. Throws UNKNOWN_MACHINE with the names of the available ones. */
-export function requireMachine(node: MachineContext, name: string): HostedMachine {
+export function requireMachine(node: Omit<MachineContext, "caller">, name: string): HostedMachine {
   checkText("machine", name, nameBytesMax);
   const machine = node.machines.get(name);
   if (machine !== undefined) return machine;

@@ -184,13 +184,13 @@ export class MessageDispatcher {
     if (route.isOwn) return this.#enqueue(route);
     const { head } = route;
     route.isInquiring = true;
-    const isDelivered = await this.#inquiries.isDeliveredElsewhere(node, route.name).catch(() => false);
+    const isDelivered = await this.#inquiries.isDeliveredElsewhere(node, route.name).catch(node.ignoreOperationError);
     route.isInquiring = false;
     // Any change of the route meanwhile has scheduled it again.
     if (route.stage !== "waiting" || route.isOwn || route.head !== head) return;
-    if (isDelivered) this.#loader?.tried(route);
+    if (isDelivered === true) this.#loader?.tried(route);
     const ageMs = this.#clock.now() - route.sinceMs;
-    if (isDelivered) return this.#retryAfter(route, Math.min(inquiryMsMax, inquiryFraction * ageMs));
+    if (isDelivered === true) return this.#retryAfter(route, Math.min(inquiryMsMax, inquiryFraction * ageMs));
     route.isOwn = true;
     route.takeovers++;
     route.flow = takenOverFlow;

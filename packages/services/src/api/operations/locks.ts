@@ -57,7 +57,8 @@ export const acquireWithKeepAlive: Operation<
       return { fence: await acquireOrLeave(context, { name, lease, by: "", value }, waitMs, connection), lease };
     } catch (error) {
       // If the revocation fails, the lease expires after its TTL.
-      if (given === undefined) await revokeLease(context, lease, requestDeadline(context)).catch(() => undefined);
+      if (given === undefined)
+        await revokeLease(context, lease, requestDeadline(context)).catch(context.ignoreOperationError);
       throw error;
     }
   },

@@ -295,7 +295,7 @@ export class Autopilot {
     if (this.#state === undefined) this.#wake();
     // A requested change of the settings is already applied at this point, so a failed refresh must not fail the
     // request.
-    await this.#node.directory.refresh().catch(() => undefined);
+    await this.#node.directory.refresh().catch(this.#node.ignoreOperationError);
     const { configuration } = this.#node.replica().status();
     if (configuration === undefined) return offStatus;
     const state = reconcileState(stored, configuration, (attempt) => this.#attemptAgeMs(attempt));
@@ -370,6 +370,8 @@ export class Autopilot {
     }
     // If this write fails, any voter derives the outcome from the configuration.
     const deadline = clock.now() + requestTimeoutMs;
-    await updateState(this.#node, deadline, (state) => state && withOutcome(state, id, result)).catch(() => undefined);
+    await updateState(this.#node, deadline, (state) => state && withOutcome(state, id, result)).catch(
+      this.#node.ignoreOperationError,
+    );
   }
 }

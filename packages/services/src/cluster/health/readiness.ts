@@ -22,11 +22,12 @@ export async function checkReady(node: ReadinessContext, deadline: number): Prom
   await checkIndex(node, deadline);
 }
 
-async function checkIndex({ name, replica, clock }: ReadinessContext, deadline: number): Promise<void> {
+async function checkIndex(node: ReadinessContext, deadline: number): Promise<void> {
+  const { name, replica, clock } = node;
   const { index } = replica();
   if (index === undefined || index.status.isReady) return;
   // An ordinary start takes only a moment. The rest of the time lets the response reach a prober with the same timeout.
-  await index.whenReady((clock.now() + deadline) / 2).catch(() => {});
+  await index.whenReady((clock.now() + deadline) / 2).catch(node.ignoreOperationError);
   const progress = describeIndexing(name, index.status);
   if (progress !== undefined) throw new ServiceError("NOT_READY", progress);
 }

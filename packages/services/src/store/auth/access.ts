@@ -1,6 +1,6 @@
 import { withTimeout } from "@quorate/primitives";
 import type { Clock, Current } from "@quorate/replica";
-import type { Logger } from "../base/context.ts";
+import type { BaseContext, Logger } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { Audit, type AuditEntry } from "./audit.ts";
 import { Caller, type Credentials, type ListenerMode, hashOf, noCredentials } from "./caller.ts";
@@ -25,6 +25,7 @@ type StoredUsers = Pick<Current, "payload" | "version">;
 export interface AccessOptions {
   readonly clock: Clock;
   readonly log: Logger;
+  readonly ignoreOperationError: BaseContext["ignoreOperationError"];
   /** A linearizable read of the users register. */
   readonly read: (deadline: number) => Promise<Current | undefined>;
   /** Whether a store belongs to a member, according to this node's configuration. */
@@ -153,7 +154,7 @@ export class Access {
   stored(current: Current | undefined): void {
     if (current === undefined || current.version <= this.#version) return;
     if (this.#version < 0) this.#setUsers(current);
-    else void this.ask(this.#options.clock.now() + this.#options.askMs).catch(() => {});
+    else void this.ask(this.#options.clock.now() + this.#options.askMs).catch(this.#options.ignoreOperationError);
   }
 
   /** Reads the users from a quorum and adopts them. Rejects if no quorum responds. */
@@ -196,7 +197,7 @@ export class Access {
 
   /** Like {@link refreshIfStale}, for requests that need no quorum. After a short wait it falls back to the last known users. */
   refreshIfPossible(evenIfFresh = false): Promise<void> | undefined {
-    const refresh = (evenIfFresh ? this.refresh() : this.refreshIfStale())?.catch(() => undefined);
+    const refresh = (evenIfFresh ? this.refresh() : this.refreshIfStale())?.catch(this.#options.ignoreOperationError);
     return refresh && withTimeout(this.#options.clock, refreshWaitMsMax, refresh);
   }
 

@@ -21,6 +21,8 @@ export interface BaseContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  /** The rejection handler for work that may fail, as without a quorum. It logs any other error, such as a failed assertion. */
+  readonly ignoreOperationError: (error: unknown) => undefined;
   readonly deadlines: DeadlineTimer;
   /** The maximum duration of one operation. */
   readonly requestTimeoutMs: number;

@@ -2,6 +2,9 @@ import type { LocalIndex } from "@quorate/replica";
 import type { BaseContext } from "./context.ts";
 import { ServiceError } from "./error.ts";
 
+/** The entries that a scan of the index reads at a time. */
+export const pageEntriesMax = 128;
+
 /** Returns the index of pending work in this node's store (R46), or undefined until the store is open. */
 export type IndexSource = () => LocalIndex | undefined;
 

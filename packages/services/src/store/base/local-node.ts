@@ -1,4 +1,5 @@
-import type { Clock, Random, Replica } from "@quorate/replica";
+import { ignoreExpected } from "@quorate/primitives";
+import { type Clock, OperationError, type Random, type Replica } from "@quorate/replica";
 import type { BaseContext, Logger } from "./context.ts";
 import { DeadlineTimer } from "./deadline-timer.ts";
 import { ServiceError } from "./error.ts";
@@ -32,8 +33,12 @@ export function createLocalNode({ name, clock, random, log, requestTimeoutMs = 5
     throw new ServiceError("NOT_READY", cause?.message ?? `${name} is starting`, cause?.metadata);
   };
   const explainNotReady = (given: typeof cause): void => void (cause = given);
+  const ignoreOperationError = ignoreExpected([OperationError, ServiceError], (err) =>
+    log.error({ err }, "ignored an unexpected error"),
+  );
+  const deadlines = new DeadlineTimer(clock);
   return {
-    base: { name, clock, random, log, replica, explainNotReady, requestTimeoutMs, deadlines: new DeadlineTimer(clock) },
+    base: { name, clock, random, log, replica, explainNotReady, ignoreOperationError, requestTimeoutMs, deadlines },
     attached: () => attached,
     attach: (opened) => void (attached = opened),
   };

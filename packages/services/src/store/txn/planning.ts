@@ -48,7 +48,7 @@ export async function validateTransaction(node: TxnContext, txn: Txn<TxnStep>, d
   const compare = txn.compare.map((comparison) => planComparison(node, comparison));
   const planStep = (step: TxnStep | undefined): Promise<Operation> =>
     isInstanceStep(step)
-      ? node.instanceSteps.plan(node, step, txn.preview, deadline)
+      ? node.instanceSteps.plan(node.caller, step, txn.preview, deadline)
       : planKeyStep(node, step, keepsExpiry(txn, step));
   const planOperations = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
     Promise.all(steps.map(planStep));
@@ -82,7 +82,7 @@ function compareRegister(node: TxnContext, { key, machine, id, result, target }:
   if ((key === "") === (machine === "" && id === "")) {
     throw invalidArgument("compare", "a comparison must name either a key, or a state machine and an instance id");
   }
-  const register = key === "" ? node.instanceSteps.registerOf(node, machine, id) : registerOfKey(key);
+  const register = key === "" ? node.instanceSteps.registerOf(machine, id) : registerOfKey(key);
   if (result === undefined || target === undefined) {
     throw invalidArgument(
       "compare",

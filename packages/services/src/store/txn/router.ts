@@ -216,7 +216,7 @@ export class Router {
     const closing =
       replica.changeInProgress?.(slot.register, close, closeByMs) ?? replica.change(slot.register, close, closeByMs);
     // If the slot cannot be closed, the coordinator may have applied the transaction, or may still do so.
-    const status = await closing.then(({ output }) => output).catch(() => "unknown" as const);
+    const status = (await closing.catch(node.ignoreOperationError))?.output ?? "unknown";
     if (status === "unknown") throw outcomeUnknownError();
     return status === "not-applied" ? undefined : parseResult(status);
   }

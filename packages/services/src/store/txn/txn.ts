@@ -96,7 +96,7 @@ export async function runLocally(
   const readsOnly = isReadOnly(plan, recorder);
   const attempt = (check?: ContentsCheck) => runAttempt(node, plan, readsOnly, deadline, check, recorder);
   const run = () =>
-    hasWriteOperation(plan) ? node.instanceSteps.runAttempts(node, plan, deadline, attempt) : attempt();
+    hasWriteOperation(plan) ? node.instanceSteps.runAttempts(node.caller, plan, deadline, attempt) : attempt();
   const retry = plan.txn?.retry;
   if (retry === undefined && node.reservations.isEmpty) return unwrapResult(await run());
   const compared = plan.compare.map(({ register }) => register);
@@ -140,7 +140,7 @@ function hasWriteOperation(plan: Plan): boolean {
 /** Returns the fingerprints of the state machines whose code a transaction runs. */
 function machineFingerprintsOf(node: TxnContext, { success, failure }: Txn<TxnStep>): ForwardingHeader["machines"] {
   const names = [...success, ...failure].filter(isInstanceStep).map(({ machine }) => machine);
-  return [...new Set(names)].map((name) => [name, node.instanceSteps.fingerprintOf(node, name) ?? ""]);
+  return [...new Set(names)].map((name) => [name, node.instanceSteps.fingerprintOf(name) ?? ""]);
 }
 
 /** Returns the result of a transaction, or throws its error if it was rejected. */
