@@ -338,6 +338,9 @@ importers:
       '@quorate/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@quorate/log':
+        specifier: workspace:*
+        version: link:../../packages/log
       '@quorate/machine':
         specifier: workspace:*
         version: link:../../packages/machine

@@ -211,6 +211,7 @@ const applications: readonly Folder[] = [
       "@quorate/store-level",
       "@quorate/transport-grpc",
       "@quorate/client",
+      "@quorate/log/internal",
       "@quorate/protos",
       "@quorate/visualizer",
       "@fastify/static",

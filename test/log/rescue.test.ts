@@ -3,10 +3,11 @@ import { defineMachine } from "@quorate/machine";
 import { streamOf } from "@quorate/simulator/services";
 import { expect, it } from "vitest";
 import { z } from "zod";
+import { keyRepair } from "../../apps/node/src/backup/key-repair.ts";
 import { FakeCluster } from "../../packages/log/src/fake-cluster.test-support.ts";
 import { restoreInMemory } from "../../packages/services/src/assembly/restore.test-support.ts";
 
-// The services repair the storage format of @quorate/log without importing it. These tests keep the two in agreement.
+// A node repairs the logs and rings in rescued data (R45).
 
 type Entries = ReadonlyMap<string, { readonly value: Uint8Array }>;
 
@@ -21,6 +22,7 @@ const batchKey = (log: string, number: number) => `log/${log}/events/${String(nu
 async function rescue(entries: Entries) {
   const { registers, repairs } = await restoreInMemory(
     [...entries].map(([key, { value }]) => ({ key: `kv/${key}`, payload: value, version: 1 })),
+    { keyRepair },
   );
   const cluster = new FakeCluster();
   for (const [key, { payload }] of registers) {

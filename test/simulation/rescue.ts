@@ -1,3 +1,4 @@
+import { createLogRepair } from "@quorate/log/internal";
 import { type BackupEntry, type SurvivingStore, compareKeys, surveyStores } from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { type RestoreSource, rescueRegisters, restoreFrom } from "@quorate/services/internal";
@@ -92,7 +93,12 @@ export async function restoreRescued({ simulation, count }: Context, rescued: Re
   const nodes = [cluster.add(), cluster.add(), cluster.add()] as const;
   const [[first], disk] = [nodes, createMemoryDisk()];
   cluster.crash(first, "to be restored");
-  const options = { ...first.target, store: createMemoryStore(disk), random: stream.fork("restore") };
+  const options = {
+    ...first.target,
+    store: createMemoryStore(disk),
+    random: stream.fork("restore"),
+    keyRepair: createLogRepair(),
+  };
   const { repairs } = await restoreFrom(async () => rescued, options, epochMs + time.nowMs);
   for (const repair of repairs) count(`repair ${repair.split(":", 1).join()}`);
 

@@ -306,7 +306,8 @@ export class Journal {
 const initialBounds: Bounds = { begin: 0, reached: 0, late: 0 };
 const decoder = new TextDecoder();
 /** The number of digits in Number.MAX_SAFE_INTEGER. */
-const digits = 16;
+/** Batch numbers are padded to this length, so that their keys sort by number. */
+export const digits = 16;
 
 /** Returns the key prefix of all of a log's registers. */
 export function keyPrefixOf(name: string): string {

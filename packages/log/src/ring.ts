@@ -56,7 +56,7 @@ interface Slot {
 const reservedStage = (position: number): number => 2 * position;
 const writtenStage = (position: number): number => 2 * position + 1;
 /** The stage in 8 bytes and the ring's size in 4. */
-const headerBytes = 12;
+export const headerBytes = 12;
 
 class RegisterRing implements Ring, RingRepair {
   readonly #client: Pick<Client, "get" | "compareAndSet">;

@@ -1,10 +1,10 @@
 import { type Mutant, byTest } from "../mutant.ts";
 
-const folder = "packages/services/src/store/restore/";
+const folder = "packages/log/src/repair/";
 const restore = "packages/services/src/assembly/restore.ts";
 const [restoreTests, logTests] = ["packages/services/src/assembly/restore.test.ts", "test/log/rescue.test.ts"];
 
-const withoutRepair = (name: string): Mutant["rewrites"] => [{ file: restore, from: `  ${name},\n`, to: "" }];
+const withoutRepair = (name: string): Mutant["rewrites"] => [{ file: restore, from: `, ${name},`, to: "," }];
 
 /** Mutants of the repair of rescued data. The rescue seeds of the client simulation also kill the first four. */
 export const rescue: readonly Mutant[] = [
@@ -19,14 +19,14 @@ export const rescue: readonly Mutant[] = [
     name: "rescue-keeps-log-gaps",
     rule: "R45",
     breaks: "a rescued log cannot be read beyond a missing batch",
-    rewrites: withoutRepair("repairLogs"),
+    rewrites: [{ file: `${folder}log-repair.ts`, from: "await repairLogs(keys, report);", to: "" }],
     killer: byTest(logTests, "has consecutive old events"),
   },
   {
     name: "rescue-keeps-ring-gaps",
     rule: "R45",
     breaks: "old values of a rescued ring follow new ones",
-    rewrites: withoutRepair("repairRings"),
+    rewrites: [{ file: `${folder}log-repair.ts`, from: "await repairRings(keys, report, keepsRing);", to: "" }],
     killer: byTest(logTests, "has no old value after"),
   },
   {
@@ -40,7 +40,7 @@ export const rescue: readonly Mutant[] = [
     name: "rescue-keeps-unchosen-batch",
     rule: "R45",
     breaks: "a batch that lost its race is kept together with its retry",
-    rewrites: [{ file: `${folder}log-extent.ts`, from: "this.#findUnchosen(batch)", to: "undefined" }],
+    rewrites: [{ file: `${folder}extent.ts`, from: "this.#findUnchosen(batch)", to: "undefined" }],
     killer: byTest(logTests, "lost the race for its number"),
   },
   {
@@ -61,7 +61,7 @@ export const rescue: readonly Mutant[] = [
     name: "rescue-selects-lost-code",
     rule: "R45",
     breaks: "a rescued cluster selects a deployment whose code is missing",
-    rewrites: withoutRepair("repairDeployments"),
+    rewrites: [{ file: restore, from: "[repairDeployments,", to: "[" }],
     killer: byTest(restoreTests, "both listed and stored"),
   },
   {
@@ -75,7 +75,7 @@ export const rescue: readonly Mutant[] = [
     name: "rescue-omits-permits",
     rule: "R45",
     breaks: "a running effect does not count towards its concurrency limit",
-    rewrites: withoutRepair("repairInstances"),
+    rewrites: [{ file: restore, from: "repairInstances]", to: "]" }],
     killer: byTest(restoreTests, "counts each running effect once"),
   },
 ];

@@ -8,6 +8,7 @@ import { systemRandom } from "@quorate/transport-grpc/system";
 import { pluralize } from "../base/text.ts";
 import { findTempDirectory } from "../base/temp-directory.ts";
 import { stdioFileName } from "./files.ts";
+import { keyRepair } from "./key-repair.ts";
 import type { BackupMetadata, BackupTotals } from "./format/metadata.ts";
 import { type SurvivingStore, type Survivors, withSurvivors } from "./survivors.ts";
 import { BackupWriter } from "./format/writer.ts";
@@ -77,10 +78,11 @@ async function writeRescuedBackup(
 async function previewRepairs({ voters, scratch }: Survivors): Promise<readonly string[]> {
   const [stores, resolver] = [voters.map(({ store }) => store), new BackupResolver()];
   async function* pages(): AsyncGenerator<readonly BackupEntry[], void, void> {
-    for await (const page of rescueRegisters(stores, resolver)) yield page.map(abridgeForRepair);
+    for await (const page of rescueRegisters(stores, resolver))
+      yield page.map((entry) => abridgeForRepair(entry, keyRepair));
   }
   const store = openLevelStore({ directory: join(scratch, "trial") });
-  const target = { node: "trial" as NodeId, address: "trial", store, random: systemRandom };
+  const target = { node: "trial" as NodeId, address: "trial", store, random: systemRandom, keyRepair };
   try {
     const { repairs } = await restoreFrom(
       async () => ({ epoch: 0, isPartial: true, pages: pages() }),

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { rescueRegisters, restoreFrom } from "@quorate/services/internal";
 import { openLevelStore } from "@quorate/store-level";
 import { systemRandom } from "@quorate/transport-grpc/system";
+import { keyRepair } from "../backup/key-repair.ts";
 import { withSurvivors } from "../backup/survivors.ts";
 import { expandHome } from "../base/home.ts";
 import { initialAddress } from "../start/joining/address.ts";
@@ -53,6 +54,7 @@ export async function rescue({ name, advertise, ...given }: RescueOptions): Prom
       address: initialAddress(options),
       store: openLevelStore({ directory: dir }),
       random: systemRandom,
+      keyRepair,
       origin: () => ({ cluster: survey.cluster }),
     };
     const { cluster, repairs } = await restoreFrom(async () => source, target, Date.now());

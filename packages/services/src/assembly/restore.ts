@@ -10,15 +10,13 @@ import {
 } from "@quorate/replica";
 import { withoutPeerKeys } from "../store/auth/peer-keys.ts";
 import { machinePrefix } from "../store/base/instance-register.ts";
-import { keyPrefix } from "../store/restore/key-prefix.ts";
+import { keyPrefix } from "../store/kv/list.ts";
 import { RestoredFences } from "../store/locks/fencing-tokens.ts";
 import { repairFailures, repairInstances } from "../actors/restore/pending-work.ts";
 import { repairDeployments } from "../actors/restore/deployments.ts";
 import { repairLeasedKeys, repairLocks } from "../store/restore/leases.ts";
-import { logPrefix, ringHeaderBytes } from "../store/restore/log-format.ts";
-import { repairLogs } from "../store/restore/logs.ts";
+import { type KeyRepair, keysOf } from "../store/restore/key-repair.ts";
 import { RepairReport } from "../store/restore/report.ts";
-import { repairRings } from "../store/restore/rings.ts";
 import { withTtlLeft } from "../store/restore/ttls.ts";
 
 /** The data from which a cluster is restored. */
@@ -43,15 +41,7 @@ export interface RestoreResult extends RestoredCluster {
 }
 
 /** Each reads one page of registers at a time, and looks up the others that it needs. */
-const repairs = [
-  repairDeployments,
-  repairLeasedKeys,
-  repairLocks,
-  repairFailures,
-  repairInstances,
-  repairLogs,
-  repairRings,
-];
+const repairs = [repairDeployments, repairLeasedKeys, repairLocks, repairFailures, repairInstances];
 
 /**
  * A revision starts with its epoch, and the original cluster may have reached epochs that the source does not know. A
@@ -67,7 +57,7 @@ const epochOriginMs = 1_577_836_800_000;
  */
 export async function restoreFrom(
   open: () => Promise<RestoreSource>,
-  options: Omit<RestoreClusterOptions, "firstEpoch" | "repair">,
+  { keyRepair, ...options }: Omit<RestoreClusterOptions, "firstEpoch" | "repair"> & { readonly keyRepair: KeyRepair },
   wallMs: number,
 ): Promise<RestoreResult> {
   const [fences, report] = [new RestoredFences(wallMs), new RepairReport()];
@@ -86,7 +76,9 @@ export async function restoreFrom(
     yield fences.additionalRegisters();
   }
   const repair = async (registers: StagedRegisters): Promise<void> => {
-    if ((await source()).isPartial) for (const each of repairs) await each(registers, report);
+    if (!(await source()).isPartial) return;
+    for (const each of repairs) await each(registers, report);
+    await keyRepair.run(keysOf(registers), report);
   };
   const restored = await restoreCluster({ ...options, firstEpoch, repair }, pages());
   return { ...restored, repairs: report.lines, expiredKeys, isClockBehind: fences.isClockBehind };
@@ -103,8 +95,10 @@ export async function* rescueRegisters(
 }
 
 /** Omits the bytes that no repair reads, so that a trial restore needs little space. */
-export function abridgeForRepair(entry: BackupEntry): BackupEntry {
+export function abridgeForRepair(entry: BackupEntry, keyRepair: KeyRepair): BackupEntry {
   const { key, payload } = entry;
-  const isOpaque = key.startsWith(machinePrefix) || (key.startsWith(keyPrefix) && !key.startsWith(logPrefix));
-  return isOpaque ? { ...entry, payload: payload.subarray(0, ringHeaderBytes + 1) } : entry;
+  // Of the state of an instance, the repairs need to know only whether it is empty.
+  if (key.startsWith(machinePrefix)) return { ...entry, payload: payload.subarray(0, 1) };
+  if (!key.startsWith(keyPrefix)) return entry;
+  return { ...entry, payload: payload.subarray(0, keyRepair.bytesRead(key.slice(keyPrefix.length))) };
 }

@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { withTimeout } from "@quorate/primitives";
 import { type Failpoint, type BackupEntry, OperationError, type RestoreOrigin } from "@quorate/replica";
 import { StoreError, openLevelStore, refuseLeftovers } from "@quorate/store-level";
+import { keyRepair } from "../../backup/key-repair.ts";
 import type { BackupFiles } from "../../backup/files.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupError } from "../../backup/format/backup-error.ts";
@@ -154,6 +155,7 @@ async function runRestore(
       address: initialAddress(options),
       store: openLevelStore({ directory: options.dataDirectory }),
       random: systemRandom,
+      keyRepair,
       origin: () => origin,
       beforeBirth: () => failpoint(restoreFailpoint),
     },

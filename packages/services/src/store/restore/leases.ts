@@ -14,7 +14,7 @@ import {
 import { type Page, pagePrefix } from "../locks/lock-pages.ts";
 import { isLive } from "../locks/lock-register.ts";
 import { queueLength, withPagesLoaded } from "../locks/queue-pages.ts";
-import { keyPrefix } from "./key-prefix.ts";
+import { keyPrefix } from "../kv/list.ts";
 import type { RepairReport } from "./report.ts";
 
 /** A lease can list a megabyte of key names. */

@@ -3,7 +3,7 @@ import { clusterTime } from "../base/cluster-time.ts";
 import { backupTtlPrefix, parseTtlTag, ttlLeftInBackup } from "../kv/ttl-tag.ts";
 import { ttlRenewalOf, ttlTag } from "../kv/ttl.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
-import { keyPrefix } from "./key-prefix.ts";
+import { keyPrefix } from "../kv/list.ts";
 
 // In a backup, the TTL of a key counts from the time of the backup (R24).
 

@@ -1,13 +1,10 @@
-import { isObject } from "../base/parse-json.ts";
-import { decodeJson } from "../base/commands.ts";
-import { keyPrefix } from "./key-prefix.ts";
+import { digits } from "../journal.ts";
+import { headerBytes } from "../ring.ts";
 
-// The storage format of @quorate/log, as its README specifies it. Any program may write these keys, so each parser
-// returns undefined for other content. Pure.
+// The stored forms of logs and rings, as a repair finds them. Any program may write these keys, so each parser returns
+// undefined for other content. Pure.
 
-export const logPrefix: string = `${keyPrefix}log/`;
-export const positionsPerBatch = 1_000;
-export const ringHeaderBytes = 12;
+export const logPrefix = "log/";
 
 export interface Batch {
   readonly number: number;
@@ -34,7 +31,7 @@ export interface RingSlot {
 
 /** The prefix of the log to which a register below {@link logPrefix} may belong. */
 export function prefixOfLog(key: string): string | undefined {
-  return /^(kv\/log\/[^/]+\/)(bounds|snapshot|events\/\d{16})$/.exec(key)?.[1];
+  return /^(log\/[^/]+\/)(bounds|snapshot|events\/\d{16})$/.exec(key)?.[1];
 }
 
 export function nameOfLog(prefix: string): string {
@@ -42,7 +39,7 @@ export function nameOfLog(prefix: string): string {
 }
 
 export function batchKey(prefix: string, number: number): string {
-  return `${prefix}events/${String(number).padStart(16, "0")}`;
+  return `${prefix}events/${String(number).padStart(digits, "0")}`;
 }
 
 export function parseBatch(key: string, payload: Uint8Array): Batch | undefined {
@@ -62,29 +59,37 @@ export function parseSnapshotEnd(payload: Uint8Array): number | undefined {
 }
 
 export function parseRingSlot(key: string, payload: Uint8Array): RingSlot | undefined {
-  if (payload.length < ringHeaderBytes || payload[0] !== 0) return undefined;
-  const header = new DataView(payload.buffer, payload.byteOffset, ringHeaderBytes);
+  if (payload.length < headerBytes || payload[0] !== 0) return undefined;
+  const header = new DataView(payload.buffer, payload.byteOffset, headerBytes);
   const [stage, size] = [Number(header.getBigUint64(0)), header.getUint32(8)];
   const [position, isWritten] = [Math.floor(stage / 2), stage % 2 === 1];
   if (size < 1 || size > 2 ** 20 || position < 1 || position > 2 ** 50) return undefined;
   const index = String(position % size);
-  if (!key.endsWith(index) || (!isWritten && payload.length > ringHeaderBytes)) return undefined;
+  if (!key.endsWith(index) || (!isWritten && payload.length > headerBytes)) return undefined;
   return { prefix: key.slice(0, -index.length), size, position, isWritten };
 }
 
 export function encodeReservedSlot(position: number, size: number): Uint8Array {
-  const header = Buffer.alloc(ringHeaderBytes);
+  const header = Buffer.alloc(headerBytes);
   header.writeUInt32BE(size, header.writeBigUInt64BE(BigInt(2 * position)));
   return header;
 }
 
+export function encodeJson(content: unknown): Uint8Array {
+  return Buffer.from(JSON.stringify(content));
+}
+
 function parseObject(payload: Uint8Array): Readonly<Record<string, unknown>> {
   try {
-    const value = decodeJson<unknown>(payload);
+    const value: unknown = JSON.parse(new TextDecoder().decode(payload));
     return isObject(value) ? value : {};
   } catch {
     return {};
   }
+}
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function isCount(value: unknown): value is number {

@@ -1,4 +1,4 @@
-import type { Batch } from "./log-format.ts";
+import type { Batch } from "./format.ts";
 
 /** How many batches apart two attempts of one append are recognized. */
 const recentMax = 10_000;

@@ -1,0 +1,1 @@
+export { createLogRepair } from "./repair/log-repair.ts";

@@ -1,2 +1,0 @@
-/** The prefix of the registers that hold keys. */
-export const keyPrefix = "kv/";
