@@ -4,12 +4,6 @@ import { connectTo, startFakeNodes } from "./harness.test-support.ts";
 
 beforeEach(useEventLoopClock);
 
-it("a listing with withTtl fails if the node ignores the option, instead of reporting keys as permanent", async () => {
-  const client = connectTo([(await startFakeNodes(1))[0]]);
-  await client.put("a", "1");
-  await expect(client.list({ withTtl: true }).next()).rejects.toMatchObject({ reason: "UNIMPLEMENTED" });
-});
-
 it("listings that return no TTLs reject the withTtl option", async () => {
   const client = connectTo([(await startFakeNodes(1))[0]]);
   const invalid = { reason: "INVALID_ARGUMENT", message: expect.stringContaining("withTtl") };

@@ -394,7 +394,7 @@ export const etcd: readonly Mutant[] = [
     rule: "E13",
     breaks: "a gateway takes over from a writer that is sending a large entry",
     rewrites: [{ file: `${source}/log/peer-client.ts`, from: "isBusy === true || mayBeOnItsWay", to: "mayBeOnItsWay" }],
-    killer: byTest(largeEntryTests, "waits for a writer of this release"),
+    killer: byTest(largeEntryTests, "waits for a writer that is sending"),
   },
   {
     name: "etcd-stalled-writer-is-kept",

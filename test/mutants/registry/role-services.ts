@@ -46,7 +46,7 @@ export const roleServices: readonly Mutant[] = [
   {
     name: "witness-role-in-old-rpc",
     rule: "R26",
-    breaks: "the client requests a witness in a field that an older node ignores, so the node adds a voter",
+    breaks: "the client requests a witness with an RPC that accepts only voters",
     rewrites: [
       {
         file: "packages/client/src/cluster.ts",
@@ -54,6 +54,6 @@ export const roleServices: readonly Mutant[] = [
         to: "if (false) {",
       },
     ],
-    killer: byTest("packages/client/src/cluster.io.test.ts", "requests a witness with an RPC"),
+    killer: byTest("packages/client/src/cluster.io.test.ts", "requests a witness with MemberChange"),
   },
 ];

@@ -75,6 +75,7 @@ export async function runCli(argv: readonly string[], given: CliRunOptions = {})
             list: () => iterateResponse(async (...args: unknown[]) => (await respond("instances")(...args)) ?? [], []),
           };
         }
+        if (method === "autopilot") return { status: respond("autopilot") };
         if (method === "close") return () => void (closed += 1);
         if (method === "machine")
           return (...named: unknown[]) => ({

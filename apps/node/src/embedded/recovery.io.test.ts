@@ -133,8 +133,7 @@ it("a standby with neverPromote is promoted only after a restart without the opt
   const options = { join: [a.url], role: "standby" } as const;
   const s = await start("s", { ...options, neverPromote: true });
   await expect(a.addMember("s", s.url)).rejects.toThrow("restart it without that option");
-  // The cluster's registry of standbys does not list this URL, so it cannot enforce `neverPromote`. This simulates
-  // release 0.3.0, which does not know the option.
+  // The cluster's registry of standbys does not list this URL, so it cannot enforce `neverPromote`.
   await expect(a.addMember("s", s.url.replace("127.0.0.1", "localhost"))).rejects.toThrow("must have a blank");
   await a.autopilot.set({ voters: 2 });
   const nodes = [{ name: "a" }, { name: "s", health: "reachable", note: "started with --never-promote" }];

@@ -78,13 +78,13 @@ export interface Examined {
   /** The peer URLs of members that the node cannot reach. */
   readonly unreached: readonly string[];
   readonly certificates: readonly CertificateFacts[];
-  /** Problems that the node found in its authentication and CA configuration. Releases up to 0.2.0 report none. */
+  /** Problems that the node found in its authentication and CA configuration. */
   readonly security?: readonly SecurityFinding[];
   /** The PEM certificate chain that the node presents to peers. Empty if no peer CA is configured. */
   readonly peerChain?: string;
   /** The PEM CA certificates that the node trusts for peers. Empty if no peer CA is configured. */
   readonly peerAuthorities?: string;
-  /** The state machines that have instances in the node's store. Releases up to 0.6.0 report none. */
+  /** The state machines that have instances in the node's store. */
   readonly storedMachines?: readonly string[];
 }
 

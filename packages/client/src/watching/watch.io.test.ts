@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { useEventLoopClock } from "@quorate/harness/clock";
 import { eventually } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it } from "vitest";
-import { NodeRejection, findUnusedUrl } from "../fake-node.test-support.ts";
+import { findUnusedUrl } from "../fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 import type { KeyEvent, StateEvent } from "./events.ts";
 import type { Watching } from "./watcher.ts";
@@ -135,18 +135,6 @@ describe("client.watch", () => {
     expect(node.watches.created.at(-1)?.machine).toMatchObject({ name: "icbm", id: "l1" });
     node.watches.rejection = { code: status.UNAVAILABLE, message: "no", reason: "NO_QUORUM", outcome: "not-applied" };
     expect(await rejectionOf(client.watch("a").next())).toMatchObject({ reason: "NO_QUORUM" });
-  });
-
-  it("uses a node that supports watches, and fails with UNIMPLEMENTED if none does", async () => {
-    const [old, fresh] = await startFakeNodes(2);
-    old.watches.failure = new NodeRejection(status.UNIMPLEMENTED);
-    const client = connectTo([old, fresh]);
-    expect(await nextEvents(client.watch("a"), 1)).toEqual(["synced"]);
-    fresh.watches.failure = old.watches.failure;
-    const startedAt = performance.now();
-    const error = await rejectionOf(connectTo([old, fresh]).watch("a").next());
-    expect(error).toMatchObject({ reason: "UNIMPLEMENTED", outcome: "not-applied" });
-    expect(performance.now() - startedAt).toBeLessThan(2_000);
   });
 
   it("compacts unread events to the latest value of each key", async () => {

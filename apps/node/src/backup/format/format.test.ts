@@ -12,7 +12,7 @@ const metadata: BackupMetadata = {
   cluster: "c1",
   epoch: 7,
   members: ["n1", "n2"],
-  writtenBy: "0.2.0",
+  writtenBy: "1.2.3",
 };
 const entries: readonly Entry[] = [
   { key: "kv/a/1", payload: Buffer.from("one"), version: 1 },

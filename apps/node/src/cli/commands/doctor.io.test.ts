@@ -38,12 +38,14 @@ const fakeExamine = () => {
   };
   return { ...identity, members, joining: [], ...facts };
 };
-const status = { ...identity, members: 1, version: "1", level: 2, storeLevel: 2, standings: [], machines: [] };
+const status = { ...identity, members: 1, version: "1", level: 8, storeLevel: 8, standings: [], machines: [] };
 const answers: CliRunOptions["answers"] = {
   examine: fakeExamine,
   status: { ...status, collection: { waiting: 0, blockedBy: [], collected: 0 } },
   health: "serving",
   listKeys: [],
+  members: { members },
+  autopilot: { state: "off", nodes: [] },
 };
 
 describe("quorate doctor", () => {
