@@ -42,6 +42,8 @@ export interface Dependencies
   readonly newId: () => ConfigurationId;
   /** Logs a step of a membership change or a backup. */
   readonly narrate: (detail: string) => void;
+  /** Handles the rejection of work that may fail: it ignores an operation error, and reports any other. */
+  readonly ignoreOperationError: (error: unknown) => undefined;
   /** Stops the replica, so that nothing is served afterwards (R18). */
   readonly onFatal: (error: unknown) => void;
 }

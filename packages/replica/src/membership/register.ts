@@ -69,7 +69,7 @@ export class ConfigurationRegister {
 
   #enqueue<Result>(task: () => Promise<Result>): Promise<Result> {
     const result = this.#last.then(task, task);
-    this.#last = result.catch(() => undefined);
+    this.#last = result;
     return result;
   }
 

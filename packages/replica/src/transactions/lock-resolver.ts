@@ -13,7 +13,7 @@ import type { Dependencies } from "../dependencies/dependencies.ts";
 /** Receives a key's revision and version after a committed transaction, or undefined if they are unknown. */
 export type OnKey = (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void;
 
-export interface LockResolverOptions extends Pick<Dependencies, "phaseMs" | "clock" | "failpoint">, LocalSizesOptions {
+export interface LockResolverOptions extends Pick<Dependencies, "phaseMs" | "clock" | "failpoint" | "ignoreOperationError">, LocalSizesOptions {
   readonly proposer: Pick<Proposer, "runStep">;
   readonly limits: Pick<Dependencies["limits"], "waitingBytesMax">;
   /** Returns a key's register from the local store, if it is cached. */
@@ -120,8 +120,8 @@ export class LockResolver {
     };
     // Waiters with short deadlines would otherwise abort every attempt of a slow transaction.
     if (deadline < firstBlockedAtMs + waitMs) throw timeoutError();
-    // Errors are ignored here, because the caller's next attempt reports them.
-    const resolution = resolve().catch(() => undefined);
+    // Operation errors are ignored here, because the caller's next attempt reports them.
+    const resolution = resolve().catch(this.#options.ignoreOperationError);
     await withDeadline(clock, deadline, resolution, timeoutError);
   }
 

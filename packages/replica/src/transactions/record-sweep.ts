@@ -9,7 +9,7 @@ import { cleanupTimeoutMs } from "./lock-resolver.ts";
 import { type TransactionRecoveryOptions, abandonedDelayMs, checkIntervalMs, concurrencyMax } from "./recovery.ts";
 
 export interface RecordSweepOptions
-  extends Pick<Dependencies, "clock" | "random">,
+  extends Pick<Dependencies, "clock" | "random" | "ignoreOperationError">,
     Pick<TransactionRecoveryOptions, "isMember" | "limits"> {
   readonly host: Pick<AcceptorHost, "records">;
   readonly proposer: Pick<Proposer, "runStep" | "multiKey">;
@@ -59,7 +59,7 @@ export class RecordSweep {
     this.#dueAtMs = dueAtMs;
     this.#isRunning = true;
     const recordsMax = unsizedReadsMax(limits, concurrencyMax);
-    await mapConcurrently(due, recordsMax, (record) => this.#remove(record).catch(() => undefined));
+    await mapConcurrently(due, recordsMax, (record) => this.#remove(record).catch(this.#options.ignoreOperationError));
     this.#isRunning = false;
     if (host.records.unfinishedKeyCount > 0) this.start();
   }

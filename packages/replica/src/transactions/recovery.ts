@@ -2,10 +2,11 @@ import type { Register } from "@quorate/synod";
 import type { Clock, Random } from "../api/ports.ts";
 import type { IndexWindow, LocalIndex } from "../api/local-index.ts";
 import { type ReadLimits, unsizedReadsMax } from "../api/unsized-reads.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import { replicaQueues } from "../indexing/items.ts";
 import { type LockResolver, storedTransactionState } from "./lock-resolver.ts";
 
-export interface TransactionRecoveryOptions {
+export interface TransactionRecoveryOptions extends Pick<Dependencies, "ignoreOperationError"> {
   readonly lockResolver: Pick<LockResolver, "resolveLock" | "resolveCommitRecord">;
   /** Returns a key's register from the local store. */
   readonly registerOf: (key: string) => Promise<Register | undefined>;
@@ -97,7 +98,7 @@ export class TransactionRecovery {
     for (const [key, { dueAtMs }] of this.#tracked) {
       if (dueAtMs <= nowMs && due.length < dueMax) due.push(key);
     }
-    await Promise.all(due.map((key) => this.#resolveRegister(key).catch(() => undefined)));
+    await Promise.all(due.map((key) => this.#resolveRegister(key).catch(this.#options.ignoreOperationError)));
   }
 
   async #resolveRegister(key: string): Promise<void> {

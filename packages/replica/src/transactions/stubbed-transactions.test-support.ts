@@ -19,6 +19,7 @@ export function createLockingTransactions(
     phaseMs: () => 1,
     latencyMs: () => 0,
     failpoint: () => Promise.resolve(),
+    ignoreOperationError: () => undefined,
     clock,
     random: { uint32: () => 0 },
     process: "p",

@@ -41,6 +41,7 @@ function createDetector({ held, heldEpoch = 1, readCounter, transaction, success
   });
   let quorumContext = quorumContextAt(1, [a, b, c]);
   const finder = new CommitDetector({
+    ignoreOperationError: () => undefined,
     self: a,
     host: {
       loadRegister: () => Promise.resolve(undefined),

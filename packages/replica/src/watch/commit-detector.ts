@@ -1,5 +1,6 @@
 import { Timer, withTimeout } from "@quorate/primitives";
 import { type Ballot, type StoreId, compareBallots, isQuorum, sameBallot, zeroBallot } from "@quorate/synod";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
 import type { Clock } from "../api/ports.ts";
@@ -11,7 +12,7 @@ import type { Proposer } from "../proposer/proposer.ts";
 import { tryDecodeContent, lockOwnerOf, isLocked, undefinedIfBlank } from "./contents.ts";
 import type { Chosen } from "./view.ts";
 
-export interface CommitDetectorOptions {
+export interface CommitDetectorOptions extends Pick<Dependencies, "ignoreOperationError"> {
   readonly self: StoreId;
   readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "loadRegister">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext">;
@@ -244,7 +245,7 @@ export class CommitDetector {
     const earlier = new Set(unresolved.waiting);
     unresolved.isReading = true;
     this.#reading++;
-    const chosen = await this.#readChosen(key, isInDoubt).catch(() => undefined);
+    const chosen = await this.#readChosen(key, isInDoubt).catch(this.#options.ignoreOperationError);
     this.#reading--;
     unresolved.isReading = false;
     const isLearned = chosen !== undefined && learn(key, chosen, requestedAt);

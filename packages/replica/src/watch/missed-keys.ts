@@ -7,7 +7,7 @@ import { isLocked } from "./contents.ts";
 import type { Chosen } from "./view.ts";
 
 export interface MissedKeysOptions
-  extends Pick<CommitDetectorOptions, "self" | "isUnseen" | "position" | "learn">,
+  extends Pick<CommitDetectorOptions, "self" | "isUnseen" | "position" | "learn" | "ignoreOperationError">,
     Pick<Requester, "exchange" | "clock">,
     Pick<ReadWindowOptions, "roundMs" | "limits" | "peers"> {
   readonly currentConfiguration: CommitDetectorOptions["currentConfiguration"] & Requester["currentConfiguration"];
@@ -69,7 +69,7 @@ export class MissedKeys {
     const reading = mayAgree
       ? cached && this.#confirm(key, cached, scan, deadline)
       : commitDetector.readInRound(key, deadline);
-    const chosen = await reading?.catch(() => undefined);
+    const chosen = await reading?.catch(this.#options.ignoreOperationError);
     const bytes = (cached ?? chosen) && key.length + ((cached?.value ?? chosen?.content?.payload)?.length ?? 0);
     if (scan.isStopped()) return bytes;
     if (mayAgree && isSettled(chosen, ballot) && learn(key, chosen, requestedAt)) return bytes;

@@ -27,6 +27,7 @@ function createRangeLearner(runs: Map<StoreId, number>, single?: SingleKey) {
   let [echo, answered] = [1, 1];
   let isPartitioned = false;
   const follower = new RangeLearner({
+    ignoreOperationError: () => undefined,
     range: single === undefined ? { from: "x", end: "y" } : { from: single.key, end: keyAfter(single.key) },
     number: 1,
     streams: {

@@ -1,5 +1,6 @@
 import type { Semaphore } from "@quorate/primitives";
 import { type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
+import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
@@ -19,7 +20,7 @@ import type { Streams } from "./streams.ts";
 import type { WatchFilter } from "../api/watching.ts";
 import { type Chosen, View } from "./view.ts";
 
-export interface RangeLearnerOptions {
+export interface RangeLearnerOptions extends Pick<Dependencies, "ignoreOperationError"> {
   readonly range: KeyRange;
   /** The number of the first subscription request that covers the range. */
   readonly number: number;
@@ -268,7 +269,7 @@ export class RangeLearner {
     const onResponse = (store: StoreId, counts: boolean) => void (counts && stores.push(store));
     const chosen = await commitDetector
       .readFromQuorum(key, clock.now() + pageTimeoutMs, { onResponse })
-      .catch(() => undefined);
+      .catch(this.#options.ignoreOperationError);
     // A store that was not subscribed may accept a value after its response, and never report it.
     if (!stores.every((store) => runs.has(store))) return false;
     if (chosen === undefined || isLocked(chosen.content) || !this.learn(key, chosen, requestedAt)) return false;
@@ -290,7 +291,7 @@ export class RangeLearner {
       const requestedAt = position();
       const page = await lister
         .scanQuorum(this.range, { after, entriesMax, among }, clock.now() + pageTimeoutMs)
-        .catch(() => undefined);
+        .catch(this.#options.ignoreOperationError);
       if (page === undefined || this.#isStopped) return false;
       for (const store of page.stores) stores.add(store);
       const missed: ScannedKey[] = [];
