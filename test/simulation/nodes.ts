@@ -189,7 +189,7 @@ export class Nodes {
   async findLeak(member: string): Promise<string | undefined> {
     for (const { process, services } of this.#processes.values()) {
       if (!process.alive) continue;
-      const { inFlight, watchers, reservations, relay } = services;
+      const { inFlight, watchers, priorities, relay } = services;
       if (relay.pending > 0) return `${process.name} is relaying ${relay.pending} calls`;
       const budgets = [
         services.heap.calls,
@@ -199,7 +199,7 @@ export class Nodes {
       ];
       const callMemory = budgets.reduce((sum, { usage }) => sum + usage.bytes, 0);
       if (callMemory !== 0) return `${process.name} counts ${callMemory} bytes for calls`;
-      if (reservations.size > 0) return `${process.name} has ${reservations.size} reservations`;
+      if (priorities.size > 0) return `${process.name} has ${priorities.size} priorities`;
       if (inFlight.count > 0) return `${process.name} has ${inFlight.count} requests in flight`;
       if (watchers.streams > 0 || watchers.watches !== 0)
         return `${process.name} has ${watchers.streams} watch streams and ${watchers.watches} watches`;

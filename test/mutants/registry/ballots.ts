@@ -62,8 +62,8 @@ export const ballots: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/proposer/round.ts",
-        from: "rounds.accept(quorum, queue.key, proposal,",
-        to: "rounds.accept(options.currentConfiguration.dataQuorumContext(), queue.key, proposal,",
+        from: "phases.accept(quorum, queue.key, proposal,",
+        to: "phases.accept(options.currentConfiguration.dataQuorumContext(), queue.key, proposal,",
       },
     ],
     killer: byTest(

@@ -223,7 +223,7 @@ export const collection: readonly Mutant[] = [
     breaks: "operations that arrive during a collection attempt wait for its slowest member",
     rewrites: [
       {
-        file: "packages/replica/src/peers/rounds.ts",
+        file: "packages/replica/src/peers/phases.ts",
         from: "      void options.until?.then(() => phase.interrupt());\n",
         to: "",
       },

@@ -102,7 +102,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     name: "conditional-accept-without-quorum",
     rule: "R50",
     breaks: "every write of an outage is sent in an accept, and ends as unknown",
-    rewrites: [{ file: rule, from: "rounds.hadQuorum && ", to: "" }],
+    rewrites: [{ file: rule, from: "phases.hadQuorum && ", to: "" }],
     killer: byTest(tests, "only the first write of an outage"),
   },
   {
@@ -189,7 +189,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     breaks: "each transaction stays in memory for a round timeout while the third voter is down",
     rewrites: [
       {
-        file: `${replica}/peers/rounds.ts`,
+        file: `${replica}/peers/phases.ts`,
         from: "now - (this.#peers.lastFrameAtMs(store) ?? 0) < roundMs",
         to: "true",
       },

@@ -97,8 +97,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/catch-up.ts",
-        from: 'if (task.kind !== "copy" || task.copying.size > 0) return stage;',
-        to: 'if (task.kind !== "copy" || (task.waiting.length > 0 && task.copying.size > 0)) return stage;',
+        from: 'if (task.kind !== "identity-rounds" || task.copying.size > 0) return stage;',
+        to: 'if (task.kind !== "identity-rounds" || (task.waiting.length > 0 && task.copying.size > 0)) return stage;',
       },
     ],
     killer: bySimulator("identity-catch-up"),

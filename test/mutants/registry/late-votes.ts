@@ -18,7 +18,7 @@ export const lateVotes: readonly Mutant[] = [
     rule: "R49",
     breaks: "a read counts an overwritten vote although no quorum has shown that nothing newer is chosen",
     rewrites: [
-      { file: `${replica}/peers/rounds.ts`, from: "!isQuorum(quorum, reporters)", to: "reports.length === 0" },
+      { file: `${replica}/peers/phases.ts`, from: "!isQuorum(quorum, reporters)", to: "reports.length === 0" },
     ],
     killer: byTest(`${replica}/peers/rounds-stubbed.test.ts`, "reports no highest ballot"),
   },

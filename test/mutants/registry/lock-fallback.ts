@@ -1,4 +1,4 @@
-import { type Mutant, bySimulator, byTest } from "../mutant.ts";
+import { type Mutant, byTest } from "../mutant.ts";
 
 const attempt = "packages/replica/src/transactions/proposal-attempt.ts";
 const attemptTests = "packages/replica/src/transactions/proposal-attempt.test.ts";

@@ -50,7 +50,7 @@ export const repair: readonly Mutant[] = [
     rule: "R54",
     breaks: "the round of a repair never waits long enough for a large promise",
     rewrites: [
-      { file: "packages/replica/src/peers/rounds.ts", from: "this.#timeouts.longestMs", to: "this.#timeouts.roundMs" },
+      { file: "packages/replica/src/peers/phases.ts", from: "this.#timeouts.longestMs", to: "this.#timeouts.roundMs" },
     ],
     killer: byTest("packages/replica/src/repair/narrow-link.test.ts", "at 8 Mbit/s"),
   },

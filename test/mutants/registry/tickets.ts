@@ -30,7 +30,7 @@ export const tickets: readonly Mutant[] = [
     rule: "R39",
     breaks: "a failed holder blocks its keys forever",
     rewrites: [
-      { file: "packages/replica/src/acceptor/reservations.ts", from: "Math.min(ttlMs, reservationMsMax)", to: "1e9" },
+      { file: "packages/replica/src/acceptor/ticket-table.ts", from: "Math.min(ttlMs, ticketMsMax)", to: "1e9" },
     ],
     killer: byTest(tests, "delays the others briefly"),
   },

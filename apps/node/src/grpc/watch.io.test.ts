@@ -161,7 +161,7 @@ describe("a gRPC watch stream", () => {
     const call = await startServer(node);
     const caller = call();
     await eventually(() => expect(caller.messages).not.toEqual([]));
-    for (const now of [0, 5_000]) node.watchers.reach(false, now);
+    for (const now of [0, 5_000]) node.watchers.recordQuorum(false, now);
     expect(await caller.ended).toMatchObject({ code: status.OK });
     expect(caller.messages.at(-1)?.draining).toBe(true);
     expect(await call().ended).toMatchObject({ code: status.UNAVAILABLE });

@@ -8,7 +8,7 @@ import { isScanComplete, scanSources } from "../trusted-ballots.ts";
 export const copyKeysMax = 256;
 
 type Listing = JointTask & { readonly kind: "list" };
-type Copying = JointTask & { readonly kind: "copy" };
+type Copying = JointTask & { readonly kind: "identity-rounds" };
 
 /** Starts bringing the new members up to date by rewriting every key in a Paxos round, from the first key (R9). */
 export function beginCatchUp(stage: InJoint): InJoint {
@@ -25,7 +25,7 @@ export function stepCatchUp(stage: InJoint, event: EventOf<"paged" | "copied">):
     const keysTotal = Math.max(stage.keysTotal, event.page.total);
     return { ...stage, keysTotal, task: { ...task, pages: new Map(task.pages).set(event.store, event.page) } };
   }
-  if (task.kind !== "copy" || !task.copying.has(event.key)) return stage;
+  if (task.kind !== "identity-rounds" || !task.copying.has(event.key)) return stage;
   const copying = new Set(task.copying);
   copying.delete(event.key);
   return { ...stage, task: { ...task, copying } };
@@ -38,7 +38,7 @@ export function advanceCatchUp(state: ChangeState, stage: InJoint): InJoint {
     const listed = isScanComplete(stage.link.configuration, [...task.pages.keys()]);
     return listed ? { ...stage, task: mergeKeyPages(task) } : stage;
   }
-  if (task.kind !== "copy" || task.copying.size > 0) return stage;
+  if (task.kind !== "identity-rounds" || task.copying.size > 0) return stage;
   return { ...addProgress(stage, task.batch, 0), task: taskAfterBatch(state, task) };
 }
 
@@ -49,7 +49,7 @@ export function catchUpEffects(
   holders: readonly Member[],
 ): readonly Effect[] {
   const { epoch } = configuration;
-  if (task.kind === "copy") return [{ kind: "copy", epoch, keys: [...task.copying], holders }];
+  if (task.kind === "identity-rounds") return [{ kind: "copy", epoch, keys: [...task.copying], holders }];
   return scanSources(configuration).flatMap((store): Effect[] => {
     // A member whose address is changing is already at its new address.
     const member = findMember(configuration, store);
@@ -67,7 +67,7 @@ function mergeKeyPages({ cursor, pages }: Listing): JointTask {
   const listedKeys = new Set([...pages.values()].flatMap(({ keys }) => keys));
   const keys = [...listedKeys].filter((key) => isAtOrBelowBound(key, bound));
   return startNextBatch({
-    kind: "copy",
+    kind: "identity-rounds",
     cursor,
     bound,
     waiting: keys.toSorted(compareByCodePoint),

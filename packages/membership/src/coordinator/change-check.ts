@@ -50,8 +50,10 @@ function assertCatchUpProgress(before: InJoint, after: InJoint): void {
 }
 
 function isComplete(task: JointTask): boolean {
-  if (task.kind === "fill") return task.isScanned && task.batches.length === 0 && task.rounds.size === 0;
-  return task.kind === "copy" && task.bound === undefined && task.waiting.length === 0 && task.copying.size === 0;
+  if (task.kind === "bulk-copy") return task.isScanned && task.batches.length === 0 && task.rounds.size === 0;
+  return (
+    task.kind === "identity-rounds" && task.bound === undefined && task.waiting.length === 0 && task.copying.size === 0
+  );
 }
 
 function assertSuccessor(parent: Configuration, child: Configuration, childName: string, parentName: string): void {

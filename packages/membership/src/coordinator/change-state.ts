@@ -96,7 +96,7 @@ export interface CopyBatch {
 
 /** The state of a catch-up by copying. The next key range is scanned while earlier batches are still in flight. */
 export interface BulkCopy {
-  readonly kind: "fill";
+  readonly kind: "bulk-copy";
   /** The key after which the current or next range starts. */
   readonly cursor: string | undefined;
   /**
@@ -147,7 +147,7 @@ export type JointTask =
   | { readonly kind: "adopt" }
   | { readonly kind: "list"; readonly cursor: string | undefined; readonly pages: ReadonlyMap<StoreId, Page> }
   | {
-      readonly kind: "copy";
+      readonly kind: "identity-rounds";
       readonly cursor: string | undefined;
       /** The key after which the next listing starts, or undefined if this is the last range. */
       readonly bound: string | undefined;
@@ -338,7 +338,7 @@ export function stepName({ stage }: ChangeState): StepName {
     case "entering":
       return stage.aborting ? "reconfig-consult" : "reconfig-decide-joint";
     case "joint":
-      if (stage.task.kind === "fill") return hasMergedRange(stage.task) ? "reconfig-copy" : "reconfig-list";
+      if (stage.task.kind === "bulk-copy") return hasMergedRange(stage.task) ? "reconfig-copy" : "reconfig-list";
       return jointSteps[stage.task.kind];
     case "leaving":
       if (stage.step === "retire") return "reconfig-retire";
@@ -380,7 +380,9 @@ export function progressOf({ stage }: ChangeState): Progress {
 
 /** Returns the numbers of the copy batches that are in flight. */
 export function inFlightBatchNumbers({ stage }: ChangeState): readonly number[] {
-  return stage.kind === "joint" && stage.task.kind === "fill" ? stage.task.batches.map(({ number }) => number) : [];
+  return stage.kind === "joint" && stage.task.kind === "bulk-copy"
+    ? stage.task.batches.map(({ number }) => number)
+    : [];
 }
 
 /** Returns the task that commits the change, which starts once all data has been copied. */
@@ -408,18 +410,18 @@ const jointSteps = {
   consult: "reconfig-consult",
   adopt: "reconfig-adopt-joint",
   list: "reconfig-list",
-  copy: "reconfig-copy",
+  "identity-rounds": "reconfig-copy",
   commit: "reconfig-decide-stable",
   abort: "reconfig-decide-abort",
-} as const satisfies Record<Exclude<JointTask["kind"], "fill">, StepName>;
+} as const satisfies Record<Exclude<JointTask["kind"], "bulk-copy">, StepName>;
 
 /** The phase reported for each task of the joint stage. */
 export const jointPhases: Readonly<Record<JointTask["kind"], Phase>> = {
   consult: "JOINT",
   adopt: "JOINT",
   list: "CATCH_UP",
-  copy: "CATCH_UP",
-  fill: "CATCH_UP",
+  "identity-rounds": "CATCH_UP",
+  "bulk-copy": "CATCH_UP",
   commit: "COMMITTING",
   abort: "COMMITTING",
 };

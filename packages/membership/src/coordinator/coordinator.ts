@@ -326,13 +326,13 @@ function effectKeyOf(state: ChangeState, effect: Effect): string {
  */
 function copyEffectKey(state: ChangeState): string {
   const { stage } = state;
-  if (stage.kind !== "joint" || stage.task.kind !== "fill") return `after ${progressOf(state).keysDone}`;
+  if (stage.kind !== "joint" || stage.task.kind !== "bulk-copy") return `after ${progressOf(state).keysDone}`;
   const { rounds, roundsTotal } = stage.task;
   return `of ${roundsTotal} after ${Math.floor((roundsTotal - rounds.size) / roundsPerRefill)}`;
 }
 
 function isBulkCopying({ stage }: ChangeState): boolean {
-  return stage.kind === "joint" && stage.task.kind === "fill";
+  return stage.kind === "joint" && stage.task.kind === "bulk-copy";
 }
 
 function sameProgress(a: Progress | undefined, b: Progress): boolean {

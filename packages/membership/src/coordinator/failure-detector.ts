@@ -74,7 +74,7 @@ function detectStalledCopy(
   { task, link, full }: InJoint,
   required: readonly Member[],
 ): string | undefined {
-  if (task.kind !== "fill") return undefined;
+  if (task.kind !== "bulk-copy") return undefined;
   const waitMs = stalledPeriods * limits.reachMs;
   const adviceFor = (members: readonly Member[]): string =>
     members.some(({ store }) => full?.has(store) === true)

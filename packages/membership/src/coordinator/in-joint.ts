@@ -53,7 +53,7 @@ export function handleJointEvent(state: ChangeState, stage: InJoint, event: Chan
     case "paged":
       return stepCatchUp(recordResponse(state, stage, event.store), event);
     case "copied":
-      return stage.task.kind === "fill" ? stepBulkCopy(state, stage, event) : stepCatchUp(stage, event);
+      return stage.task.kind === "bulk-copy" ? stepBulkCopy(state, stage, event) : stepCatchUp(stage, event);
     case "scanned":
     case "filled":
       return stepBulkCopy(state, recordResponse(state, stage, event.store), event);
@@ -72,7 +72,7 @@ export function advanceJoint(state: ChangeState, stage: InJoint): InJoint {
     if (!isAdoptedByQuorum(state, stage)) return stage;
     return state.limits.catchUp === "copy" ? beginBulkCopy(state, stage) : beginCatchUp(stage);
   }
-  if (task.kind === "fill") return advanceBulkCopy(state, stage, task);
+  if (task.kind === "bulk-copy") return advanceBulkCopy(state, stage, task);
   return task.kind === "commit" ? stage : advanceCatchUp(state, stage);
 }
 
@@ -100,9 +100,9 @@ function taskEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
     case "adopt":
       return [];
     case "list":
-    case "copy":
+    case "identity-rounds":
       return catchUpEffects(configuration, task, requiredCopyTargets(state, stage));
-    case "fill":
+    case "bulk-copy":
       return bulkCopyEffects(state, stage, task);
     case "commit":
       if (awaitedMembers(state, stage).length > 0 || awaitsApproval(state, stage)) return [];

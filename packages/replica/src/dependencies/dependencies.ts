@@ -8,7 +8,7 @@ import type { ReplicaLimits, ReplicaOptions } from "../api/replica.ts";
 import type { ConditionalAccepts } from "../peers/conditional-accepts.ts";
 import type { Exchange } from "../peers/exchange.ts";
 import type { Peers } from "../peers/peers.ts";
-import type { Rounds } from "../peers/rounds.ts";
+import type { Phases } from "../peers/phases.ts";
 import type { Tickets } from "../peers/tickets.ts";
 import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 
@@ -27,7 +27,7 @@ export interface Dependencies
   /** Returns the transport's connection to an address. */
   readonly connectionAt?: (address: string) => PeerConnection;
   readonly peers: Peers;
-  readonly rounds: Rounds;
+  readonly phases: Phases;
   readonly conditionalAccepts: ConditionalAccepts;
   readonly tickets: Tickets;
   readonly currentConfiguration: CurrentConfiguration;

@@ -1,6 +1,6 @@
 import { type Ballot, compareBallots } from "@quorate/synod";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { hashKeys } from "../acceptor/reservations.ts";
+import { hashKeys } from "../acceptor/ticket-table.ts";
 import type { ForwardReply } from "../api/frame.ts";
 import { type Forwarding, processOf, forwardRepliesOf, startForwardingNode } from "./forwarding.test-support.ts";
 import { acceptedReply, append, proposalOf, rivalEnvelope } from "../proposer/proposer.test-support.ts";

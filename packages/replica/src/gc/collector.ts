@@ -7,7 +7,7 @@ import type { Tombstone, Tombstones } from "./tombstones.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface TombstoneCollectorOptions
-  extends Pick<Dependencies, "currentConfiguration" | "rounds" | "ballots" | "clock" | "onFatal"> {
+  extends Pick<Dependencies, "currentConfiguration" | "phases" | "ballots" | "clock" | "onFatal"> {
   readonly tombstones: Tombstones;
   readonly proposer: Proposer;
   readonly settleMs: number;
@@ -184,10 +184,10 @@ export class TombstoneCollector {
    * themselves.
    */
   async #removeTombstone({ tombstone, ballot, quorumContext }: PendingRemoval): Promise<void> {
-    const { rounds, currentConfiguration, tombstones, clock } = this.#options;
+    const { phases, currentConfiguration, tombstones, clock } = this.#options;
     for (let attempt = 0; attempt < removeAttemptsMax; attempt++) {
       if (currentConfiguration.context().configuration !== quorumContext.context.configuration) break;
-      const { kind } = await rounds.collect(quorumContext, tombstone.key, ballot);
+      const { kind } = await phases.collect(quorumContext, tombstone.key, ballot);
       if (kind !== "late" || this.#stopped) break;
     }
     this.#removing--;

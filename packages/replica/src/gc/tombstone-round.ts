@@ -30,7 +30,7 @@ export type TombstoneOutcome =
  * keep it from being removed.
  */
 export async function acceptTombstoneOnAll(
-  { currentConfiguration, rounds, ballots }: Pick<Dependencies, "currentConfiguration" | "rounds" | "ballots">,
+  { currentConfiguration, phases, ballots }: Pick<Dependencies, "currentConfiguration" | "phases" | "ballots">,
   key: string,
   operationArrival: Promise<void>,
 ): Promise<TombstoneOutcome> {
@@ -38,14 +38,14 @@ export async function acceptTombstoneOnAll(
   if (quorumContext === undefined) return { kind: "suspended" };
   const ballot = ballots.draw(quorumContext.context.epoch);
   const promises = new PhaseTracker(operationArrival);
-  const prepared = await rounds.prepare(quorumContext, key, ballot, promises);
+  const prepared = await phases.prepare(quorumContext, key, ballot, promises);
   if (prepared.kind !== "won") return outcomeOfFailedPhase(prepared, promises, quorumContext.members);
   // The tombstone of an unfinished transaction may yet be rolled back (M9).
   if (promises.isPreempted || prepared.found.unfinished !== undefined) return { kind: "contested" };
   const { value } = prepared.found;
   if (value === undefined || !isTombstone(value)) return { kind: "no-tombstone" };
   const acceptances = new PhaseTracker(operationArrival);
-  const accepted = await rounds.accept(quorumContext, key, { ballot, value, next: undefined }, acceptances);
+  const accepted = await phases.accept(quorumContext, key, { ballot, value, next: undefined }, acceptances);
   if (accepted.kind !== "won") return outcomeOfFailedPhase(accepted, acceptances, quorumContext.members);
   return { kind: "settled", ballot, quorumContext };
 }

@@ -36,7 +36,7 @@ function createRegisterWith(
       entryAt: () => undefined,
       registerQuorumContext: () => ({ context, members: [memberOf("a")], quorum: { groups: [] }, since: stable.epoch }),
     },
-    rounds: {
+    phases: {
       prepare: () =>
         conflicts-- > 0
           ? Promise.resolve({ kind: "lost", highest: { ...first.ballot, counter: 9 } })
@@ -100,7 +100,7 @@ describe("configuration register (R9)", () => {
         entryAt: (epoch) => (epoch === context.epoch ? last : undefined),
         registerQuorumContext: () => ({ context, members: [], quorum: { groups: [] }, since: context.epoch }),
       },
-      rounds: { prepare: rejectRound, accept: rejectRound, read: rejectRound },
+      phases: { prepare: rejectRound, accept: rejectRound, read: rejectRound },
       ballots: new Ballots("p" as ProposerId, 1, () => {}),
     });
     expect(await register.decide(stable.id, jointConfigWith("b", "mine"))).toEqual({ kind: "chosen", link: last });

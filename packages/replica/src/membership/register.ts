@@ -1,19 +1,19 @@
 import type { Configuration, ConfigurationId, ConfigurationEntry } from "@quorate/membership";
 import { assert } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
-import { reservationMsMax } from "../acceptor/reservations.ts";
+import { ticketMsMax } from "../acceptor/ticket-table.ts";
 import type { Clock } from "../api/ports.ts";
 import { decodeConfiguration, encodeConfiguration } from "../encoding/configuration-codec.ts";
 import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 import { configurationKey } from "../encoding/keys.ts";
 import { type FailedVerdict, lacksQuorum } from "../peers/phase.ts";
-import type { Rounds } from "../peers/rounds.ts";
+import type { Phases } from "../peers/phases.ts";
 import type { Ticket } from "../operations/ticket.ts";
 import type { Tickets } from "../peers/tickets.ts";
 
 export interface RegisterOptions {
   readonly currentConfiguration: Pick<CurrentConfiguration, "entryAt" | "registerQuorumContext">;
-  readonly rounds: Pick<Rounds, "prepare" | "accept" | "read">;
+  readonly phases: Pick<Phases, "prepare" | "accept" | "read">;
   readonly ballots: Ballots;
   readonly clock: Pick<Clock, "now">;
   readonly tickets: Pick<Tickets, "take" | "isBlocked">;
@@ -56,7 +56,7 @@ export class ConfigurationRegister {
     return this.#enqueue(async () => {
       const quorumContext = this.#options.currentConfiguration.registerQuorumContext();
       const readOptions = { deadline: Number.POSITIVE_INFINITY, cached: undefined };
-      const verdict = await this.#options.rounds.read(quorumContext, configurationKey, readOptions);
+      const verdict = await this.#options.phases.read(quorumContext, configurationKey, readOptions);
       if (verdict.kind === "value") {
         const configuration = decodeConfiguration(verdict.value);
         return { kind: "chosen", link: { configuration, ballot: verdict.accepted } };
@@ -80,10 +80,10 @@ export class ConfigurationRegister {
     ticket?.reserve([configurationKey]);
     try {
       // Each older ticket is released after two rounds. If one remains, the stores refuse this round.
-      const untilMs = clock.now() + reservationMsMax;
+      const untilMs = clock.now() + ticketMsMax;
       while (ticket?.isBlocked === true && clock.now() < untilMs) await ticket.wait();
       let result = await this.#propose(epoch, choose);
-      // The reservation may have defeated the round that had the higher ballot. If both nodes waited for their next
+      // The ticket may have defeated the round that had the higher ballot. If both nodes waited for their next
       // retry, that could repeat forever.
       if (result.kind === "undecided" && ticket?.isBlocked === false && ticket === this.#ticket)
         result = await this.#propose(epoch, choose);
@@ -106,7 +106,7 @@ export class ConfigurationRegister {
   }
 
   async #propose(epoch: number, choose: (found: Configuration) => Configuration): Promise<RegisterResult> {
-    const { currentConfiguration, rounds, ballots } = this.#options;
+    const { currentConfiguration, phases, ballots } = this.#options;
     const adopted = currentConfiguration.entryAt(epoch + 1);
     // This node has adopted the next epoch already: its configuration replaced the one of `epoch`, and is known to be
     // chosen (R3).
@@ -121,7 +121,7 @@ export class ConfigurationRegister {
       return { kind: "undecided", detail: `expected epoch ${epoch}, but the current epoch is ${current}` };
     }
     const ballot = ballots.draw(epoch);
-    const prepared = await rounds.prepare(quorumContext, configurationKey, ballot);
+    const prepared = await phases.prepare(quorumContext, configurationKey, ballot);
     if (prepared.kind !== "won") return this.#undecided("promised", prepared);
     if (prepared.found.value === undefined) throw emptyRegisterError();
     const found = decodeConfiguration(prepared.found.value);
@@ -132,7 +132,7 @@ export class ConfigurationRegister {
     );
     const configuration = choose(found);
     const value = encodeConfiguration(configuration);
-    const accepted = await rounds.accept(quorumContext, configurationKey, { ballot, value, next: undefined });
+    const accepted = await phases.accept(quorumContext, configurationKey, { ballot, value, next: undefined });
     if (accepted.kind !== "won") return this.#undecided("accepted", accepted);
     return { kind: "chosen", link: { configuration, ballot } };
   }

@@ -3,10 +3,10 @@ import type { Ballot } from "@quorate/synod";
 /** The priority of one operation, from its first conflict until it ends (R39). */
 export interface Ticket {
   readonly ballot: Ballot;
-  readonly hasReservation: boolean;
+  readonly hasKeys: boolean;
   /** Whether the local store shows an older ticket of another process on one of the reserved keys. */
   readonly isBlocked: boolean;
-  /** Adds keys to the reservation. */
+  /** Adds keys to the ticket. */
   reserve(keys: readonly string[]): void;
   /**
    * Waits for the blocking ticket, but only until the next renewal is due. The caller must then let other local work use

@@ -1,5 +1,5 @@
 import type { Ballot } from "@quorate/synod";
-import { hashKeys, reservationMsMax } from "../acceptor/reservations.ts";
+import { hashKeys, ticketMsMax } from "../acceptor/ticket-table.ts";
 import type { Intent, Intents } from "../api/intents.ts";
 import { type TicketsOptions, announce, drawTicket } from "./tickets.ts";
 
@@ -14,13 +14,13 @@ export class TicketIntents implements Intents {
   }
 
   get isEmpty(): boolean {
-    return this.#options.reservations.isEmpty;
+    return this.#options.ticketTable.isEmpty;
   }
 
   /** Whether the oldest intent on a key is that of another node. */
   isDeclaredElsewhere(key: string): boolean {
-    const { reservations, ballots } = this.#options;
-    return !reservations.isEmpty && reservations.blockerOf(hashIntents([key]), ballots.proposer) !== undefined;
+    const { ticketTable, ballots } = this.#options;
+    return !ticketTable.isEmpty && ticketTable.blockerOf(hashIntents([key]), ballots.proposer) !== undefined;
   }
 
   create(): Intent {
@@ -28,24 +28,24 @@ export class TicketIntents implements Intents {
     const declare: Intent["declare"] = (keys, ttlMs) => {
       if (!this.#hasConfiguration()) return;
       // The remaining space is for the tickets of rounds.
-      if (keys.length > 0 && this.#options.reservations.isHalfFull) return;
+      if (keys.length > 0 && this.#options.ticketTable.isHalfFull) return;
       ticket ??= drawTicket(this.#options);
-      announce(this.#options, ticket, hashIntents(keys), Math.min(reservationMsMax, Math.ceil(ttlMs)));
+      announce(this.#options, ticket, hashIntents(keys), Math.min(ticketMsMax, Math.ceil(ttlMs)));
     };
     return { declare, withdraw: () => declare([], 0) };
   }
 
   waitFor(keys: readonly string[], timeoutMs: number): Promise<void> | undefined {
-    const { reservations, clock } = this.#options;
-    const tickets = reservations.ticketsOn(hashIntents(keys));
+    const { ticketTable, clock } = this.#options;
+    const tickets = ticketTable.ticketsOn(hashIntents(keys));
     if (tickets.length === 0) return undefined;
     return this.#waitForEach(tickets, clock.now() + timeoutMs);
   }
 
   async #waitForEach(tickets: readonly Ballot[], untilMs: number): Promise<void> {
-    const { reservations, clock } = this.#options;
+    const { ticketTable, clock } = this.#options;
     for (const ticket of tickets) {
-      if (clock.now() < untilMs) await reservations.waitForRelease(ticket, untilMs - clock.now());
+      if (clock.now() < untilMs) await ticketTable.waitForRelease(ticket, untilMs - clock.now());
     }
   }
 }

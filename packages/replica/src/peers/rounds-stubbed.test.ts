@@ -6,7 +6,7 @@ import type { Exchange, OnResponse } from "./exchange.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Peers } from "./peers.ts";
 import type { QuorumContext } from "./phase.ts";
-import { Rounds } from "./rounds.ts";
+import { Phases } from "./phases.ts";
 
 const roundMs = 300;
 const store = "s" as StoreId;
@@ -18,7 +18,7 @@ const quorumContext: QuorumContext = {
 };
 
 /** Creates a `Rounds` instance that sends its requests through the given function. */
-function createRounds(request: Exchange["request"]) {
+function createPhases(request: Exchange["request"]) {
   const clock = createManualClock();
   const ballots = new Ballots("p" as ProposerId, 0, () => {});
   const peers = new Peers();
@@ -26,42 +26,42 @@ function createRounds(request: Exchange["request"]) {
     clock,
     peers,
     ballots,
-    rounds: new Rounds({ self: store, peers, exchange: { request, lastAttempt: 0 }, ballots, clock, roundMs }),
+    phases: new Phases({ self: store, peers, exchange: { request, lastAttempt: 0 }, ballots, clock, roundMs }),
   };
 }
 
 it("timeouts of garbage collection phases do not lengthen the timeout of client phases", async () => {
-  const { clock, ballots, rounds } = createRounds(() => () => {});
+  const { clock, ballots, phases } = createPhases(() => () => {});
   for (let time = 0; time < 50; time++) {
-    const collecting = rounds.collect(quorumContext, "k", ballots.draw(1));
+    const collecting = phases.collect(quorumContext, "k", ballots.draw(1));
     await clock.advance(roundMs);
     expect(await collecting).toEqual({ kind: "late" });
   }
-  const preparing = rounds.prepare(quorumContext, "k", ballots.draw(1));
+  const preparing = phases.prepare(quorumContext, "k", ballots.draw(1));
   await clock.advance(roundMs);
   expect(await Promise.race([preparing, Promise.resolve("waits")])).toEqual({ kind: "late" });
 });
 
 it("a phase that ends while its request is still being sent leaves no pending request behind", async () => {
   let pendingRequests = 0;
-  const { rounds } = createRounds((_, __, ___, onAnswer) => {
+  const { phases } = createPhases((_, __, ___, onAnswer) => {
     pendingRequests++;
     onAnswer(store, { kind: "refused", why: "not-voting", detail: "just opened" });
     return () => void pendingRequests--;
   });
-  expect(await rounds.read(quorumContext, "k", { deadline: 1_000, cached: undefined })).toEqual({ kind: "unsettled" });
+  expect(await phases.read(quorumContext, "k", { deadline: 1_000, cached: undefined })).toEqual({ kind: "unsettled" });
   expect(pendingRequests).toBe(0);
 });
 
 it("a read reports no highest ballot unless a quorum has replied with a ballot", async () => {
   const stores = ["a", "b", "c"] as StoreId[];
   const accepted = { epoch: 1, counter: 5, proposer: "other" as ProposerId };
-  const { rounds } = createRounds((_, __, ___, onAnswer) => {
+  const { phases } = createPhases((_, __, ___, onAnswer) => {
     onAnswer("b" as StoreId, { kind: "observed", accepted, value: Uint8Array.of(1) });
     for (const from of ["a", "c"]) onAnswer(from as StoreId, { kind: "refused", why: "not-voting", detail: "" });
     return () => {};
   });
-  const reading = rounds.read({ ...quorumContext, quorum: quorumOf(stores) }, "k", {
+  const reading = phases.read({ ...quorumContext, quorum: quorumOf(stores) }, "k", {
     deadline: 1_000,
     cached: undefined,
   });
@@ -74,7 +74,7 @@ it.each([
 ])("a chosen conditional accept %s", async (_name, silentMs, pending) => {
   const [near, far] = ["near", "far"] as [StoreId, StoreId];
   let pendingRequests = 0;
-  const { clock, ballots, peers, rounds } = createRounds((members, _, __, onAnswer) => {
+  const { clock, ballots, peers, phases } = createPhases((members, _, __, onAnswer) => {
     pendingRequests++;
     clock.defer(() => onAnswer(members.at(0)!.store, { kind: "accepted", nextPromised: true }));
     return () => void pendingRequests--;
@@ -84,7 +84,7 @@ it.each([
   const stores = [store, near, far];
   const members = stores.map((each) => ({ store: each }) as Member);
   const [base, values] = [ballots.draw(1), [Uint8Array.of(1)]];
-  const accepting = rounds.acceptAll(
+  const accepting = phases.acceptAll(
     { ...quorumContext, members, quorum: quorumOf(stores) },
     { id: "t", keys: ["k"], ballots: [ballots.draw(1)], values, previous: values, next: ballots.draw(1) },
     { conditions: [{ base, needsMark: true }] },
@@ -97,15 +97,15 @@ it("a phase that is lost before a quorum has replied does not lower the latency 
   const far = "far" as StoreId;
   const both = { ...quorumContext, quorum: quorumOf([store, far]) };
   let respond: OnResponse = () => {};
-  const { clock, ballots, rounds } = createRounds((_, __, ___, onResponse) => {
+  const { clock, ballots, phases } = createPhases((_, __, ___, onResponse) => {
     respond = onResponse;
     return () => {};
   });
-  const accept = () => rounds.accept(both, "k", { ballot: ballots.draw(1), value: Uint8Array.of(1), next: undefined });
+  const accept = () => phases.accept(both, "k", { ballot: ballots.draw(1), value: Uint8Array.of(1), next: undefined });
   const won = accept();
   await clock.advance(100);
   for (const from of [store, far]) respond(from, { kind: "accepted", nextPromised: false });
   const lost = accept();
   respond(store, { kind: "conflict", highest: ballots.draw(1) });
-  expect([await won, await lost, rounds.latencyMs]).toMatchObject([{ kind: "won" }, { kind: "lost" }, 30]);
+  expect([await won, await lost, phases.latencyMs]).toMatchObject([{ kind: "won" }, { kind: "lost" }, 30]);
 });

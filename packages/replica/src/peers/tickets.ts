@@ -2,7 +2,7 @@ import type { Member } from "@quorate/membership";
 import { MultiMap } from "@quorate/primitives";
 import { type Ballot, type ProposerId, compareBallots } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
-import { type Reservations, hashKeys, reservationMsMax } from "../acceptor/reservations.ts";
+import { type TicketTable, hashKeys, ticketMsMax } from "../acceptor/ticket-table.ts";
 import { requiredKeysOf } from "../acceptor/vote.ts";
 import type { FencedBody } from "../api/frame.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
@@ -23,14 +23,14 @@ export interface TicketsOptions {
   readonly ballots: Pick<Ballots, "draw" | "proposer">;
   readonly exchange: Pick<Exchange, "notify">;
   readonly peers: Pick<Peers, "isKnown">;
-  /** The reservations at the local store. */
-  readonly reservations: Reservations;
+  /** The tickets at the local store. */
+  readonly ticketTable: TicketTable;
   /** Returns the members that vote on the keys. */
   readonly quorumContext: () => Pick<QuorumContext, "members" | "context">;
   readonly latencyMs: () => number;
 }
 
-/** Issues the tickets of this process, and keeps their reservations alive while its rounds make progress (R39). */
+/** Issues the tickets of this process, and keeps them alive while its rounds make progress (R39). */
 export class Tickets {
   readonly #options: TicketsOptions;
   readonly #byKeyHash = new MultiMap<number, IssuedTicket>();
@@ -46,9 +46,9 @@ export class Tickets {
 
   /** Whether the local store shows that a round of a process, by default this one, on the keys would be refused. */
   isBlocked(keys: string | readonly string[], process: ProposerId = this.#options.ballots.proposer): boolean {
-    const { reservations } = this.#options;
-    if (reservations.isEmpty) return false;
-    return reservations.blockerOf(hashKeys(typeof keys === "string" ? [keys] : keys), process) !== undefined;
+    const { ticketTable } = this.#options;
+    if (ticketTable.isEmpty) return false;
+    return ticketTable.blockerOf(hashKeys(typeof keys === "string" ? [keys] : keys), process) !== undefined;
   }
 
   /**
@@ -85,7 +85,7 @@ class IssuedTicket implements Ticket {
   readonly #options: TicketsOptions;
   readonly #index: MultiMap<number, IssuedTicket>;
   readonly #keyHashes = new Set<number>();
-  /** When the reservation was last announced. Undefined while there is none. */
+  /** When the ticket was last announced. Undefined while it has no keys. */
   #sentAtMs: number | undefined;
   /** The longest time between two steps of the operation, for example because its function is slow. */
   #stepMs = 0;
@@ -97,7 +97,7 @@ class IssuedTicket implements Ticket {
     this.ballot = drawTicket(this.#options);
   }
 
-  get hasReservation(): boolean {
+  get hasKeys(): boolean {
     return this.#keyHashes.size > 0;
   }
 
@@ -116,9 +116,9 @@ class IssuedTicket implements Ticket {
     this.renew(this.#keyHashes.size > size);
   }
 
-  /** Extends the reservation, at most about once per phase unless it `hasChanged`. */
+  /** Extends the ticket, at most about once per phase unless it `hasChanged`. */
   renew(hasChanged = false): void {
-    if (!this.hasReservation) return;
+    if (!this.hasKeys) return;
     const nowMs = this.#options.clock.now();
     const ageMs = nowMs - (this.#sentAtMs ?? nowMs);
     if (!hasChanged && ageMs < this.#renewalMs) return;
@@ -130,11 +130,11 @@ class IssuedTicket implements Ticket {
   async wait(): Promise<void> {
     const blocker = this.#blocker;
     this.renew();
-    if (blocker !== undefined) await this.#options.reservations.waitForRelease(blocker, this.#renewalMs);
+    if (blocker !== undefined) await this.#options.ticketTable.waitForRelease(blocker, this.#renewalMs);
   }
 
   release(): void {
-    if (!this.hasReservation) return;
+    if (!this.hasKeys) return;
     for (const hash of this.#keyHashes) this.#index.delete(hash, this);
     this.#keyHashes.clear();
     this.#sentAtMs = undefined;
@@ -152,13 +152,13 @@ class IssuedTicket implements Ticket {
   }
 
   get #blocker(): Ballot | undefined {
-    return this.#options.reservations.blockerOf(this.#keyHashes, this.ballot.proposer);
+    return this.#options.ticketTable.blockerOf(this.#keyHashes, this.ballot.proposer);
   }
 
   /** The others wait this long if this node fails, as they do for a forwarded write. */
   get #ttlMs(): number {
     const ttlMs = Math.max(timeoutMsMin, timeoutFactor * this.#options.latencyMs(), slowFactor * this.#stepMs);
-    return Math.min(reservationMsMax, Math.ceil(ttlMs));
+    return Math.min(ticketMsMax, Math.ceil(ttlMs));
   }
 
   get #renewalMs(): number {
@@ -174,12 +174,12 @@ export function drawTicket({ ballots, quorumContext }: TicketsOptions): Ballot {
   return ballots.draw(quorumContext().context.epoch);
 }
 
-/** Replaces the reservation of a ticket at the local store, and sends it to the others. */
+/** Replaces the keys of a ticket at the local store, and sends it to the others. */
 export function announce(options: TicketsOptions, ticket: Ballot, keyHashes: readonly number[], ttlMs: number): void {
-  const { self, exchange, peers, reservations, quorumContext } = options;
+  const { self, exchange, peers, ticketTable, quorumContext } = options;
   const { members, context } = quorumContext();
   const body = { kind: "ticket", ticket, keyHashes, ttlMs } as const;
-  reservations.apply(body, 0);
+  ticketTable.apply(body, 0);
   for (const member of members)
     if (member.store !== self && peers.isKnown(member.store)) exchange.notify(member, context, body);
 }

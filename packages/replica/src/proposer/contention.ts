@@ -37,7 +37,7 @@ export class Contention {
 
   /** Sharing the competitor's rounds is faster than taking turns with it, but only a turn is certain to come. */
   get mayForward(): boolean {
-    return !this.#hasTriedForwarding || this.#ticket?.hasReservation !== true;
+    return !this.#hasTriedForwarding || this.#ticket?.hasKeys !== true;
   }
 
   /** Remembers the ballot to which a phase lost, if any. */
@@ -62,7 +62,7 @@ export class Contention {
     return this.#ticket;
   }
 
-  /** Gives up the reservation, which would hold back the node that is to apply the forwarded operations. */
+  /** Releases the ticket, which would hold back the node that is to apply the forwarded operations. */
   onForwarding(): void {
     this.#ticket?.release();
     this.#hasTriedForwarding = this.#ticket !== undefined;

@@ -4,7 +4,7 @@ import { type QuorumContext, competitorOf } from "../peers/phase.ts";
 import type { Claim } from "./claims.ts";
 import type { PromiseCache } from "./promise-cache.ts";
 
-export interface PartialRoundOptions extends Pick<Dependencies, "ballots" | "rounds"> {
+export interface PartialRoundOptions extends Pick<Dependencies, "ballots" | "phases"> {
   readonly promises: Pick<PromiseCache, "drop">;
   readonly claim: (keys: readonly string[]) => Promise<Claim | undefined>;
 }
@@ -17,7 +17,7 @@ export interface PartialRoundOptions extends Pick<Dependencies, "ballots" | "rou
  * unfinished transaction, needs an ordinary round.
  */
 export async function runPartialRound(
-  { ballots, rounds, promises, claim }: PartialRoundOptions,
+  { ballots, phases, promises, claim }: PartialRoundOptions,
   key: string,
   quorumContext: QuorumContext,
   recipients: Pick<QuorumContext, "members" | "quorum">,
@@ -27,11 +27,11 @@ export async function runPartialRound(
   try {
     const ballot = ballots.draw(quorumContext.context.epoch);
     promises.drop(key);
-    const prepared = await rounds.prepare(quorumContext, key, ballot);
+    const prepared = await phases.prepare(quorumContext, key, ballot);
     if (prepared.kind !== "won") return competitorOf(prepared) && "conflict";
     const { value, unfinished } = prepared.found;
     if (value === undefined || unfinished !== undefined) return "needs-round";
-    const accepted = await rounds.accept({ ...quorumContext, ...recipients }, key, { ballot, value, next: undefined });
+    const accepted = await phases.accept({ ...quorumContext, ...recipients }, key, { ballot, value, next: undefined });
     return accepted.kind === "won" ? ballot : competitorOf(accepted) && "conflict";
   } finally {
     claimed.release();

@@ -6,14 +6,14 @@ import { type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
 import type { ReceivedBatch } from "../operations/received-batch.ts";
 import type { BaseState } from "../operations/round-batch.ts";
 import type { InTime, QuorumContext } from "../peers/phase.ts";
-import type { PrepareOptions } from "../peers/rounds.ts";
+import type { PrepareOptions } from "../peers/phases.ts";
 import { type ActiveKey, isClaimed } from "./active-key.ts";
 import { conditionalSkip, countersToSkip } from "./backoff.ts";
 import type { CachedPromise, PromiseCache } from "./promise-cache.ts";
 import { type RoundFailure, reportFailure } from "./round-end.ts";
 
 export interface KeyPromisesOptions
-  extends Pick<Dependencies, "host" | "ballots" | "rounds" | "conditionalAccepts" | "observe"> {
+  extends Pick<Dependencies, "host" | "ballots" | "phases" | "conditionalAccepts" | "observe"> {
   readonly cache: PromiseCache;
   /** Whether other proposers have recently competed for the key. */
   readonly isContended: (key: string) => boolean;
@@ -99,13 +99,13 @@ export class KeyPromises {
   }
 
   async #prepare(queue: ActiveKey, quorum: QuorumContext): Promise<Promised | RoundFailure> {
-    const { ballots, rounds, cache, observe } = this.#options;
+    const { ballots, phases, cache, observe } = this.#options;
     const arrived = new Set<Operation | ReceivedBatch>([...queue.operations, ...queue.batches]);
     // Skip ahead after conflicts. A busy competitor keeps generating ballots while this node backs off, and would
     // otherwise always win.
     const ballot = ballots.draw(quorum.context.epoch, countersToSkip(queue.contention.losses));
     cache.drop(queue.key);
-    const verdict = await rounds.prepare(quorum, queue.key, ballot, prepareOptionsOf(queue));
+    const verdict = await phases.prepare(quorum, queue.key, ballot, prepareOptionsOf(queue));
     queue.onArrival = undefined;
     if (verdict.kind !== "won") {
       queue.contention.recordCompetitor(verdict);

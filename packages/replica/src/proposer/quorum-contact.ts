@@ -6,16 +6,16 @@ const { refreshMs, timeoutFactor, slowFactor } = placementTuning;
 
 export type QuorumContactOptions = Pick<
   Dependencies,
-  "self" | "clock" | "peers" | "rounds" | "roundMs" | "currentConfiguration"
+  "self" | "clock" | "peers" | "phases" | "roundMs" | "currentConfiguration"
 >;
 
 /** Whether a quorum appears to be working. It only selects the explanation of a timeout. */
 export function hasQuorumContact(options: QuorumContactOptions): boolean {
-  const { self, clock, peers, rounds, roundMs, currentConfiguration } = options;
+  const { self, clock, peers, phases, roundMs, currentConfiguration } = options;
   // Members that cannot receive or sync still send frames.
-  if (clock.now() - rounds.timedOutAtMs < slowFactor * roundMs) return false;
+  if (clock.now() - phases.timedOutAtMs < slowFactor * roundMs) return false;
   const { members, quorum } = currentConfiguration.dataQuorumContext();
-  const sinceMs = clock.now() - Math.max(refreshMs, timeoutFactor * rounds.latencyMs);
+  const sinceMs = clock.now() - Math.max(refreshMs, timeoutFactor * phases.latencyMs);
   const stores = members.map(({ store }) => store);
   const active = stores.filter((store) => store === self || (peers.lastFrameAtMs(store) ?? sinceMs) > sinceMs);
   return isQuorum(quorum, active);

@@ -6,7 +6,7 @@ import type { KeyPromises } from "./promises.ts";
 import type { RoundEnd } from "./round-end.ts";
 import type { RoundWork } from "./round-work.ts";
 
-export interface RoundOptions extends Pick<Dependencies, "ballots" | "rounds"> {
+export interface RoundOptions extends Pick<Dependencies, "ballots" | "phases"> {
   readonly promises: KeyPromises;
   readonly work: RoundWork;
 }
@@ -21,7 +21,7 @@ export async function runRound(
   quorum: QuorumContext,
   needsPrepare = false,
 ): Promise<RoundEnd> {
-  const { promises, work, ballots, rounds } = options;
+  const { promises, work, ballots, phases } = options;
 
   // 1. Obtain a promise, or fail with a reason. It comes with the value that has the highest accepted ballot in a quorum,
   // which includes every chosen write (`selectReport` in the package synod). A conditional promise is the exception: it
@@ -43,7 +43,7 @@ export async function runRound(
   work.markInDoubt(base, batch);
   const next = ballots.draw(quorum.context.epoch);
   const proposal = { ballot: base.ballot, value: encodeEnvelope(batch.envelope), next };
-  const accepting = rounds.accept(quorum, queue.key, proposal, base.condition && { conditions: [base.condition] });
+  const accepting = phases.accept(quorum, queue.key, proposal, base.condition && { conditions: [base.condition] });
   work.startNextChanges(queue, batch);
   const verdict = await accepting;
 

@@ -12,6 +12,7 @@ function createResolver(held: Register | undefined) {
   const clock = createManualClock();
   const ended: string[] = [];
   const lockResolver = new LockResolver({
+    ignoreOperationError: () => undefined,
     proposer: {
       runStep: (key) => {
         ended.push(key);

@@ -13,7 +13,9 @@ import type { Dependencies } from "../dependencies/dependencies.ts";
 /** Receives a key's revision and version after a committed transaction, or undefined if they are unknown. */
 export type OnKey = (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void;
 
-export interface LockResolverOptions extends Pick<Dependencies, "phaseMs" | "clock" | "failpoint" | "ignoreOperationError">, LocalSizesOptions {
+export interface LockResolverOptions
+  extends Pick<Dependencies, "phaseMs" | "clock" | "failpoint" | "ignoreOperationError">,
+    LocalSizesOptions {
   readonly proposer: Pick<Proposer, "runStep">;
   readonly limits: Pick<Dependencies["limits"], "waitingBytesMax">;
   /** Returns a key's register from the local store, if it is cached. */

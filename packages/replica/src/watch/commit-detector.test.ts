@@ -52,7 +52,7 @@ function createDetector({ held, heldEpoch = 1, readCounter, transaction, success
       }),
     },
     currentConfiguration: { dataQuorumContext: () => quorumContext },
-    rounds: {
+    phases: {
       read: () => {
         asked.push("read");
         return Promise.resolve({

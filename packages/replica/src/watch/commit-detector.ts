@@ -7,7 +7,7 @@ import type { Clock } from "../api/ports.ts";
 import { type ReadLimits, unsizedReadsMax } from "../api/unsized-reads.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
-import type { ReadOptions, Rounds } from "../peers/rounds.ts";
+import type { ReadOptions, Phases } from "../peers/phases.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { tryDecodeContent, lockOwnerOf, isLocked, undefinedIfBlank } from "./contents.ts";
 import type { Chosen } from "./view.ts";
@@ -16,7 +16,7 @@ export interface CommitDetectorOptions extends Pick<Dependencies, "ignoreOperati
   readonly self: StoreId;
   readonly host: Pick<AcceptorHost, "cachedRegisterOf" | "loadRegister">;
   readonly currentConfiguration: Pick<CurrentConfiguration, "dataQuorumContext">;
-  readonly rounds: Pick<Rounds, "read">;
+  readonly phases: Pick<Phases, "read">;
   readonly ballots: Pick<Ballots, "observeBallot">;
   /** Resolves when a lock may have been released, and resolves its transaction if that takes too long (R23). */
   readonly waitForUnlock: (key: string, lock: Lock, deadline: number) => Promise<void>;
@@ -301,12 +301,12 @@ export class CommitDetector {
     deadline: number,
     options: Partial<Omit<ReadOptions, "deadline">> = {},
   ): Promise<Chosen | undefined> {
-    const { self, host, clock, currentConfiguration, rounds } = this.#options;
+    const { self, host, clock, currentConfiguration, phases } = this.#options;
     let cached = options.cached ?? host.cachedRegisterOf(key);
     // Copies bypass the cache. Without the local value, every store would send its own (R54).
     if (cached === undefined && this.#unresolved.get(key)?.stores.includes(self) === true)
       cached = await withTimeout(clock, timeoutMs, host.loadRegister(key));
-    const verdict = await rounds.read(currentConfiguration.dataQuorumContext(), key, { ...options, deadline, cached });
+    const verdict = await phases.read(currentConfiguration.dataQuorumContext(), key, { ...options, deadline, cached });
     if (verdict.kind === "value") return { accepted: verdict.accepted, content: tryDecodeContent(verdict.value) };
     return verdict.kind === "absent" ? { accepted: zeroBallot, content: undefined } : undefined;
   }

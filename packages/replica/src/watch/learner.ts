@@ -22,7 +22,7 @@ import type { Dependencies } from "../dependencies/dependencies.ts";
 export interface LearnerOptions
   extends Pick<
       CommitDetectorOptions,
-      "self" | "rounds" | "ballots" | "waitForUnlock" | "proposer" | "clock" | "limits" | "ignoreOperationError"
+      "self" | "phases" | "ballots" | "waitForUnlock" | "proposer" | "clock" | "limits" | "ignoreOperationError"
     >,
     Pick<MissedKeysOptions, "roundMs">,
     Pick<RangeLearnerOptions, "lister">,

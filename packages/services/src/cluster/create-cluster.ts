@@ -110,7 +110,7 @@ export function createCluster(
     role.refresh();
     role.isServing = isServing;
     onHealth(isServing);
-    watchers.reach(isServing, base.clock.now());
+    watchers.recordQuorum(isServing, base.clock.now());
     if (!isServing) failOver();
   });
   const settings = { version, insecure, reconfigTimeoutMs, host };
@@ -127,7 +127,7 @@ export function createCluster(
       else if (key === autopilotRegister) autopilot.stored(current);
     },
     interruptClients() {
-      watchers.restart();
+      watchers.endStreams();
       failOver();
     },
     followRole() {

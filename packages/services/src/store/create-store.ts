@@ -35,7 +35,7 @@ import { LockMaintenance } from "./locks/lock-maintenance.ts";
 import { LockWaiters } from "./locks/lock-waiters.ts";
 import type { TxnContext } from "./txn/context.ts";
 import type { InstanceSteps } from "./txn/instance-steps.ts";
-import { RetryReservations } from "./txn/reservations.ts";
+import { RetryPriorities } from "./txn/priorities.ts";
 import { Router } from "./txn/router.ts";
 import type { WatchContext } from "./watch/watch.ts";
 import { Watchers } from "./watch/watchers.ts";
@@ -102,7 +102,7 @@ export function createStore(node: LocalNode, options: StoreOptions, above: Store
       services.ttlExpiry.stop();
       services.lockWaiters.stop();
       services.lockMaintenance.stop();
-      services.reservations.stop();
+      services.priorities.stop();
     },
   };
 }
@@ -134,7 +134,7 @@ function createStoreServices(node: LocalNode, options: StoreOptions, above: Stor
     lockMaintenance,
     listLocks: listLocksOfLease,
     router: new Router(),
-    reservations: new RetryReservations(clock, () => attached()?.intents),
+    priorities: new RetryPriorities(clock, () => attached()?.intents),
     instanceSteps: above.instanceSteps,
     delayedWrites: new DelayedWrites(clock, () => attached()?.intents),
     watchers: new Watchers(),

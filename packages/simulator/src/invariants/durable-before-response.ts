@@ -61,7 +61,7 @@ function findUnsyncedState(
     case "committed":
       return request.kind === "commit" ? findUnsyncedMark(store, request, observer) : undefined;
     case "conflict": {
-      // A reservation is not a promise, and stays in memory (R39).
+      // A ticket is not a promise, and stays in memory (R39).
       if (observer.tickets.has(formatBallot(response.highest))) return undefined;
       // The reported promise may be that of any key of the request.
       const keys = "keys" in request ? request.keys : [key];

@@ -148,15 +148,15 @@ describe("GET /v1/watch", () => {
   it("ends open streams and rejects new ones while the node cannot reach a quorum", async () => {
     const { node, read, request } = await listenOnFreePort();
     const stream = await read("/v1/watch?prefix=");
-    node.watchers.reach(false, 0);
-    node.watchers.reach(false, 1_900);
+    node.watchers.recordQuorum(false, 0);
+    node.watchers.recordQuorum(false, 1_900);
     expect((await request("GET", "/v1/status")).status).toBe(200);
     expect(stream.isOver).toBe(false);
-    node.watchers.reach(false, 2_100);
+    node.watchers.recordQuorum(false, 2_100);
     await eventually(() => expect(stream.isOver).toBe(true));
     expect(await request("GET", "/v1/watch?prefix=")).toMatchObject(notAppliedProblem(503, "NO_QUORUM"));
     expect(node.watchers.watches).toBe(0);
-    node.watchers.reach(true, 2_200);
+    node.watchers.recordQuorum(true, 2_200);
     await read("/v1/watch?prefix=");
     expect(node.watchers.watches).toBe(1);
   });

@@ -100,7 +100,7 @@ function sendEvents(
   first: Promise<EventBatch>,
   nameField: "key" | "id",
 ): void {
-  const unregister = node.watchers.join(() => watch.close());
+  const unregister = node.watchers.addStream(() => watch.close());
   const end = (): void => {
     unregister();
     watch.close();

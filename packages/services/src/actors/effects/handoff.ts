@@ -42,7 +42,7 @@ async function commitAndDeliver<Output extends object>(
   change: Change<Output>,
   commit: (change: Change<Output>) => Promise<Applied<Output>>,
 ): Promise<Applied<Output>> {
-  const reservations: ReservedWorkers = new Map();
+  const reservedWorkers: ReservedWorkers = new Map();
   // The change may run several times, or on another node. The identity of its output shows which run was chosen.
   const runs = new Map<Output, Written>();
   let applied: Applied<Output> | undefined;
@@ -51,14 +51,17 @@ async function commitAndDeliver<Output extends object>(
       const decision = change(current);
       if (decision instanceof PendingDecision || decision.kind !== "write") return decision;
       if (decision.tag === undefined) return decision;
-      const [output, written] = [{ ...decision.output }, claimForWorkers(node, register, decision.tag, reservations)];
+      const [output, written] = [
+        { ...decision.output },
+        claimForWorkers(node, register, decision.tag, reservedWorkers),
+      ];
       runs.set(output, written);
       return { kind: "write", payload: decision.payload, tag: written.tag, output };
     });
     return applied;
   } finally {
     const written = applied && runs.get(applied.output);
-    for (const { worker, claim } of reservations.values()) {
+    for (const { worker, claim } of reservedWorkers.values()) {
       const effect = written?.claimed.find((each) => each.claim === claim);
       if (effect !== undefined) node.effects.workers.deliver(worker, { register, effect });
       else {
@@ -75,7 +78,7 @@ function claimForWorkers(
   node: EffectContext,
   register: string,
   text: string | undefined,
-  reservations: ReservedWorkers,
+  reservedWorkers: ReservedWorkers,
 ): Written {
   const tag = parseTag(text);
   if (tag.effects === undefined) return { tag: text, claimed: [] };
@@ -83,7 +86,7 @@ function claimForWorkers(
   const claimed = claimableEffects(activeWorkOf(tag).effects ?? [])
     .filter((effect) => effect.attempt === 0 && effect.limit === undefined && now < startDeadline(effect))
     .map((effect) => {
-      const claim = reservations.get(effect.id)?.claim ?? reserve(node, register, effect, reservations);
+      const claim = reservedWorkers.get(effect.id)?.claim ?? reserve(node, register, effect, reservedWorkers);
       return claim === undefined ? undefined : withClaim(effect, claim, now);
     })
     .filter((effect) => effect !== undefined);
@@ -97,7 +100,7 @@ function reserve(
   node: EffectContext,
   register: string,
   effect: PendingEffect,
-  reservations: ReservedWorkers,
+  reservedWorkers: ReservedWorkers,
 ): string | undefined {
   const { ready, workers } = node.effects;
   const { machine } = instanceOf(register);
@@ -111,6 +114,6 @@ function reserve(
   if (worker === undefined) return undefined;
   const claim = `${formatClaim(worker.receiver.lease.key, randomId(node.random, 6))}0`;
   worker.unsent.add(claim);
-  reservations.set(effect.id, { worker, claim });
+  reservedWorkers.set(effect.id, { worker, claim });
   return claim;
 }

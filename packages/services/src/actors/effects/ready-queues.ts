@@ -204,7 +204,7 @@ export class ReadyQueues {
 
   /**
    * Takes ready entries from the queues in turn, up to `countMax` entries and about `bytesMax` of input. Reserves a
-   * permit for each entry that needs one; the caller must end these reservations.
+   * permit for each entry that needs one; the caller must return these permits.
    */
   take(queues: readonly ReadyQueue[], countMax: number, bytesMax: number): Offer[] {
     const now = this.#clock.now();

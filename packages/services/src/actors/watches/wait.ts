@@ -53,7 +53,7 @@ export async function waitForState(
   let cancelTimer = node.clock.after(node.requestTimeoutMs, expire);
   let leave: (() => void) | undefined;
   try {
-    leave = node.watchers.join(close);
+    leave = node.watchers.addStream(close);
     signal?.addEventListener("abort", close);
     if (signal?.aborted === true) close();
     for (let events = await watch.next(); events !== undefined; events = await watch.next()) {

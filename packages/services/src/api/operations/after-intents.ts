@@ -1,7 +1,7 @@
 import { deadlineExceededError, phaseLatencyMs } from "../../store/base/deadline.ts";
 import { instanceRegister } from "../../store/base/instance-register.ts";
 import { keyPrefix } from "../../store/kv/list.ts";
-import { delayLimitMs } from "../../store/txn/reservations.ts";
+import { delayLimitMs } from "../../store/txn/priorities.ts";
 import type { Operation } from "../operation.ts";
 
 type Target = { readonly key: string } | { readonly machine: string; readonly id: string };

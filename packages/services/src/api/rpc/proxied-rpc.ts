@@ -87,7 +87,7 @@ export async function proxyStream(
     stream.write({ draining: true });
     ended.abort();
   };
-  const unregister = method.path === Watch.Watch.path ? watchers.join(drain) : undefined;
+  const unregister = method.path === Watch.Watch.path ? watchers.addStream(drain) : undefined;
   const stopListening = stream.onClose(() => ended.abort());
   try {
     if (!stream.isClosed()) await relay.stream(caller, method.path, client, reads.has(method.path));

@@ -63,7 +63,7 @@ export class WatchStream {
     this.ended = this.#ending.promise;
     this.#context = context;
     this.#stream = stream;
-    this.#unregister = context.watchers.join(() => this.#announceDraining());
+    this.#unregister = context.watchers.addStream(() => this.#announceDraining());
     stream.onClose(() => this.#end());
     stream.read(
       (request) => this.#receive(request),

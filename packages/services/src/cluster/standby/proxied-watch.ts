@@ -37,7 +37,7 @@ export class ProxiedWatch implements Subscription {
   constructor(node: ProxiedWatchContext, request: WatchRequest) {
     this.#node = node;
     this.#request = request;
-    node.watchers.begin();
+    node.watchers.addWatch();
     const interrupt = (error: Error): void => this.#end(error);
     node.relay
       .stream(node.caller, Watch.path, this.#createDownstream(), true)

@@ -111,7 +111,7 @@ export class ByteBudget {
     this.#scheduleAdmission();
   }
 
-  /** Changes the limit. Existing reservations may exceed it. */
+  /** Changes the limit. The bytes already taken may exceed it. */
   resize(bytesMax: number): void {
     this.#bytesMax = bytesMax;
     this.#scheduleAdmission();

@@ -11,7 +11,7 @@ const waitingMax = 10_000;
 const readsPerWrite = 4;
 
 /** The memory for one register, which the concurrent requests on it share, as they share its rounds. */
-interface Reservation {
+interface Allotment {
   users: number;
   bytes: number;
   /** Where the bytes are counted; undefined if they are not. */
@@ -39,7 +39,7 @@ export class RegisterBudget {
   readonly #reads: ByteBudget;
   /** Only one background task at a time waits for the budget, so that a request does not wait for a whole backlog. */
   readonly #backgroundTurn = new Semaphore(1);
-  readonly #reservations = new Map<string, Reservation>();
+  readonly #allotments = new Map<string, Allotment>();
 
   constructor(node: BaseContext, bytesMax: number, valueBytesMax: number) {
     this.#node = node;
@@ -54,7 +54,7 @@ export class RegisterBudget {
 
   /** Whether no request can need this budget, because the local store has only small registers. */
   get isUnneeded(): boolean {
-    return this.#reservations.size === 0 && this.#unknownBytes <= smallBytes;
+    return this.#allotments.size === 0 && this.#unknownBytes <= smallBytes;
   }
 
   /** The size that is assumed for a register that is not cached. */
@@ -68,7 +68,7 @@ export class RegisterBudget {
    */
   run<Result>(register: string, deadline: number, task: () => Promise<Result>, requestBytes = 0): Promise<Result> {
     const bytes = this.#node.replica().sizeAtHand?.(register);
-    const shared = this.#reservations.get(register);
+    const shared = this.#allotments.get(register);
     // Requests on one register start in the order of their arrival.
     if (shared?.admission !== undefined) return this.#runReserved(register, shared, task);
     if ((bytes ?? this.#unknownBytes) <= Math.max(smallBytes, 2 * requestBytes)) return task();
@@ -135,34 +135,34 @@ export class RegisterBudget {
     return (await awaitLocalRead(this.#node, read, deadline))[0];
   }
 
-  #reserve(register: string, knownBytes: number | undefined, deadline: number): Reservation {
+  #reserve(register: string, knownBytes: number | undefined, deadline: number): Allotment {
     const bytes = knownBytes ?? this.#unknownBytes;
     const budget = knownBytes === undefined ? this.#unmeasured : this.#measured;
-    const reservation: Reservation = { users: 0, bytes, budget: undefined, admission: undefined };
-    if (budget.tryTake(bytes)) reservation.budget = budget;
-    else reservation.admission = this.#admit(register, reservation, deadline);
-    this.#reservations.set(register, reservation);
-    return reservation;
+    const allotment: Allotment = { users: 0, bytes, budget: undefined, admission: undefined };
+    if (budget.tryTake(bytes)) allotment.budget = budget;
+    else allotment.admission = this.#admit(register, allotment, deadline);
+    this.#allotments.set(register, allotment);
+    return allotment;
   }
 
-  async #admit(register: string, reservation: Reservation, deadline: number): Promise<void> {
+  async #admit(register: string, allotment: Allotment, deadline: number): Promise<void> {
     const startsBy = (this.#node.clock.now() + deadline) / 2;
-    reservation.bytes = await this.measure([register], deadline);
-    if (reservation.bytes <= smallBytes) return;
-    await this.#measured.take(reservation.bytes, startsBy);
-    reservation.budget = this.#measured;
+    allotment.bytes = await this.measure([register], deadline);
+    if (allotment.bytes <= smallBytes) return;
+    await this.#measured.take(allotment.bytes, startsBy);
+    allotment.budget = this.#measured;
   }
 
-  async #runReserved<Result>(register: string, reservation: Reservation, task: () => Promise<Result>): Promise<Result> {
-    reservation.users++;
+  async #runReserved<Result>(register: string, allotment: Allotment, task: () => Promise<Result>): Promise<Result> {
+    allotment.users++;
     try {
-      if (reservation.admission !== undefined) await reservation.admission;
-      reservation.admission = undefined;
+      if (allotment.admission !== undefined) await allotment.admission;
+      allotment.admission = undefined;
       return await task();
     } finally {
-      if (--reservation.users === 0) {
-        reservation.budget?.give(reservation.bytes);
-        if (this.#reservations.get(register) === reservation) this.#reservations.delete(register);
+      if (--allotment.users === 0) {
+        allotment.budget?.give(allotment.bytes);
+        if (this.#allotments.get(register) === allotment) this.#allotments.delete(register);
       }
     }
   }

@@ -1,13 +1,13 @@
 import type { Tracing } from "../base/tracing.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import type { InstanceSteps } from "./instance-steps.ts";
-import type { RetryReservations } from "./reservations.ts";
+import type { RetryPriorities } from "./priorities.ts";
 import type { Router } from "./router.ts";
 
 /** The dependencies of transactions. */
 export interface TxnContext extends LeaseContext {
   readonly router: Router;
-  readonly reservations: RetryReservations;
+  readonly priorities: RetryPriorities;
   readonly instanceSteps: InstanceSteps;
   readonly tracing?: Tracing | undefined;
 }

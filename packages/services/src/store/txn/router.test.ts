@@ -241,7 +241,7 @@ describe("a retried transaction", () => {
   it("reserves no registers if it cannot write", async () => {
     const { coordinator } = await startForwardingCluster();
     expect(await send(coordinator, { ...txnOf([], [exists]), retry })).toMatchObject({ succeeded: false });
-    expect(coordinator.reservations.size).toBe(0);
+    expect(coordinator.priorities.size).toBe(0);
   });
 
   it("counts as the same request as the first attempt for an idempotency key", async () => {

@@ -98,7 +98,7 @@ export async function runLocally(
   const run = () =>
     hasWriteOperation(plan) ? node.instanceSteps.runAttempts(node.caller, plan, deadline, attempt) : attempt();
   const retry = plan.txn?.retry;
-  if (retry === undefined && node.reservations.isEmpty) return unwrapResult(await run());
+  if (retry === undefined && node.priorities.isEmpty) return unwrapResult(await run());
   const compared = plan.compare.map(({ register }) => register);
   const changed = readsOnly ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
   const written = changed.map(({ register }) => register);
@@ -109,9 +109,7 @@ export async function runLocally(
   // A read-only request never reserves keys for its retry, so that read permission is not enough to delay writers.
   const hasConflicted = (outcome: TxnOutcome) =>
     changed.length > 0 && typeof outcome !== "function" && !outcome.succeeded;
-  return unwrapResult(
-    await node.reservations.run(footprint, retry, deadline, run, hasConflicted, phaseLatencyMs(node)),
-  );
+  return unwrapResult(await node.priorities.run(footprint, retry, deadline, run, hasConflicted, phaseLatencyMs(node)));
 }
 
 /** Whether a comparison fails on this node's copy of the registers. It sends no message, so the result is only a hint. */

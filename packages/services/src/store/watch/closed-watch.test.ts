@@ -9,7 +9,7 @@ it("a watch that is closed while the node refreshes its cached permissions never
   const refresh = Promise.withResolvers<void>();
   vi.spyOn(node.access, "isOff", "get").mockReturnValueOnce(false);
   vi.spyOn(node.access, "refreshIfStale").mockReturnValueOnce(refresh.promise);
-  const begin = vi.spyOn(node.watchers, "begin");
+  const begin = vi.spyOn(node.watchers, "addWatch");
   const request = { machine: undefined, name: undefined, prefix: "", keysOnly: false, after: "" };
   const watch = authorizeWatch(withCaller(node, node.access.anonymous), request, watchKeys);
 

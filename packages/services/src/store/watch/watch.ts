@@ -101,7 +101,7 @@ export function watchRegisters(node: WatchContext, request: WatchRequest, target
   if (results && keysOnly) throw invalidArgument("results", "`results` cannot be combined with `keys_only`");
   if (after !== "") checkText("after", after, keyBytesMax);
   const { watchers } = node;
-  watchers.begin();
+  watchers.addWatch();
   let isOpen = true;
   const end = (): void => {
     if (isOpen) watchers.end();

@@ -6,7 +6,7 @@ it("a node rejects a watch beyond its limit, and accepts one again after another
   const node = memoryStoreNode(new MemoryReplica());
   const openWatch = () => watchKeys(node, { machine: undefined, name: "a", prefix: "", keysOnly: false, after: "" });
   const first = openWatch();
-  while (node.watchers.watches < 100_000) node.watchers.begin();
+  while (node.watchers.watches < 100_000) node.watchers.addWatch();
   expect(openWatch).toThrow(expect.objectContaining({ reason: "OVERLOADED" }));
   first.close();
   first.close();

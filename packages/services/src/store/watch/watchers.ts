@@ -31,7 +31,7 @@ export class Watchers {
    * Registers a stream until the returned function is called. `onEnd` is called once if the node stops or loses its
    * quorum. Throws NO_QUORUM if the quorum is already lost.
    */
-  join(onEnd: () => void): () => void {
+  addStream(onEnd: () => void): () => void {
     if (this.#isLost)
       throw new ServiceError("NO_QUORUM", "this node cannot reach a quorum, so a watch would miss changes");
     const leave = (): void => void this.#streams.delete(endStream);
@@ -45,20 +45,20 @@ export class Watchers {
   }
 
   /** Records whether the latest health check reached a quorum, and ends all streams after `lostMs` without one. */
-  reach(isReached: boolean, now: number): void {
+  recordQuorum(isReached: boolean, now: number): void {
     this.#lostAt = isReached ? undefined : (this.#lostAt ?? now);
     const isLost = this.#lostAt !== undefined && now - this.#lostAt >= lostMs;
-    if (isLost && !this.#isLost) this.restart();
+    if (isLost && !this.#isLost) this.endStreams();
     this.#isLost = isLost;
   }
 
   /** Ends the open streams, whose clients then resume their watches. */
-  restart(): void {
+  endStreams(): void {
     for (const endStream of this.#streams) endStream();
   }
 
   /** Counts a new watch. Throws OVERLOADED at the limit. */
-  begin(): void {
+  addWatch(): void {
     if (this.#watches >= watchesMax) {
       const message = `this node already has the maximum of ${watchesMax} watches; use another node, or watch a prefix`;
       throw new ServiceError("OVERLOADED", message, { limit: String(watchesMax) });
@@ -74,6 +74,6 @@ export class Watchers {
   /** Gracefully ends all streams for a shutdown, including those that are registered later. */
   drain(): void {
     this.#isDraining = true;
-    this.restart();
+    this.endStreams();
   }
 }

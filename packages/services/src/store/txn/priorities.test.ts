@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { ManualClock } from "../base/manual-clock.test-support.ts";
-import { RetryReservations, type Retry } from "./reservations.ts";
+import { RetryPriorities, type Retry } from "./priorities.ts";
 
 function setUp() {
   const clock = new ManualClock();
-  const reservations = new RetryReservations(clock);
+  const priorities = new RetryPriorities(clock);
   const order: string[] = [];
   /** An attempt on one key that takes 1 ms. Resolves with its start time. */
   const attempt = async (
@@ -18,7 +18,7 @@ function setUp() {
       return clock.now() - 1;
     };
     const footprint = { compared: [key], written: [key] };
-    return await reservations.run(
+    return await priorities.run(
       footprint,
       retry && { id: name, ...retry },
       clock.now() + timeoutMs,
@@ -26,12 +26,12 @@ function setUp() {
       () => conflicts,
     );
   };
-  return { clock, reservations, order, attempt };
+  return { clock, priorities, order, attempt };
 }
 
-describe("a reservation for a retried transaction", () => {
+describe("a priority for a retried transaction", () => {
   it("lets retries run oldest first, before new transactions", async () => {
-    const { clock, reservations, order, attempt } = setUp();
+    const { clock, priorities, order, attempt } = setUp();
     await clock.run(attempt("oldest", { ageMs: 90, reserveMs: 50 }, { conflicts: true }));
     const waiting = [
       attempt("new"),
@@ -41,7 +41,7 @@ describe("a reservation for a retried transaction", () => {
     await clock.run(attempt("unrelated", undefined, { key: "other" }));
     await clock.run(Promise.all([...waiting, attempt("oldest", { ageMs: 92, reserveMs: 50 })]));
     expect(order).toEqual(["oldest", "unrelated", "oldest", "old", "young", "new"]);
-    expect(reservations.size).toBe(0);
+    expect(priorities.size).toBe(0);
   });
 
   it.each([
@@ -51,11 +51,11 @@ describe("a reservation for a retried transaction", () => {
   ])(
     "of %i ms that is never used delays a transaction with a timeout of %i ms until %i ms",
     async (reserveMs, timeoutMs, atMs) => {
-      const { clock, reservations, attempt } = setUp();
+      const { clock, priorities, attempt } = setUp();
       await clock.run(attempt("gone", { ageMs: 10, reserveMs }, { conflicts: true }));
       expect(await clock.run(attempt("new", undefined, { timeoutMs }))).toBe(atMs);
       await clock.run(clock.sleep(1_000));
-      expect(reservations.size).toBe(0);
+      expect(priorities.size).toBe(0);
     },
   );
 
@@ -67,13 +67,13 @@ describe("a reservation for a retried transaction", () => {
   });
 
   it("is released when its attempt fails", async () => {
-    const { reservations } = setUp();
+    const { priorities } = setUp();
     const fail = () => Promise.reject(new Error("no quorum"));
     const retry = { id: "a", ageMs: 0, reserveMs: 50 };
-    await expect(reservations.run({ compared: ["k"], written: [] }, retry, 5_000, fail, () => true)).rejects.toThrow(
+    await expect(priorities.run({ compared: ["k"], written: [] }, retry, 5_000, fail, () => true)).rejects.toThrow(
       "no quorum",
     );
-    expect(reservations.size).toBe(0);
+    expect(priorities.size).toBe(0);
   });
 });
 
@@ -81,7 +81,7 @@ it("a retry declares an intent only on the registers that it both compares and w
   const clock = new ManualClock();
   const declared: (readonly string[])[] = [];
   const intent = { declare: (keys: readonly string[]) => void declared.push(keys), withdraw: () => intent.declare([]) };
-  const reservations = new RetryReservations(clock, () => ({
+  const priorities = new RetryPriorities(clock, () => ({
     create: () => intent,
     waitFor: () => undefined,
     isEmpty: true,
@@ -89,7 +89,7 @@ it("a retry declares an intent only on the registers that it both compares and w
   const footprint = { compared: ["read", "both"], written: ["both", "written"] };
   const retry = { id: "retry", ageMs: 0, reserveMs: 50 };
   await clock.run(
-    reservations.run(
+    priorities.run(
       footprint,
       retry,
       5_000,
@@ -101,13 +101,13 @@ it("a retry declares an intent only on the registers that it both compares and w
 });
 
 it("a first attempt that was delayed at another node does not wait for retries that began after it", async () => {
-  const { clock, reservations, attempt } = setUp();
+  const { clock, priorities, attempt } = setUp();
   await clock.run(clock.sleep(100));
   await clock.run(attempt("young", { ageMs: 10, reserveMs: 500 }, { conflicts: true }));
   const footprint = { compared: ["k"], written: ["k"], receivedAtMs: 0 };
   expect(
     await clock.run(
-      reservations.run(
+      priorities.run(
         footprint,
         undefined,
         5_000,
@@ -119,13 +119,13 @@ it("a first attempt that was delayed at another node does not wait for retries t
 });
 
 it("a first attempt stops waiting for older retries as soon as one of them has made it stale", async () => {
-  const { clock, reservations, attempt } = setUp();
+  const { clock, priorities, attempt } = setUp();
   await clock.run(attempt("second", { ageMs: 10, reserveMs: 500 }, { conflicts: true }));
   await clock.run(attempt("first", { ageMs: 90, reserveMs: 50 }, { conflicts: true }));
-  const footprint = { compared: ["k"], written: ["k"], isStale: async () => reservations.size < 2 };
+  const footprint = { compared: ["k"], written: ["k"], isStale: async () => priorities.size < 2 };
   expect(
     await clock.run(
-      reservations.run(
+      priorities.run(
         footprint,
         undefined,
         5_000,

@@ -1,21 +1,21 @@
 import type { Ballot, ProposerId } from "@quorate/synod";
 import { beforeEach, expect, it } from "vitest";
 import { ManualClock } from "../test-support/manual-clock.test-support.ts";
-import { Reservations, hashKeys, reservationMsMax } from "./reservations.ts";
+import { TicketTable, hashKeys, ticketMsMax } from "./ticket-table.ts";
 
 const ballotOf = (proposer: string, counter = 9): Ballot => ({ epoch: 1, counter, proposer: proposer as ProposerId });
 const [older, younger] = [ballotOf("q", 1), ballotOf("p", 2)];
 let clock: ManualClock;
-let reservations: Reservations;
+let ticketTable: TicketTable;
 
 const reserve = (ticket: Ballot, keys: string[], { sequence = 0, ttlMs = 30 } = {}) =>
-  reservations.apply({ kind: "ticket", ticket, keyHashes: hashKeys(keys), ttlMs }, sequence);
+  ticketTable.apply({ kind: "ticket", ticket, keyHashes: hashKeys(keys), ttlMs }, sequence);
 const blockerOf = (proposer: string, key = "a") =>
-  reservations.check({ kind: "prepare", key, ballot: ballotOf(proposer) });
+  ticketTable.check({ kind: "prepare", key, ballot: ballotOf(proposer) });
 
 beforeEach(() => {
   clock = new ManualClock();
-  reservations = new Reservations(clock);
+  ticketTable = new TicketTable(clock);
 });
 
 it("passes a key from the oldest ticket to the next", () => {
@@ -34,29 +34,29 @@ it("passes a key from the oldest ticket to the next", () => {
 it("refuses accepts, but neither commits nor reads", () => {
   reserve(older, ["b"]);
   const commit = { id: "t", keys: ["a", "b"], ballots: [younger, younger], next: ballotOf("p") };
-  expect(reservations.check({ kind: "acceptAll", ...commit, values: [], previous: [] })).toBe(older);
-  expect(reservations.check({ kind: "commit", ...commit })).toBeUndefined();
-  expect(reservations.check({ kind: "read", key: "b" })).toBeUndefined();
+  expect(ticketTable.check({ kind: "acceptAll", ...commit, values: [], previous: [] })).toBe(older);
+  expect(ticketTable.check({ kind: "commit", ...commit })).toBeUndefined();
+  expect(ticketTable.check({ kind: "read", key: "b" })).toBeUndefined();
 });
 
-it("limits the lifetime of a reservation", async () => {
+it("limits the lifetime of a ticket", async () => {
   reserve(older, ["a"], { ttlMs: 1e12 });
-  await clock.advance(reservationMsMax - 1);
+  await clock.advance(ticketMsMax - 1);
   expect(blockerOf("p")).toBe(older);
   await clock.advance(1);
-  expect(reservations.isEmpty).toBe(true);
+  expect(ticketTable.isEmpty).toBe(true);
 });
 
 it("ignores a notice that a later one has overtaken", () => {
   reserve(older, [], { sequence: 2 });
   reserve(older, ["a"], { sequence: 1 });
-  expect(reservations.isEmpty).toBe(true);
+  expect(ticketTable.isEmpty).toBe(true);
   reserve(older, ["a"], { sequence: 3 });
   reserve(older, [], { sequence: 2 });
   expect(blockerOf("p")).toBe(older);
 });
 
-it("ignores new reservations while it is full", () => {
+it("ignores new tickets while it is full", () => {
   reserve(
     younger,
     Array.from({ length: 65_536 }, (_, index) => `k${index}`),

@@ -71,7 +71,7 @@ const late = { kind: "late" } as const;
  * Runs Paxos phases over the network: sends a request to all members, and ends at the first verdict or at the timeout.
  * Nothing is retransmitted, and the ballot of a phase without a verdict is never reused (R15).
  */
-export class Rounds {
+export class Phases {
   /** When a phase last timed out after a whole round time without a quorum. */
   timedOutAtMs: number = Number.NEGATIVE_INFINITY;
   /** Whether the last phase reached a quorum, or lost to another proposer. */

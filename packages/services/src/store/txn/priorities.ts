@@ -17,7 +17,7 @@ export interface Footprint {
   readonly isStale?: (() => Promise<boolean>) | undefined;
 }
 
-interface Reservation {
+interface Priority {
   readonly id: string;
   /** When the first attempt began. */
   readonly beganAtMs: number;
@@ -31,8 +31,8 @@ interface Reservation {
 
 const { windowMsMin, windowPhases, waitFraction, slowFactor, transactionPhases } = placementTuning;
 
-/** The maximum number of reservations. Further retries run without one. */
-const reservationsMax = 4_096;
+/** The maximum number of priorities. Further retries run without one. */
+const prioritiesMax = 4_096;
 
 /** How long a write may wait for retries. It needs time to run before its deadline, and before its sender gives up. */
 export function delayLimitMs(phaseMs: number, remainingMs: number): number {
@@ -45,14 +45,14 @@ export function delayLimitMs(phaseMs: number, remainingMs: number): number {
 /**
  * Gives a retried read-modify-write priority over younger writes (R39). Its compared registers are reserved until an
  * attempt succeeds. A retry waits only for older ones on this node, so waits form no cycle. Other writes also wait for
- * the intents of all nodes. Reservations are advisory: they change the order of writes, never their results.
+ * the intents of all nodes. Priorities are advisory: they change the order of writes, never their results.
  */
-export class RetryReservations {
+export class RetryPriorities {
   readonly #clock: Clock;
   readonly #intents: () => Intents | undefined;
-  readonly #byId = new Map<string, Reservation>();
-  /** The reservations of each register, in ascending order of `beganAtMs`. */
-  readonly #byRegister = new Map<string, Reservation[]>();
+  readonly #byId = new Map<string, Priority>();
+  /** The priorities of each register, in ascending order of `beganAtMs`. */
+  readonly #byRegister = new Map<string, Priority[]>();
 
   constructor(clock: Clock, intents: () => Intents | undefined = () => undefined) {
     this.#clock = clock;
@@ -89,7 +89,7 @@ export class RetryReservations {
     const declareIntent = () => own && this.#declare(own, writable, retryMs + transactionPhases * phaseMs);
     let keepMs = 0;
     try {
-      // Without a reservation, a stale attempt would wait for its turn only to lose it. Its retry keeps its place.
+      // Without a priority, a stale attempt would wait for its turn only to lose it. Its retry keeps its place.
       if (
         own === undefined &&
         isStale !== undefined &&
@@ -115,12 +115,12 @@ export class RetryReservations {
     }
   }
 
-  /** Releases all reservations. */
+  /** Releases all priorities. */
   stop(): void {
-    for (const reservation of this.#byId.values()) this.#release(reservation);
+    for (const priority of this.#byId.values()) this.#release(priority);
   }
 
-  /** Waits for the older reservations one at a time, but only until an attempt is stale. */
+  /** Waits for the older priorities one at a time, but only until an attempt is stale. */
   async #becomesStale(
     written: readonly string[],
     beganAtMs: number,
@@ -149,9 +149,9 @@ export class RetryReservations {
     return await task.finally(() => cancel());
   }
 
-  #reserve({ id, ageMs }: Retry, registers: readonly string[], receivedAtMs: number): Reservation | undefined {
+  #reserve({ id, ageMs }: Retry, registers: readonly string[], receivedAtMs: number): Priority | undefined {
     const known = this.#byId.get(id);
-    if (known === undefined && this.#byId.size >= reservationsMax) return undefined;
+    if (known === undefined && this.#byId.size >= prioritiesMax) return undefined;
     const own = known ?? {
       id,
       beganAtMs: receivedAtMs - ageMs,
@@ -165,33 +165,33 @@ export class RetryReservations {
     return own;
   }
 
-  #declare(reservation: Reservation, writable: readonly string[], ttlMs: number): void {
+  #declare(priority: Priority, writable: readonly string[], ttlMs: number): void {
     // The permission to read a key must not be enough to delay its writers on all nodes.
-    const registers = reservation.registers.filter((register) => writable.includes(register));
-    if (registers.length === 0 || this.#byId.get(reservation.id) !== reservation) return;
-    (reservation.intent ??= this.#intents()?.create())?.declare(registers, ttlMs);
+    const registers = priority.registers.filter((register) => writable.includes(register));
+    if (registers.length === 0 || this.#byId.get(priority.id) !== priority) return;
+    (priority.intent ??= this.#intents()?.create())?.declare(registers, ttlMs);
   }
 
-  #indexByRegister(reservation: Reservation, registers: readonly string[]): void {
-    for (const register of reservation.registers) {
+  #indexByRegister(priority: Priority, registers: readonly string[]): void {
+    for (const register of priority.registers) {
       const queue = this.#byRegister.get(register) ?? [];
-      queue.splice(queue.indexOf(reservation), 1);
+      queue.splice(queue.indexOf(priority), 1);
       if (queue.length === 0) this.#byRegister.delete(register);
     }
-    reservation.registers = registers;
+    priority.registers = registers;
     for (const register of registers) {
       const queue = this.#byRegister.get(register) ?? [];
-      queue.splice(queue.findLastIndex(({ beganAtMs }) => beganAtMs <= reservation.beganAtMs) + 1, 0, reservation);
+      queue.splice(queue.findLastIndex(({ beganAtMs }) => beganAtMs <= priority.beganAtMs) + 1, 0, priority);
       this.#byRegister.set(register, queue);
     }
   }
 
   /**
-   * Returns the youngest of the older reservations that block these registers. Waiting for that one means that a
+   * Returns the youngest of the older priorities that block these registers. Waiting for that one means that a
    * release wakes few waiters.
    */
-  #findYoungestBlocker(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
-    let youngest: Reservation | undefined;
+  #findYoungestBlocker(beganAtMs: number, registers: readonly string[]): Priority | undefined {
+    let youngest: Priority | undefined;
     for (const register of registers) {
       const older = this.#byRegister.get(register)?.findLast((other) => other.beganAtMs < beganAtMs);
       if (older !== undefined && (youngest === undefined || older.beganAtMs > youngest.beganAtMs)) youngest = older;
@@ -199,27 +199,27 @@ export class RetryReservations {
     return youngest;
   }
 
-  /** Resolves with undefined if the reservation still exists at `untilMs`. */
-  #waitForRelease({ waiters }: Reservation, untilMs: number): Promise<true | undefined> {
+  /** Resolves with undefined if the priority still exists at `untilMs`. */
+  #waitForRelease({ waiters }: Priority, untilMs: number): Promise<true | undefined> {
     return waitForCallback<true>(this.#clock, untilMs - this.#clock.now(), (wake) => {
       waiters.add(wake);
       return () => void waiters.delete(wake);
     });
   }
 
-  #retainFor(reservation: Reservation, forMs: number): void {
+  #retainFor(priority: Priority, forMs: number): void {
     // A concurrent attempt with the same id may have released it.
-    if (this.#byId.get(reservation.id) !== reservation) return;
-    if (forMs === 0) return this.#release(reservation);
-    reservation.cancelExpiry();
-    reservation.cancelExpiry = this.#clock.after(forMs, () => this.#release(reservation));
+    if (this.#byId.get(priority.id) !== priority) return;
+    if (forMs === 0) return this.#release(priority);
+    priority.cancelExpiry();
+    priority.cancelExpiry = this.#clock.after(forMs, () => this.#release(priority));
   }
 
-  #release(reservation: Reservation): void {
-    reservation.cancelExpiry();
-    reservation.intent?.withdraw();
-    this.#byId.delete(reservation.id);
-    this.#indexByRegister(reservation, []);
-    for (const wake of reservation.waiters) wake(true);
+  #release(priority: Priority): void {
+    priority.cancelExpiry();
+    priority.intent?.withdraw();
+    this.#byId.delete(priority.id);
+    this.#indexByRegister(priority, []);
+    for (const wake of priority.waiters) wake(true);
   }
 }

@@ -5,27 +5,27 @@ import type { Clock } from "../api/ports.ts";
 import { requiredKeysOf } from "./vote.ts";
 
 /** The longest time for which one notice reserves its keys. */
-export const reservationMsMax = 4_000;
+export const ticketMsMax = 4_000;
 
-/** The limit on the keys of all reservations. Further notices are ignored. */
+/** The limit on the keys of all tickets. Further notices are ignored. */
 const keysMax = 65_536;
 /** The number of tickets, including released ones, whose overtaken notices can be recognized. */
 const sequencesMax = 1_024;
 
-interface Reservation extends Pick<TicketBody, "ticket" | "keyHashes"> {
+interface Entry extends Pick<TicketBody, "ticket" | "keyHashes"> {
   readonly cancelExpiry: () => void;
   readonly waiters: Set<() => void>;
 }
 
-/** Reservations name keys by their hashes, which bounds their size. A collision only causes a needless wait. */
+/** Tickets name keys by their hashes, which bounds their size. A collision only causes a needless wait. */
 export function hashKeys(keys: readonly string[]): number[] {
   return keys.map(fnv1a);
 }
 
 /** The keys that tickets have reserved at this store (R39). Safety does not depend on them, so they stay in memory. */
-export class Reservations {
+export class TicketTable {
   readonly #clock: Pick<Clock, "after">;
-  readonly #byTicket = new Map<string, Reservation>();
+  readonly #byTicket = new Map<string, Entry>();
   readonly #byKeyHash = new MultiMap<number, Ballot>();
   readonly #lastSequences = new BoundedMap<string, number>(sequencesMax);
   #keys = 0;
@@ -43,7 +43,7 @@ export class Reservations {
     return this.#keys >= keysMax / 2;
   }
 
-  /** Replaces the reservation of a ticket. `sequence` orders its notices. */
+  /** Replaces the keys of a ticket. `sequence` orders its notices. */
   apply({ ticket, keyHashes, ttlMs }: TicketBody, sequence: number): void {
     const id = formatBallot(ticket);
     if (sequence < (this.#lastSequences.get(id) ?? 0)) return;
@@ -52,7 +52,7 @@ export class Reservations {
     const added = keyHashes.length - (this.#byTicket.get(id)?.keyHashes.length ?? 0);
     if (this.#keys + added > keysMax || this.#isStopped) return;
     const waiters = this.#remove(id)?.waiters ?? new Set();
-    const cancelExpiry = this.#clock.after(Math.min(ttlMs, reservationMsMax), () => this.#release(id));
+    const cancelExpiry = this.#clock.after(Math.min(ttlMs, ticketMsMax), () => this.#release(id));
     this.#byTicket.set(id, { ticket, keyHashes, cancelExpiry, waiters });
     for (const hash of keyHashes) this.#byKeyHash.add(hash, ticket);
     this.#keys += keyHashes.length;
@@ -79,7 +79,7 @@ export class Reservations {
     return this.blockerOf(hashKeys(requiredKeysOf(body)), (kind === "acceptAll" ? body.next : body.ballot).proposer);
   }
 
-  /** Resolves when a ticket's reservation is released or expires, or after the timeout. */
+  /** Resolves when a ticket is released or expires, or after the timeout. */
   waitForRelease(ticket: Ballot, timeoutMs: number): Promise<void> {
     const waiters = this.#byTicket.get(formatBallot(ticket))?.waiters;
     if (waiters === undefined) return Promise.resolve();
@@ -98,13 +98,13 @@ export class Reservations {
     for (const wake of this.#remove(id)?.waiters ?? []) wake();
   }
 
-  #remove(id: string): Reservation | undefined {
-    const reservation = this.#byTicket.get(id);
-    if (reservation === undefined) return undefined;
-    reservation.cancelExpiry();
+  #remove(id: string): Entry | undefined {
+    const entry = this.#byTicket.get(id);
+    if (entry === undefined) return undefined;
+    entry.cancelExpiry();
     this.#byTicket.delete(id);
-    for (const hash of reservation.keyHashes) this.#byKeyHash.delete(hash, reservation.ticket);
-    this.#keys -= reservation.keyHashes.length;
-    return reservation;
+    for (const hash of entry.keyHashes) this.#byKeyHash.delete(hash, entry.ticket);
+    this.#keys -= entry.keyHashes.length;
+    return entry;
   }
 }
