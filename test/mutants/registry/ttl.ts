@@ -70,11 +70,18 @@ export const ttl: readonly Mutant[] = [
     killer: byTest(handoverTest, "expire on time"),
   },
   {
+    name: "handover-asks-only-coordinator",
+    rule: "R24",
+    breaks: "a new voter does not ask the old voters that have not called it yet",
+    rewrites: [{ file: `${services}/store/leases/handover.ts`, from: "if (attempts > 0)", to: "if (false)" }],
+    killer: byTest(handoverTest, "has missed its last write"),
+  },
+  {
     name: "handover-ignores-renewal",
     rule: "R24",
     breaks: "a new voter adopts the remaining time of an earlier write",
     rewrites: [{ file: `${services}/store/leases/ttl-expiry.ts`, from: "due?.renewal === renewal", to: "due" }],
-    killer: byTest(handoverTest, "reports no remaining time"),
+    killer: byTest(handoverTest, "has missed its last write"),
   },
   {
     name: "full-disk-rejects-renewal",

@@ -9,7 +9,7 @@ export interface ChangeAssessor {
   assess(change: ProposedChange): Promise<ChangeAssessment>;
   /**
    * Called once the new members have all data, while the old ones are still members, to pass on what is not in the
-   * registers. The commit waits for it, so it must settle in bounded time. A rejection is ignored.
+   * registers. The commit waits for it, so it must settle in bounded time. A rejection is reported as a `change` event, and the commit proceeds.
    */
   beforeCommit?(change: Pick<ProposedChange, "old" | "new">): Promise<void>;
   /**

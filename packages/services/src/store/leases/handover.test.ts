@@ -1,4 +1,5 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
+import { silentLog } from "../../testing/platform.test-support.ts";
 import { type StoreCluster, startStoreCluster } from "../../testing/store-nodes.test-support.ts";
 import { localIndex } from "../base/local-index.ts";
 import { deadlineOf, expectExpiry, write } from "./keys.test-support.ts";
@@ -44,13 +45,19 @@ describe("R24: after all members are replaced", () => {
     const cluster = await startStoreCluster(old);
     await write(cluster.node("n1"), "k", { expiry });
     await cluster.sleep(30_000);
-    await cluster.stop("n3");
-    const dueMs = cluster.now() + ttlMs;
-    await write(cluster.node("n1"), "k", { expiry });
-    // A full disk keeps repair from bringing the write.
+    const earlier = (await localIndex(cluster.node("n3")).dueOf("kv/k"))?.renewal ?? "";
+    // A full disk rejects a value that grows, also from repair. It would accept a mere renewal.
     cluster.host("n3").room = "low";
-    await cluster.start("n3");
-    await replaceAll(cluster, old, ["m1", "m2", "m3"]);
+    const dueMs = cluster.now() + ttlMs;
+    await write(cluster.node("n1"), "k", { expiry, value: new Uint8Array(10_000) });
+    const next = ["m1", "m2", "m3"];
+    for (const name of next) await cluster.start(name);
+    const leftMs = vi.spyOn(cluster.node("n3").ttlExpiry, "leftMs");
+    await cluster.reconfigure("n1", next);
+    // Every new voter has asked n3, which still counts down the earlier write.
+    expect(leftMs).toHaveBeenCalledTimes(next.length);
+    expect(await cluster.node("n3").ttlExpiry.leftMs("kv/k", earlier)).toBeLessThanOrEqual(ttlMs - 30_000);
+    for (const name of old) await cluster.stop(name);
     await expectExpiry(cluster, "m1", "k", dueMs);
   });
 
@@ -81,4 +88,31 @@ it("R24: a voter reports no remaining time for a write other than the one that i
   const [earlier, stored] = [await writeAndGetRenewal(), await writeAndGetRenewal()];
   expect(await node.ttlExpiry.leftMs("kv/k", stored)).toBeGreaterThan(0);
   expect(await node.ttlExpiry.leftMs("kv/k", earlier)).toBeUndefined();
+});
+
+it.each([
+  [
+    "n1",
+    ["n1: m1 has not received the remaining time of all TTLs, so some may expire late: no old voter responded to it"],
+  ],
+  [
+    "m1",
+    [
+      "m1: cannot adopt the remaining time of leases and TTLs: injected",
+      "n1: m1 has not received the remaining time of all TTLs, so some may expire late: it declined the request, or did not respond in time",
+    ],
+  ],
+  ["no node", []],
+])("R24: a handover that fails on %s is logged with its cause, and the change completes", async (failing, expected) => {
+  const warnings = new Set<string>();
+  const optionsOf = (name: string) => ({
+    log: { ...silentLog, warn: (message: unknown) => void warnings.add(`${name}: ${String(message)}`) },
+  });
+  const cluster = await startStoreCluster(["n1"], { optionsOf });
+  await write(cluster.node("n1"), "k", { expiry });
+  await cluster.start("m1");
+  if (failing === "n1") vi.spyOn(cluster.node("n1").ttlExpiry, "leftMs").mockRejectedValue(new Error("injected"));
+  if (failing === "m1") vi.spyOn(cluster.node("m1").ttlExpiry, "shorten").mockRejectedValue(new Error("injected"));
+  await cluster.reconfigure("n1", ["m1"]);
+  expect([...warnings].filter((line) => line.includes("remaining time"))).toEqual(expected);
 });

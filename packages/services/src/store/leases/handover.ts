@@ -1,4 +1,5 @@
-import { type ProposedChange, storesIn, votersIn } from "@quorate/membership";
+import { type ProposedChange, findMember, storesIn, votersIn } from "@quorate/membership";
+import { messageOf } from "@quorate/primitives";
 import type { IndexEntry, IndexQuery } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { decodeJson, encodeJson, encodeTagged } from "../base/commands.ts";
@@ -30,22 +31,41 @@ interface Cursor {
 
 type Renewal = readonly [register: string, renewal: string];
 
-/** Lets each added voter adopt the countdowns of the old ones. One that fails to keeps its own, which end later. */
+/**
+ * Lets each added voter adopt the countdowns of the old ones. One that fails to keeps its own, which end later, so a
+ * failure is only logged.
+ */
 export async function handOverCountdowns(
   node: HandoverContext,
   change: Pick<ProposedChange, "old" | "new">,
 ): Promise<void> {
   const sources = storesIn(votersIn(change.old));
-  const added = storesIn(votersIn(change.new)).filter((store) => !sources.includes(store));
-  const handOver = async (store: StoreId, queue: string): Promise<void> => {
-    for (let cursor: Cursor | undefined = { queue, sources }; cursor !== undefined && cursor.pagesLeft !== 0; ) {
-      const deadline = requestDeadline(node);
-      cursor = await (store === node.replica().status().store
-        ? adoptPage(node, cursor, deadline)
-        : ask<Cursor>(node, store, encodeTagged(peerProtocol.adoptCountdowns, cursor), deadline));
-    }
-  };
-  await Promise.allSettled(added.flatMap((store) => [handOver(store, startupEntry.queue), handOver(store, ttlQueue)]));
+  const added = votersIn(change.new).filter(({ store }) => !sources.includes(store));
+  const handovers = added.flatMap(({ node: member, store }) =>
+    Object.entries({ leases: startupEntry.queue, TTLs: ttlQueue }).map(([what, queue]) =>
+      handOverQueue(node, store, { queue, sources }).catch((error: unknown) =>
+        node.log.warn(
+          `${member} has not received the remaining time of all ${what}, so some may expire late: ${messageOf(error)}`,
+        ),
+      ),
+    ),
+  );
+  await Promise.all(handovers);
+}
+
+/** Rejects with the cause if the new voter does not reach the end of the queue. */
+async function handOverQueue(node: HandoverContext, store: StoreId, first: Cursor): Promise<void> {
+  let cursor = first;
+  while (cursor.pagesLeft !== 0) {
+    const deadline = requestDeadline(node);
+    const next = await (store === node.replica().status().store
+      ? adoptPage(node, cursor, deadline)
+      : ask<Cursor>(node, store, encodeTagged(peerProtocol.adoptCountdowns, cursor), deadline));
+    if (next === undefined) throw new Error("it declined the request, or did not respond in time");
+    cursor = next;
+  }
+  if (cursor.sources.length === 0) throw new Error("no old voter responded to it");
+  if (cursor.after !== undefined) throw new Error("clients added them faster than they were handed over");
 }
 
 /** Serves the coordinator's request to adopt the next page of countdowns. */
@@ -55,7 +75,13 @@ export async function serveAdoption(
   _origin: StoreId,
   deadline: number,
 ): Promise<Uint8Array> {
-  return encodeJson(await adoptPage(node, decodeJson<Cursor>(request.subarray(1)), deadline));
+  try {
+    return encodeJson(await adoptPage(node, decodeJson<Cursor>(request.subarray(1)), deadline));
+  } catch (error) {
+    // The coordinator learns only that its request was declined.
+    node.log.warn(`cannot adopt the remaining time of leases and TTLs: ${messageOf(error)}`);
+    throw error;
+  }
 }
 
 /** Serves a new voter's request for the remaining time of each renewal, which is null if this node has not seen it. */
@@ -117,7 +143,10 @@ async function adoptEntries(
   return sources.filter((_, at) => responses[at] !== undefined);
 }
 
-/** A node declines a request that the network has reordered, so it is asked up to three times. */
+/**
+ * A node declines a request that the network has reordered, so it is asked up to three times. Nor can it be asked before
+ * it has sent a frame, and a new voter has mostly received those of the coordinator alone, so a probe precedes each retry.
+ */
 async function ask<Response>(
   node: HandoverContext,
   store: StoreId,
@@ -125,8 +154,15 @@ async function ask<Response>(
   deadline: number,
 ): Promise<Response | undefined> {
   for (let attempts = 0; attempts < 3 && node.clock.now() < deadline; attempts++) {
+    if (attempts > 0) await probeMember(node, store, deadline);
     const response = await node.replica().relay?.ask?.(store, request, deadline);
     if (response !== undefined) return decodeJson<Response>(response);
   }
   return undefined;
+}
+
+async function probeMember({ replica }: HandoverContext, store: StoreId, deadline: number): Promise<void> {
+  const { configuration } = replica().status();
+  const member = configuration && findMember(configuration, store);
+  if (member !== undefined) await replica().probe?.(member.address, deadline);
 }
