@@ -7,14 +7,14 @@ import { root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
 
 const prelude = `
-  import { readFileSync, writeFileSync, writeSync } from "node:fs";
+  import { existsSync, readFileSync, writeFileSync, writeSync } from "node:fs";
   import { createRequire } from "node:module";
   import { setTimeout as sleep } from "node:timers/promises";
   const { openLevelStore } = await import(${JSON.stringify(join(root, "packages/store-level/src/index.ts"))});
   // The table size of a small disk keeps the case short.
   const binding = createRequire(createRequire(${JSON.stringify(join(root, "packages/store-level/package.json"))}).resolve("level"))("classic-level/binding"), { db_open } = binding;
-  binding.db_open = (context, path, options) => db_open(context, path, { ...options, maxFileSize: 2 ** 20 });
-  let store, counter;
+  binding.db_open = (context, path, options) => db_open(database = context, path, { ...options, maxFileSize: 2 ** 20 });
+  let database, store, counter;
   const reopen = async (mebibytes) => {
     await store?.close();
     counter = (await (store = openLevelStore({ directory: process.argv[1], writeBufferBytesMax: mebibytes * 2 ** 20 })).open()).sequence;
@@ -24,21 +24,27 @@ const prelude = `
     writeSync(1, await store.write({ registers: [[key, { promised: ballot, accepted: ballot, value: new Uint8Array(2 ** 17) }]], meta: [], counter, registersTotal: counter }) + "\\n");
   };
   const log = () => readFileSync(process.argv[1] + "/LOG", "utf8");
-  const idle = async () => { for (let before; before !== (before = log()) || /Compacting(?![^]*compacted to)/.test(before); ) await sleep(400); };`;
+  const until = async (condition) => { while (!condition()) await sleep(10); };
+  const isCompacting = () => /Compacting(?![^]*compacted to)/.test(log());
+  // LevelDB compacts level 0 from four tables, and level 1 from 10 MiB.
+  const needsCompaction = () => {
+    const [, zero, one] = binding.db_get_property(database, "leveldb.sstables").split(/^--- level.*/m).map((level) => level.match(/(?<=^ \\d+:)\\d+/gm) ?? []);
+    return zero.length >= 4 || one.reduce((sum, bytes) => sum + Number(bytes), 0) >= 10 * 2 ** 20;
+  };`;
 // Fills level 2, and leaves a log of 15 MiB whose recovery starts a series of compactions from level 1.
 const loader = `${prelude}
   const scatter = async (count) => { while (count-- > 0) await put("z" + (counter * 7919) % 1000); };
   await reopen(4); await scatter(188);
-  await reopen(0.25); await idle();
+  await reopen(0.25); await until(() => !needsCompaction() && !isCompacting());
   await reopen(16); await scatter(120);
   await store.close();`;
 const writer = `${prelude}
   await reopen(0.25);
   const arm = () => writeFileSync(process.env.ARMED, "");
-  while (log().split(/Compacting \\d+@1/).length <= 3) await sleep(10);
+  await until(() => log().split(/Compacting \\d+@1/).length > 3);
   for (let writes = 0; writes < 3; writes++) await put("a" + counter);
   arm();
-  await idle();
+  await until(() => !existsSync(process.env.ARMED) && !isCompacting());
   await put("last");
   await store.close();`;
 
