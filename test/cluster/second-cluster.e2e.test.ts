@@ -63,6 +63,50 @@ it("with TLS and authentication, a second cluster stops when the members return,
   });
 });
 
+it.each(["has gained a member", "has enabled authentication"])(
+  "a second cluster that %s keeps running, and the logs and doctor of both clusters show it",
+  async (change) => {
+    await withCluster({ ...options, names: ["n1", "n2"] }, async (cluster) => {
+      const [survivor, { clusterId }] = [cluster.node("n2"), cluster.node("n1").info];
+      const flags = await wipeFounder(cluster);
+      survivor.pause();
+      const second = await cluster.start("n1", flags, { settle: false });
+      const url = second.info.grpcUrl;
+      const connection = { endpoints: [url], timeoutMs: hangMs };
+      const token = change === "has gained a member" ? undefined : await withClient(connection, addAdministrator);
+      if (token === undefined) await cluster.start("m2", ["--join", url], { settle: false });
+      else await withClient({ ...connection, token }, ({ auth }) => auth.change({ enabled: true }));
+      survivor.resume();
+      const calls = `of another cluster, \\\\?"${clusterId}\\\\?", calls this node's address`;
+      await eventually(() => expect(second.stderr()).toMatch(new RegExp(calls)));
+      await eventually(() =>
+        expect(survivor.stderr()).toContain("if it has lost its data directory, replace that member"),
+      );
+      const doctor = (endpoint: string, env = {}) => quorate(["doctor", "--endpoints", endpoint], { env });
+      const atSecond = await doctor(url, token === undefined ? {} : { QUORATE_TOKEN: token });
+      expect(atSecond.stdout.replaceAll(/\s+/g, " ")).toMatch(new RegExp(calls));
+      expect(await doctor(survivor.info.grpcUrl)).toMatchObject({
+        code: 5,
+        stdout: expect.stringContaining("n1 did not respond"),
+      });
+      expect(second.running()).toBe(true);
+    });
+  },
+);
+
+it("a node that has run alone stops when its --join leads to another cluster only later", async () => {
+  await withCluster({ ...options, names: ["n1"] }, async (cluster) => {
+    const { info } = cluster.node("n1");
+    await cluster.node("n1").stop();
+    await (await cluster.start("alone", ["--form"], { settle: false })).stop();
+    const flags = ["--join", info.grpcUrl, ...sameUrlFlags(cluster, "alone")];
+    const alone = await cluster.start("alone", flags, { settle: false });
+    await cluster.start("n1", sameUrlFlags(cluster, "n1"), { settle: false });
+    expect(await alone.waitForExit()).toEqual({ code: 5, signal: null });
+    expect(alone.stderr()).toContain(`--join leads to cluster ${info.clusterId}`);
+  });
+});
+
 it("a restore replaces a running cluster at its address, but is not repeated on a lost disk", async () => {
   await withCluster(options, async (cluster) => {
     const file = await saveBackup(cluster, "backup");

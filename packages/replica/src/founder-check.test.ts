@@ -124,9 +124,18 @@ it("a member calls a lost one while its poll waits for a quorum", async () => {
   await expect(blank.replica.form()).rejects.toMatchObject({ reason: "STORE_MISMATCH" });
 });
 
-it("a cluster that is created for a restore is not stopped by any other", async () => {
-  const { cluster, expectServing } = await loseFounder();
-  const restoring = await cluster.start("n1", { foundingWaitMs, isRestoring: true });
-  await restoring.replica.form();
-  await expectServing(restoring);
+it.each([true, false])(
+  "a cluster that is created for a restore is not stopped by its origin (origin recorded: %s)",
+  async (isRecorded) => {
+    const { cluster, id, expectServing } = await loseFounder();
+    const restoring = await cluster.start("n1", { foundingWaitMs, restoresFrom: isRecorded ? { cluster: id } : {} });
+    await restoring.replica.form();
+    await expectServing(restoring);
+  },
+);
+
+it("no cluster is created for a restore while the members of any other than its origin call", async () => {
+  const { cluster } = await loseFounder();
+  const restoring = await cluster.start("n1", { foundingWaitMs, restoresFrom: { cluster: "an earlier cluster" } });
+  await expect(restoring.replica.form()).rejects.toMatchObject({ reason: "STORE_MISMATCH" });
 });

@@ -5,7 +5,7 @@ import { hasCommittedOthers } from "./acceptor/adoption.ts";
 import { type OperationError, notAppliedError } from "./api/error.ts";
 import type { Frame } from "./api/frame.ts";
 import type { PeerConnection } from "./api/ports.ts";
-import type { ReplicaOptions } from "./api/replica.ts";
+import type { ReplicaOptions, RestoreOrigin } from "./api/replica.ts";
 import type { Core } from "./core.ts";
 import { type Claim, adoptedConfiguration } from "./encoding/durable-state.ts";
 import { configurationKey } from "./encoding/keys.ts";
@@ -14,7 +14,7 @@ import { configurationKey } from "./encoding/keys.ts";
 const callersMax = 64;
 
 export interface FounderCheckOptions
-  extends Pick<ReplicaOptions, "node" | "clock" | "limits" | "foundingWaitMs" | "isRestoring"> {
+  extends Pick<ReplicaOptions, "node" | "clock" | "limits" | "foundingWaitMs" | "restoresFrom"> {
   readonly core: () => Core;
 }
 
@@ -40,17 +40,18 @@ export class FounderCheck {
 
   /** Waits until any running member would have called. Rejects with {@link claimedError} if one has. */
   async requireUnclaimed(): Promise<void> {
-    const { node, clock, foundingWaitMs = 0, isRestoring, core } = this.#options;
-    if (isRestoring === true) return await core().host.updateIdentity((identity) => ({ ...identity, origin: {} }));
+    const { node, clock, foundingWaitMs = 0, restoresFrom: origin, core } = this.#options;
     const remainingMs = (this.#listeningSinceMs ?? clock.now()) + foundingWaitMs - clock.now();
     if (remainingMs > 0) await sleep(clock, remainingMs);
     if (this.#claim !== undefined) throw claimedError(node, this.#claim, false);
+    if (origin !== undefined) await core().host.updateIdentity((identity) => ({ ...identity, origin }));
   }
 
   onFrame(frame: Frame, inbound: PeerConnection): void {
     const { self, host } = this.#options.core();
     const { to, cluster, from } = frame;
     if (to === self || to === "" || cluster === "" || cluster === host.state.identity.cluster) return;
+    if (mayReplace(this.#options.restoresFrom, cluster)) return;
     if (this.#isFounding) this.#claim ??= { cluster, store: to, others: [] };
     else if (!this.#mayYieldTo(cluster)) return;
     if (!this.#requested.has(from.store) && this.#requested.size < callersMax)
@@ -74,7 +75,7 @@ export class FounderCheck {
     const hasGrown = hasCommittedOthers(state) || configuration.since !== joinEpochOf(configuration, store);
     if (hasGrown || membersOf(configuration).length > 1) return false;
     if (origin === undefined) return (joinEpochOf(configuration, store) ?? 1) === 1;
-    return origin.cluster !== undefined && origin.cluster !== cluster;
+    return !mayReplace(origin, cluster);
   }
 
   #requestConfiguration(frame: Frame, to: StoreId, inbound: PeerConnection): void {
@@ -109,6 +110,11 @@ export class FounderCheck {
       .updateIdentity((identity) => ({ ...identity, claim }))
       .then(() => onFatal(claimedError(node, claim, true)), onFatal);
   }
+}
+
+/** Whether a restore may be meant to replace a cluster: the one that its data came from, or any if that is unknown. */
+function mayReplace(origin: RestoreOrigin | undefined, cluster: string): boolean {
+  return origin !== undefined && (origin.cluster ?? cluster) === cluster;
 }
 
 /** The error of a node at whose address another cluster expects a member. `hasFormed` if it has a cluster of its own. */

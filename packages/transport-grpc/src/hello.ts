@@ -74,9 +74,17 @@ export function storeIdOf({ store }: Hello): StoreId | null {
 /** Why a node with authentication rejects a member of the cluster that its own has replaced. */
 export const restoredRejection = "this node's cluster was restored from the data of the caller's cluster";
 
-/** Whether the caller belongs to the cluster that this node has restored. */
-export function isFromOrigin(metadata: Metadata, { restoredFrom }: PeerIdentity): boolean {
-  return restoredFrom !== undefined && parseHello(metadata)?.cluster === restoredFrom;
+const foreignRejection =
+  "the node at this address belongs to another cluster; if it has lost its data directory, replace that member";
+
+/** If an unauthenticated caller belongs to another cluster, returns its handshake and what to tell it. */
+export function explainForeignCaller(
+  metadata: Metadata,
+  own: PeerIdentity,
+): { readonly hello: Hello; readonly reason: string } | undefined {
+  const hello = parseHello(metadata);
+  if (!hello?.cluster || own.cluster === undefined || hello.cluster === own.cluster) return undefined;
+  return { hello, reason: hello.cluster === own.restoredFrom ? restoredRejection : foreignRejection };
 }
 
 /** Parses and validates the peer's handshake metadata. */

@@ -35,7 +35,14 @@ export type TransportEvent =
   /** A stream ended or could not be opened. Further failed attempts are not reported. */
   | { readonly kind: "peer-down"; readonly direction: Direction; readonly address: string; readonly reason: string }
   /** One end rejected the other because of its protocol version, handshake or credentials. Reported once. */
-  | { readonly kind: "refused"; readonly direction: Direction; readonly address: string; readonly reason: string }
+  | {
+      readonly kind: "refused";
+      readonly direction: Direction;
+      readonly address: string;
+      readonly reason: string;
+      /** The unverified handshake of a caller from another cluster. Each of its attempts is reported. */
+      readonly hello?: Hello;
+    }
   /** A received frame was dropped because it could not be decoded. */
   | { readonly kind: "malformed"; readonly address: string; readonly reason: string }
   /** Outgoing frames were dropped before they were sent. */

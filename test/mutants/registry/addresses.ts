@@ -31,6 +31,13 @@ export const addresses: readonly Mutant[] = [
     killer: byTest(founderCheckTest, "has had other members"),
   },
   {
+    name: "snapshot-replaces-any-cluster",
+    rule: "R56",
+    breaks: "a wiped founder restores its first snapshot again beside the cluster that has grown from it",
+    rewrites: [{ file: founderCheck, from: " && (origin.cluster ?? cluster) === cluster", to: "" }],
+    killer: byTest(founderCheckTest, "any other than its origin"),
+  },
+  {
     name: "members-do-not-call-lost-store",
     rule: "R56",
     breaks: "a wiped founder misses a member that has no quorum",

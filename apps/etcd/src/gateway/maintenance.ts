@@ -90,7 +90,8 @@ export function snapshotCall(parts: MaintenanceParts): StreamingCalls["snapshot"
         "snapshot",
         new Error(`no quorum responds, so the snapshot omits any write after revision ${header.revision}`),
       );
-    for (const part of replica.scans.run(encodeSnapshot(replica.store))) yield { header, ...part };
+    for (const part of replica.scans.run(encodeSnapshot(replica.store, replica.store.clusterId)))
+      yield { header, ...part };
   };
 }
 

@@ -58,7 +58,8 @@ async function openWith({ settings, log: write, signal }: NodeContext, options: 
   const role: OpenOptions = settings.isWitness ? { role: "witness", zone: witnessZone } : { zone: settings.zone };
   // The member's flags have been checked for --insecure.
   const network = { listen, advertise, tls, token, insecure: true, peersOnly: tls?.clientCertAuth };
-  const origin = { [fromSnapshot]: readStagedSettings(settings.dataDir) !== undefined };
+  const staged = readStagedSettings(settings.dataDir);
+  const origin = { [fromSnapshot]: staged && { cluster: staged.sourceCluster } };
   await mkdir(dir, { recursive: true, mode: 0o700 });
   const log: NodeLog = (entry) => write({ ...entry, message: translateFlags(entry.message, settings) });
   return await open({

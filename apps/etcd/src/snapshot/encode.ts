@@ -10,11 +10,14 @@ type Part = Omit<SnapshotResponse, "header">;
 const blockBytes = 256 * 1_024;
 const itemsPerBlock = 1_024;
 
-/** Yields a snapshot file of the state at the first call of `next`. The store may change afterwards. */
-export function* encodeSnapshot(store: Store): Generator<Part> {
+/**
+ * Yields a snapshot file of the state at the first call of `next`. The store may change afterwards. `cluster` is the id of
+ * the cluster that a restore of the file may replace (R56).
+ */
+export function* encodeSnapshot(store: Store, cluster: string = ""): Generator<Part> {
   const hash = createHash("sha256");
   let size = 0;
-  for (const { blob, remainingBytes } of encodeContents(store)) {
+  for (const { blob, remainingBytes } of encodeContents(store, cluster)) {
     hash.update(blob);
     size += blob.length;
     // A large value would exceed the message limit of some clients.
@@ -37,12 +40,13 @@ export function* encodeKeys(versions: readonly Version[]): Generator<Part> {
   }
 }
 
-function* encodeContents(store: Store): Generator<Part> {
+function* encodeContents(store: Store, cluster: string): Generator<Part> {
   const { revision } = store;
   const versions = store.keysAt(revision);
   const leases = [...store.leases.values()].toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const remainingBytes = dataBytesOf(versions);
-  yield { blob: Buffer.concat([signature, encodeBlock({ revision, accounts: store.auth.accounts })]), remainingBytes };
+  const header = encodeBlock({ revision, accounts: store.auth.accounts, ...(cluster !== "" && { cluster }) });
+  yield { blob: Buffer.concat([signature, header]), remainingBytes };
   for (let start = 0; start < leases.length; start += itemsPerBlock) {
     yield { blob: encodeBlock({ leases: leases.slice(start, start + itemsPerBlock) }), remainingBytes };
   }

@@ -12,6 +12,8 @@ export interface SnapshotFile {
   readonly checksum: string;
   readonly revision: number;
   readonly accounts: Accounts;
+  /** The id of the cluster that was saved, if the file records it. */
+  readonly cluster?: string;
   readonly keys: number;
   readonly leases: number;
   /** The size that counts against the quota. */
@@ -31,7 +33,14 @@ export async function verifySnapshot(path: string): Promise<SnapshotFile> {
     totals.sizeBytes += block.kvs.reduce((sum, kv) => sum + sizeOf(kv), block.leases.length * leaseBytes);
   });
   if (first?.accounts === undefined) throw new SnapshotError(`${path} is corrupt: it has no header`);
-  return { path, checksum, revision: first.revision, accounts: first.accounts, ...totals };
+  return {
+    path,
+    checksum,
+    revision: first.revision,
+    accounts: first.accounts,
+    ...(first.cluster && { cluster: first.cluster }),
+    ...totals,
+  };
 }
 
 /** Reads a file again. Rejects at the end if it is no longer the one that was verified. */

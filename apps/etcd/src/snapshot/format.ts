@@ -11,14 +11,16 @@ export const lengthBytes = 4;
 export const alignmentBytes = 512;
 export const checksumBytes = 32;
 
-/** The first block has the revision and the accounts. Those with leases follow, and then those with keys, in order. */
+/** The first block has the revision, the accounts and the cluster. Those with leases follow, and then those with keys, in order. */
 export interface Block {
   readonly revision: number;
   readonly accounts?: Accounts;
+  /** The id of the native cluster that was saved. It is empty if the file does not record it. */
+  readonly cluster?: string;
   readonly leases: readonly LeaseGrantRequest[];
   readonly kvs: readonly KeyValue[];
 }
 
 export const blockCodec: Codec<Block> = parseCodecs(`${etcdSchema}${authSchema}
-message Block { int64 revision = 1; Accounts accounts = 2; repeated LeaseGrantRequest leases = 3; repeated KeyValue kvs = 4; }
+message Block { int64 revision = 1; Accounts accounts = 2; repeated LeaseGrantRequest leases = 3; repeated KeyValue kvs = 4; string cluster = 5; }
 `)("Block");

@@ -10,6 +10,8 @@ export interface StagedSettings {
   readonly initialCluster?: string | undefined;
   readonly initialClusterToken?: string | undefined;
   readonly initialAdvertisePeerUrls?: string | undefined;
+  /** The cluster that the snapshot was taken from, if the file records it. */
+  readonly sourceCluster?: string | undefined;
 }
 
 // The folder appears and disappears by renaming, so it is complete whenever it exists.
@@ -26,7 +28,10 @@ export async function stageSnapshot(file: SnapshotFile, dataDir: string, setting
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await writeFile(path, createReadStream(file.path), { mode: 0o600, flush: true });
   await readBlocks({ ...file, path }, () => undefined);
-  await writeFile(join(folder, settingsName), JSON.stringify(settings), { mode: 0o600, flush: true });
+  await writeFile(join(folder, settingsName), JSON.stringify({ ...settings, sourceCluster: file.cluster }), {
+    mode: 0o600,
+    flush: true,
+  });
   await syncDirectory(folder);
   await rename(folder, join(dataDir, staged));
   for (const directory of [dataDir, dirname(dataDir)]) await syncDirectory(directory);

@@ -160,7 +160,7 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
   };
   requireBootstrapModeIfEmpty(startOptions);
   const definitions = validateMachines(options);
-  const founding = { isRestoring: Reflect.get(options, fromSnapshot) === true };
+  const founding = { restoresFrom: Reflect.get(options, fromSnapshot) as Founding["restoresFrom"] };
   return { startOptions, founding, definitions, timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
 }
 

@@ -213,7 +213,12 @@ function createHostDiagnostics(
     nodeVersion: process.versions.node,
     host: createHostExaminer({ directory, valueBytesMax, hasMachines: needsSandbox(options) }),
     certificates: () => describeCertificates(certificates, ownAddress()),
-    trust: () => describeTrust(certificates, Date.now()),
+    trust() {
+      const trust = describeTrust(certificates, Date.now());
+      // Anyone can claim to be a member of another cluster, so this must not fail the check.
+      const callers = peers.foreignCallers.warnings().map((each) => ({ urgent: false, check: "cluster", ...each }));
+      return { ...trust, security: [...trust.security, ...callers] };
+    },
     advertisedUrl() {
       const { advertiseUrl, listen } = options;
       return advertiseUrl ?? (isWildcard(listen) || listen.port === 0 ? undefined : formatUrl(listen));

@@ -120,7 +120,7 @@ export async function openNode(
     if (!isRemoved || !(await shouldReturnAsStandby({ services: parts.node, replica, options })))
       checkStoreState({ replica, options });
     if (isRestored !== true) await requireRestored(options, replica.status().origin);
-    await rejectIfFormedAlone(replica.status(), options, { signal: parts.exits.stopping, encryptionFor });
+    await rejectIfFormedAlone(replica, options, { signal: parts.exits.stopping, encryptionFor });
   } catch (error) {
     await replica.close();
     throw error;

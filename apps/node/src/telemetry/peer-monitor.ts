@@ -3,6 +3,7 @@ import { BoundedMap } from "@quorate/primitives";
 import type { ReplicaStatus } from "@quorate/replica";
 import { type Hello, type TransportEvent, outdatedPeerAdvice, restoredRejection } from "@quorate/transport-grpc";
 import type { Logger } from "../base/log.ts";
+import { ForeignCallers } from "./foreign-callers.ts";
 
 /** How long a stream must stay up or down before that is logged, so that quick reconnects are not. */
 const debounceMs = 1_000;
@@ -15,6 +16,7 @@ type Handshake = Pick<Hello, "cluster" | "restoredFrom"> | "rejected-by-restored
 
 /** Tracks the peer streams for the log and the metrics. */
 export class PeerMonitor {
+  readonly foreignCallers: ForeignCallers;
   readonly #status: () => ReplicaStatus | undefined;
   readonly #log: Logger;
   /** Addresses with an open outgoing stream. */
@@ -37,9 +39,11 @@ export class PeerMonitor {
   constructor(status: () => ReplicaStatus | undefined, log: Logger) {
     this.#status = status;
     this.#log = log;
+    this.foreignCallers = new ForeignCallers(status, log);
   }
 
   observe(event: TransportEvent): void {
+    this.foreignCallers.observe(event);
     const { kind, ...facts } = event;
     switch (kind) {
       case "peer-up":
@@ -50,6 +54,7 @@ export class PeerMonitor {
         this.#log.debug(facts, "peer disconnected");
         break;
       case "refused":
+        if (event.hello !== undefined) return;
         return this.#onRefused(event);
       case "malformed":
         this.#log.warn(facts, "dropped a malformed frame from a peer");

@@ -138,8 +138,8 @@ export interface ReplicaOptions {
    * that this node has lost (R56). They need about twice `limits.watchMs`. Default: 0.
    */
   readonly foundingWaitMs?: number | undefined;
-  /** Declares that a cluster which this node creates is about to receive the data of the one that it replaces (R56). */
-  readonly isRestoring?: boolean | undefined;
+  /** Declares that a cluster which this node creates is about to receive this data, and may replace its cluster (R56). */
+  readonly restoresFrom?: RestoreOrigin | undefined;
   /** Declares that this node must not hold data: a membership change that adds it as a voter is rejected. */
   readonly role?: "witness" | undefined;
   /** Declares that this node must not become a member: a membership change that adds it is rejected. */

@@ -8,7 +8,7 @@ import { replacementCommands } from "./identity.ts";
 
 // The node's part in keeping a member that lost its data directory from serving a second cluster (R56).
 
-export type Founding = Pick<ReplicaOptions, "foundingWaitMs" | "isRestoring">;
+export type Founding = Pick<ReplicaOptions, "foundingWaitMs" | "restoresFrom">;
 
 /** How long a node listens for the members of an existing cluster. None can know a port that the system picks. */
 export function foundingWaitMsOf({ listen, advertiseUrl }: Pick<StartOptions, "listen" | "advertiseUrl">): number {
