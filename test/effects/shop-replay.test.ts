@@ -79,9 +79,9 @@ it.each(bugs)("reports that %s returns another %s", (...bug) => {
   });
 });
 
-it("replays the histories of release 0.5.0, and lists their transitions as unchecked", () => {
+it("replays histories without digests, and lists their transitions as unchecked", () => {
   const released = JSON.parse(
-    readFileSync(new URL("shop-run-0.5.0.json", import.meta.url), "utf8"),
+    readFileSync(new URL("shop-run-without-digests.json", import.meta.url), "utf8"),
   ) as InstanceHistory[];
   expect(replayAll(released, undefined, "0")).toMatchObject({ different: [], unchecked: { length: 10 } });
   expect(replayAll(released, bugs[0]).different).toEqual(["supply"]);

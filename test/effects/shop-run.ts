@@ -2,7 +2,7 @@ import { type InstanceHistory, reject } from "@quorate/machine";
 import { testCluster } from "@quorate/testing";
 import { article, order } from "../../examples/shop/src/shop.ts";
 
-/** Runs every transition of the shop, and exports the histories. `shop-run-0.5.0.json` is the result with that release. */
+/** Runs every transition of the shop, and exports the histories. `shop-run-without-digests.json` is a stored result. */
 export async function recordShopRun(): Promise<readonly InstanceHistory[]> {
   await using cluster = await testCluster({ machines: [{ ...article, history: true }, order] });
   const { client } = cluster;

@@ -53,7 +53,7 @@ interface Evaluation {
 
 interface Snapshot extends Omit<ReplayState, "state"> {
   readonly state: Json;
-  /** The version of the machine that wrote the state. Release 0.2.0 did not record it. */
+  /** The version of the machine that wrote the state. A stored snapshot may lack it. */
   readonly machineVersion?: number;
 }
 
@@ -194,8 +194,8 @@ export class Fold {
     if (entry === undefined) return this.initialState();
     const stored = JSON.parse(new TextDecoder().decode(entry.value)) as Snapshot;
     const { state, version, next, lastId, machineVersion: known = this.legacySnapshotVersion } = stored;
-    // Release 0.2.0 recorded no machine version. A complete log does not need such a snapshot. With a trimmed log it is
-    // read as that release read it, without migration, so that existing programs keep working.
+    // A complete log does not need a snapshot that has no machine version. With a trimmed log there is no other
+    // state, so it is read without migration.
     if (known === undefined && (await this.journal.readBounds(deadline.remainingOptions())).begin === 0)
       return this.initialState();
     const machineVersion = known ?? versionOf(this.definition);

@@ -10,7 +10,7 @@ export interface Batch {
   readonly number: number;
   readonly id: string;
   readonly events: readonly Json[];
-  /** The version of the machine that wrote the events. Absent for version 1, in plain logs, and in release 0.2.0. */
+  /** The version of the machine that wrote the events. Absent in plain logs, and for version 1 or an unknown one. */
   readonly machineVersion?: number | undefined;
 }
 
@@ -33,7 +33,7 @@ interface Bounds {
   readonly late: number;
   /**
    * The ids of the most recently trimmed batches, by number. A writer that finds its batch trimmed looks here to learn
-   * whether it was part of the log. Release 0.2.0 drops this field whenever it updates the bounds.
+   * whether it was part of the log. Stored bounds may lack this field.
    */
   readonly trimmedIds?: Readonly<Record<number, string>>;
   /** Tells a rescue that the trimmed log is unusable without its snapshot (R45). */

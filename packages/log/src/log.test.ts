@@ -395,7 +395,7 @@ describe("an append that races with a trim", () => {
     expect(await countCopies()).toBe(1);
   });
 
-  it("has an unknown outcome if it was trimmed by release 0.2.0, which records no batch IDs", async () => {
+  it("has an unknown outcome if it was trimmed and the bounds have no batch IDs", async () => {
     const { memory: cluster, producer, before: runBeforeCall } = await createProducerAndConsumer();
     runBeforeCall("get log/notes/bounds", () =>
       cluster.client().update("log/notes/bounds", () => ({ begin: 2, reached: 0, late: 0 })),

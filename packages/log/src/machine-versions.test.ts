@@ -69,7 +69,7 @@ describe("a new version of a log machine", () => {
   });
 });
 
-describe("a snapshot of release 0.2.0, which has no machine version", () => {
+describe("a snapshot that has no machine version", () => {
   async function createLegacySnapshot(state: Record<string, number>, isTrimmed: boolean) {
     const { client } = await createSnapshottedLog({ isTrimmed });
     await client.update("log/tally%2Fa/snapshot", () => ({ version: 2, next: 2, state }));

@@ -14,7 +14,7 @@ export interface LogMachineOptions {
   /** The approximate number of events between automatic snapshots. Default: 1,000. */
   readonly snapshotEvery?: number | undefined;
   /**
-   * The machine version that wrote a snapshot with release 0.2.0, which did not record it. If the log was trimmed
+   * The machine version that wrote a snapshot in which none is recorded. If the log was trimmed
    * up to such a snapshot, the default is the machine's current version: the snapshot is not migrated.
    */
   readonly legacySnapshotVersion?: number | undefined;

@@ -35,7 +35,7 @@ it("R28: log operations reject an unknown option that would give a wrong result 
   expect(cluster.calls).toEqual([]);
 });
 
-it("R28: log operations ignore a harmless unknown option with one warning, because release 0.2.0 accepted it", async () => {
+it("R28: log operations ignore a harmless unknown option with one warning", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const client = new FakeCluster().client();

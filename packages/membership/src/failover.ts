@@ -37,7 +37,7 @@ const copyTimeouts = 5;
 
 /**
  * The maximum heartbeat interval. A long failover timeout must not delay the failover from a voter that is shutting
- * down, or the durable batch numbers and clock readings that heartbeats carry (R19, R24).
+ * down, or the durable batch numbers and clock readings that heartbeats carry (R19, R74).
  */
 const heartbeatMsMax = 100;
 

@@ -154,7 +154,7 @@ describe("state machine messages across a code deployment", () => {
     expect(await booked()).toEqual([migrated]);
   });
 
-  it("migrates a message that release 0.3.0 stored without a version from version 1", async () => {
+  it("migrates a message that is stored without a version from version 1", async () => {
     const { cluster, client, booked } = await start(v2);
     const stored = { machine: "ledger", id: "a", transition: "book", key: "k", at: cluster.now, code: "fingerprint" };
     const tag = JSON.stringify({ outbox: [{ ...stored, input: JSON.stringify(usd) }] });

@@ -7,7 +7,7 @@ const deleterTests = "packages/services/src/store/leases/delete-expired.test.ts"
 export const batchedExpiry: readonly Mutant[] = [
   {
     name: "batch-deletes-rewritten-key",
-    rule: "R24",
+    rule: "R70",
     breaks: "a batch deletes a key that was written again after its countdown began",
     rewrites: [{ file: deleter, from: "return ttlRenewalOf(current) === renewal;", to: "return true;" }],
     killer: byTest(deleterTests, "only if they are as the countdown saw them"),
@@ -21,7 +21,7 @@ export const batchedExpiry: readonly Mutant[] = [
   },
   {
     name: "batch-orphans-attached-key",
-    rule: "R24",
+    rule: "R71",
     breaks: "a batch deletes a lease without a key that was attached after its countdown began",
     rewrites: [{ file: deleter, from: " && isSelfContained(lease)", to: "" }],
     killer: byTest(deleterTests, "only if they are as the countdown saw them"),

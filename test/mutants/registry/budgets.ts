@@ -261,7 +261,7 @@ export const budgets: readonly Mutant[] = [
   },
   {
     name: "large-lease-has-one-timeout",
-    rule: "R24",
+    rule: "R71",
     breaks: "a lease whose deletion takes longer than a request never ends",
     rewrites: [{ file: "packages/services/src/store/leases/ending.ts", from: "bytes <= partBytesMax", to: "true" }],
     killer: byTest("packages/services/src/store/leases/ending.test.ts", "takes longer than a request"),
@@ -301,7 +301,7 @@ export const budgets: readonly Mutant[] = [
   },
   {
     name: "slow-revocation-ends-next-grant",
-    rule: "R24",
+    rule: "R71",
     breaks: "a revocation that outlasts its call deletes a later lease with the same id",
     rewrites: [{ file: "packages/services/src/store/leases/ending.ts", from: "found = step.lease;", to: "" }],
     killer: byTest("packages/services/src/store/leases/ending.test.ts", "before it was granted again"),

@@ -17,7 +17,7 @@ export const clientFaults: readonly Mutant[] = [
   },
   {
     name: "large-lease-never-ends",
-    rule: "R24",
+    rule: "R71",
     breaks: "the deletion of a lease's keys must fit into one value, so a lease with many long keys keeps its lock",
     rewrites: [
       {

@@ -94,7 +94,7 @@ export const clients: readonly Mutant[] = [
   },
   {
     name: "dead-waiter-releases-lock",
-    rule: "R24",
+    rule: "R73",
     breaks: "the cleanup of a failed REST lock request releases the lock that its retry holds",
     rewrites: [
       {

@@ -103,7 +103,7 @@ export const deployments: readonly Mutant[] = [
   },
   {
     name: "waiting-alarm-writes",
-    rule: "R24",
+    rule: "R76",
     breaks: "an alarm that waits for space starts a round at every retry",
     rewrites: [{ file: `${services}/actors/alarms/fire.ts`, from: "!node.alarms.isWaiting(register)", to: "true" }],
     killer: byTest(waiting, "an alarm"),
@@ -117,7 +117,7 @@ export const deployments: readonly Mutant[] = [
   },
   {
     name: "alarm-drifts",
-    rule: "R24",
+    rule: "R74",
     breaks: "the due time of an alarm is rounded up to 200 ms",
     rewrites: [
       { file: `${services}/actors/alarms/alarm-scheduler.ts`, from: "isPunctual: true", to: "isPunctual: false" },

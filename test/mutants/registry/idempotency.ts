@@ -80,7 +80,7 @@ export const idempotency: readonly Mutant[] = [
   },
   {
     name: "expiry-drops-condition",
-    rule: "R24",
+    rule: "R70",
     breaks: "a put with a TTL or lease ignores its condition",
     rewrites: [
       {
@@ -96,7 +96,7 @@ export const idempotency: readonly Mutant[] = [
   },
   {
     name: "transaction-drops-lease",
-    rule: "R24",
+    rule: "R71",
     breaks: "a transaction writes a key without recording it in its lease, so the key never expires",
     rewrites: [{ file: "packages/services/src/store/txn/txn.ts", from: "  leases.addTo(writes);\n", to: "" }],
     killer: byTest("packages/services/src/store/txn/txn-expiring-put.test.ts", "attaches several keys to one lease"),

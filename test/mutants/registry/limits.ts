@@ -8,7 +8,7 @@ const endingTest = `${leases}/ending.test.ts`;
 export const limits: readonly Mutant[] = [
   {
     name: "keys-count-as-values",
-    rule: "R24",
+    rule: "R71",
     breaks: "the keys of a transaction count against the value limit, so a lease with many long keys never ends",
     rewrites: [
       {
@@ -39,14 +39,14 @@ export const limits: readonly Mutant[] = [
   },
   {
     name: "ending-lease-renewed",
-    rule: "R24",
+    rule: "R71",
     breaks: "a lease is renewed after some of its keys have been deleted",
     rewrites: [{ file: `${leases}/lease.ts`, from: "if (lease.isEnding === true || (", to: "if ((" }],
     killer: byTest(endingTest, "keeps its lock until its last key is gone"),
   },
   {
     name: "lease-ends-before-its-keys",
-    rule: "R24",
+    rule: "R71",
     breaks: "a lease with large values frees its locks with its first transaction",
     rewrites: [
       { file: `${leases}/ending.ts`, from: "if (remaining.length === 0) {", to: "if (remaining.length >= 0) {" },

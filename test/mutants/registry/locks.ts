@@ -77,7 +77,7 @@ export const locks: readonly Mutant[] = [
   ),
   {
     name: "token-floor-not-raised",
-    rule: "R24",
+    rule: "R72",
     breaks: "a free lock is deleted without raising the token floor",
     rewrites: [{ file: `${folder}/lock-maintenance.ts`, from: "if (fence > this.#floor) {", to: "if (fence < 0) {" }],
     killer: byTest("packages/services/src/store/locks/lock-queue.test.ts", "its fencing tokens keep increasing"),

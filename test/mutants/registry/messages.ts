@@ -30,7 +30,7 @@ export const messages: readonly Mutant[] = [
   },
   {
     name: "message-overtakes-alarm",
-    rule: "R24",
+    rule: "R76",
     breaks: "a message is applied although an alarm of its receiver is due",
     rewrites: [{ file: pathOf("apply"), from: "if (alarm !== undefined) {", to: "if (alarm === null) {" }],
     killer: byTest(deliveryTest, "after the due alarms"),
@@ -53,7 +53,7 @@ export const messages: readonly Mutant[] = [
     name: "full-outboxes-deadlock",
     rule: "R33",
     breaks: "full instances that send to each other wait forever",
-    rewrites: [{ file: pathOf("deadlock"), from: "if (instance === sender) return true;", to: "" }],
+    rewrites: [{ file: pathOf("routes"), from: "if (instance === sender) return true;", to: "" }],
     killer: byTest(loadTest, "deliver every message"),
   },
   {

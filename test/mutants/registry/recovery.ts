@@ -121,7 +121,7 @@ export const recovery: readonly Mutant[] = [
   },
   {
     name: "directory-expires-by-own-clock",
-    rule: "R24",
+    rule: "R74",
     breaks: "one voter's clock expires the invitation of a replaced voter",
     rewrites: [
       {
@@ -134,7 +134,7 @@ export const recovery: readonly Mutant[] = [
   },
   {
     name: "directory-stamped-by-own-clock",
-    rule: "R24",
+    rule: "R74",
     breaks: "one slow clock shortens the invitation of a replaced voter",
     rewrites: [
       { file: "packages/services/src/cluster/directory/directory.ts", from: "replica().timeAtMost?.() ?? ", to: "" },

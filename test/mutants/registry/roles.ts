@@ -90,7 +90,7 @@ export const roles: readonly Mutant[] = [
   },
   {
     name: "witness-clock-ignored",
-    rule: "R24",
+    rule: "R74",
     breaks: "only the voters' clocks count, so two cannot outvote a wrong one",
     rewrites: [
       {

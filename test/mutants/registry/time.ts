@@ -16,10 +16,7 @@ export const time: readonly Mutant[] = [
         to: "else if (this.ages.get(register) === undefined) this.#startCountdown(register, countdown);",
       },
     ],
-    killer: byTest(
-      keeperTest,
-      "R24: a lease expires only after this node has observed the same revision for the full TTL",
-    ),
+    killer: byTest(keeperTest, "a lease expires only after this node has observed the same revision for the full TTL"),
   },
   {
     name: "renewal-overlooked",
@@ -68,7 +65,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "fencing-tokens-restart",
-    rule: "R24",
+    rule: "R72",
     breaks: "fencing tokens restart at 1 when the lock is free",
     rewrites: [
       {
@@ -81,7 +78,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "kept-key-deleted",
-    rule: "R24",
+    rule: "R71",
     breaks: "lease expiry deletes a key that was overwritten without the lease",
     rewrites: [
       {
@@ -94,7 +91,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "one-clock-decides",
-    rule: "R24",
+    rule: "R74",
     breaks: "an alarm is considered due by the local clock alone",
     rewrites: [
       {
@@ -105,12 +102,12 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/peers/wall-clocks.test.ts",
-      "R24: the cluster time is the time that a majority of the members' clocks has reached",
+      "the cluster time is the time that a majority of the members' clocks has reached",
     ),
   },
   {
     name: "newcomer-guesses",
-    rule: "R24",
+    rule: "R74",
     breaks: "a node that has just started picks one of two clocks, although a peer knows all three",
     rewrites: [
       {
@@ -121,12 +118,12 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/replica/src/peers/wall-clocks.test.ts",
-      "R24: a restarted node adopts the cluster time from a member that knows all clocks",
+      "a restarted node adopts the cluster time from a member that knows all clocks",
     ),
   },
   {
     name: "set-by-the-earlier-clock",
-    rule: "R24",
+    rule: "R74",
     breaks: "an alarm is set by the earlier of two differing clocks, and fires early by the other",
     rewrites: [
       {
@@ -137,7 +134,7 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/services/src/actors/instances/execute.test.ts",
-      "R24: a transition's `now` is the upper bound of the cluster time, so that its alarms never fire early",
+      "a transition's `now` is the upper bound of the cluster time, so that its alarms never fire early",
     ),
   },
   {
@@ -155,7 +152,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "alarm-rung-again",
-    rule: "R24",
+    rule: "R75",
     breaks: "an alarm is mistaken for one that was set later under the same name",
     rewrites: [
       {
@@ -166,12 +163,12 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/services/src/actors/alarms/fire.test.ts",
-      "R24: an alarm fires once even if several nodes fire it concurrently",
+      "an alarm fires once even if several nodes fire it concurrently",
     ),
   },
   {
     name: "dead-request-releases",
-    rule: "R24",
+    rule: "R73",
     breaks: "a failed lock request removes a queue entry that its retry has claimed",
     rewrites: [
       {
@@ -184,7 +181,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "timeout-releases-holder",
-    rule: "R24",
+    rule: "R73",
     breaks: "a lock request that times out removes its queue entry although that entry has become the holder",
     rewrites: [
       {
@@ -197,7 +194,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "half-close-unnoticed",
-    rule: "R24",
+    rule: "R73",
     breaks: "a REST waiter stays queued after its client has closed the connection",
     rewrites: [
       {
@@ -213,7 +210,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "regrant-revives-lock",
-    rule: "R24",
+    rule: "R73",
     breaks: "a lock queue entry is valid for any lease with the same id",
     rewrites: [
       {
@@ -263,7 +260,7 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "apps/node/src/integration/lease-ages.io.test.ts",
-      "R24: the time since a lease's last renewal accumulates across restarts, and is reset by a renewal",
+      "the time since a lease's last renewal accumulates across restarts, and is reset by a renewal",
     ),
   },
   {
@@ -279,12 +276,12 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "apps/node/src/integration/lease-ages.io.test.ts",
-      "R24: the time since a lease's last renewal accumulates across restarts, and is reset by a renewal",
+      "the time since a lease's last renewal accumulates across restarts, and is reset by a renewal",
     ),
   },
   {
     name: "transition-overtakes-alarm",
-    rule: "R24",
+    rule: "R76",
     breaks: "a transition runs although an alarm of its instance is due",
     rewrites: [
       {
@@ -297,7 +294,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "forwarded-overtakes-alarm",
-    rule: "R24",
+    rule: "R76",
     breaks: "a forwarded transition runs although an alarm is due",
     rewrites: [
       {
@@ -310,7 +307,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "transaction-overtakes-alarm",
-    rule: "R24",
+    rule: "R76",
     breaks: "a transaction runs although an alarm is due",
     rewrites: [
       {
@@ -323,7 +320,7 @@ export const time: readonly Mutant[] = [
   },
   {
     name: "unchosen-alarm-fires",
-    rule: "R24",
+    rule: "R75",
     breaks: "an alarm is identified by its operation alone, whichever attempt set it",
     rewrites: [
       {
@@ -334,7 +331,7 @@ export const time: readonly Mutant[] = [
     ],
     killer: byTest(
       "packages/services/src/actors/alarms/fire.test.ts",
-      "R24: an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm",
+      "an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm",
     ),
   },
   {

@@ -63,7 +63,7 @@ export const tls: readonly Mutant[] = [
         to: "current: previous[0] ?? freshKey, previous",
       },
     ],
-    killer: byTest(peerRules, "withPeerKeys creates a key only from format level 4, and never reuses one"),
+    killer: byTest(peerRules, "withPeerKeys never reuses a key"),
   },
   {
     name: "removed-node-keeps-peer-key",

@@ -13,7 +13,7 @@ const attemptsMax = 5;
 
 /**
  * A lock holder attaches many keys to its lease, and then revokes the lease or crashes. Checks that the lease ends, that
- * the lock passes to a waiter, and that the waiter sees none of the keys (R24).
+ * the lock passes to a waiter, and that the waiter sees none of the keys (R71).
  */
 export class LargeLeaseWorkload implements Workload {
   readonly invariant = "every lease ends, with its keys and locks";
@@ -95,7 +95,7 @@ export class LargeLeaseWorkload implements Workload {
         const lock = await process.client.lock(lockName, { ttlMs: this.#ttlMs });
         try {
           const leftover = await this.#findLeftoverKey(process);
-          if (leftover !== undefined) report("a lock outlasts the keys of its lease", "R24", leftover);
+          if (leftover !== undefined) report("a lock outlasts the keys of its lease", "R71", leftover);
         } finally {
           await lock.release();
         }

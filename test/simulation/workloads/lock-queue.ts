@@ -53,11 +53,11 @@ export class LockQueueWorkload {
     if (!lock.signal.aborted) {
       count("queued lock acquired");
       if (last?.signal.aborted === false) {
-        report("a lock has one holder", "R24", `${lock.fence} was granted during ${last.fence}`);
+        report("a lock has one holder", "R73", `${lock.fence} was granted during ${last.fence}`);
       } else if (last !== undefined && lock.fence <= last.fence) {
         // Fencing tokens are assigned when a waiter joins the queue, so this also checks that waiters are served in
         // order.
-        report("fencing tokens increase", "R24", `${lock.fence} was granted after ${last.fence}`);
+        report("fencing tokens increase", "R72", `${lock.fence} was granted after ${last.fence}`);
       }
       this.#last = lock;
       // The first holder keeps the lock longer, so that the queue grows.

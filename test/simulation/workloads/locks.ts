@@ -50,7 +50,7 @@ export class LockWorkload {
    */
   async checkAcquirable(process: ClientProcess): Promise<void> {
     const lock = await process.client.lock(name, { ttlMs, timeoutMs: 20_000 }).catch((error: unknown) => {
-      this.#context.report("an abandoned lock becomes free", "R24, liveness", String(error));
+      this.#context.report("an abandoned lock becomes free", "R73, liveness", String(error));
     });
     if (lock !== undefined) await this.#holdAndRelease(holderOf(process, lock));
   }
@@ -122,9 +122,9 @@ export class LockWorkload {
       simulation.trace.note("locked", who, fence, () => `with fencing token ${fence}`);
       const last = this.#last;
       if (last?.isValid() === true) {
-        report("a lock has one holder", "R24", `${who} acquired the lock while ${last.name} held it`);
+        report("a lock has one holder", "R73", `${who} acquired the lock while ${last.name} held it`);
       } else if (last !== undefined && fence <= last.fence) {
-        report("fencing tokens increase", "R24", `${who} got ${fence} after ${last.name} got ${last.fence}`);
+        report("fencing tokens increase", "R72", `${who} got ${fence} after ${last.name} got ${last.fence}`);
       }
       this.#last = holder;
       await sleep(this.#stream.pick([5, 50, 300]));

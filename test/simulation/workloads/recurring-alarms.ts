@@ -76,7 +76,7 @@ export class RecurringAlarmWorkload implements Workload {
     for (const [scheduledAt, missed] of runs) {
       if (scheduledAt !== (expected ?? scheduledAt)) {
         const detail = `every ${this.#everyMs} ms: ${JSON.stringify(runs)}`;
-        return this.#context.report("each scheduled time runs once or is counted as missed", "R24", detail);
+        return this.#context.report("each scheduled time runs once or is counted as missed", "R77", detail);
       }
       expected = scheduledAt + (missed + 1) * this.#everyMs;
       this.#context.count(missed === 0 ? "recurring run" : "recurring run after missed ones");

@@ -53,7 +53,7 @@ export function diagnoseCluster(survey: ClusterReport, localNodeName?: string): 
   const full = new Set(reports.filter(isDiskFull).map(({ storeId }) => storeId));
   const damaged = damagedStoreIds(survey);
   const condition = { members: newest.members, alive, full, damaged };
-  // A standby does not count toward the majority of clocks that fires an alarm (R24), but it will after a promotion.
+  // A standby does not count toward the majority of clocks that fires an alarm (R74), but it will after a promotion.
   const otherClocks = [
     ...reports.filter(isStandby),
     ...(localNodeName === undefined ? [] : [{ member: localNodeName, aheadMs: 0, unsureMs: 0 }]),

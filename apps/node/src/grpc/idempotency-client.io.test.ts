@@ -7,7 +7,6 @@ import { hangMs } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createLocalNode } from "../embedded/local-node.ts";
 import { startTestServers, tokenOf } from "../integration/interfaces.test-support.ts";
-import { stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
 import { connectClient } from "../integration/client.test-support.ts";
 
 const counter = defineMachine({
@@ -123,9 +122,8 @@ describe("the client's idempotencyKey", () => {
 });
 
 describe("idempotency keys with authentication", () => {
-  it.each([3, 4])("are scoped to the user at format level %i", async (level) => {
-    const { ada, bob, enable, replica } = await setUp();
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level };
+  it("are scoped to the user", async () => {
+    const { ada, bob, enable } = await setUp();
     await enable();
     expect([
       await incrementCounter(ada),
@@ -184,21 +182,10 @@ describe("idempotency keys with authentication", () => {
     expect(await embedded.operate(put, hangMs)).toMatchObject({ version: 1 });
   });
 
-  it("apply to every user if they were recorded without a user, as release 0.2.0 does", async () => {
+  it("apply to every user if they were recorded without a user", async () => {
     const { ada, enable } = await setUp();
     await incrementCounter(ada);
     await enable();
     expect(await incrementCounter(ada)).toBe(1);
-  });
-
-  it("also rewrite the unscoped record, which 0.2.0 members read, when a second user uses the same key", async () => {
-    const { ada, bob, enable, replica, records: listRecordKeys } = await setUp();
-    replica.overrides.configuration = { ...stableConfigurationOf(["n1"]), level: 3 };
-    await enable();
-    await incrementCounter(ada);
-    const [shared = ""] = listRecordKeys();
-    expect(shared).toMatch(/^time\/lease\/~done\.[\w-]{32}$/);
-    await incrementCounter(bob);
-    expect(replica.registers.get(shared)?.version).toBe(2);
   });
 });

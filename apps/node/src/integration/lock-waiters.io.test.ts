@@ -106,7 +106,7 @@ describe("a REST lock waiter", () => {
   });
 });
 
-describe("R24: a failed lock request does not release the lock that its retry acquired", () => {
+describe("R73: a failed lock request does not release the lock that its retry acquired", () => {
   it("if it disconnected while both were waiting with the same lease", async () => {
     const { attempt, places: lockQueue, queue, release } = await setUp();
     const dead = attempt("a", 60_000);
@@ -217,7 +217,7 @@ describe("a cancelled gRPC lock acquisition", () => {
   });
 });
 
-describe("R24: a lock whose holder's lease has ended", () => {
+describe("R73: a lock whose holder's lease has ended", () => {
   it("is not revived by granting the same lease ID again", async () => {
     const { node, party: lockRequest } = await setUp();
     const regrantLease = async () => {

@@ -190,7 +190,7 @@ export interface Clock {
   after(delayMs: number, task: () => void): () => void;
   /** Runs `task` at the end of the current tick of the event loop. */
   defer(task: () => void): void;
-  /** Returns Unix time in milliseconds, which may jump. It is shared with the other members (R24). */
+  /** Returns Unix time in milliseconds, which may jump. It is shared with the other members (R74). */
   wall?(): number;
 }
 

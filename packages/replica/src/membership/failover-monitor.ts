@@ -47,7 +47,7 @@ const outageDescriptions: Readonly<Record<Outage, string>> = {
  * Sends heartbeats to the other members, and performs the actions that `stepFailover` decides on: suspending a failed
  * voter, aborting a membership change, and restoring a suspended voter (W8, W9). It is idle unless the configuration
  * has a witness. The heartbeats also give the witness the voters' batch numbers (R19), and give every member the
- * others' wall clocks (R24).
+ * others' wall clocks (R74).
  */
 export class FailoverMonitor {
   readonly #options: FailoverMonitorOptions;

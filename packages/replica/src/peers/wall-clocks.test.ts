@@ -22,7 +22,7 @@ function createClocks(start: number) {
   return { state, clocks, receiveTime };
 }
 
-it("R24: the cluster time is the time that a majority of the members' clocks has reached", () => {
+it("R74: the cluster time is the time that a majority of the members' clocks has reached", () => {
   const { state, clocks, receiveTime } = createClocks(1_000_000);
   expect(clocks.time()).toBe(1_000_000);
   state.members = members("a", "b", "c");
@@ -40,7 +40,7 @@ it("R24: the cluster time is the time that a majority of the members' clocks has
   expect(clocks.time()).toBe(1_000_510);
 });
 
-it("R24: a restarted node adopts the cluster time from a member that knows all clocks", () => {
+it("R74: a restarted node adopts the cluster time from a member that knows all clocks", () => {
   const knowing = createClocks(1_000_000);
   knowing.state.members = members("a", "b", "c");
   knowing.receiveTime("b", 1_600_000);

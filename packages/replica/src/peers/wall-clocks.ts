@@ -19,7 +19,7 @@ const noFields: TimeFields = {};
 
 /**
  * Tracks the members' wall clocks. A single clock may be an hour ahead, and trusting it would fire alarms and timeouts
- * early (R24). Each reading advances with this node's monotonic clock, so an unresponsive member changes nothing. All
+ * early (R74). Each reading advances with this node's monotonic clock, so an unresponsive member changes nothing. All
  * stored readings are offsets from that clock.
  */
 export class WallClocks {

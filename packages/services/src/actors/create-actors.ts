@@ -140,8 +140,7 @@ function notifyOfInstance(
     effects.stored(key, current, isOwn);
     upkeep.stored(key, current);
   } catch (error) {
-    // Release 0.2.0 stored restored instance metadata without validating it. Throwing would stop every voter, at every
-    // start.
+    // Stored metadata may be malformed. Throwing would stop every voter, at every start.
     log.error({ err: error, register: key }, "ignored the pending work of an instance with malformed metadata");
   }
 }

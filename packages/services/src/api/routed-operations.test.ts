@@ -92,7 +92,7 @@ describe("a put with a contended lease", () => {
     expect(sender.router.forwarded).toBe(2);
   });
 
-  it("is declined by a coordinator that ignores the lease fields, as release 0.4.0 does", async () => {
+  it("is declined by a coordinator that ignores the lease fields", async () => {
     const { coordinator, sender, relay } = await setUp("time/lease/");
     const send = relay.send.bind(relay);
     const sent = vi.spyOn(relay, "send").mockImplementation((store, request, deadline) => {

@@ -88,7 +88,7 @@ describe("a forwarded command", () => {
     expect(run(transitionCommand(hostMachine(changed), "c1", ["add"]).encode())).toBeUndefined();
   });
 
-  it("is declined in the format of release 0.1.0, which has no code fingerprint", () => {
+  it("is declined if its kind is unknown", () => {
     const sent = Buffer.concat([Uint8Array.of(4), Buffer.from(JSON.stringify(["counter", "add"]))]);
     expect(run(sent)).toBeUndefined();
   });

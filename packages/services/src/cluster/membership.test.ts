@@ -27,7 +27,7 @@ describe("building a reconfiguration request", () => {
     expect(request).toMatchObject({ replace: [], expectedEpoch: 5, dryRun: false });
   });
 
-  it("recognizes an address that an earlier release recorded in another spelling", () => {
+  it("recognizes an address that is stored in another spelling", () => {
     const [address, peerUrl] = ["http://[0:0:0:0:0:0:0:1]:1", "http://[::1]:1"];
     const current = { ...three, members: [{ ...memberNamed("n1"), address }] };
     const { target } = buildReconfigureRequest({ kind: "set", members: [{ name: "n1", peerUrl }] }, plain, current);

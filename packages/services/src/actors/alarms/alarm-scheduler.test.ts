@@ -80,7 +80,7 @@ it("the alarm scheduler fires the alarms of an instance in order, each when it i
   expect(fired.map(([, name]) => name)).toEqual(["soon", "late"]);
 });
 
-it("R24: alarms fire by the cluster time, not by the local clock", async () => {
+it("R74: alarms fire by the cluster time, not by the local clock", async () => {
   const { clock, store, fired, state } = setUp({ behindMs: 600_000 });
   store("machine/m/a", registerWithAlarms({ one: 1_000 }), true);
   await clock.advance(500_000);
@@ -92,7 +92,7 @@ it("R24: alarms fire by the cluster time, not by the local clock", async () => {
   expect(fired).toEqual([["machine/m/a", "two"]]);
 });
 
-it("R24: an alarm does not fire early if its register is newer than its index entry", async () => {
+it("R74: an alarm does not fire early if its register is newer than its index entry", async () => {
   const { clock, store, registers, fired } = setUp();
   store("machine/m/a", registerWithAlarms({ one: 1_000 }), true);
   registers.set("machine/m/a", registerWithAlarms({ one: 9_000 }));

@@ -39,7 +39,7 @@ export function alarmEntries(tag: Tag): readonly IndexItem[] {
 }
 
 /**
- * Fires the alarms in the local store when they are due (R24). An alarm is read from its register only then. The
+ * Fires the alarms in the local store when they are due (R74). An alarm is read from its register only then. The
  * machines take turns (R47).
  */
 export class AlarmScheduler {

@@ -77,7 +77,7 @@ describe.each<[string, (node: RequestContext, replica: MemoryReplica) => Promise
     "a transition with an idempotency key",
     (node) => runAsTransaction(node, paymentStep("a"), { idempotencyKey: "key" }, newDeadline()),
   ],
-])("R24: %s", (_, pay) => {
+])("R76: %s", (_, pay) => {
   it("runs after all due alarms, including those that they set", async () => {
     const { node, replica, state } = await setUp(8_000);
     await expect(pay(node, replica)).rejects.toMatchObject(expired);

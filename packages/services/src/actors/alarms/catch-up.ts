@@ -39,7 +39,7 @@ export function throwIfAlarmsDue(contents: Contents, dueBy: DueBy, isOnlyDeleted
 }
 
 /**
- * Runs an operation after the alarms that are due when it begins (R24). The timers alone do not ensure this: they lag after a
+ * Runs an operation after the alarms that are due when it begins (R76). The timers alone do not ensure this: they lag after a
  * restart, under load and while a member is down. `attempt` is repeated as long as it throws {@link AlarmsDue}.
  */
 export async function runAfterDueAlarms<Result>(

@@ -39,7 +39,7 @@ const alarmMs = 10_000;
 /** A member's knowledge of the other clocks is as old as the slowest message. */
 const clockStalenessMs = 3_500;
 
-describe("R24: alarms under injected faults", () => {
+describe("R74: alarms under injected faults", () => {
   it.each(seeds)("fire exactly once, and not early because of one wrong clock (seed %i)", async (seed) => {
     const setAt = new Map<string, number>();
     let virtualNowMs = () => 0;
@@ -49,7 +49,7 @@ describe("R24: alarms under injected faults", () => {
       (name) => {
         const afterMs = virtualNowMs() - (setAt.get(name) ?? 0);
         if (afterMs < alarmMs - clockStalenessMs)
-          accuse("no alarm comes early", "R24", `${name} rings after ${afterMs} ms`);
+          accuse("no alarm comes early", "R74", `${name} rings after ${afterMs} ms`);
       },
     );
     const instance = { machine: "bell", id: "a" };
@@ -94,7 +94,7 @@ const gate = defineMachine({
   },
 });
 
-describe("R24: due alarms under injected faults", () => {
+describe("R76: due alarms under injected faults", () => {
   it.each(fewerSeeds)("fire before the next transition, also in a transaction (seed %i)", async (seed) => {
     const open = { machine: "gate", id: "a", transition: "open" };
     const success = [

@@ -36,7 +36,7 @@ function setUp(machine: AnyMachine = bell) {
   return { replica, node, run, state: readState, alarm: readAlarm };
 }
 
-it("R24: an alarm fires once even if several nodes fire it concurrently", async () => {
+it("R75: an alarm fires once even if several nodes fire it concurrently", async () => {
   const { node, run, state: readState, alarm: readAlarm } = setUp();
   await run("set");
   const first = readAlarm();
@@ -54,7 +54,7 @@ it("R24: an alarm fires once even if several nodes fire it concurrently", async 
   expect((await readPendingWork(node, "bell", "a/b", newDeadline())).alarms).toEqual([]);
 });
 
-it("R24: an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm", async () => {
+it("R75: an alarm from a proposal that was not chosen neither fires nor clears the chosen alarm", async () => {
   const { node, run, state: readState, alarm: readAlarm } = setUp();
   await run("set");
   const chosen = readAlarm();

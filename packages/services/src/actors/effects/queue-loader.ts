@@ -1,6 +1,5 @@
 import { getOrInsert } from "@quorate/primitives";
 import type { Clock, IndexEntry, LocalIndex } from "@quorate/replica";
-import { take } from "../../store/base/take.ts";
 import { type GroupHead, groupHeads } from "./group-heads.ts";
 import { type WaitingEffect, decodeWaiting, effectQueues, laneGroup } from "./effect-entries.ts";
 import type { Lane, Offer } from "./lane.ts";
@@ -157,4 +156,11 @@ export class QueueLoader {
     if (progress.isFirstPass) return;
     progress.resumesAtMs = Math.max(progress.resumesAtMs, this.#options.clock.now()) + pauseMsPerEntry * entries;
   }
+}
+
+/** Returns the first `count` items, without visiting the rest. */
+function take<Item>(items: Iterable<Item>, count: number): Item[] {
+  const taken: Item[] = [];
+  if (count > 0) for (const item of items) if (taken.push(item) >= count) break;
+  return taken;
 }

@@ -96,7 +96,7 @@ describe("the result of an effect", () => {
     expect(await jobs.failureCauses()).toMatchObject(outputs.map(() => ({ code: "INVALID_OUTPUT" })));
   });
 
-  it("does not reach onError if a worker of release 0.3.0 cannot send its output", async () => {
+  it("does not reach onError if a worker reports that it cannot send its output", async () => {
     const jobs = await JobCluster.start();
     await jobs.startEffects("1", { x: {} });
     const effect = await jobs.claimOne();

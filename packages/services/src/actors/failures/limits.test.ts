@@ -84,7 +84,7 @@ describe.each([1_024, 2 * 1024 * 1024])("failure records with a value size limit
   );
 });
 
-it("R24: the failure of a rejected alarm does not expire early when the wall clock jumps by 40 days", async () => {
+it("R70: the failure of a rejected alarm does not expire early when the wall clock jumps by 40 days", async () => {
   const cluster = await VirtualCluster.of(["n1"], { optionsOf: () => ({ machines }) });
   const { run, list } = createTestClient(cluster.node("n1"));
   await run("do", { alarms: { rejected: dueAlarm("gated", 1), thrown: dueAlarm("crash") } });

@@ -1,7 +1,7 @@
 import type { HistoryCrash, HistoryEntry, HistoryWork, InstanceHistory, StartedEffect } from "@quorate/machine";
 
 // Translates the generated names that `@quorate/xstate` stores into those of the user's chart. It works on stored data,
-// so that it also covers instances of earlier releases.
+// so that it also covers the instances that are already stored.
 
 type Effect = Pick<StartedEffect, "type" | "input" | "onDone"> & { readonly name: string };
 type InlineCall = { readonly code?: { readonly type?: unknown } } | null | undefined;

@@ -11,7 +11,7 @@ const noted = defineMachine({
   transitions: { note: { apply: (_state: number, _input, { now }) => ({ state: now }) } },
 });
 
-it("R24: a transition's `now` is the upper bound of the cluster time, so that its alarms never fire early", async () => {
+it("R74: a transition's `now` is the upper bound of the cluster time, so that its alarms never fire early", async () => {
   const clocks = { time: () => day, timeAtMost: () => day + 600_000.5 };
   const node = memoryNode(Object.assign(new MemoryReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
   const soon = performance.now() + hangMs;
@@ -19,7 +19,7 @@ it("R24: a transition's `now` is the upper bound of the cluster time, so that it
   expect((await readState(node, "noted", "a", soon)).state).toBe(day + 600_000);
 });
 
-it("R24: a node that has just started delays a transition until it knows the cluster time", async () => {
+it("R74: a node that has just started delays a transition until it knows the cluster time", async () => {
   const clocks = { timeAtMost: vi.fn<() => number | undefined>() };
   const node = memoryNode(Object.assign(new MemoryReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
   const soon = performance.now() + hangMs;

@@ -11,7 +11,6 @@ import { recordFailure } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { outdatedRetryMs } from "../transitions/retry-delays.ts";
 import { parseActiveWork } from "../transitions/tag.ts";
-import { isDeadlocked } from "./deadlock.ts";
 import { BatchDelivery, type Outcome } from "./deliver.ts";
 import { Handovers, handoverResponse } from "./handover.ts";
 import { Inquiries, serveInquiry } from "./inquiry.ts";
@@ -19,7 +18,7 @@ import { countMessages } from "./message-entries.ts";
 import { type Batch, ReadyQueue } from "./ready-queue.ts";
 import { RouteEviction } from "./route-eviction.ts";
 import { RouteLoader } from "./route-loader.ts";
-import { type Route, Routes } from "./routes.ts";
+import { type Route, Routes, isDeadlocked } from "./routes.ts";
 
 /** No further batch starts while this many routes (sender and receiver pairs) are in running transactions. */
 const committingMax = 256;
@@ -380,6 +379,6 @@ function isDelivering(route: Route | undefined): boolean {
 function logOutdated({ failureLog }: MachineContext, { sender, receiver }: Route): void {
   failureLog.warn(
     { sender, receiver },
-    "this node cannot deliver a message that needs other state machine code or a higher format level; see `quorate machines status`",
+    "this node cannot deliver a message that needs other state machine code; see `quorate machines status`",
   );
 }

@@ -1,7 +1,7 @@
 import { BoundedMap } from "@quorate/primitives";
 import { placementTuning } from "@quorate/replica";
+import { contentionWindowMs } from "../../store/base/deadline.ts";
 import { encodeCommand } from "../../store/base/commands.ts";
-import { contentionWindowMs } from "../../store/base/contention-window.ts";
 import type { BaseContext } from "../../store/base/context.ts";
 import { peerProtocol } from "../../store/base/peer-protocols.ts";
 import type { Route, Routes } from "./routes.ts";

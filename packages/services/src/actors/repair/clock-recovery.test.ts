@@ -30,7 +30,7 @@ async function start(names: readonly [string, ...string[]]) {
   };
 }
 
-describe("R24: after the clocks were a year ahead", () => {
+describe("R77: after the clocks were a year ahead", () => {
   it.each([
     [["n1"], { everyMs: 60_000 }],
     [["n1", "n2", "n3"], { cron: "* * * * *" }],
@@ -70,7 +70,7 @@ describe("R24: after the clocks were a year ahead", () => {
   });
 });
 
-it.each(["briefly", "at a start"])("R24: a clock that is behind %s causes no extra run", async (when) => {
+it.each(["briefly", "at a start"])("R77: a clock that is behind %s causes no extra run", async (when) => {
   const { cluster, setClocks, set, runsWithin } = await start(["n1"]);
   await set({ everyMs: dayMs });
   await cluster.sleep(3_000);
@@ -86,16 +86,16 @@ it.each([
   ["a distant start", { everyMs: 1_000, startAt: yearMs }, yearMs, yearMs],
   ["a daily run that came ten minutes early", { cron: "0 3 * * *" }, dayMs + 3 * 3_600_000, dayMs + 3 * 3_600_000],
   ["a daily run that came a year early", { cron: "0 3 * * *" }, yearMs + 3 * 3_600_000, dayMs + 3 * 3_600_000],
-])("R24: no scheduled time is repeated after %s", (_, schedule, at, expected) => {
+])("R77: no scheduled time is repeated after %s", (_, schedule, at, expected) => {
   expect(correctedTime(schedule, at, 170 * 60_000)).toBe(expected);
 });
 
-it("R34: a start shortens the default deadline that an older node gave to a worker without an ID", async () => {
+it("R34: a start shortens the long default deadline that is stored for a worker without an ID", async () => {
   const jobs = await JobCluster.start();
   await jobs.startEffects("1", { x: {}, y: { type: "slow", timeoutMs: dayMs }, z: { type: "other" } });
   await jobs.claimOne();
   await jobs.claimOne("a", { types: ["slow"] });
-  // An older node takes the stored `timeoutMs` literally.
+  // The stored deadline is a whole `timeoutMs` away.
   const now = jobs.nodes.node("a").replica().time?.() ?? 0;
   await updateEffects(
     jobs.nodes.node("a"),

@@ -18,7 +18,7 @@ const settleMs = 5_000;
 const delayedMax = 1_000;
 
 /**
- * Corrects the due times that were computed while the cluster time was ahead (R24). It reads the instances after the
+ * Corrects the due times that were computed while the cluster time was ahead (R77). It reads the instances after the
  * time has stepped back, and once after the node has started, because the clock may have been corrected before that.
  */
 export class ClockRecovery {

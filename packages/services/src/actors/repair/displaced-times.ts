@@ -3,7 +3,7 @@ import { attemptTimeoutMs } from "../transitions/attempt-timeout.ts";
 import { clockErrorMsMin, correctedTime } from "../transitions/recurrence.ts";
 import type { PendingAlarm, PendingEffect, Tag } from "../transitions/tag.ts";
 
-// Pure functions for the due times that were computed while the cluster time was ahead (R24).
+// Pure functions for the due times that were computed while the cluster time was ahead (R77).
 
 /** The longest delay before the next attempt of an effect. */
 const backoffMsMax = 24 * 60 * 60_000;
@@ -28,7 +28,7 @@ export function withCorrectedTimes(tag: Tag, now: number, hasSteppedBack: boolea
 }
 
 /**
- * An older node gives the long default timeout also to a worker without a lease, whose crash only the deadline reveals
+ * A stored claim may have the long default timeout also for a worker without a lease, whose crash only the deadline reveals
  * (R34). Such a deadline is as distant as one from a clock that was ahead.
  */
 function correctedEffectTime(effect: PendingEffect, now: number): number {

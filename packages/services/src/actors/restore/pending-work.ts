@@ -64,7 +64,7 @@ function isPending(work: FailedWork, { alarms = {}, outbox = [], effects = [] }:
   return alarm !== undefined && isSameAlarm(alarm, work.alarm);
 }
 
-/** Release 0.2.0 could store malformed metadata, which nodes ignore too. */
+/** Stored metadata may be malformed, and nodes ignore it too. */
 function workOf(instance: BackupEntry | undefined): Tag {
   try {
     return parseTag(instance?.tag);

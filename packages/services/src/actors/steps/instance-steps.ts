@@ -16,7 +16,7 @@ export function createInstanceSteps(actors: () => Omit<MachineContext, "caller">
     registerOf: (machine, id) => registerOfInstance(requireMachine(actors(), machine), id),
     fingerprintOf: (machine) => actors().machines.get(machine)?.fingerprint,
     visible: visibleContent,
-    // Due alarms fire first, so that a transaction that may write, or its preview, sees their effects (R24).
+    // Due alarms fire first, so that a transaction that may write, or its preview, sees their effects (R76).
     runAttempts: (caller, plan, deadline, attempt) =>
       runAfterDueAlarms(withCaller(actors(), caller), deadline, (dueBy) =>
         attempt((contents) => throwIfAlarmsDue(contents, dueBy, (instance) => onlyDeletes(plan, instance))),

@@ -12,7 +12,7 @@ it("the code identifier of pending work encodes and decodes its versions regardl
   expect(decodeStamp("abc@1", sender)).toEqual({ fingerprint: "abc", version: 1, inputVersion: 1 });
 });
 
-it("a code identifier from release 0.3.0 decodes as the current version only if its fingerprint matches", () => {
+it("a code identifier without a version decodes as the current version only if its fingerprint matches", () => {
   expect(decodeStamp("abc", sender, receiver)).toMatchObject({ version: 3, inputVersion: 5 });
   for (const code of ["other", "abc@x", undefined]) {
     expect(decodeStamp(code, sender, receiver)).toMatchObject({ version: 1, inputVersion: 1 });

@@ -1,8 +1,7 @@
 import type { MachineFacts } from "./job.ts";
 
 // The `code` field of an alarm, message or effect: `FINGERPRINT@VERSION` or `FINGERPRINT@VERSION/INPUT_VERSION` (R30).
-// Earlier releases copy and compare it as an opaque string, so it can be written at every format level. All functions
-// here are pure.
+// All functions here are pure.
 
 /** The code that created pending work. */
 export interface CodeStamp {
@@ -26,7 +25,7 @@ export function encodeStamp({ fingerprint, version }: LoadedCode, inputVersion: 
 let lastDecoded: { readonly text: string; readonly stamp: CodeStamp } | undefined;
 
 /**
- * Decodes the `code` field, which a restored alarm may lack. Releases up to 0.3.0 stored only the fingerprint. Their work
+ * Decodes the `code` field, which a restored alarm may lack. Stored work may have only a fingerprint. It
  * counts as current if this node's `creator` has that fingerprint, and otherwise as version 1.
  */
 export function decodeStamp(

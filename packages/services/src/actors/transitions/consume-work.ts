@@ -52,7 +52,7 @@ export function effectRemoval(id: string, isCurrent: (effect: PendingEffect) => 
 }
 
 /**
- * Removes pending work and runs its transition in one change, so that the transition runs exactly once (R24, R34). If the
+ * Removes pending work and runs its transition in one change, so that the transition runs exactly once (R75, R34). If the
  * transition writes nothing, the work stays pending unless `isFinished` accepts the output.
  */
 export function consumeWork<Output>(

@@ -34,7 +34,7 @@ export function nextCronTime(expression: string, timeZone: string, after: number
   return next;
 }
 
-/** Rewrites steps such as `5/15` as `5-59/15`. Schedules are stored in this form, which release 0.4.0 also reads. */
+/** Rewrites steps such as `5/15` as `5-59/15`. Schedules are stored in this form. */
 export function expandSteps(expression: string): string {
   let position = 0;
   return expression.replaceAll(/\S+/g, (field) =>

@@ -3,7 +3,7 @@ import type { TransitionResult } from "./transition-result.ts";
 import { withHistory } from "./tag-text.ts";
 import { parseAlarms, parseTag, type NamedAlarm } from "./tag.ts";
 
-// Pure functions that defer a transition while its instance has an alarm that is due (R24).
+// Pure functions that defer a transition while its instance has an alarm that is due (R76).
 
 /** An alarm that must fire before the next transition of its instance. */
 export interface DueAlarm extends NamedAlarm {

@@ -97,7 +97,7 @@ describe("R30: a voter without state machines during a long outage of the voter 
   });
 });
 
-it("R26: a node starts although release 0.2.0 restored an instance with malformed metadata", async () => {
+it("R26: a node starts although a stored instance has malformed metadata", async () => {
   const { cluster, calls: clientOf } = await start(["a"], () => ({}));
   for (const [id, tag] of ['{"outbox":5}', '{"outbox":[null]}', '{"effects":{"length":1}}'].entries()) {
     const write = { kind: "write", payload: Buffer.from("[]"), tag, output: undefined } as const;

@@ -4,7 +4,7 @@ import { attemptStartOf } from "./attempt-timeout.ts";
 import type { PendingEffect } from "./tag.ts";
 
 // Pure functions for an effect that is started while one with its name is pending (R34). The history of a replacement is
-// the suffix `-COUNT-SINCE` of its id, in base 36. Earlier releases treat the id as opaque, so it needs no format level.
+// the suffix `-COUNT-SINCE` of its id, in base 36.
 
 /** The unfinished effects that an effect has replaced, one after another. */
 export interface Replacements {

@@ -8,7 +8,7 @@ export const fullRetryMs = 1_000;
 export const untriedRetryMs = 3_000;
 /** The retry delay for a transition behind an alarm that a pause holds. */
 export const pausedRetryMs = 2_000;
-/** The retry delay for a transition that needs other code, which another node may have, or a higher format level. */
+/** The retry delay for a transition that needs other code, which another node may have. */
 export const outdatedRetryMs = 10_000;
 /** The longest expected rolling update. After it, no other node is assumed to have code that this node lacks. */
 export const rolloutMsMax: number = 60 * 60_000;

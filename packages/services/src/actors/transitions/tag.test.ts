@@ -3,7 +3,7 @@ import { instanceFilter } from "../watches/instance-filter.ts";
 import { alarmsInOrder } from "./due-alarm.ts";
 import { deletionWrite, parseTag } from "./tag.ts";
 
-describe("R26: malformed instance metadata that release 0.2.0 stored", () => {
+describe("R26: malformed instance metadata in the store", () => {
   const payload = Buffer.from("[]");
 
   it.each([

@@ -161,7 +161,7 @@ function cacheTag(text: string, fields: unknown): Tag {
   return tag;
 }
 
-/** Drops malformed fields and items. The `putState` of release 0.2.0 stored any JSON as a tag (R26). */
+/** Drops malformed fields and items. A stored tag may be any JSON (R26). */
 function dropMalformedFields(parsed: unknown): Tag {
   if (!isObject(parsed)) return emptyTag;
   const { version, alarms, outbox, effects, result, pausedAt, owner, stacks } = parsed;

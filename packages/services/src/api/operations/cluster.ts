@@ -155,7 +155,7 @@ function membershipOperation<Request extends { readonly options: ChangeOptionsRe
   };
 }
 
-/** Rejects the witness role in Reconfigure. An older node ignores the role, and would add a voter instead. */
+/** Rejects the witness role in Reconfigure. Only MemberChange assigns roles. */
 function rejectWitness(members: readonly MemberReceived[]): void {
   const witness = members.find(({ role }) => role === "witness");
   if (witness === undefined) return;

@@ -263,7 +263,7 @@ const readPathPattern =
 
 function validateRequest({ path }: Method, request: unknown, rpc: RpcCall): Error | undefined {
   if (isMalformed(request)) return malformedError(request.malformed);
-  // Older nodes ignore this metadata, so honouring it would be unsafe in a mixed cluster.
+  // Ignoring this metadata would let the caller rely on a protection that it does not have.
   const isHonoured = (key: string): boolean =>
     readPathPattern.test(path) || key === (Object(request) as Pick<Call, "idempotencyKey">).idempotencyKey;
   if (rpc.metadata("idempotency-key").every(isHonoured)) return undefined;

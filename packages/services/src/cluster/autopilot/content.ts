@@ -38,7 +38,7 @@ export interface AutopilotState {
   readonly settings: AutopilotSettings;
   /** The members that are leaving permanently. */
   readonly leaving: readonly StoreId[];
-  /** The process that added each entry of `leaving`. Release 0.3.0 neither sets nor reads it. */
+  /** The process that added each entry of `leaving`. A stored state may lack it. */
   readonly leavingProcesses?: Readonly<Record<StoreId, string>> | undefined;
   /** The recent attempts to change the membership, oldest first. */
   readonly attempts: readonly StoredAttempt[];

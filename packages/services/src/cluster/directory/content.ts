@@ -33,13 +33,13 @@ export interface DirectoryEntry {
   readonly zone?: string | undefined;
   /** The names of the state machines that a standby hosts. */
   readonly machines?: readonly string[] | undefined;
-  /** Set for a standby that must not be promoted. The standby enforces it itself, because release 0.3.0 ignores it. */
+  /** Set for a standby that must not be promoted. The standby also enforces it itself. */
   readonly neverPromote?: true | undefined;
   /** The hash of the token with which the node authenticates. */
   readonly tokenHash?: string | undefined;
   /** Set by a voter that receives no heartbeats from this standby. A running standby clears it through any voter. */
   readonly isSuspect?: true;
-  /** The cluster time at which an absent node became absent (R24). */
+  /** The cluster time at which an absent node became absent (R74). */
   readonly sinceMs?: number;
 }
 

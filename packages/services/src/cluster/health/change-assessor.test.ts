@@ -166,7 +166,7 @@ describe("a membership change", () => {
     expect([lastChanges(), membersAt(cluster, "b")]).toEqual([expect.stringContaining("e cannot reach d"), "abc"]);
   });
 
-  it("judges nodes that decline surveys, as older releases do, by the reports of the others", async () => {
+  it("judges nodes that decline surveys by the reports of the others", async () => {
     const cluster = await setUp("abc", "d");
     const relay = cluster.node("a").replica().relay!;
     const askNode = relay.askNode!.bind(relay);

@@ -15,7 +15,7 @@ import type { MemberReport } from "./survey.ts";
 /** The result of surveying the nodes of a change. */
 export interface ChangeSurvey {
   readonly reports: readonly MemberReport[];
-  /** The nodes that responded to the coordinator. Those of an older release may have no report. */
+  /** The nodes that responded to the coordinator. One that declined the survey has no report. */
   readonly responded: readonly StoreId[];
 }
 

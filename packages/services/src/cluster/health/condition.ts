@@ -7,8 +7,8 @@ import type { SharedProbes } from "./shared-probes.ts";
 /** The settings and the progress of a node for deployed code (R42). */
 export interface DeploymentCondition {
   readonly isAllowed: boolean;
-  /** Whether the node has files or embedded machines. Release 0.5.0 does not report it. */
-  readonly hasOwnCode?: boolean | undefined;
+  /** Whether the node has files or embedded machines. */
+  readonly hasOwnCode: boolean;
   /** The setting that admits callers from other hosts or web sites, if there is one. */
   readonly exposedBy?: string | undefined;
   /** The hash of the bundle that the node serves. Empty for its own code, and undefined if it serves none. */
@@ -28,7 +28,7 @@ export interface NodeCondition {
   /** Fingerprints are comparable only between nodes that compute them in the same way. */
   readonly fingerprintMethod: string;
   readonly deployment?: DeploymentCondition | undefined;
-  /** A voter's memory for leases and held locks. Releases up to 0.5.0 do not report it. */
+  /** A voter's memory for leases and held locks. */
   readonly storedBytesMax?: number | undefined;
 }
 

@@ -1,7 +1,6 @@
 import { defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { inlineMachines } from "../../actors/transitions/inline.ts";
-import { decodeJson, encodeJson } from "../../store/base/commands.ts";
 import { instanceRegister } from "../../store/base/instance-register.ts";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
 import { currentMembership } from "../header.ts";
@@ -65,18 +64,6 @@ describe("a membership change", () => {
     await cluster.reconfigure("a", replaced);
     expect(membersOf(cluster)).toEqual(replaced);
   });
-
-  it.each([
-    [{ c: 1 }, "no voter would run state machine job"],
-    [{ c: 1, d: 1 }, "done"],
-  ])("checks a new node of release 0.6.0 before the commit, given %j", async (versions, result) => {
-    const cluster = await setUp(versions);
-    const assessor = cluster.node("d").replicaOptions.changeAssessor!;
-    const serve = assessor.serveAsCandidate.bind(assessor);
-    assessor.serveAsCandidate = async (request) =>
-      encodeJson({ ...decodeJson<object>(await serve(request)), canRun: undefined });
-    expect(await cluster.reconfigure("a", replaced).then(() => "done", String)).toContain(result);
-  });
 });
 
 it("deployed code needs a node that allows it, whatever its files have", () => {
@@ -84,9 +71,11 @@ it("deployed code needs a node that allows it, whatever its files have", () => {
     { name: "job", version: 1, fingerprint: "" },
     { name: "job", version: 1, isDeployed: true },
   ];
-  expect(canRun({ machines: [], deployment: { isAllowed: true } }, required)).toBe(true);
-  expect(canRun({ machines: [], deployment: { isAllowed: true, failedHash: "h" } }, required)).toBe(false);
-  expect(canRun({ machines: [loaded], deployment: { isAllowed: false } }, required)).toBe(false);
+  expect(canRun({ machines: [], deployment: { hasOwnCode: true, isAllowed: true } }, required)).toBe(true);
+  expect(canRun({ machines: [], deployment: { hasOwnCode: true, isAllowed: true, failedHash: "h" } }, required)).toBe(
+    false,
+  );
+  expect(canRun({ machines: [loaded], deployment: { hasOwnCode: true, isAllowed: false } }, required)).toBe(false);
 });
 
 it("the stored machines are those with an instance that is not deleted", async () => {

@@ -34,11 +34,11 @@ export async function checkMachineCoverage(
   return `after the change, no voter would run ${noun} ${names.join(", ")}${more}; start one of the new voters with ${flag}`;
 }
 
-/** False only if the report proves it. A blank node of release 0.6.0 reveals its machines only before the commit. */
+/** False only if the report proves it. */
 function mayRun(report: ConditionReport | undefined, machine: RequiredMachine, index: number): boolean {
   if (report?.canRun !== undefined) return report.canRun[index] === true;
   const condition = report?.condition;
-  if (condition === undefined || condition.fingerprintMethod === "") return true;
+  if (condition === undefined) return true;
   // A member that allows deployments lists its own machines only after it has read that none is deployed.
   const { isAllowed = false, hash, hasOwnCode = true } = condition.deployment ?? {};
   return canRun(condition, machine) || (!machine.isDeployed && isAllowed && hash === undefined && hasOwnCode);

@@ -52,7 +52,6 @@ export function withMachineReadiness(
   return report;
 }
 
-/** Releases up to 0.4.0 report no condition. */
 function servesMachines(condition: NodeCondition | undefined): boolean {
-  return condition === undefined || (condition.machines.length > 0 && condition.sandbox === undefined);
+  return condition !== undefined && condition.machines.length > 0 && condition.sandbox === undefined;
 }

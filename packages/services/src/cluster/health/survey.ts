@@ -11,10 +11,10 @@ import { type RequiredMachine, canRun } from "./required-machines.ts";
 // members (observers) store nothing, so a witness can be one. A probe passes through the acceptor's queue, so a node
 // whose disk hangs does not respond to it, but still serves the survey.
 
-/** A member's report. Releases up to 0.4.0 send no condition. */
+/** A member's report. It has a condition if the survey asked for one. */
 export interface MemberReport extends SurveyReport {
   readonly condition?: NodeCondition | undefined;
-  /** Whether a node with a blank store can run each of the request's machines. Releases up to 0.6.0 do not say. */
+  /** Whether a node with a blank store can run each of the request's machines. */
   readonly canRun?: readonly boolean[] | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface SurveyOptions {
   readonly condition?: "latest" | "fresh";
   /**
    * Lets observers reuse responses up to this age, and probes in flight. Periodic surveys set it to half of their
-   * interval. Releases up to 0.5.0 ignore it, and always probe.
+   * interval.
    */
   readonly ageMsMax?: number;
 }

@@ -1,10 +1,10 @@
-import { contentionWindowMs } from "../base/contention-window.ts";
+import { contentionWindowMs } from "../base/deadline.ts";
 import type { BaseContext } from "../base/context.ts";
 import { askOtherVoters, peerProtocol } from "../base/peer-protocols.ts";
 import type { AuthContext } from "./context.ts";
 
 const usersChanged = Uint8Array.of(peerProtocol.usersChanged);
-/** The retries are limited, because release 0.3.0 declines every announcement. */
+/** A voter declines an announcement if it has just restarted, or if the network has reordered it. */
 const retries = 2;
 
 /**

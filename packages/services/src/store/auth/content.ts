@@ -36,7 +36,7 @@ export interface MemberToken {
   readonly hash: string;
 }
 
-/** The secrets with which members authenticate their streams to each other. Written only from format level 4 on. */
+/** The secrets with which members authenticate their streams to each other. */
 export interface PeerKeys {
   /** The cluster that created the keys. Keys of another cluster, as after a restore, are ignored. */
   readonly cluster: string;

@@ -3,7 +3,7 @@ import { sleep } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { BaseContext } from "./context.ts";
 
-/** The wall-clock time that a majority of the members have reached. It determines when alarms are due (R24). */
+/** The wall-clock time that a majority of the members have reached. It determines when alarms are due (R74). */
 export function clusterTime({ replica, clock }: BaseContext): number {
   return Math.floor(replica().time?.() ?? clock.wall?.() ?? clock.now());
 }

@@ -1,4 +1,4 @@
-import type { Clock } from "@quorate/replica";
+import { type Clock, type PeerChannel, placementTuning } from "@quorate/replica";
 import type { BaseContext } from "./context.ts";
 import { ServiceError } from "./error.ts";
 
@@ -43,4 +43,9 @@ export function timeoutOf(limitMs: number, callerMs: number): number {
 /** The error for an operation that has no result well after its deadline. */
 export function deadlineExceededError(): ServiceError {
   return new ServiceError("OUTCOME_UNKNOWN", "the operation did not complete before its deadline", {}, "unknown");
+}
+
+/** How long contention on a register is remembered. It spans several transactions, however slow the network is. */
+export function contentionWindowMs(peers: Pick<PeerChannel, "placement"> | undefined): number {
+  return peers?.placement?.windowMs ?? placementTuning.windowMsMin;
 }

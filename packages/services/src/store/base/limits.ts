@@ -27,3 +27,8 @@ export function payloadLimits(valueBytesMax: number): {
 
 /** The maximum size of a compressed bundle of state machine code, which is stored in one register. */
 export const bundleBytesMax: number = 1024 * 1024;
+
+/** The size up to which the register of a lease or lock may grow. */
+export function registerBytesMax({ valueBytesMax }: { readonly valueBytesMax: number }): number {
+  return Math.max(valueBytesMax, internalBytesMax);
+}

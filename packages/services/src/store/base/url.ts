@@ -37,7 +37,7 @@ function canonicalHostOf(host: string): string {
   return URL.parse(`http://${host}`)?.hostname ?? host.toLowerCase();
 }
 
-/** Whether two URLs differ only in their spelling. Releases up to 0.6.0 recorded IP addresses as they were typed. */
+/** Whether two URLs differ only in their spelling. A stored IP address may be spelled as it was typed. */
 export function isSameUrl(one: string, other: string): boolean {
   return (URL.parse(one)?.href ?? one) === (URL.parse(other)?.href ?? other);
 }

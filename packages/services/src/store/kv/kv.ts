@@ -70,10 +70,7 @@ async function readWithinBudget(
   }
 }
 
-/**
- * Writes a key unconditionally. `ttlMs` must have been validated, and the format level must allow a TTL in the
- * register's metadata tag.
- */
+/** Writes a key unconditionally. `ttlMs` must have been validated. */
 export async function putKey(
   node: KvContext,
   key: string,

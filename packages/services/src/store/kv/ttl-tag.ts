@@ -1,7 +1,7 @@
 // The CLI reads the TTLs of a backup through this file, so it imports nothing.
 
 /**
- * The prefix of a metadata tag that holds a TTL. No lease id contains a colon, and clients of release 0.2.0 recognize a
+ * The prefix of a metadata tag that holds a TTL. No lease id contains a colon, and clients recognize a
  * key with a TTL by the leading tilde.
  */
 export const ttlTagPrefix = "~ttl:";

@@ -2,7 +2,7 @@ import type { Change, Command, Current } from "@quorate/replica";
 import { commandKind, encodeCommand } from "../base/commands.ts";
 import { parseTtlTag, ttlTagPrefix } from "./ttl-tag.ts";
 
-// How a key's TTL is stored in its own register (R24). Pure.
+// How a key's TTL is stored in its own register (R70). Pure.
 
 /** Returns the metadata tag of a register that is deleted this long after the write, unless it is written again. */
 export function ttlTag(ttlMs: number): string {

@@ -1,7 +1,7 @@
 import type { Current } from "@quorate/replica";
 import type { Span } from "../auth/rights.ts";
 
-// The stored forms of leases and locks. Pure. Release 0.2.0 preserves the optional fields and ignores them.
+// The stored forms of leases and locks. Pure.
 
 /** The prefix of all registers that expire (R24). */
 export const timePrefix = "time/";
@@ -22,10 +22,7 @@ export interface Lease {
   readonly registers: readonly string[];
   /** A random id that distinguishes this lease from earlier and later ones with the same lease id. */
   readonly grant?: string | undefined;
-  /**
-   * Set if no member ran release 0.2.0 when the lease was granted. Every lock queue entry of this lease then records
-   * its grant.
-   */
+  /** Every lock queue entry of this lease records its grant. A stored lease may lack it. */
   readonly strict?: true | undefined;
   /** The id of the user who was granted the lease; absent if authentication was disabled. */
   readonly owner?: string | undefined;
@@ -38,10 +35,10 @@ export interface Lease {
   readonly renewal?: { readonly revision: string; readonly version: number };
   /**
    * Set once some of the lease's keys have been deleted because it expired or was revoked. It then accepts no renewals or
-   * keys, but keeps its locks until the last key is gone (R24). Format level 5.
+   * keys, but keeps its locks until the last key is gone (R71).
    */
   readonly isEnding?: true;
-  /** The lease that replaces this one when it ends. Format level 4. */
+  /** The lease that replaces this one when it ends. */
   readonly successor?: Lease | undefined;
 }
 
@@ -64,7 +61,7 @@ export interface QueueEntry {
 
 /**
  * The stored form of a lock. A free lock is deleted once the cluster-wide lower bound for new fencing tokens has
- * reached its last token (R24).
+ * reached its last token (R72).
  */
 export interface Lock {
   /** The last fencing token issued. */
@@ -76,7 +73,7 @@ export interface Lock {
    * earlier locks of its name.
    */
   readonly creation?: string | undefined;
-  /** The parts of a long queue that are stored in registers of their own. Format level 4. */
+  /** The parts of a long queue that are stored in registers of their own. */
   readonly pages?: readonly PageIndex[] | undefined;
   /**
    * Advanced whenever pages are added or invalidated. A page can be added only in the generation for which it was
@@ -125,7 +122,7 @@ export function isSelfContained({ registers, successor }: Lease): boolean {
 
 /** Identifies the grant or keep-alive from which the TTL counts, by the revision that it produced (R24). */
 export function renewalOf(current: Current, { renewal }: Lease = parseLease(current)): string {
-  // A keep-alive copies the field but raises the version, also on a node that does not know the field.
+  // A keep-alive copies the field but raises the version.
   return renewal?.version === current.version ? renewal.revision : current.revision;
 }
 

@@ -53,7 +53,7 @@ async function watchDeletionGroups(node: StoreNode): Promise<number[]> {
   return groups;
 }
 
-describe("a lease at its size limits (R24)", () => {
+describe("a lease at its size limits (R71)", () => {
   it.each([
     { how: "revoked", limit: mebibyte, keys: 1_000, keyBytes: 1_024, valueBytes: 8 },
     { how: "left to expire", limit: 64 * 1024, keys: 600, keyBytes: 32, valueBytes: 1_024 },
@@ -117,7 +117,7 @@ describe("a lease at its size limits (R24)", () => {
   });
 });
 
-describe("a lease with more than 16 MiB of values (R24)", () => {
+describe("a lease with more than 16 MiB of values (R71)", () => {
   /** Starts a revocation, which fails after it has deleted the first keys. */
   async function startInterruptedRevocation() {
     const started = await start({ keys: 17, keyBytes: 8, valueBytes: mebibyte });

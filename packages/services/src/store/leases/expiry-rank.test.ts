@@ -4,7 +4,7 @@ import { startRoutedStoreCluster } from "../../testing/store-nodes.test-support.
 import { leasePrefix } from "./content.ts";
 import { createExpiryRanker } from "./expiry-rank.ts";
 
-it("voters expire a lease in the order of release 0.2.0: by the SHA-256 of its register and their store id", async () => {
+it("voters expire a lease in the order of the SHA-256 of its register and their store id", async () => {
   const { nodes } = await startRoutedStoreCluster();
   for (let index = 0; index < 20; index++) {
     const register = leasePrefix + index;

@@ -8,8 +8,8 @@ import { rankOf } from "./lease.ts";
 import type { LeaseContext } from "./permissions.ts";
 
 /**
- * Returns a function that gives this node's position in the order in which voters try to expire a register. The order
- * for a lease is the same as in release 0.2.0.
+ * Returns a function that gives this node's position in the order in which voters try to expire a register. All voters
+ * must compute the same order.
  */
 export function createExpiryRanker(node: LeaseContext): (register: string) => number | undefined {
   const ranks = new Map<number, number | undefined>();

@@ -70,7 +70,7 @@ export class LeaseExpiry {
     else this.ages.setBatchable(register, countdown.isBatchable);
   }
 
-  /** Drops the countdowns of keys that release 0.5.0 or older has saved. The index must have adopted them. */
+  /** Drops the countdowns of keys that were saved with those of leases. The index must have adopted them. */
   dropIndexed(): void {
     for (const [register] of this.ages.entries()) if (!isTrackedInMemory(register)) this.#stopCountdown(register);
   }

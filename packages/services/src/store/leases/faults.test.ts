@@ -88,9 +88,9 @@ async function runWorker(scenario: Scenario, name: string): Promise<void> {
       if (position?.ahead !== 0 || !isLeaseValid()) continue;
       const { fence } = position;
       for (const other of holders) {
-        if (other.isSure()) accuse("one holder at a time", "R24", `${other.name} has the lock, and ${name} gets it`);
+        if (other.isSure()) accuse("one holder at a time", "R73", `${other.name} has the lock, and ${name} gets it`);
       }
-      if (fence <= scenario.highest) accuse("numbers grow", "R24", `${name} has ${fence} after ${scenario.highest}`);
+      if (fence <= scenario.highest) accuse("numbers grow", "R72", `${name} has ${fence} after ${scenario.highest}`);
       scenario.highest = Math.max(scenario.highest, fence);
       scenario.turns++;
       const holder = { isSure: isLeaseValid, name };
@@ -117,7 +117,7 @@ async function runWorker(scenario: Scenario, name: string): Promise<void> {
   }
 }
 
-describe("R24: a lock under node crashes, pauses, clock drift and paused holders", () => {
+describe("R73: a lock under node crashes, pauses, clock drift and paused holders", () => {
   let lost = 0;
 
   it.each(seeds)("has one holder at a time and increasing fencing tokens (seed %i)", async (seed) => {

@@ -39,7 +39,7 @@ const rewrites: Readonly<Record<string, Rewrite>> = {
     txn(node, [{ key: "k", value: "v" }], { ttlMs: removes && "none" }, {}),
 };
 
-describe.each(Object.entries(rewrites))("R24: %s", (_, rewrite) => {
+describe.each(Object.entries(rewrites))("R70: %s", (_, rewrite) => {
   const rewriteAt = async (node: StoreNode, removes?: true) =>
     await rewrite(node, (await read(node, "k"))?.revision ?? "", removes);
 
@@ -80,7 +80,7 @@ describe.each(Object.entries(rewrites))("R24: %s", (_, rewrite) => {
   });
 });
 
-it("R24: a TTL that is set and kept in one transaction counts from that transaction", async () => {
+it("R70: a TTL that is set and kept in one transaction counts from that transaction", async () => {
   const cluster = await startStoreCluster(names);
   await write(cluster.node("n1"), "k", { expiry: { ttlMs } });
   await cluster.sleep(3_000);
@@ -89,7 +89,7 @@ it("R24: a TTL that is set and kept in one transaction counts from that transact
   await expectExpiry(cluster, "n1", "k", dueMs);
 });
 
-it("R24: a transaction removes the TTL of a key that it does not compare", async () => {
+it("R70: a transaction removes the TTL of a key that it does not compare", async () => {
   const node = (await startStoreCluster(names)).node("n1");
   await write(node, "k", { expiry: { ttlMs } });
   await txn(node, [{ key: "other", absent: true }], {});

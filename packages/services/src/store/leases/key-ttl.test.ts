@@ -39,7 +39,7 @@ async function ttlsOf(node: StoreNode): Promise<Readonly<Record<string, number |
   return Object.fromEntries(entries.map((entry) => [entry.key, entry.ttlMs]));
 }
 
-describe("R24: a put with a TTL", () => {
+describe("R70: a put with a TTL", () => {
   const kinds: Readonly<Record<string, (node: StoreNode) => Promise<unknown>>> = {
     plain: (node) => write(node, "k", { expiry }),
     "with a compare-and-set": (node) => write(node, "k", { expiry, condition: { kind: "absent" } }),
@@ -148,7 +148,7 @@ describe("R24: a put with a TTL", () => {
   });
 });
 
-describe("R24: the expiry of a key", () => {
+describe("R70: the expiry of a key", () => {
   it("ignores wall clocks", async () => {
     const cluster = await startStoreCluster(names);
     const dueMs = cluster.now() + ttlMs;
@@ -269,7 +269,7 @@ describe("R24: the expiry of a key", () => {
     await expectExpiry(cluster, "n1", "k", dueMs);
   });
 
-  it("continues from the age that release 0.5.0 has saved", async () => {
+  it("continues from an age that is saved with those of the leases", async () => {
     const restore = [{ key: "kv/k", payload: value, version: 1, tag: ttlTag(60_000) }];
     const { revision } = (await read((await startStoreCluster(["n1"], { restore })).node("n1"), "k"))!;
     const line = JSON.stringify([55_000, [["kv/k", revision, 0, 60_000]]]);

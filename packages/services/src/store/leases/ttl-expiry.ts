@@ -19,7 +19,7 @@ export function ttlEntries(countdown: Countdown | undefined): readonly IndexItem
 }
 
 /**
- * Deletes the keys, idempotency records, final results and failures whose TTL has elapsed (R24). They expire like
+ * Deletes the keys, idempotency records, final results and failures whose TTL has elapsed (R70). They expire like
  * leases, but their due times are in the index, so their number is limited only by the disk (R47).
  */
 export class TtlExpiry {
@@ -40,7 +40,7 @@ export class TtlExpiry {
     this.#time = time;
     this.#due = new DueQueue(clock);
     this.countdowns = {
-      // Release 0.5.0 and older saved the ages of keys with those of leases.
+      // The saved ages of the leases may include those of keys.
       dueOf: (register, { renewal, ttlMs }) => Math.ceil((leases.leftMs(register, renewal) ?? ttlMs) + time.now()),
       stamp: () => time.stamp(),
       resume: (stamp) => {

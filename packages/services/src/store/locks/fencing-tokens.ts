@@ -3,7 +3,7 @@ import { decodeJson, encodeJson } from "../base/commands.ts";
 import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "../leases/content.ts";
 
 // A new lock issues tokens above the token floor. The floor is raised to the last token of a lock before that lock is
-// deleted, so the tokens of a name keep increasing (R24).
+// deleted, so the tokens of a name keep increasing (R72).
 //
 // The original cluster may have issued fencing tokens after the backup, also for new locks. A restored cluster
 // therefore starts at the wall-clock time in microseconds. That is above all earlier tokens, which started at 1 or at

@@ -62,7 +62,7 @@ async function setUpUsers() {
   return { ...fixture, update, as };
 }
 
-describe("R24: between distant voters", () => {
+describe("R72: between distant voters", () => {
   it("a free lock takes one round trip, whether it is new or any node used it last", async () => {
     const { nodes, run, roundTripsOf } = await setUp();
     await run(grant(nodes[0]));

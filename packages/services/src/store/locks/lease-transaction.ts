@@ -1,6 +1,5 @@
 import { type Contents, OperationError, type Resolution } from "@quorate/replica";
-import { contentionWindowMs } from "../base/contention-window.ts";
-import { requestDeadline } from "../base/deadline.ts";
+import { requestDeadline, contentionWindowMs } from "../base/deadline.ts";
 import { type Lease, parseLease } from "../leases/content.ts";
 import { registerOfLease } from "../leases/lease.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
@@ -8,7 +7,7 @@ import { decodeTokenFloor, floorRegister } from "./fencing-tokens.ts";
 import type { LockMaintenance } from "./lock-maintenance.ts";
 import { type LockStep, type LockStepResult, lockChange } from "./queue.ts";
 
-// Checks a lease and changes a lock in one transaction, which saves round trips between distant voters (R24).
+// Checks a lease and changes a lock in one transaction, which saves round trips between distant voters (R72).
 
 export interface LeaseTransactionContext extends LeaseContext {
   readonly lockMaintenance: Pick<LockMaintenance, "held" | "tracks">;

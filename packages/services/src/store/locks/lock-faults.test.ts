@@ -25,7 +25,7 @@ async function listLockRegisters(environment: StoreEnvironment): Promise<readonl
   );
 }
 
-describe("R24: locks under node crashes, pauses and partitions", () => {
+describe("R73: locks under node crashes, pauses and partitions", () => {
   it.each(seeds)("a long queue keeps every waiter in its position (seed %i)", async (seed) => {
     const joined = new Map<number, number>();
     const served: number[] = [];

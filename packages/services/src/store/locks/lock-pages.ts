@@ -4,7 +4,7 @@ import { type Lock, type QueueEntry, parseLock, timePrefix } from "../leases/con
 import { type Pages, withPagesLoaded } from "./queue-pages.ts";
 
 // The registers that hold the pages of long wait queues. A page is written before its lock lists it, is never modified, and
-// is deleted only when its lock can never list it again (R24).
+// is deleted only when its lock can never list it again (R73).
 
 export const pagePrefix: string = `${timePrefix}lock-page/`;
 

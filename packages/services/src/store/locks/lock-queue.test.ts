@@ -2,7 +2,6 @@ import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { ManualClock } from "../base/manual-clock.test-support.ts";
 import { MemoryReplica, memoryStoreNode } from "../../testing/store-nodes.test-support.ts";
-import { lockCommands } from "./commands.ts";
 import { encodeContent, leasePrefix, parseLock, lockPrefix } from "../leases/content.ts";
 import { RestoredFences } from "./fencing-tokens.ts";
 import { grantLease, revokeLease } from "../leases/lease.ts";
@@ -267,7 +266,7 @@ describe("waiting for a lock", () => {
   });
 });
 
-describe("R24: a free lock", () => {
+describe("R72: a free lock", () => {
   it("is deleted, and its fencing tokens keep increasing", async () => {
     const { join, release, keys: keysWithPrefix, maintain } = await setUp();
     for (const fence of [1, 2]) {
@@ -317,9 +316,5 @@ describe("R24: a free lock", () => {
     await acquireLock(node, { name: "held", lease: "b", by: "", value: "" }, 0);
     await maintain(() => expect(keysWithPrefix(lockPrefix)).toEqual([`${lockPrefix}held`]));
     expect(await join("")).toEqual({ fence: 701, ahead: 0 });
-  });
-
-  it("is not created by a lock operation that a release 0.2.0 node forwards", () => {
-    expect(lockCommands[6]?.(Buffer.from(JSON.stringify(["join", "a", "", "", 0])))).toBeUndefined();
   });
 });

@@ -48,7 +48,7 @@ export interface Withdrawal extends Party {
   readonly isFinal: boolean;
 }
 
-/** An operation on the wait queue of a lock. Release 0.2.0 forwards and understands `leave` and `end` only. */
+/** An operation on the wait queue of a lock. */
 export type LockStep =
   | readonly ["enter", entry: EnterRequest]
   | readonly ["withdraw", withdrawal: Withdrawal]
@@ -112,7 +112,7 @@ export function lockChange(step: LockStep, pages: Pages = {}, floor?: number): C
 }
 
 /**
- * Creates a lock without issuing a fencing token (R24). A lock of this name may have been deleted at any earlier time,
+ * Creates a lock without issuing a fencing token (R72). A lock of this name may have been deleted at any earlier time,
  * so only a lower bound for tokens that is read afterwards is certain to cover the tokens it issued.
  */
 function createLock({ creation }: EnterRequest): Decision<LockStepResult> {
@@ -182,7 +182,7 @@ function applyWithdrawal(lock: Lock, withdrawal: Withdrawal): Result {
   const place = lock.places.findLast(
     (each) => belongsToCaller(each, withdrawal) && (each.requests?.includes(request) ?? true),
   );
-  // Any other request for the first entry may already have returned "acquired" (R24).
+  // Any other request for the first entry may already have returned "acquired" (R73).
   const withdrawsEarlierClaims = isFinal && place !== lock.places[0];
   if (place === undefined || (place.requests === undefined && !withdrawsEarlierClaims))
     return removeEntries(lock, () => false);

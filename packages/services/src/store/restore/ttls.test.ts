@@ -12,21 +12,21 @@ it.each([
   [10_000, ttlTag(20_000)],
   [30_000, undefined],
   [-3_600_000, ttlTag(30_000)],
-])("R24: %i ms after its backup, a key with 30 s left is restored with %s", (ageMs, tag) => {
+])("R70: %i ms after its backup, a key with 30 s left is restored with %s", (ageMs, tag) => {
   expect(withTtlLeft(entry, 5_000_000, 5_000_000 + ageMs)?.tag).toBe(tag);
 });
 
-it("R24: a TTL that does not count from the backup starts again", () => {
+it("R70: a TTL that does not count from the backup starts again", () => {
   expect(withTtlLeft({ ...entry, tag: "~ttl:30000 1.2.p.0" }, 0, 1e12)?.tag).toBe(ttlTag(30_000));
 });
 
-it("R24: the clock of a restore does not affect a key with a lease", () => {
+it("R70: the clock of a restore does not affect a key with a lease", () => {
   const leased = { ...entry, tag: "a" };
   expect(withTtlLeft(leased, 0, 1e12)).toBe(leased);
 });
 
 it.each([0, -3_600_000])(
-  "R24: a backup has the time of a key's expiry, with a wall clock that is off by %i ms",
+  "R70: a backup has the time of a key's expiry, with a wall clock that is off by %i ms",
   async (errorMs) => {
     const cluster = await startStoreCluster(["n1", "n2", "n3"], { host: { wallErrorMs: errorMs } });
     const node = cluster.node("n1");

@@ -5,7 +5,7 @@ import { ttlRenewalOf, ttlTag } from "../kv/ttl.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import { keyPrefix } from "../kv/list.ts";
 
-// In a backup, the TTL of a key counts from the time of the backup (R24).
+// In a backup, the TTL of a key counts from the time of the backup (R70).
 
 /** When a backup began, on this node's two clocks. */
 export interface BackupStart {

@@ -54,12 +54,12 @@ export interface ForwardingHeader {
 }
 
 /**
- * Releases up to 0.4.0 ignore `leases`, but decline a request for a machine that they lack, and no machine has an empty
- * name. To an unknown format they give no definite response, so the sender would have to close its slot.
+ * A marker names a feature that a request needs. It is sent as a machine with an empty name, so that a coordinator that
+ * lacks the feature declines the request. An unknown format would get no definite response.
  */
 const leasesMarker = ["", "leases"] as const;
 
-/** In the same way, releases up to 0.7.0 decline a transaction whose puts they would strip of a TTL or lease. */
+/** Marks a transaction whose puts keep a TTL or lease. */
 const expiryMarker = ["", "expiry"] as const;
 
 const format = peerProtocol.transaction;
@@ -108,7 +108,7 @@ export function decodeRequest(request: Uint8Array): ForwardingHeader & { readonl
   if (txn?.kind !== "txn") throw new TypeError(`a relayed request must be a transaction, got ${txn?.kind}`);
   const header = decodeJson<ForwardingHeader>(bytes.subarray(5, end));
   const machines = header.leases === undefined ? header.machines : header.machines.slice(1);
-  // A marker of a later release stays, so that this one declines the request.
+  // An unknown marker stays, so that this node declines the request.
   return { ...header, machines: machines.filter((machine) => machine.join() !== expiryMarker.join()), txn };
 }
 

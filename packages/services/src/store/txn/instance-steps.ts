@@ -19,7 +19,7 @@ export interface InstanceSteps {
   fingerprintOf(machine: string): string | undefined;
   /** Returns the content of any register as clients see it. The register of a deleted instance can remain for a while. */
   visible(register: string, current: Current | undefined): Current | undefined;
-  /** Runs a plan that may write. `attempt` is repeated if its check finds work that must be done first (R24). */
+  /** Runs a plan that may write. `attempt` is repeated if its check finds work that must be done first (R76). */
   runAttempts<Result>(
     caller: Caller,
     plan: Plan,

@@ -63,7 +63,7 @@ export function leaseRegistersOf({ success, failure }: Plan): readonly string[] 
   return [...new Set([...success, ...failure].flatMap(({ lease }) => (lease ? [leasePrefix + lease] : [])))];
 }
 
-/** Whether a step is a put that keeps its key's TTL or lease, because the transaction depends on that key (R24). */
+/** Whether a step is a put that keeps its key's TTL or lease, because the transaction depends on that key (R70). */
 export function keepsExpiry({ compare }: Txn<TxnStep>, step: TxnStep | undefined): boolean {
   return step?.kind === "put" && compare.some(({ key }) => key === step.key);
 }
