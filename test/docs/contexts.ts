@@ -88,7 +88,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     blocks: {
       "quorate put greeting": { prints: /^hello$[^]*^holding the lock$[^]*hello/m },
       compareAndSet: { after: "quorate get greeting", prints: /^bye$/m },
-      "quorate put survivors": { before: "kill -9 $!", prints: /^n3,.*voter/m },
+      "quorate put survivors": { before: "kill -9 $!", prints: /^n3, unreachable/m },
       "member replace": { prints: /n3 replaced by n4[^]*^2$/m },
     },
   },
