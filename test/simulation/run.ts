@@ -12,6 +12,7 @@ import { absent } from "./model.ts";
 import { Nodes, urlOf } from "./nodes.ts";
 import { hasOnlyOperator, runOperatorSeed } from "./operator.ts";
 import { type Plan, generatePlan } from "./plan.ts";
+import { isReplacementSeed, replacementPlan, runReplacement } from "./replacement.ts";
 import { rescueScenarioOf } from "./rescue-scenarios.ts";
 import {
   type RescuePhase,
@@ -56,7 +57,7 @@ export interface RunResult {
 }
 
 /** The API that the workloads of a run use. */
-type Api = "native" | "etcd" | "etcd-access" | "etcd-model";
+type Api = "native" | "etcd" | "etcd-access" | "etcd-model" | "replacement";
 
 /** The first half of a rescue scenario or, with `rescued`, the second. */
 interface RescueRun {
@@ -85,6 +86,8 @@ export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult>
   if (scenario !== undefined) return await runAndRescue(seed, traceEvents, scenario);
   if (hasOnlyOperator(seed)) return { seed, ...(await runOperatorSeed(seed, traceEvents)) };
   if (isModelRescueSeed(seed)) return await executeRun(new SeedRun(seed, traceEvents), "etcd-model");
+  if (isReplacementSeed(seed))
+    return await executeRun(new SeedRun(seed, traceEvents, undefined, replacementPlan()), "replacement");
   if (hasOnlyEtcdWorkload(seed)) return await runGateways(seed, traceEvents);
   const result = await runAndRestore(seed, traceEvents, "native");
   if (result.violation !== undefined || !hasEtcdWorkload(seed)) return result;
@@ -219,7 +222,10 @@ class SeedRun {
       if (api === "etcd-model") return await this.#runModelRescue();
       const isFormed = await simulation.bootstrap();
       const limitMs = 10 * recoveryMsMax * slowdownFactor(this.#plan);
-      const scenario = () => (api === "native" ? this.#runScenario(globals) : this.#runEtcdScenario(globals, api));
+      const scenario = (): Promise<void> => {
+        if (api === "replacement") return runReplacement(this.#context, (name) => this.#createClientProcess(name));
+        return api === "native" ? this.#runScenario(globals) : this.#runEtcdScenario(globals, api);
+      };
       if (!isFormed || !(await simulation.run("workload", limitMs, scenario)) || api !== "native") return;
       this.#context.count(this.#context.history.check() ? "history decided" : "history undecided");
     } catch (error) {

@@ -22,11 +22,10 @@ function replicasWith(matches: (plan: ReplicaPlan) => boolean): Profile {
   return { by: "simulator", includes: (seed) => matches(planOfSeed(seed)), inGate: quickSeeds };
 }
 
-/** Spends a run on transactions at format level 4, where all of them take locks (M14). */
+/** Spends a run on transactions, all of which take locks (M14). */
 const locksOnly = {
-  firstLevel: 4,
-  // `firstLevel` applies only to a plan with upgrades, so they are made negligible instead of disabled.
-  upgrades: Number.MIN_VALUE,
+  locks: 1,
+  upgrades: 0,
   transfers: 100,
   operations: 10,
   witness: false,
@@ -53,11 +52,14 @@ export const profiles = {
   transfers: { ...replicasWith(({ transfer }) => transfer !== "none"), inGate: 15 },
   "repair-transfers": { ...replicasWith(({ transfer }) => transfer === "repair"), inGate: 5 },
   locks: { by: "simulator", plan: locksOnly, inGate: quickSeeds },
+  raise: replicasWith(({ upgrades, firstLevel }) => upgrades > 0 && firstLevel < 7),
+  "second-cluster": { ...replicasWith(({ secondCluster }) => secondCluster), inGate: 10 },
   "conditional-accepts": { by: "simulator", from: 84_000_000, includes: (seed) => seed % 2 === 1, inGate: quickSeeds },
   clients: { by, inGate: quickSeeds },
   "large-leases": { by, includes: hasLargeLease, inGate: 2 },
   "large-transactions": { by, includes: (seed) => generatePlan(seed).sizes?.keysPerTransaction === 128, inGate: 2 },
   deployments: { by, includes: (seed) => generatePlan(seed).deployment !== undefined, inGate: 3 },
+  replacement: { by, from: 14_000_001, inGate: 3 },
   etcd: { by, from: 8_000_001, inGate: 1 },
   "etcd-rescue": { by, from: 13_000_001, inGate: 10 },
 } satisfies Record<string, Profile>;

@@ -8,7 +8,7 @@ import { type ActorOptions, outcomeOf } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
 /** There are few accounts, so that transactions conflict. */
-const accounts = ["account-a", "account-b", "account-c"] as const;
+export const accounts = ["account-a", "account-b", "account-c"] as const;
 
 const clients = 3;
 
@@ -242,7 +242,7 @@ async function runBankOperation(
   };
   const transform =
     delay === undefined ? computeUpdates : (contents: Contents) => delay().then(() => computeUpdates(contents));
-  // Delayed sums take locks, so that group commits also include read-only transactions.
+  // Delayed sums are transactions, so that group commits also include read-only transactions.
   const isLockFree = input.kind === "sum" && delay === undefined;
   const contents =
     (isLockFree ? await replica.readWithoutLocks?.(keys, deadline) : undefined) ??

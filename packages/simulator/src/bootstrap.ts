@@ -1,4 +1,5 @@
 import { type ActorOptions, reconfigure } from "./cluster.ts";
+import { isBelowServedLevel } from "./invariants/writes-wait-for-level.ts";
 import type { SimNode } from "./world/node.ts";
 
 /** The virtual time allowed for bootstrapping a cluster. */
@@ -14,6 +15,8 @@ export async function bootstrapCluster(options: ActorOptions): Promise<void> {
   if (plan.birth === "form-with") return bootstrapFromMemberList(options, bootstrapper, nodes);
   await cluster.call(bootstrapper, (replica) => replica.form());
   if (nodes.length === 1) return;
+  // The raise would compete with the change for the next epoch.
+  while (!cluster.isRaiseHeld && isBelowServedLevel(options.watch.witness.latest)) await options.time.sleep(5);
   const target = nodes.map((node) => node.targetWith(plan.witness ? nodes.at(-1) : undefined));
   await reconfigure(cluster, bootstrapper, { target });
 }

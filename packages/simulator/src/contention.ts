@@ -1,4 +1,4 @@
-import { type Configuration, membersOf, levelOf } from "@quorate/membership";
+import { type Configuration, membersOf } from "@quorate/membership";
 import type { Bank } from "./bank.ts";
 import { type ActorOptions, describeFailure, limitsOf, reconfigure } from "./cluster.ts";
 import { waitForQuietCluster } from "./liveness.ts";
@@ -68,11 +68,10 @@ export class Contention {
     return true;
   }
 
-  /** A lost disk is a fault. */
+  /** A lost disk is a fault, and tickets do not order locks. */
   #isCovered(configuration: Configuration): boolean {
-    return (
-      !membersOf(configuration).some(({ store }) => this.#options.cluster.isLost(store)) && levelOf(configuration) > 4
-    );
+    const { cluster, plan } = this.#options;
+    return plan.locks === 0 && !membersOf(configuration).some(({ store }) => cluster.isLost(store));
   }
 
   /** Puts the first voter at the center, and the last at the full distance. A link is as slow as its farther end. */

@@ -2,6 +2,7 @@ import { membersOf } from "@quorate/membership";
 import { isQuorum } from "@quorate/synod";
 import type { ActorOptions } from "./cluster.ts";
 import { expectedRegisterQuorum, memberListsOf, survivorOf, voterStores } from "./invariants/layout.ts";
+import { mayRetireAfterRaise } from "./invariants/truncation.ts";
 import { MessageFaults } from "./world/message-faults.ts";
 import type { SimNode } from "./world/node.ts";
 import { type Loss, copyImage } from "./world/disk.ts";
@@ -180,6 +181,8 @@ export class FaultInjector {
     const { latest, proposals, links, stores } = watch.witness;
     const store = watch.witness.storeOn(node.disk);
     if (store === undefined || latest === undefined) return false;
+    const epochs = membersOf(latest).map((member) => stores.get(member.store)?.configuration?.epoch ?? 0);
+    if (epochs.some((epoch) => mayRetireAfterRaise(epoch, watch.witness))) return false;
     // A failover that this node has proposed may still be chosen, and would make it the sole voter.
     const pending = [...proposals.values()].filter(({ configuration }) => configuration.epoch > latest.epoch);
     if (pending.some(({ configuration }) => survivorOf(configuration) === store.id)) return false;

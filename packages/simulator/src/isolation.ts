@@ -4,7 +4,6 @@ import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, sameBallot, zeroBallot } from "@quorate/synod";
 import { withoutConditions } from "./invariants/proposed-values.ts";
 import type { ActorOptions } from "./cluster.ts";
-import { locksOnlyLevel } from "./plan.ts";
 import { type ProposedValue, requestedBallotsOf } from "./invariants/proposed-values.ts";
 import type { SimNode } from "./world/node.ts";
 
@@ -52,10 +51,9 @@ export class Isolation {
 
   /** Isolates one node after another until {@link stop} is called. */
   start(): void {
-    const { plan, stream, time, cluster, watch } = this.#options;
+    const { plan, stream, time, cluster } = this.#options;
     if (!plan.isolation) return;
-    const kindsWithTransactions =
-      (watch.witness.latest?.level ?? 1) > locksOnlyLevel ? kindsWithRecords : kindsWithLocks;
+    const kindsWithTransactions = plan.locks > 0 ? kindsWithLocks : kindsWithRecords;
     const wanted = stream.pick(plan.transfers > 0 ? kindsWithTransactions : kindsWithout);
     const fromMs = time.nowMs + stream.below(5 * plan.thinkMs);
     cluster.onSend = (frame, sender) => {

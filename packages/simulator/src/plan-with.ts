@@ -1,4 +1,4 @@
-import { newestLevel } from "@quorate/membership";
+import { featureLevels, newestLevel } from "@quorate/membership";
 import { type Plan, transferKinds } from "./plan.ts";
 
 interface Range {
@@ -26,7 +26,7 @@ const ranges: readonly (Range & { readonly fields: readonly string[] })[] = [
   { ...integerAtLeast(0), fields: ["largeKeys", "cachedRegisters", "cachedPromises", "changes", "administrators"] },
   { ...integerAtLeast(0), fields: ["volatilePromiseBytes", "watchBytes"] },
   { ...integerAtLeast(1), fields: ["nodes", "keys", "clients", "retainedLinks", "pageEntries"] },
-  { ...probability, fields: ["affinity", "lists", "upgrades", "witnessChanges", "aborts", "powerCuts"] },
+  { ...probability, fields: ["affinity", "locks", "lists", "upgrades", "witnessChanges", "aborts", "powerCuts"] },
   // Retrying with no delay would loop forever without advancing virtual time.
   { ...numberAtLeast(1), fields: ["roundMs", "watchMs", "settleMs", "repairMs", "timeScale"] },
   { ...level, fields: ["firstLevel"] },
@@ -50,13 +50,14 @@ export function planWith(generated: Plan, difference: Readonly<Record<string, un
     );
   }
   const plan = applyOverrides(generated, difference, "plan") as Plan;
-  const { witness, nodes, birth, upgrades } = plan;
-  if (witness && (nodes < 2 || nodes > 3 || birth !== "form" || upgrades > 0)) {
+  const { witness, nodes, birth, upgrades, firstLevel } = plan;
+  const hasRoles = upgrades === 0 || firstLevel >= featureLevels.roles;
+  if (witness && (nodes < 2 || nodes > 3 || birth !== "form" || !hasRoles)) {
     // If the witness was generated from the seed and not requested, overrides that conflict with it take precedence.
     if (generated.witness) return { ...plan, witness: false };
-    const got = JSON.stringify({ nodes, birth, upgrades });
+    const got = JSON.stringify({ nodes, birth, upgrades, firstLevel });
     throw new TypeError(
-      `plan.witness requires 2 or 3 nodes, birth "form" and no upgrades, got ${got}; set witness to false`,
+      `plan.witness requires 2 or 3 nodes, birth "form" and format level ${featureLevels.roles}, got ${got}; set witness to false`,
     );
   }
   return plan;

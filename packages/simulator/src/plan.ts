@@ -1,4 +1,4 @@
-import { defaultRetainedEntries } from "@quorate/membership";
+import { defaultRetainedEntries, featureLevels } from "@quorate/membership";
 import { type Stream, streamOf } from "./random.ts";
 
 /** Relative frequencies of the operations that simulated clients send. */
@@ -112,7 +112,7 @@ export interface Plan {
   /** The number of clients that watch all keys (R22). */
   readonly watches: number;
   /**
-   * The probability that an administrator raises the format level before a membership change (R26). If above 0, the
+   * The probability that an administrator upgrades to the newest format level before a membership change (R26). If above 0, the
    * cluster starts at `firstLevel`.
    */
   readonly upgrades: number;
@@ -120,13 +120,15 @@ export interface Plan {
    * The number of operations in the bank workload, most of them transactions (R23).
    */
   readonly transfers: number;
+  /** The probability that a process runs its transactions with locks, as if they were too large for one accept (M14). */
+  readonly locks: number;
   /** The number of backups to take (R25). */
   readonly cuts: number;
-  /** The initial format level of a cluster with `upgrades`. */
+  /** The initial format level of a cluster with `upgrades`. Below 7, it starts from old data, and raises the level. */
   readonly firstLevel: number;
   /** How many entries of the configuration history each store retains (T4). */
   readonly retainedLinks: number;
-  /** Whether the last node of the initial cluster is a witness. Requires two or three nodes, `form`, and no `upgrades`. */
+  /** Whether the last node of the initial cluster is a witness. Requires two or three nodes, `form`, and format level 4. */
   readonly witness: boolean;
   /** The probability that a membership change asks for a layout with a witness. */
   readonly witnessChanges: number;
@@ -149,7 +151,7 @@ export interface Plan {
   readonly volatilePromiseBytes: number;
   /** The memory for the watches of a node while faults are injected, in bytes. With 0, it is not reduced. */
   readonly watchBytes: number;
-  /** The probability that all nodes lose power shortly after a step of a transaction. */
+  /** The probability that all nodes lose power shortly after a step of a transaction. A raise is hit more often. */
   readonly powerCuts: number;
   /** Whether links drop, delay or duplicate all messages of one kind for a while. */
   readonly messageFaults: boolean;
@@ -157,6 +159,8 @@ export interface Plan {
   readonly contention: boolean;
   /** Whether the operator mistypes the initial member list, if there is one, and finally swaps addresses (R44). */
   readonly addressMistakes: boolean;
+  /** Whether the run ends with a wiped member that tries to create a second cluster (R56). */
+  readonly secondCluster: boolean;
   /** The rate of each direction of each link. With 0, it is unlimited. */
   readonly bytesPerMs: number;
   /**
@@ -186,9 +190,6 @@ export interface Plan {
 }
 
 export const transferKinds = ["none", "grow", "replace", "replace-beside-full", "repair"] as const;
-
-/** The last format level at which every transaction takes locks (M14). */
-export const locksOnlyLevel = 4;
 
 const defaultVolatilePromiseBytes = 4 * 1024 * 1024;
 
@@ -229,7 +230,8 @@ export function generatePlan(seed: number, stream: Stream): Plan {
     upgrades: stream.fork("upgrades").pick([0, 0, 0, 0.5]),
     transfers: stream.fork("transfers").pick([0, 0, 0, 60]),
     cuts: stream.fork("cuts").pick([0, 0, 0, 3]),
-    firstLevel: stream.fork("first level").pick([1, 3]),
+    firstLevel: stream.fork("first level").between(1, 7),
+    locks: 0,
     retainedLinks: stream.fork("retained links").pick([1, 1, 2, defaultRetainedEntries]),
     witness: false,
     witnessChanges: 0,
@@ -243,6 +245,7 @@ export function generatePlan(seed: number, stream: Stream): Plan {
     messageFaults: false,
     contention: false,
     addressMistakes: false,
+    secondCluster: false,
     bytesPerMs: 0,
     transfer: "none",
     pageEntries: shape.pick([1, 2, 3, 100]),
@@ -270,7 +273,7 @@ export function withWitness(plan: Plan, stream: Stream): Plan {
     drills: stream.pick([0, 1, 2]),
     nodes: 3,
     birth: witness ? "form" : plan.birth,
-    upgrades: witness ? 0 : plan.upgrades,
+    firstLevel: witness ? Math.max(plan.firstLevel, featureLevels.roles) : plan.firstLevel,
     changes: witness ? plan.changes : plan.changes + 1,
     lists: stream.pick([0, 0.1]),
     watches: stream.pick([0, 1, 2]),
@@ -302,7 +305,7 @@ export function addExtremeConditions(plan: Plan, stream: Stream): Plan {
   return roll < 45 ? { ...plan, largeKeys: stream.pick([2, 16, 64, 128]), pageEntries: 100 } : plan;
 }
 
-/** Varies the memory for promises, and adds upgrades, crashes, power cuts and readers to plans with transactions. */
+/** Varies the memory for promises, and adds locks, upgrades, crashes, power cuts and readers to plans with transactions. */
 export function addTransactionConditions(generated: Plan, stream: Stream): Plan {
   // 200 bytes hold one promise of a short key, and 1,000 bytes hold two of a long key.
   const volatilePromiseBytes = stream.pick([0, 1000, 200, defaultVolatilePromiseBytes, defaultVolatilePromiseBytes]);
@@ -314,13 +317,19 @@ export function addTransactionConditions(generated: Plan, stream: Stream): Plan 
   const repairMs = Math.max(plan.repairMs, 40);
   const crashing = { ...plan, powerCuts, repairMs, faults: { ...plan.faults, stepDeath } };
   const roll = stream.below(100);
-  if (roll < 20 && !plan.witness) {
-    return { ...crashing, upgrades: 1, firstLevel: locksOnlyLevel, changes: Math.max(1, plan.changes) };
-  }
+  // Locks and proposals meet on the same keys.
+  if (roll < 20) return { ...crashing, locks: 0.6, upgrades: 1, changes: Math.max(1, plan.changes) };
   // The other plans keep their format level.
   if (roll >= 80) return crashing;
   const readers = roll < 45 && { lists: 0.1, watches: Math.max(1, plan.watches), cuts: 3 };
   return { ...crashing, upgrades: 0, ...readers };
+}
+
+/** Adds power cuts to half of the plans that start at a lower format level. */
+export function addRaiseConditions(plan: Plan, stream: Stream): Plan {
+  return plan.upgrades > 0 && plan.powerCuts === 0 && plan.transfers === 0
+    ? { ...plan, powerCuts: stream.pick([0, 0.1]) }
+    : plan;
 }
 
 /** Adds faults of single messages, and the contention phase, to a fraction of the plans. */
@@ -363,14 +372,13 @@ function withTransfer(plan: Plan, transfer: Plan["transfer"], stream: Stream): P
 
 function withIsolation(plan: Plan, stream: Stream): Plan {
   const hasTransactions = stream.chance(0.8);
-  // Only locks leave an unchosen lock or commit record, so most of these plans stay at their level unless upgraded.
-  const usesLocks = !plan.witness && stream.chance(0.9);
-  const level = usesLocks ? { upgrades: 0.2, firstLevel: locksOnlyLevel } : { upgrades: 0 };
+  // Only locks leave an unchosen lock or commit record.
+  const locks = stream.chance(0.6) ? 1 : 0;
   return {
     ...plan,
     isolation: true,
     nodes: Math.max(3, plan.nodes),
-    ...(hasTransactions ? { transfers: 40, ...level } : { transfers: 0 }),
+    ...(hasTransactions ? { transfers: 40, locks } : { transfers: 0 }),
     // Frequent anti-entropy comparisons would dominate the cost of a long run.
     repairMs: 100,
   };

@@ -6,6 +6,8 @@ const seeds = Array.from({ length: 12 }, (_, index) => firstSeed + index);
 
 const calm = {
   addressMistakes: false,
+  secondCluster: false,
+  upgrades: 0,
   drills: 0,
   isolation: false,
   powerCuts: 0,
@@ -128,7 +130,7 @@ describe("regressions found by simulation", () => {
 
 describe("the contention phase", () => {
   it("finishes every operation and a membership change in time", async () => {
-    const plan = planWith(planOfSeed(firstSeed), { ...calm, changes: 0, upgrades: 0, contention: true });
+    const plan = planWith(planOfSeed(firstSeed), { ...calm, changes: 0, locks: 0, contention: true });
     const result = await runSeed(firstSeed, { plan });
     expect(describeViolations([result])).toEqual([]);
     expect(result.situations).toContain("the members changed under contention");

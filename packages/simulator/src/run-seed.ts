@@ -13,6 +13,7 @@ import { LargeTransactions } from "./large-transactions.ts";
 import { checkKeyHistory, checkAgainstModel } from "./watching/history-check.ts";
 import { checkLiveness } from "./liveness.ts";
 import { bootstrapWithMistakes } from "./mistyped-bootstrap.ts";
+import { restartAsOldCluster, startsOutdated } from "./old-cluster.ts";
 import { runPhase } from "./phase.ts";
 import { validatePlan } from "./plan-with.ts";
 import {
@@ -21,11 +22,13 @@ import {
   generatePlan,
   addContentionConditions,
   addExtremeConditions,
+  addRaiseConditions,
   addTransactionConditions,
   addTransferConditions,
   withWitness,
 } from "./plan.ts";
 import { streamOf } from "./random.ts";
+import { foundSecondCluster } from "./second-cluster.ts";
 import type { Situation } from "./watching/situations.ts";
 import { WatchChecker } from "./watch-checker.ts";
 import { FaultInjector } from "./fault-injector.ts";
@@ -85,10 +88,12 @@ export function planOfSeed(seed: number): Plan {
   const layout = seed % 5 === 4 ? withWitness(plan, stream.fork("witness")) : plan;
   const extreme = addExtremeConditions(layout, stream.fork("extremes"));
   const mixed = addTransactionConditions(extreme, stream.fork("transactions"));
-  // A lower format level disables conditional accepts, so only the even distant seeds may have one.
-  const current = distant && seed % 2 === 1 ? { ...mixed, upgrades: 0 } : mixed;
+  // The odd distant seeds are spent on conditional accepts.
+  const current =
+    distant && seed % 2 === 1 ? { ...mixed, upgrades: 0, locks: 0 } : addRaiseConditions(mixed, stream.fork("raise"));
   const contended = addContentionConditions(current, stream.fork("contention"));
-  return addTransferConditions(contended, stream.fork("transfer"));
+  const secondCluster = stream.fork("second cluster").chance(0.1);
+  return addTransferConditions({ ...contended, secondCluster }, stream.fork("transfer"));
 }
 
 /**
@@ -155,19 +160,31 @@ class SeedRun {
     const options = this.#options;
     const { calmAtMs, drills, contention, timeScale } = options.plan;
     const limitMs = recoveryMsMax * timeScale;
-    const { addressMistakes, birth } = options.plan;
-    const bootstrap = addressMistakes && birth === "form-with" ? bootstrapWithMistakes : bootstrapCluster;
+    const { addressMistakes, secondCluster } = options.plan;
     const isDone =
-      (await runPhase(options, "birth", bootstrapMsMax * timeScale, () =>
-        bootstrap(actorOptionsFor(options, "birth")),
-      )) &&
+      (await runPhase(options, "birth", bootstrapMsMax * timeScale, () => this.#runBootstrap())) &&
       (await runPhase(options, "safety", calmAtMs + 2 * limitMs, () => this.#runFaultPhase())) &&
       (drills === 0 || (await runPhase(options, "drill", (drills + 2) * limitMs, () => this.#runDrills()))) &&
       (!contention || (await runPhase(options, "contention", 2 * limitMs, () => this.#runContention()))) &&
       (!this.#hasTransfer || (await runPhase(options, "transfer", 2 * limitMs, () => this.#runTransfer()))) &&
-      (!addressMistakes || (await runPhase(options, "addresses", 3 * limitMs, () => this.#runAddressSwaps())));
+      (!addressMistakes || (await runPhase(options, "addresses", 3 * limitMs, () => this.#runAddressSwaps()))) &&
+      (!secondCluster ||
+        (await runPhase(options, "second cluster", limitMs, () =>
+          foundSecondCluster(actorOptionsFor(options, "second cluster")),
+        )));
     if (isDone) this.#checkHistories();
     return this.#buildResult();
+  }
+
+  async #runBootstrap(): Promise<void> {
+    const { plan, cluster } = this.#options;
+    const old = { ...actorOptionsFor(this.#options, "old cluster"), workload: this.#workload, bank: this.#bank };
+    const hasList = plan.birth === "form-with";
+    // Otherwise the raise competes with the commit of the initial member list.
+    cluster.isRaiseHeld = startsOutdated(plan) && (!hasList || old.stream.chance(0.6));
+    const bootstrap = plan.addressMistakes && hasList ? bootstrapWithMistakes : bootstrapCluster;
+    await bootstrap(actorOptionsFor(this.#options, "birth"));
+    if (cluster.isRaiseHeld) await restartAsOldCluster(old);
   }
 
   /**

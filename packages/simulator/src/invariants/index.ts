@@ -40,6 +40,7 @@ import {
   retirementMatchesHistory,
 } from "./truncation.ts";
 import { votesMatchAdoptedEpoch } from "./votes-match-adopted-epoch.ts";
+import { writesWaitForLevel } from "./writes-wait-for-level.ts";
 
 /** Creates a new instance of every invariant, for one run. */
 export function allInvariants(retainedLinks: number, now: () => number): readonly Invariant[] {
@@ -66,6 +67,7 @@ export function allInvariants(retainedLinks: number, now: () => number): readonl
     retirementMatchesHistory(),
     historiesAreBounded(retainedLinks),
     noTruncationBeforeUpgrade(),
+    writesWaitForLevel(),
     onlyVotersHandleData(),
     witnessStoresNoData(),
     rolesChangeLegally(),

@@ -37,14 +37,14 @@ export function lineageMatchesHistory(): Invariant {
 
 /**
  * T2, T3: a store is durably marked as retired if a configuration since its first adoption excluded it, whether or not
- * the store ever saw that configuration; and only if some configuration excluded it.
+ * the store ever saw that configuration; and only if some configuration excluded it, or if it cannot prove that none did.
  */
 export function retirementMatchesHistory(): Invariant {
   const firstEpochs = new WeakMap<StoreView, number>();
   return {
     name: "a store is durably retired exactly if the complete history left it out",
     rule: "T2, T3",
-    onDurable: ({ store, links }, observer) => {
+    onDurable: ({ store, links, before }, observer) => {
       const epoch = links.at(-1)?.configuration.epoch;
       if (epoch === undefined) return undefined;
       const firstEpoch = getOrInsert(firstEpochs, store, () => epoch);
@@ -55,11 +55,28 @@ export function retirementMatchesHistory(): Invariant {
           ? undefined
           : `${store.node} is not retired at epoch ${epoch}, although epoch ${leftOut} excluded it`;
       }
+      if (isRetiredByRaise(store, before.epoch, observer)) return undefined;
       const hasCause =
         leftOut === epoch || history.some((each) => each.epoch < leftOut && includesStore(each, store.id));
       return hasCause ? undefined : `${store.node} is retired at epoch ${epoch}, although no configuration excluded it`;
     },
   };
+}
+
+/**
+ * Whether a store at this epoch has missed a configuration without join epochs. If it skips to a later one, it cannot
+ * tell that it was a member throughout (T3).
+ */
+export function mayRetireAfterRaise(epoch: number, { links }: ClusterObserver): boolean {
+  const next = links.get(epoch + 1)?.configuration;
+  return epoch > 0 && next !== undefined && !supports(next, "truncation");
+}
+
+/** Whether a member has just retired for that reason, and must be replaced. */
+export function isRetiredByRaise(store: StoreView, epochBefore: number, observer: ClusterObserver): boolean {
+  const { configuration, id } = store;
+  if (configuration === undefined || !mayRetireAfterRaise(epochBefore, observer)) return false;
+  return supports(configuration, "truncation") && includesStore(configuration, id) && isStoredAsRetired(store);
 }
 
 /**
@@ -85,8 +102,8 @@ export function historiesAreBounded(retainedLinks: number): Invariant {
 }
 
 /**
- * T5: below the format level that allows truncation, a store deletes no configuration entry, because a member of an
- * older release may need it.
+ * T5: below the format level that allows truncation, a store deletes no configuration entry, because a lagging member
+ * cannot skip it.
  */
 export function noTruncationBeforeUpgrade(): Invariant {
   return {

@@ -1,13 +1,24 @@
-import { type Joint, type Member, isAbort, isFailover, storesIn, suspendedIn } from "@quorate/membership";
+import {
+  type Configuration,
+  membersOf,
+  type Joint,
+  type Member,
+  isAbort,
+  isFailover,
+  storesIn,
+  suspendedIn,
+} from "@quorate/membership";
 import type { Frame, RequestBody, PeerResponse } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
 import { MultiMap } from "@quorate/primitives";
 import { withoutConditions } from "../invariants/proposed-values.ts";
+import { isBelowServedLevel } from "../invariants/writes-wait-for-level.ts";
 import type { Situation } from "./situations.ts";
 import { TransactionCoverage } from "./transaction-coverage.ts";
 import {
   type DurableStep,
+  type StoreView,
   type ClusterObserver,
   configurationKey,
   includesStore,
@@ -66,6 +77,7 @@ export class CoverageTracker {
     for (const { configuration } of links) {
       const parent = this.#observer.links.get(configuration.epoch - 1)?.configuration;
       this.markReached(`a ${configuration.kind} configuration was adopted`);
+      if (isBelowServedLevel(parent) && !isBelowServedLevel(configuration)) this.#onRaise(configuration, store);
       if (parent !== undefined && isFailover(parent, configuration))
         this.markReached("a voter was suspended by a failover");
       if (parent === undefined || configuration.kind !== "stable" || parent.kind !== "joint") continue;
@@ -82,6 +94,14 @@ export class CoverageTracker {
       if (parent.old.length === 1 && parent.new.length > 1) this.markReached("a cluster grew from one");
       if (parent.new.length === 1 && parent.old.length > 1) this.markReached("a cluster shrank to one");
     }
+  }
+
+  #onRaise(configuration: Configuration, store: StoreView): void {
+    this.markReached("a cluster raised its level by itself");
+    if (membersOf(configuration).some(({ role }) => role === "witness"))
+      this.markReached("a cluster with a witness raised its level");
+    if (includesStore(configuration, store.id) && this.#observer.links.has(configuration.epoch + 1))
+      this.markReached("a member missed the raise");
   }
 
   /** Records the coverage points of a value that was copied from an older epoch. */

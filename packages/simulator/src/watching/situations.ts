@@ -1,5 +1,5 @@
 import { type StepName, stepNames } from "@quorate/membership";
-import { snapshotFailpoints, transactionFailpoints } from "@quorate/replica";
+import { levelFailpoints, snapshotFailpoints, transactionFailpoints } from "@quorate/replica";
 
 const situations = [
   "a prepare met a higher promise",
@@ -51,6 +51,16 @@ const situations = [
   "a removed store was reformatted and joined again",
   "a lost member was replaced",
   "the level of formats was raised",
+  "a cluster raised its level by itself",
+  "a cluster with a witness raised its level",
+  "a member missed the raise",
+  "a lagging member retired after the raise",
+  "all nodes lost power during a raise",
+  "an old cluster had stopped in a joint configuration",
+  "an old membership change had copied an unchosen value",
+  "old data had an unfinished transaction",
+  "a wiped founder was refused",
+  "a second cluster was stopped",
   "an initial list was committed",
   "a former died before its list was committed",
   "a voter was suspended by a failover",
@@ -137,12 +147,12 @@ const situations = [
 /** A coverage point: a rare situation that a long simulation must reach at least once. */
 export type Situation = (typeof situations)[number] | `a coordinator died in step ${StepName | OtherStep}`;
 
-type OtherStep = (typeof transactionFailpoints | typeof snapshotFailpoints)[number];
+type OtherStep = (typeof transactionFailpoints | typeof snapshotFailpoints | typeof levelFailpoints)[number];
 
 /** All coverage points, in a fixed order. */
 export const allSituations: readonly Situation[] = [
   ...situations,
-  ...[...stepNames, ...transactionFailpoints, ...snapshotFailpoints].map(
+  ...[...stepNames, ...transactionFailpoints, ...snapshotFailpoints, ...levelFailpoints].map(
     (step): Situation => `a coordinator died in step ${step}`,
   ),
 ];

@@ -12,6 +12,7 @@ import {
 import { MemoryIndexRecords } from "@quorate/replica/steps";
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
+import { bytesOf, textOf } from "../text.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
 
 /** The durable content of a disk. */
@@ -84,6 +85,17 @@ export class Disk {
     image.sequence++;
     this.#onDurable(this, { writes, meta });
     return image.sequence;
+  }
+
+  /** Stores a register that predates the run. Its writer kept no index, so the next process rebuilds it (R46). */
+  preload(key: string, register: Register): void {
+    const { image } = this;
+    image.registers.set(key, register);
+    image.registersTotal = image.registers.size;
+    // A process that maintains the index ends this record with a line break.
+    const starts = image.meta.get("opening");
+    if (starts !== undefined) image.meta.set("opening", bytesOf(textOf(starts).trimEnd()));
+    image.sequence++;
   }
 
   /** Replaces the content with an empty image. References to the old image stay valid. */
