@@ -70,6 +70,7 @@ catalog:
   amaro: 1.3.0
   commander: 15.1.0
   croner: 11.2.0
+  diff: 10.0.1
   esbuild: 0.28.2
   etcd3: 1.1.2
   fast-check: 4.10.2

@@ -271,6 +271,7 @@ const applications: readonly Folder[] = [
       "@preact/signals",
       "@sveltejs/acorn-typescript",
       "acorn",
+      "diff",
       "fastest-levenshtein",
       "preact",
       "uplot",

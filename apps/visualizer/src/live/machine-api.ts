@@ -170,7 +170,7 @@ export function decodePage<Item>(fields: Fields, name: string, decodeItem: (item
 }
 
 function decodeInstance(fields: Fields): Instance {
-  // A voter with an older release does not report the counts.
+  // The counts are optional in the API.
   const counts = fields.has("pending") ? fields.fields("pending") : undefined;
   const readCount = (name: string): number => counts?.number(name) ?? 0;
   return {

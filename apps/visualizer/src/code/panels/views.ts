@@ -1,3 +1,4 @@
+import { diffArrays } from "diff";
 import { type Value, describeValue, fieldsOf, isStructurallyEqual } from "../../language/index.ts";
 import {
   type General,
@@ -163,39 +164,16 @@ export interface Difference {
   readonly gaps: readonly number[];
 }
 
-/** Diffs a text against the correct source, using the longest common subsequence of lines. */
+/** Diffs the lines of a text against the correct source. */
 export function diffLines(text: string, baseline: string): Difference {
-  const [a, b] = [text.split("\n"), baseline.split("\n")];
-  const lengths = computeLcsTable(a, b);
+  const lines = text.split("\n");
   const changed: number[] = [];
   const gaps: number[] = [];
-  let [i, j] = [0, 0];
-  while (i < a.length || j < b.length) {
-    if (i < a.length && a[i] === b[j]) [i, j] = [i + 1, j + 1];
-    else if (j < b.length && (i === a.length || lengthAt(lengths, i, j + 1) >= lengthAt(lengths, i + 1, j))) {
-      j++;
-      gaps.push(Math.min(i + 1, a.length));
-    } else changed.push(++i);
+  let next = 1;
+  for (const { added, removed, count } of diffArrays(baseline.split("\n"), lines)) {
+    if (added) changed.push(...Array.from({ length: count }, (_, index) => next + index));
+    if (removed) gaps.push(Math.min(next, lines.length));
+    else next += count;
   }
-  const isReplaced = (line: number) => changed.includes(line) || changed.includes(line - 1);
-  return { changed, gaps: [...new Set(gaps)].filter((line) => !isReplaced(line)) };
-}
-
-/** For each pair of indices, the length of the longest common subsequence of the two suffixes. */
-function computeLcsTable(a: readonly string[], b: readonly string[]): readonly Uint16Array[] {
-  const lengths = Array.from({ length: a.length + 1 }, () => new Uint16Array(b.length + 1));
-  for (let i = a.length - 1; i >= 0; i--) {
-    const row = lengths[i] as Uint16Array;
-    for (let j = b.length - 1; j >= 0; j--) {
-      row[j] =
-        a[i] === b[j]
-          ? lengthAt(lengths, i + 1, j + 1) + 1
-          : Math.max(lengthAt(lengths, i + 1, j), lengthAt(lengths, i, j + 1));
-    }
-  }
-  return lengths;
-}
-
-function lengthAt(lengths: readonly Uint16Array[], i: number, j: number): number {
-  return lengths[i]?.[j] ?? 0;
+  return { changed, gaps: gaps.filter((line) => !changed.includes(line) && !changed.includes(line - 1)) };
 }
