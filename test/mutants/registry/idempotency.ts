@@ -18,7 +18,7 @@ export const idempotency: readonly Mutant[] = [
     rule: "R27",
     breaks: "a user gets the result that another user's idempotency key recorded",
     rewrites: [{ file: record, from: "(record.user ?? user) === user", to: "true" }],
-    killer: byTest("apps/node/src/grpc/idempotency-client.io.test.ts", "are scoped to the user at format level 4"),
+    killer: byTest("apps/node/src/grpc/idempotency-client.io.test.ts", "are scoped to the user"),
   },
   {
     name: "idempotency-collision-unrecorded",

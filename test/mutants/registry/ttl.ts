@@ -9,7 +9,7 @@ const handoverTest = `${services}/store/leases/handover.test.ts`;
 export const ttl: readonly Mutant[] = [
   {
     name: "ttl-deletes-later-write",
-    rule: "R24",
+    rule: "R70",
     breaks: "an expired key is deleted without a check of its revision",
     rewrites: [
       {
@@ -22,7 +22,7 @@ export const ttl: readonly Mutant[] = [
   },
   {
     name: "ttl-halved",
-    rule: "R24",
+    rule: "R70",
     breaks: "a key expires after half of its TTL",
     rewrites: [
       {
@@ -35,7 +35,7 @@ export const ttl: readonly Mutant[] = [
   },
   {
     name: "ttl-lost-in-forwarding",
-    rule: "R24",
+    rule: "R70",
     breaks: "a forwarded put loses its TTL",
     rewrites: [
       { file: `${services}/store/kv/commands.ts`, from: "change && changeWithTtl(change, ttlMs)", to: "change" },
@@ -44,7 +44,7 @@ export const ttl: readonly Mutant[] = [
   },
   {
     name: "kept-ttl-restarts",
-    rule: "R24",
+    rule: "R70",
     breaks: "a conditional write starts the key's TTL again",
     rewrites: [{ file: `${services}/store/kv/ttl.ts`, from: " || !mayNameRenewal", to: " || true" }],
     killer: byTest(keptExpiryTest, "keeps the remaining time"),
@@ -94,7 +94,7 @@ export const ttl: readonly Mutant[] = [
   },
   {
     name: "saved-ages-not-scheduled",
-    rule: "R24",
+    rule: "R70",
     breaks: "the ages that a node saved before a restart are not scheduled",
     rewrites: [
       { file: `${services}/store/leases/expiry.ts`, from: "seen] of this.ages.entries())", to: "seen] of [])" },
@@ -103,14 +103,14 @@ export const ttl: readonly Mutant[] = [
   },
   {
     name: "expiry-forgets-next-write",
-    rule: "R24",
+    rule: "R70",
     breaks: "the response to an expiry cancels the TTL of a later write",
     rewrites: [
       { file: `${services}/store/leases/expiry.ts`, from: "if (this.ages.get(register) !== seen) return;", to: "" },
     ],
     killer: byTest(
       `${services}/store/leases/expiry.test.ts`,
-      "R24: a key that is rewritten before its deletion is acknowledged still expires",
+      "a key that is rewritten before its deletion is acknowledged still expires",
     ),
   },
   {
