@@ -64,6 +64,7 @@ export function rejectStalledDisk({ name, role, diskCheck: { fault } }: Readines
   if (problem) throw new ServiceError("NOT_READY", `${problem.message}; use another node`);
 }
 
+/** The interval of the readiness check, which also refreshes the users and roles (R27). */
 const intervalMs = 1_000;
 /** An unhealthy node is checked more often, so that waiting clients see its recovery quickly. */
 const unhealthyIntervalMs = 100;
