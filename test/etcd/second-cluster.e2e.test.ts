@@ -18,7 +18,7 @@ async function planFounder(context: TestContext) {
   return {
     client,
     restart,
-    async start(snapshot?: string): Promise<MemberProcess> {
+    start: async (snapshot?: string): Promise<MemberProcess> => {
       rmSync(plan.dataDir, { recursive: true, force: true });
       if (snapshot !== undefined) await runQuorateEtcd("snapshot", "restore", snapshot, `--data-dir=${plan.dataDir}`);
       return restart();
