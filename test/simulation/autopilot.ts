@@ -49,7 +49,7 @@ export class AutopilotScenario {
     const { time, cluster } = this.#context.simulation;
     const overrides: Pick<Replica, "probe" | "reconfigure"> = {
       probe: async (address, deadline) => {
-        const response = await replica.probe?.(address, deadline);
+        const response = await replica.probe(address, deadline);
         if (response !== undefined) {
           const process = cluster.nodes.find((node) => node.address === address)?.owner;
           this.#contacts.push({ observer: replica.status().store, store: response.store, process, atMs: time.nowMs });

@@ -14,7 +14,7 @@ export async function locateMembers(replica: Replica, address: string, deadline:
   const occupants = new Map<string, string>();
   if (!members.some((member) => member.address === address && member.store !== store)) return occupants;
   const probe = async (member: Target): Promise<void> => {
-    const response = await replica.probe?.(member.address, deadline);
+    const response = await replica.probe(member.address, deadline);
     if (response !== undefined) occupants.set(member.address, response.store);
   };
   await Promise.all(members.filter((member) => member.address !== address).map(probe));

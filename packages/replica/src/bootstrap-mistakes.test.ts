@@ -35,7 +35,7 @@ async function start(node: TestNode, list = "a b c", { wipe = false } = {}): Pro
   const run = async () => {
     for (; replica.status().stage.kind !== "member"; await pause(100)) {
       if (replica.status().stage.kind === "retired") await replica.reformat();
-      await replica.tryBootstrap?.(listOf(list));
+      await replica.tryBootstrap(listOf(list));
     }
   };
   run().catch((error: unknown) => expect(error).toMatchObject({ reason: "NOT_READY" }));

@@ -22,7 +22,7 @@ async function startClones(formattedBy: string | undefined) {
     await node.restart();
   }
   const initial = { members: toTargets(cluster.nodes), token: "" };
-  await Promise.all(cluster.nodes.map(async ({ replica }) => await replica.tryBootstrap?.(initial)));
+  await Promise.all(cluster.nodes.map(async ({ replica }) => await replica.tryBootstrap(initial)));
   return cluster;
 }
 

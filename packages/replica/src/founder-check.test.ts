@@ -119,7 +119,7 @@ it("a member calls a lost one while its poll waits for a quorum", async () => {
   await cluster.pause(1_000);
   const blank = await cluster.start("n1", { foundingWaitMs: 200 });
   // From its first frame on, the network reports that the address leads to another store.
-  await blank.replica.probe?.(cluster.node("n2").address, cluster.now() + 1_000);
+  await blank.replica.probe(cluster.node("n2").address, cluster.now() + 1_000);
   await cluster.pause(1_000);
   await expect(blank.replica.form()).rejects.toMatchObject({ reason: "STORE_MISMATCH" });
 });

@@ -245,9 +245,11 @@ async function runBankOperation(
   // Delayed sums are transactions, so that group commits also include read-only transactions.
   const isLockFree = input.kind === "sum" && delay === undefined;
   const contents =
-    (isLockFree ? await replica.readWithoutLocks?.(keys, deadline) : undefined) ??
-    (await replica.transact(keys, transform, deadline, undefined, (key, written) => {
-      if (wrote.length > 0 && written?.revision !== undefined) onRevision({ key, write: name, ...written });
+    (isLockFree ? await replica.internal.readWithoutLocks(keys, deadline) : undefined) ??
+    (await replica.transact(keys, transform, deadline, {
+      onKey: (key, written) => {
+        if (wrote.length > 0 && written?.revision !== undefined) onRevision({ key, write: name, ...written });
+      },
     }));
   for (const [key, current] of contents) {
     if (current?.tag !== undefined)

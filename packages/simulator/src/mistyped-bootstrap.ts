@@ -22,7 +22,7 @@ export async function bootstrapWithMistakes(options: ActorOptions): Promise<void
       // The call fails if the node is restarted.
       await cluster
         .call(node, async (replica) =>
-          stageOf(node) === "retired" ? replica.reformat() : replica.tryBootstrap?.(initial),
+          stageOf(node) === "retired" ? replica.reformat() : replica.tryBootstrap(initial),
         )
         .catch(() => undefined);
     }

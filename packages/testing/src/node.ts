@@ -106,7 +106,7 @@ export class TestNode {
     });
     if (!owner.alive) return;
     // The subscription above does not select keys with a TTL.
-    replica.index?.subscribe("ttl", () => owner.alive && onWrite());
+    replica.index.subscribe("ttl", () => owner.alive && onWrite());
     services.start(replica);
     const connection = inProcessConnection(new RpcServer(services), { isServing: () => services.health.isServing });
     this.running = { process: owner, services, leases, call: (...args) => connection.call(...args) };

@@ -64,7 +64,7 @@ export const budgets: readonly Mutant[] = [
     rule: "R28",
     breaks: "a small witness limits the leases of the voters",
     rewrites: [
-      { file: "packages/services/src/cluster/health/condition.ts", from: 'replica().role?.() === "voter"', to: "true" },
+      { file: "packages/services/src/cluster/health/condition.ts", from: 'replica().role() === "voter"', to: "true" },
     ],
     killer: byTest("packages/services/src/api/heap-budget.test.ts", "the witness has little memory"),
   },

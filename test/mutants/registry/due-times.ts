@@ -97,7 +97,7 @@ export const dueTimes: readonly Mutant[] = [
     rewrites: [
       {
         file: `${services}/cluster/health/readiness.ts`,
-        from: "index === undefined || index.status.isReady",
+        from: "index.status.isReady",
         to: "true",
       },
     ],
@@ -107,9 +107,7 @@ export const dueTimes: readonly Mutant[] = [
     name: "silent-voter-keeps-rank",
     rule: "R47",
     breaks: "every window of a backlog waits for a dead voter",
-    rewrites: [
-      { file: `${services}/store/leases/lease.ts`, from: "placement.isSilent?.(store) === true", to: "false" },
-    ],
+    rewrites: [{ file: `${services}/store/leases/lease.ts`, from: "placement.isSilent(store)", to: "false" }],
     killer: byTest(`${services}/store/leases/backlog.test.ts`, "does not wait for a dead voter"),
   },
 ];

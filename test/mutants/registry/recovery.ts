@@ -126,7 +126,7 @@ export const recovery: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/cluster/directory/directory.ts",
-        from: "const nowMs = replica().time?.();",
+        from: "const nowMs = replica().time();",
         to: "const nowMs = clock.wall?.();",
       },
     ],
@@ -137,7 +137,7 @@ export const recovery: readonly Mutant[] = [
     rule: "R74",
     breaks: "one slow clock shortens the invitation of a replaced voter",
     rewrites: [
-      { file: "packages/services/src/cluster/directory/directory.ts", from: "replica().timeAtMost?.() ?? ", to: "" },
+      { file: "packages/services/src/cluster/directory/directory.ts", from: "replica().timeAtMost() ?? ", to: "" },
     ],
     killer: byTest(expiry, "one clock is behind"),
   },

@@ -128,8 +128,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/store/base/cluster-time.ts",
-        from: "replica().timeAtMost?.();",
-        to: "replica().time?.();",
+        from: "replica().timeAtMost();",
+        to: "replica().time();",
       },
     ],
     killer: byTest(

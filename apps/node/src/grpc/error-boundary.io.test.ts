@@ -79,7 +79,7 @@ describe("R28: an exception fails only its own call", () => {
 
   it("while a session encodes a response", async () => {
     const { node, client } = await startNode();
-    Object.assign(node.replica(), { dominantOwner: vi.fn<() => undefined>().mockImplementationOnce(fail) });
+    Object.assign(node.replica().internal, { dominantOwner: vi.fn<() => undefined>().mockImplementationOnce(fail) });
     await expect(client.put("k", "w")).rejects.toMatchObject({ reason: "INTERNAL", outcome: "unknown" });
     expect(await client.get("k")).toMatchObject({ version: 2 });
   });

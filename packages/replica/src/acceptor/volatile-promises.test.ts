@@ -107,6 +107,6 @@ describe("M13: the first write of a key", () => {
     await cluster.pause(50);
     await cluster.put(n1, "k", "v");
     await cluster.pause(10);
-    expect(n3.replica.sizeAtHand?.("k")).toBeGreaterThan(0);
+    expect(n3.replica.internal.sizeAtHand("k")).toBeGreaterThan(0);
   });
 });

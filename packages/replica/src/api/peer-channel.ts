@@ -8,11 +8,11 @@ import type { Placement } from "./placement.ts";
  */
 export interface PeerChannel {
   /** Decides which member should run a transaction or a background task. */
-  readonly placement?: Placement;
+  readonly placement: Placement;
   /** Whether this node has competed with another for a key since `sinceMs`, or would encounter its lock now. */
   isContended(key: string, sinceMs: number): boolean;
   /** The typical latency of a Paxos prepare or accept phase on this node. Callers derive their timeouts from it. */
-  readonly phaseMs?: number;
+  readonly phaseMs: number;
   /** Whether the local cache shows that another member holds the Paxos promise for a key's next round. */
   isOwnedElsewhere(key: string): boolean;
   /** Whether the round trip to a member is short, as within one region. */
@@ -31,12 +31,12 @@ export interface PeerChannel {
    * Like {@link PeerChannel.send}, but waits until the deadline, and does not treat a timeout as a failure of the
    * member.
    */
-  ask?(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined>;
+  ask(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined>;
   /**
    * Like {@link PeerChannel.ask}, but also for a probed node with a blank store, whose `ChangeAssessor` serves the request.
    * Resolves with "declined" if the node does not serve it.
    */
-  askNode?(node: Member, request: Uint8Array, deadline: number): Promise<Uint8Array | "declined" | undefined>;
+  askNode(node: Member, request: Uint8Array, deadline: number): Promise<Uint8Array | "declined" | undefined>;
   /** Excludes a member from being the coordinator for a short time, for example because it is shutting down. */
   avoid(store: StoreId): void;
 }

@@ -33,7 +33,7 @@ export interface Placement {
    */
   rankOf(key: string, scoreOf?: (key: string, store: StoreId) => string | number): number | undefined;
   /** Whether another voter has sent nothing for two contention windows, although voters check each other every second. */
-  isSilent?(store: StoreId): boolean;
+  isSilent(store: StoreId): boolean;
   /** Records that this node runs a transaction for the member `user`, by default itself. Returns what to report to it. */
   recordUse(keys: readonly string[], user?: StoreId): KeySharing;
   /** Records what another member reported when it ran a transaction of this node. */

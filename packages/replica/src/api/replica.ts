@@ -23,7 +23,7 @@ import type { IndexStatus, Indexer, LocalIndex } from "./local-index.ts";
 import type { Intents } from "./intents.ts";
 import type { PeerChannel, PeerChannelHandler } from "./peer-channel.ts";
 import type { MemberReplicationLag } from "./replication-lag.ts";
-import type { Contents, Transform } from "./transaction.ts";
+import type { Contents, TransactOptions, Transform } from "./transaction.ts";
 import type { Watch, WatchQuery } from "./watching.ts";
 
 /** The size limits and timeouts of a replica. */
@@ -334,15 +334,13 @@ export type ReconfigureRequest = ChangeRequest;
 export interface Replica {
   /** Returns this node's local state, without contacting other nodes. */
   status(): ReplicaStatus;
-  /** Returns these fields of the status without computing the others. */
-  membership?(): Pick<ReplicaStatus, "cluster" | "configuration">;
   /**
    * Returns this node's current role, or undefined if its store is blank or retired. It is cheap enough to call for every
    * request. A witness or suspended voter rejects data operations and `reconfigure` with NOT_READY.
    */
-  role?(): Role | undefined;
+  role(): Role | undefined;
   /** Calls `listener` whenever the result of `role` changes. Returns a function that removes the listener. */
-  onRoleChange?(listener: (role: Role | undefined) => void): () => void;
+  onRoleChange(listener: (role: Role | undefined) => void): () => void;
   /**
    * Lists the registers in this node's own store, for debugging. No quorum is consulted, so the result may be stale or
    * not chosen. Reserved keys are omitted. Rejects an invalid query with INVALID_ARGUMENT.
@@ -359,11 +357,6 @@ export interface Replica {
     deadline: number,
     command?: Command<Output>,
   ): Promise<Applied<Output>>;
-  /**
-   * Like `change`, for a step that determines the outcome of an operation in progress. It also runs while the node drains,
-   * and after its suspension or removal, as the rounds of any operation in progress do.
-   */
-  changeInProgress?<Output>(key: string, change: Change<Output>, deadline: number): Promise<Applied<Output>>;
   /**
    * Reads a key linearizably, and resolves with undefined if it is absent. It uses a quorum read, and falls back to a
    * full round if that is inconclusive (R8). The payload may be a view of a larger buffer.
@@ -383,7 +376,7 @@ export interface Replica {
   /**
    * Reads several keys atomically, and omits absent ones. Busy keys are read in a read-only transaction; below
    * format level 2, it rejects with RANGE_CHANGED instead. Rejects with VALUE_TOO_LARGE if several values together exceed `bytesMax`.
-   * See `transact` for `shouldYield`.
+   * See {@link TransactOptions} for `shouldYield`.
    */
   readTogether(
     keys: readonly string[],
@@ -392,55 +385,24 @@ export interface Replica {
     shouldYield?: () => boolean,
   ): Promise<readonly ListedEntry[]>;
   /**
-   * Reads several keys atomically without locking them (R23). Resolves with undefined if they change meanwhile, if more
-   * than one is absent, or if `isWanted` returns false. `isWanted` is first given this node's unconfirmed copies, so that
-   * an unwanted read sends no messages. It must not modify them.
-   */
-  readWithoutLocks?(
-    keys: readonly string[],
-    deadline: number,
-    isWanted?: (contents: Contents) => boolean,
-  ): Promise<Contents | undefined>;
-  /**
    * Runs a serializable transaction on `keys`, and resolves with the output of the run of `transform` that committed
    * (R23).
-   *
-   * `onPrimary` is called before the promise resolves, with the new revision and version of the primary (lowest) key,
-   * if they are known. `onKey` is called likewise for every key, with undefined if they are unknown.
-   *
-   * `shouldYield` is called when the transaction conflicts with another node while it waits for its locks. If it
-   * returns true, the transaction rejects with OVERLOADED and is not applied, so that the caller can forward it over
-   * the {@link PeerChannel}.
-   *
-   * `newKeys` are the keys that probably do not exist yet. Their prepare phase starts without first searching the local
-   * store for a promise. A wrong hint costs at most that phase.
    */
   transact<Output>(
     keys: readonly string[],
     transform: Transform<Output>,
     deadline: number,
-    onPrimary?: (home: Omit<Applied<unknown>, "output">) => void,
-    onKey?: (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void,
-    shouldYield?: () => boolean,
-    newKeys?: readonly string[],
+    options?: TransactOptions,
   ): Promise<Output>;
   /** Sends requests to the member that coordinates conflicting transactions. */
-  readonly relay?: PeerChannel;
+  readonly relay: PeerChannel;
   /** The index of pending work in this node's store (R46). */
-  readonly index?: LocalIndex;
-  /** Orders writes behind the read-modify-writes that they would starve. */
-  readonly intents?: Intents;
+  readonly index: LocalIndex;
   /**
    * Requests the identity and stage of the node at an address, which need not be a member. Resolves with undefined if
    * it does not respond by the deadline.
    */
-  probe?(address: string, deadline: number): Promise<ProbeResponse | undefined>;
-  /**
-   * Resolves with the durations of the local store's last two syncs. Unless one ended less than `ageMsMax` ago, it first
-   * waits for a new one, or for the replica to stop. If that sync hangs, this node stops responding to probes and
-   * heartbeats. Never rejects.
-   */
-  probeDisk?(ageMsMax: number): Promise<readonly [previousMs: number, lastMs: number]>;
+  probe(address: string, deadline: number): Promise<ProbeResponse | undefined>;
   /** Watches a key range. The watch reports the current contents, then subsequent changes (R22). */
   watch(query: WatchQuery): Watch;
   /**
@@ -450,28 +412,14 @@ export interface Replica {
   cut(deadline: number, isWanted?: () => boolean): Promise<BackupSnapshot>;
   /**
    * Returns the cluster time: the Unix time in milliseconds that a majority of the members' clocks has reached, based
-   * on recent reports (R24). Undefined if there are too few reports, or if the clock has no `wall` method.
+   * on recent reports (R74). Undefined if there are too few reports, or if the clock has no `wall` method.
    */
-  time?(): number | undefined;
+  time(): number | undefined;
   /**
    * Returns an upper estimate of {@link Replica.time}, which differs if one member's clock is wrong and another's is
    * unknown. Compute an expiry time from this value, and compare it with `time()`.
    */
-  timeAtMost?(): number | undefined;
-  /** Returns the size of a key's value if it is cached on this node, and undefined otherwise. */
-  sizeAtHand?(key: string): number | undefined;
-  /** Returns how large a value in this node's store may be, or Infinity if that is unknown. This is a hint. */
-  sizeAtMost?(): number;
-  /**
-   * Whether a transaction on these keys is expected to take one round trip whichever node wrote them last, and a round
-   * trip costs more than the transaction's syncs (R50). This is a hint.
-   */
-  usesConditionalAccept?(keys: readonly string[]): boolean;
-  /**
-   * Returns the member to which this node currently forwards most of its writes. Undefined if there is none, or if it
-   * forwards few writes.
-   */
-  dominantOwner?(): Member | undefined;
+  timeAtMost(): number | undefined;
   /**
    * Creates a single-member cluster and resolves with its id. Rejects with STORE_MISMATCH unless the store is blank, and
    * if another cluster expects a member at this address. If that cluster calls only later, the replica stops with this
@@ -487,7 +435,7 @@ export interface Replica {
    * Calls {@link formWith} if this node is the founder, and otherwise checks that the founder is running. Repeat it on
    * every initial member until that is a member; {@link ReplicaStatus.bootstrapProblem} reports what it waits for.
    */
-  tryBootstrap?(initial: InitialCluster): Promise<void>;
+  tryBootstrap(initial: InitialCluster): Promise<void>;
   /**
    * Changes the cluster's members, and resolves with the resulting stable configuration. At the deadline it rejects
    * with OUTCOME_UNKNOWN while the change continues in the background; `status()` reports its progress. A dry run, or a
@@ -517,6 +465,51 @@ export interface Replica {
   drain(deadline: number): Promise<void>;
   /** Stops the replica immediately. Pending operations reject with their outcome. */
   close(): Promise<void>;
+  /** For `@quorate/services` only. Any release may change it. */
+  readonly internal: ReplicaInternals;
+}
+
+/** The tuning hints and shortcuts of a replica that the services use. They are not part of its interface. */
+export interface ReplicaInternals {
+  /** Returns these fields of the status without computing the others. */
+  membership(): Pick<ReplicaStatus, "cluster" | "configuration">;
+  /**
+   * Like {@link Replica.change}, for a step that determines the outcome of an operation in progress. It also runs while the node drains,
+   * and after its suspension or removal, as the rounds of any operation in progress do.
+   */
+  changeInProgress<Output>(key: string, change: Change<Output>, deadline: number): Promise<Applied<Output>>;
+  /**
+   * Reads several keys atomically without locking them (R23). Resolves with undefined if they change meanwhile, if more
+   * than one is absent, or if `isWanted` returns false. `isWanted` is first given this node's unconfirmed copies, so that
+   * an unwanted read sends no messages. It must not modify them.
+   */
+  readWithoutLocks(
+    keys: readonly string[],
+    deadline: number,
+    isWanted?: (contents: Contents) => boolean,
+  ): Promise<Contents | undefined>;
+  /** Orders writes behind the read-modify-writes that they would starve. */
+  readonly intents: Intents;
+  /**
+   * Resolves with the durations of the local store's last two syncs. Unless one ended less than `ageMsMax` ago, it first
+   * waits for a new one, or for the replica to stop. If that sync hangs, this node stops responding to probes and
+   * heartbeats. Never rejects.
+   */
+  probeDisk(ageMsMax: number): Promise<readonly [previousMs: number, lastMs: number]>;
+  /** Returns the size of a key's value if it is cached on this node, and undefined otherwise. */
+  sizeAtHand(key: string): number | undefined;
+  /** Returns how large a value in this node's store may be, or Infinity if that is unknown. This is a hint. */
+  sizeAtMost(): number;
+  /**
+   * Whether a transaction on these keys is expected to take one round trip whichever node wrote them last, and a round
+   * trip costs more than the transaction's syncs (R50). This is a hint.
+   */
+  usesConditionalAccept(keys: readonly string[]): boolean;
+  /**
+   * Returns the member to which this node currently forwards most of its writes. Undefined if there is none, or if it
+   * forwards few writes.
+   */
+  dominantOwner(): Member | undefined;
 }
 
 /** The initial members of a cluster, for {@link Replica.formWith}. */

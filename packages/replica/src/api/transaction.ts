@@ -1,4 +1,4 @@
-import type { Current } from "./change.ts";
+import type { Applied, Current } from "./change.ts";
 
 /** An atomic snapshot of a transaction's keys. An absent key maps to undefined. */
 export type Contents = ReadonlyMap<string, Current | undefined>;
@@ -41,3 +41,21 @@ export type Transform<Output> = (
   contents: Contents,
   nextRevisionOf?: (key: string) => string,
 ) => Resolution<Output> | Promise<Resolution<Output>>;
+
+/** The callbacks and hints of `Replica.transact`. */
+export interface TransactOptions {
+  /** Called before the promise resolves, with the new revision and version of the primary (lowest) key, if they are known. */
+  readonly onPrimary?: ((primary: Omit<Applied<unknown>, "output">) => void) | undefined;
+  /** Called likewise for every key, with undefined if they are unknown. That may happen after the promise resolves. */
+  readonly onKey?: ((key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void) | undefined;
+  /**
+   * Called when the transaction conflicts with another node while it waits for its keys. If it returns true, the
+   * transaction rejects with OVERLOADED and is not applied, so that the caller can forward it over the peer channel.
+   */
+  readonly shouldYield?: (() => boolean) | undefined;
+  /**
+   * The keys that probably do not exist yet. Their prepare phase starts without first searching the local store for a
+   * promise. A wrong hint costs at most that phase.
+   */
+  readonly newKeys?: readonly string[] | undefined;
+}

@@ -152,7 +152,7 @@ describe("operations forwarded by another node", () => {
   });
 
   it("are declined without being decoded if the receiver neither holds the key's promise nor is preferred", async () => {
-    node.replica.relay?.avoid(node.self.store);
+    node.replica.relay.avoid(node.self.store);
     await node.forward();
     expect(await takeReplies()).toEqual([{ kind: "declined" }]);
     expect(node.decodedCount()).toBe(0);

@@ -260,7 +260,7 @@ describe("a key whose operations are forwarded to a responsive node", () => {
   });
 
   it("is taken over after twelve operations without another writer once it has been contended", async () => {
-    node.replica.relay?.avoid(node.self.store);
+    node.replica.relay.avoid(node.self.store);
     expect(await countForwardsUntilTakeover((count) => count !== 1)).toBe(2 + 12);
   });
 

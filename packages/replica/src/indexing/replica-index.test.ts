@@ -67,7 +67,7 @@ async function start({ hasIndex = true, names = ["a"], windowEntriesMax = 1 } = 
   const limits = { pageEntriesMax: 4, windowEntriesMax, settleMs: 100 };
   cluster = await startVirtualCluster(names, 1, { attention, limits, store: stores.wrap });
   const node = cluster.node("a");
-  const index = () => node.replica.index!;
+  const index = () => node.replica.index;
   const put = (key: string | number, ...items: IndexItem[]) => cluster.put(node, `w/${key}`, JSON.stringify(items));
   const fill = (length: number) => Promise.all(Array.from({ length }, (_, at) => put(10 + at, { queue, order: at })));
   const ready = () => index().whenReady(cluster.now() + 10_000);

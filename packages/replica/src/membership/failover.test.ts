@@ -71,7 +71,7 @@ describe("failover in a cluster of two voters and a witness", () => {
     const command = { ...incrementCommand, encode: () => new Uint8Array(900_000) };
     const write = a.replica.change("k", increment, deadline, command);
     await cluster.until("the write is forwarded", () => isForwarded);
-    const request = a.replica.relay?.send(b.replica.status().store, Uint8Array.of(1), deadline);
+    const request = a.replica.relay.send(b.replica.status().store, Uint8Array.of(1), deadline);
     const ends = [write, request].map(async (pending) => (await pending, cluster.now()));
     await cluster.untilLayout(withoutB, a);
     const suspendedAtMs = cluster.now();
@@ -135,7 +135,7 @@ describe("failover in a cluster of two voters and a witness", () => {
     cluster.network.cut(a.address, b.address);
     await cluster.pause(6 * failoverMs);
     expect([a, b, w].map(epochOf)).toEqual([epoch + 1, epoch + 1, epoch + 1]);
-    const [survivor, deposed] = a.replica.role?.() === "voter" ? [a, b] : [b, a];
+    const [survivor, deposed] = a.replica.role() === "voter" ? [a, b] : [b, a];
     await cluster.put(survivor, "k", "1");
     await expect(cluster.get(deposed, "k")).rejects.toMatchObject({
       reason: "NOT_READY",
@@ -206,7 +206,7 @@ describe("restoring a suspended voter", () => {
     const cluster = await startWitnessCluster(10);
     const { a, b, w } = cluster;
     const roles: (Role | undefined)[] = [];
-    b.replica.onRoleChange?.((role) => roles.push(role));
+    b.replica.onRoleChange((role) => roles.push(role));
     await Promise.all([cluster.put(a, "kept", "old"), cluster.put(a, "deleted", "old")]);
     cluster.isolate(b);
     await Promise.all([cluster.put(a, "kept", "new"), cluster.put(a, "added", "new"), cluster.remove(a, "deleted")]);

@@ -250,7 +250,7 @@ describe("a node that was started as a witness", () => {
       message: expect.stringContaining("was started as a witness"),
     });
     await addMember(a.replica, { ...w, role: "witness" }, Number.POSITIVE_INFINITY);
-    expect(w.replica.role?.()).toBe("witness");
+    expect(w.replica.role()).toBe("witness");
   });
 });
 

@@ -186,11 +186,11 @@ describe("the oldest ticket goes first (R39)", () => {
 describe("intents (R39)", () => {
   async function declareAtN3(ttlMs: number) {
     const { cluster, n1, n3, timeOf } = await start(() => 4);
-    const intent = n3.replica.intents?.create();
+    const intent = n3.replica.internal.intents.create();
     intent?.declare(["a"], ttlMs);
     await cluster.pause(10);
     const waitAtN1 = (key: string, timeoutMs = 10_000) =>
-      timeOf(Promise.resolve(n1.replica.intents?.waitFor([key], timeoutMs)));
+      timeOf(Promise.resolve(n1.replica.internal.intents.waitFor([key], timeoutMs)));
     return { cluster, n1, n3, intent, timeOf, waitAtN1 };
   }
 
@@ -204,7 +204,7 @@ describe("intents (R39)", () => {
 
   it("mark their keys as contended at the other nodes", async () => {
     const { n1, n3 } = await declareAtN3(1_000);
-    expect([n1, n3].map(({ replica }) => replica.relay?.placement?.isContended("a"))).toEqual([true, false]);
+    expect([n1, n3].map(({ replica }) => replica.relay.placement.isContended("a"))).toEqual([true, false]);
   });
 
   it("expire within 4 s if their node crashes", async () => {

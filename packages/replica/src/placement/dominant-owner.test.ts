@@ -42,7 +42,7 @@ describe("the member to which a node forwards most of its writes (dominantOwner)
         await replica.change("k", increment, endMs + 5_000, incrementCommand);
         await cluster.pause(5);
       }
-      return replica.dominantOwner?.()?.node;
+      return replica.internal.dominantOwner()?.node;
     });
     const named = await Promise.all(writers);
     const owner = cluster.nodes[named.indexOf(undefined)]?.node;

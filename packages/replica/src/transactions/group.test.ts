@@ -88,7 +88,7 @@ describe.each([
       append("ab", "1"),
       transact(["a", "b"], readOnly),
       append("ab", "2"),
-      n3.replica.transact(["a", "b"], appendToAll("3"), cluster.now() + 5_000, undefined, reported.set.bind(reported)),
+      n3.replica.transact(["a", "b"], appendToAll("3"), cluster.now() + 5_000, { onKey: reported.set.bind(reported) }),
       transact(["a", "b"], readOnly),
     ]);
     expect(commitCount()).toBe(1);
@@ -134,7 +134,7 @@ describe.each([
       errorOf(transact(["a", "b"], mutateAndFail)),
       errorOf(transact(["a", "b"], () => Promise.reject(error))),
       errorOf(transact(["a", "b"], () => ({ writes: new Map([["c", encodeText("x")]]), output: 0 }))),
-      errorOf(n3.replica.transact(["a", "b"], readOnly, cluster.now() + 5_000, fail)),
+      errorOf(n3.replica.transact(["a", "b"], readOnly, cluster.now() + 5_000, { onPrimary: fail })),
       append("ac", "2"),
     ]);
     expect(results.slice(1)).toMatchObject([error, error, { reason: "INVALID_ARGUMENT" }, error, ["1", ""]]);

@@ -20,7 +20,7 @@ async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
   const deadline = () => cluster.now() + 5_000;
   const write = (keys: string, text: string) => n3.replica.transact(keys.split(""), writeAll(text), deadline());
   const contentsOf = (keys: string, isWanted?: (contents: Contents) => boolean) =>
-    n3.replica.readWithoutLocks!(keys.split(""), deadline(), isWanted);
+    n3.replica.internal.readWithoutLocks(keys.split(""), deadline(), isWanted);
   const read = (...args: Parameters<typeof contentsOf>) =>
     contentsOf(...args).then((found) => found && joinTexts(found));
   /** Runs a task once, while the next group is paused at a failpoint. */

@@ -66,7 +66,7 @@ export class LockFreeReader {
     this.#options = options;
   }
 
-  /** Reads several keys atomically without locking them. Implements `Replica.readWithoutLocks`. */
+  /** Reads several keys atomically without locking them. Implements `ReplicaInternals.readWithoutLocks`. */
   async read(
     keys: readonly string[],
     deadline: number,

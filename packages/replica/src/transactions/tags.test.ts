@@ -43,7 +43,7 @@ it("transact reports the new revision and version of the primary key", async () 
     const reported: unknown[] = [];
     const onPrimary = (primary: { readonly revision: string | undefined; readonly version: number }) =>
       void reported.push(primary);
-    await n1.replica.transact(keys, writeTagged(keys, "tag"), cluster.now() + 10_000, onPrimary);
+    await n1.replica.transact(keys, writeTagged(keys, "tag"), cluster.now() + 10_000, { onPrimary });
     const primary = await n2.replica.read(keys.toSorted()[0] as string, cluster.now() + 10_000);
     expect(reported).toEqual([expect.objectContaining({ revision: primary?.revision, version: 1 })]);
   }
@@ -58,7 +58,7 @@ it("transact reports the revision that it wrote for each key, even if the key wa
     reported.set(key, result?.revision);
   };
   const keys = ["a", "b"];
-  await n1.replica.transact(keys, writeTagged(keys, "tag"), cluster.now() + 10_000, undefined, onKey);
+  await n1.replica.transact(keys, writeTagged(keys, "tag"), cluster.now() + 10_000, { onKey });
   await cluster.remove(n2, "b");
   await cluster.put(n2, "b", "another one");
   await cluster.until("all keys are reported", () => reported.size === 2);

@@ -17,7 +17,7 @@ describe("a local transaction that is withdrawn to be forwarded to the coordinat
     });
     const transform = () => ({ writes: new Map(), output: undefined });
     const outcome = transactions
-      .run(["a", "b"], transform, 1_000, undefined, () => true)
+      .run(["a", "b"], transform, 1_000, { shouldYield: () => true })
       .catch((error: unknown) => error);
     await clock.advance(10);
     transactions.onLostBallot("b");

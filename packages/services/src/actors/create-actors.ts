@@ -155,7 +155,7 @@ function startSchedulers(node: ActorContext & AuthContext): void {
     index: localIndex(node),
     // Without code, as just after a start, the node could only postpone the overdue alarms, which loses their order.
     rankOf: (register) => (node.machines.size === 0 ? undefined : rankOf(node, register)),
-    time: () => node.replica().time?.(),
+    time: () => node.replica().time(),
     phaseMs: () => phaseLatencyMs(node),
     hasSeveralMachines: () => node.machines.size > 1,
     load: (register) => node.registerBudget.load(register),

@@ -110,7 +110,7 @@ it.each([
   ];
   for (const change of changes) await updateUsers(sender, change, operator, clock.now() + 5_000);
   const declare = vi.fn<Intent["declare"]>();
-  vi.spyOn(coordinator.replica().intents!, "create").mockReturnValue({ declare, withdraw: () => {} });
+  vi.spyOn(coordinator.replica().internal.intents, "create").mockReturnValue({ declare, withdraw: () => {} });
   const compare = ["a", "b"].map(
     (key) => ({ key, machine: "", id: "", result: "EQUAL", target: { kind: "absent" } }) as const,
   );

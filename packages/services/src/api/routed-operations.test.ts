@@ -25,9 +25,9 @@ async function setUp(contendedPrefix?: string) {
   const { clock, nodes } = cluster;
   const [coordinator, sender] = nodes;
   await grantLease(coordinator, { id: "l", ttlMs: 60_000 }, deadlineOf(coordinator));
-  const relay = sender.replica().relay!;
+  const relay = sender.replica().relay;
   if (contendedPrefix !== undefined)
-    vi.spyOn(relay.placement!, "isContended").mockImplementation((key) => key.startsWith(contendedPrefix));
+    vi.spyOn(relay.placement, "isContended").mockImplementation((key) => key.startsWith(contendedPrefix));
   return { cluster, clock, nodes, coordinator, sender, relay };
 }
 

@@ -132,7 +132,7 @@ export function createCluster(
     },
     followRole() {
       role.refresh();
-      base.replica().onRoleChange?.(() => base.clock.defer(() => role.refresh()));
+      base.replica().onRoleChange(() => base.clock.defer(() => role.refresh()));
     },
     start() {
       health.start();

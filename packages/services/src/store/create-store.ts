@@ -134,9 +134,9 @@ function createStoreServices(node: LocalNode, options: StoreOptions, above: Stor
     lockMaintenance,
     listLocks: listLocksOfLease,
     router: new Router(),
-    priorities: new RetryPriorities(clock, () => attached()?.intents),
+    priorities: new RetryPriorities(clock, () => attached()?.internal.intents),
     instanceSteps: above.instanceSteps,
-    delayedWrites: new DelayedWrites(clock, () => attached()?.intents),
+    delayedWrites: new DelayedWrites(clock, () => attached()?.internal.intents),
     watchers: new Watchers(),
   };
 }

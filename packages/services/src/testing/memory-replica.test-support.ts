@@ -7,12 +7,14 @@ import {
   type Command,
   type Current,
   type LocalIndex,
+  type PeerChannel,
   type Replica,
   type ReplicaStatus,
   type Watch,
   type WatchQuery,
   defaultReplicaLimits,
   openReplica,
+  placementTuning,
 } from "@quorate/replica";
 import { type MemoryDisk, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
 import { onTestFinished } from "vitest";
@@ -63,6 +65,32 @@ await bootstrapped.form();
 export const initialStatus: ReplicaStatus = bootstrapped.status();
 await bootstrapped.close();
 
+/** The peer channel of a node without peers. Unlike the real one, it does not depend on measured latencies. */
+function createLoneChannel(): PeerChannel {
+  return {
+    placement: {
+      windowMs: placementTuning.windowMsMin,
+      transactionMs: 0,
+      preferred: () => initialStatus.store,
+      isContended: () => false,
+      ownerOf: () => undefined,
+      rankOf: () => 0,
+      isSilent: () => false,
+      recordUse: () => "alone",
+      recordReport: () => {},
+    },
+    phaseMs: 0,
+    isContended: () => false,
+    isOwnedElsewhere: () => false,
+    isNear: () => true,
+    coordinator: () => undefined,
+    send: async () => undefined,
+    ask: async () => undefined,
+    askNode: async () => "declined",
+    avoid: () => {},
+  };
+}
+
 /**
  * A real replica on an in-memory store: n1, the only member of its cluster. This wrapper records calls and injects
  * failures, and a test can replace any method. Create it inside a test, which closes it when it finishes.
@@ -91,7 +119,7 @@ export class MemoryReplica implements Replica {
     };
     const opening = openReplicaOnDisk(bootstrappedDisk.clone(), stored, (...args) => this.dueOf(...args));
     this.#opening = opening.then(async (opened) => {
-      await opened.index?.whenReady(Number.POSITIVE_INFINITY);
+      await opened.index.whenReady(Number.POSITIVE_INFINITY);
       return (this.#opened = opened);
     });
     onTestFinished(() => this.close());
@@ -140,8 +168,8 @@ export class MemoryReplica implements Replica {
   readTogether: Replica["readTogether"] = async (keys, bytesMax, deadline) =>
     (await this.#admit(deadline)).readTogether(keys, bytesMax, deadline);
 
-  transact: Replica["transact"] = async (keys, transform, deadline, ...callbacks) =>
-    (await this.#admit(deadline)).transact(keys, transform, deadline, ...callbacks);
+  transact: Replica["transact"] = async (keys, transform, deadline, options) =>
+    (await this.#admit(deadline)).transact(keys, transform, deadline, options);
 
   watch(query: WatchQuery): Watch {
     const admitted = this.#admit(Number.POSITIVE_INFINITY);
@@ -155,9 +183,31 @@ export class MemoryReplica implements Replica {
     };
   }
 
-  time = (): number | undefined => this.#opened?.time?.();
+  /** No hint or shortcut applies, so every read and write reaches the methods above. */
+  readonly internal: Replica["internal"] = {
+    membership: () => this.status(),
+    changeInProgress: (key, change, deadline) => this.change(key, change, deadline),
+    readWithoutLocks: async () => undefined,
+    intents: {
+      isEmpty: true,
+      create: () => ({ declare: () => {}, withdraw: () => {} }),
+      waitFor: () => undefined,
+    },
+    probeDisk: async () => [0, 0],
+    sizeAtHand: () => undefined,
+    sizeAtMost: () => Number.POSITIVE_INFINITY,
+    usesConditionalAccept: () => false,
+    dominantOwner: () => undefined,
+  };
+
+  readonly relay: PeerChannel = createLoneChannel();
+  role: Replica["role"] = () => this.status().role;
+  onRoleChange: Replica["onRoleChange"] = () => () => {};
+  probe: Replica["probe"] = async () => undefined;
+  tryBootstrap: Replica["tryBootstrap"] = async (initial) => (await this.#opening).tryBootstrap(initial);
+  time = (): number | undefined => this.#opened?.time();
   /** Known before the replica is open: operations that wait for the time resume in no particular order. */
-  timeAtMost = (): number | undefined => (this.#opened === undefined ? Date.now() : this.#opened.timeAtMost?.());
+  timeAtMost = (): number | undefined => (this.#opened === undefined ? Date.now() : this.#opened.timeAtMost());
   inspect: Replica["inspect"] = async (query) => (await this.#opening).inspect(query);
   cut: Replica["cut"] = async (...rest) => (await this.#opening).cut(...rest);
   form: Replica["form"] = async () => (await this.#opening).form();

@@ -22,8 +22,8 @@ it("serveReplica takes a node's certificate for a peer, but not a client's from 
   };
   const own = await issue("node", { subject: "CN=node", issuer: ca });
   const [target, peer] = [await serve("a", own), await serve("b", own)];
-  expect(await peer.replica.probe?.(target.address, deadlineIn(hangMs))).toMatchObject({ node: "a" });
+  expect(await peer.replica.probe(target.address, deadlineIn(hangMs))).toMatchObject({ node: "a" });
   const client = await serve("c", await issue("client", { subject: "CN=client", issuer: ca, usages: ["clientAuth"] }));
-  void client.replica.probe?.(target.address, deadlineIn(hangMs)).catch(() => undefined);
+  void client.replica.probe(target.address, deadlineIn(hangMs)).catch(() => undefined);
   await eventually(() => expect(refusals.join()).toContain("lacks the extended key usage serverAuth"));
 });

@@ -193,7 +193,7 @@ async function updateAsSoleVoter(
 function createLocator(bootstrap: Bootstrap): Locator {
   const { replica, options } = bootstrap;
   return {
-    storeAt: async (url) => (await replica.probe?.(url, performance.now() + 2 * replicaLimits(options).roundMs))?.store,
+    storeAt: async (url) => (await replica.probe(url, performance.now() + 2 * replicaLimits(options).roundMs))?.store,
     async advertisementAt(url) {
       const list = await fetchMembers(url, bootstrap, await readMemberToken(options.dataDirectory));
       const responder = list?.members.find(({ name }) => name === list.header?.member);

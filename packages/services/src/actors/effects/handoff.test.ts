@@ -41,7 +41,7 @@ it("an effect for a worker that does not poll again goes to another worker as it
 
 it("a node on a slow network keeps an effect longer for its worker's next poll", async () => {
   const jobs = await JobCluster.start();
-  vi.spyOn(jobs.nodes.node("a").replica().relay!, "phaseMs", "get").mockReturnValue(300);
+  vi.spyOn(jobs.nodes.node("a").replica().relay, "phaseMs", "get").mockReturnValue(300);
   await jobs.startEffects("first", { x: {} });
   await jobs.claimOne("a", { ...worker, limit: 10 });
   await jobs.startEffects("1", { x: {} });

@@ -1,6 +1,5 @@
 import { defineMachine } from "@quorate/machine";
 import { services } from "@quorate/protos/codecs";
-import type { Replica } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { execute, readState } from "./execute.ts";
@@ -38,7 +37,7 @@ async function start(isCached: boolean, work: object = {}) {
   const run = (id: string, transition: string, input?: object) =>
     execute(node, { machine: "doc", id, transition, input }, node.clock.now() + 5_000);
   for (const id of ids) await run(id, "create", work);
-  const [replica, inUse, peak] = [node.replica() as Required<Replica>, new Set<string>(), { count: 0 }];
+  const [replica, inUse, peak] = [node.replica(), new Set<string>(), { count: 0 }];
   const track = async <Result>(keys: readonly string[], task: () => Promise<Result>): Promise<Result> => {
     const large = keys.filter((key) => /\/d\d+$/.test(key));
     for (const key of large) inUse.add(key);
@@ -49,7 +48,7 @@ async function start(isCached: boolean, work: object = {}) {
   const [change, transact] = [replica.change.bind(replica), replica.transact.bind(replica)];
   vi.spyOn(replica, "change").mockImplementation((key, ...rest) => track([key], () => change(key, ...rest)));
   vi.spyOn(replica, "transact").mockImplementation((keys, ...rest) => track(keys, () => transact(keys, ...rest)));
-  if (!isCached) vi.spyOn(replica, "sizeAtHand").mockReturnValue(undefined);
+  if (!isCached) vi.spyOn(replica.internal, "sizeAtHand").mockReturnValue(undefined);
   const call = <Request, Response>(method: Parameters<typeof callUnary<Request, Response>>[1], request: object) =>
     callUnary(nodes.connectionTo("a"), method, request as Request, 60_000, {}).response;
   const ticksOf = async (id: string) => ((await readState(node, "doc", id, Infinity)).state as { ticks: number }).ticks;

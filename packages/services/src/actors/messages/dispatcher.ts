@@ -102,7 +102,7 @@ export class MessageDispatcher {
         if (ownRank === undefined) return undefined;
         if (this.#routes.findByName(name)?.isOwn === true) return 0;
         // The transaction coordinator ranks first, because it also delivers the messages of contended registers.
-        return node.replica().relay?.coordinator() === undefined ? 1 : ownRank + 2;
+        return node.replica().relay.coordinator() === undefined ? 1 : ownRank + 2;
       },
       phaseMs: () => phaseLatencyMs(node),
       // The task is not awaited: querying the other voters is slow while one is down, and must not occupy the
@@ -243,7 +243,10 @@ export class MessageDispatcher {
   }
 
   #startBatches(node: MachineContext): void {
-    const limits = { bytesMax: node.valueBytesMax / 2, sizeOf: (key: string) => node.replica().sizeAtHand?.(key) };
+    const limits = {
+      bytesMax: node.valueBytesMax / 2,
+      sizeOf: (key: string) => node.replica().internal.sizeAtHand(key),
+    };
     while (!this.#isStopped && this.#committing < committingMax) {
       if (this.#active >= activeMax || this.#activeBytes >= activeBytesMax) return;
       const batch = this.#ready.take(limits);

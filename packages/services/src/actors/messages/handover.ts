@@ -1,6 +1,5 @@
 import { BoundedMap } from "@quorate/primitives";
 import { placementTuning } from "@quorate/replica";
-import { contentionWindowMs } from "../../store/base/deadline.ts";
 import { encodeCommand } from "../../store/base/commands.ts";
 import type { BaseContext } from "../../store/base/context.ts";
 import { peerProtocol } from "../../store/base/peer-protocols.ts";
@@ -41,7 +40,7 @@ export class Handovers {
     const nowMs = clock.now();
     const register = Buffer.from(request.subarray(1)).toString();
     const isNew = (this.#adoptedUntilMs.get(register) ?? 0) <= nowMs;
-    this.#adoptedUntilMs.set(register, nowMs + contentionWindowMs(replica().relay));
+    this.#adoptedUntilMs.set(register, nowMs + replica().relay.placement.windowMs);
     return isNew ? this.#routes.findByRegister(register) : [];
   }
 
@@ -50,12 +49,12 @@ export class Handovers {
     const nowMs = clock.now();
     const previous = this.#requested.get(register);
     const isRecent = (ms: number): boolean => previous !== undefined && nowMs - previous.atMs < ms;
-    const windowMs = contentionWindowMs(relay);
+    const windowMs = relay.placement.windowMs;
     if (isRecent(previous?.isRefused === true ? windowMs : refreshMs)) return previous?.isRefused === false;
-    const coordinator = relay?.coordinator();
-    if (relay === undefined || coordinator === undefined) return false;
+    const coordinator = relay.coordinator();
+    if (coordinator === undefined) return false;
     const isHandedOver = previous?.isRefused === false && isRecent(waitFraction * windowMs);
-    if (!isHandedOver && relay.placement?.isContended(register) !== true) return false;
+    if (!isHandedOver && !relay.placement.isContended(register)) return false;
     const entry = { atMs: nowMs, isRefused: false };
     this.#requested.set(register, entry);
     const request = encodeCommand(peerProtocol.handover, Buffer.from(register));

@@ -170,7 +170,7 @@ describe("R33: message delivery in a cluster", () => {
     const actors = await ActorCluster.start(names);
     const phaseMs = 600;
     for (const name of names)
-      vi.spyOn(actors.cluster.node(name).replica().relay!, "phaseMs", "get").mockReturnValue(phaseMs);
+      vi.spyOn(actors.cluster.node(name).replica().relay, "phaseMs", "get").mockReturnValue(phaseMs);
     actors.cluster.node("a").messages.stop();
     await actors.run("s", { send: [["r", { note: "1" }]] });
     const sentAt = actors.cluster.now();

@@ -96,7 +96,7 @@ it("R34: a start shortens the long default deadline that is stored for a worker 
   await jobs.claimOne();
   await jobs.claimOne("a", { types: ["slow"] });
   // The stored deadline is a whole `timeoutMs` away.
-  const now = jobs.nodes.node("a").replica().time?.() ?? 0;
+  const now = jobs.nodes.node("a").replica().time() ?? 0;
   await updateEffects(
     jobs.nodes.node("a"),
     "machine/job/1",

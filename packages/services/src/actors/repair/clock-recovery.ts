@@ -40,7 +40,7 @@ export class ClockRecovery {
       isReady: () => isVoter() && this.#settledTime() !== undefined,
       // Without evidence of a wrong clock, an instance whose next alarm is near is not read before that alarm (R47).
       skips: ({ queue, order }) =>
-        queue === alarmQueue && !this.#hasSteppedBack && order < (node.replica().time?.() ?? 0) + clockErrorMsMin,
+        queue === alarmQueue && !this.#hasSteppedBack && order < (node.replica().time() ?? 0) + clockErrorMsMin,
       visit: (register) => node.taskErrors.observe("check due times", this.#check(register), { register }),
     });
     this.#timer = new Timer(node.clock, () => {
@@ -58,7 +58,7 @@ export class ClockRecovery {
 
   /** Checks whether the cluster time has stepped back. */
   sample(): void {
-    const [time, nowMs] = [this.#node.replica().time?.(), this.#node.clock.now()];
+    const [time, nowMs] = [this.#node.replica().time(), this.#node.clock.now()];
     if (time === undefined) return;
     const offsetMs = time - nowMs;
     this.#peakOffsetMs = Math.max(this.#peakOffsetMs, offsetMs);
@@ -72,7 +72,7 @@ export class ClockRecovery {
   /** Called when the local store has written an instance. */
   stored(register: string, current: Current | undefined): void {
     if (!this.#delayed.has(register)) return;
-    if (findDelayedAlarm(parseTag(current?.tag), this.#node.replica().time?.() ?? 0) === undefined)
+    if (findDelayedAlarm(parseTag(current?.tag), this.#node.replica().time() ?? 0) === undefined)
       this.#delayed.delete(register);
   }
 
@@ -83,7 +83,7 @@ export class ClockRecovery {
 
   #settledTime(): number | undefined {
     this.sample();
-    return this.#behindSince === undefined ? this.#node.replica().time?.() : undefined;
+    return this.#behindSince === undefined ? this.#node.replica().time() : undefined;
   }
 
   async #check(register: string): Promise<void> {

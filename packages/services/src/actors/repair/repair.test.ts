@@ -121,7 +121,7 @@ it.each(["paused", "failed"])("lists each %s instance once, in pages", async (co
   for (const id of ["1", "2", "3"]) await jobs.nodes.call("b", Instance.Pause, { machine: "job", id });
   await jobs.sleep(1_000);
   // The store of b has a pause of instance 0 that was never chosen.
-  const index = jobs.nodes.node("b").replica().index!;
+  const index = jobs.nodes.node("b").replica().index;
   const first = (await index.page({ queue: "instance/paused", entriesMax: 1 })).at(0);
   vi.spyOn(index, "page").mockResolvedValueOnce([{ ...first!, key: "machine/job/0" }, first!]);
   const ids: string[] = [];

@@ -17,7 +17,7 @@ const counter = defineMachine({
 async function retryWithReorderedInput(): Promise<unknown> {
   const { clock, nodes } = await startRoutedCluster({ machines: [counter] });
   const [, sender] = nodes;
-  vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay?.coordinator());
+  vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay.coordinator());
   const send = (inputJson: string) => {
     const step = { kind: "execute", machine: "counter", id: "a", transition: "add", inputJson } as const;
     const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };

@@ -19,7 +19,9 @@ const denied: SessionResult = {
 function send(address: string | undefined, results: readonly SessionResult[]): readonly Buffer[] {
   const deferred: (() => void)[] = [];
   const messages: Buffer[] = [];
-  const replica = { status: () => ({}), dominantOwner: () => (address === undefined ? undefined : { address }) };
+  const replica = {
+    internal: { membership: () => ({}), dominantOwner: () => (address === undefined ? undefined : { address }) },
+  };
   const answering = { usage: { bytesMax: 2 ** 20 }, lend: () => () => {} };
   const services = {
     name: "n1",

@@ -85,7 +85,7 @@ export class SessionResponses {
 
   #addOwnerHint(): void {
     this.#hasWrite = true;
-    const owner = this.#services.replica().dominantOwner?.();
+    const owner = this.#services.replica().internal.dominantOwner();
     if (owner !== undefined) writeOwnerUrl(this.#writer, owner.address);
   }
 

@@ -92,7 +92,7 @@ describe("a membership change", () => {
 
   it("allows for the time to connect over a slow network", async () => {
     const cluster = await setUp("abc", "d");
-    vi.spyOn(cluster.node("a").replica().relay!, "phaseMs", "get").mockReturnValue(300);
+    vi.spyOn(cluster.node("a").replica().relay, "phaseMs", "get").mockReturnValue(300);
     for (const name of "abc") {
       const { replica, clock } = cluster.node(name);
       const probe = replica().probe!.bind(replica());
@@ -168,7 +168,7 @@ describe("a membership change", () => {
 
   it("judges nodes that decline surveys by the reports of the others", async () => {
     const cluster = await setUp("abc", "d");
-    const relay = cluster.node("a").replica().relay!;
+    const relay = cluster.node("a").replica().relay;
     const askNode = relay.askNode!.bind(relay);
     relay.askNode = async (member, ...rest) => (member.node === "b" ? askNode(member, ...rest) : "declined");
     inject(cluster, "b-c");

@@ -51,6 +51,6 @@ export function conditionOf({ diskCheck, code, version, deployment, heap, replic
     deployment: deployment?.condition(),
     machines: versionsOf(code.reported),
     fingerprintMethod: `${version} ${code.isReloadable ? "files" : "inline"}`,
-    storedBytesMax: replica().role?.() === "voter" ? heap?.storedBytesMax : undefined,
+    storedBytesMax: replica().role() === "voter" ? heap?.storedBytesMax : undefined,
   };
 }

@@ -58,10 +58,9 @@ export class DiskCheck {
 
   /** Starts a probe unless one is in progress. Resolves when it has ended, or has lasted for `limitMs`. */
   async #probe(replica: Replica, ageMsMax: number, limitMs: number): Promise<void> {
-    if (replica.probeDisk === undefined) return;
     if (this.#startedAt === undefined) {
       this.#startedAt = this.#clock.now();
-      void replica.probeDisk(ageMsMax).then((durations) => this.#finish(durations));
+      void replica.internal.probeDisk(ageMsMax).then((durations) => this.#finish(durations));
     }
     // A timer can fire slightly early, and the disk would then pass.
     for (const startedAt = this.#startedAt; this.#startedAt === startedAt && this.#pendingMs < limitMs; ) {

@@ -62,7 +62,7 @@ export class SharedProbes {
   async #send(address: string, target: Target, timeoutMs: number): Promise<ProbeResult> {
     const { clock, replica } = this.#node;
     const sentAtMs = clock.now();
-    const result = await replica().probe?.(address, sentAtMs + timeoutMs);
+    const result = await replica().probe(address, sentAtMs + timeoutMs);
     target.reached = result && { sentAtMs, result };
     if (result !== undefined) {
       const { store } = result;

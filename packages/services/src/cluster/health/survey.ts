@@ -91,7 +91,6 @@ export async function askForReport(
   waitMs: number,
 ): Promise<MemberReport | "declined" | undefined> {
   const { relay } = node.replica();
-  if (relay?.askNode === undefined) return "declined";
   const response = await relay.askNode(observer, encodeTagged(peerProtocol.survey, request), node.clock.now() + waitMs);
   if (typeof response !== "object") return response;
   try {
@@ -132,13 +131,13 @@ export async function runSurvey(
   const own = probeAll(node, request);
   const requestReport = async ({ store, address }: Member, index: number): Promise<SurveyResponse> => {
     if (store === self) return await own;
-    const pending = node.replica().relay?.ask?.(store, encoded, deadline);
+    const pending = node.replica().relay.ask(store, encoded, deadline);
     // Waiting for a member that failed this node's probe would double the duration. If its disk is the cause, its
     // condition arrives at about the same time.
     const mayExplain = options.condition !== undefined && !node.host.unreached().includes(address);
     // A shared probe can time out sooner than those of the member.
     const graceMs = () => options.timeoutMs / 4 + (options.ageMsMax ? Math.max(0, probedAt - node.clock.now()) : 0);
-    const grace = () => (mayExplain && pending ? withTimeout(node.clock, graceMs(), pending) : undefined);
+    const grace = () => (mayExplain ? withTimeout(node.clock, graceMs(), pending) : undefined);
     const response = await Promise.race([
       pending,
       own.then((ownReport) => (ownReport?.reached[index] ? pending : grace())),

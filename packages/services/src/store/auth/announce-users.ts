@@ -1,4 +1,3 @@
-import { contentionWindowMs } from "../base/deadline.ts";
 import type { BaseContext } from "../base/context.ts";
 import { askOtherVoters, peerProtocol } from "../base/peer-protocols.ts";
 import type { AuthContext } from "./context.ts";
@@ -13,7 +12,7 @@ const retries = 2;
  */
 export async function announceUsersChange(node: BaseContext, deadline: number): Promise<void> {
   // The change is already committed, so a voter that is down must not make the request time out.
-  const timeoutMs = Math.min(contentionWindowMs(node.replica().relay), (deadline - node.clock.now()) / 2);
+  const timeoutMs = Math.min(node.replica().relay.placement.windowMs, (deadline - node.clock.now()) / 2);
   await askOtherVoters(node, usersChanged, timeoutMs, retries);
 }
 

@@ -5,7 +5,7 @@ import type { BaseContext } from "./context.ts";
 
 /** The wall-clock time that a majority of the members have reached. It determines when alarms are due (R74). */
 export function clusterTime({ replica, clock }: BaseContext): number {
-  return Math.floor(replica().time?.() ?? clock.wall?.() ?? clock.now());
+  return Math.floor(replica().time() ?? clock.wall?.() ?? clock.now());
 }
 
 /**
@@ -14,7 +14,7 @@ export function clusterTime({ replica, clock }: BaseContext): number {
  */
 export function latestClusterTime({ replica, clock, requestTimeoutMs }: BaseContext): number {
   const own = clock.wall?.() ?? clock.now();
-  const estimate = replica().timeAtMost?.() ?? own;
+  const estimate = replica().timeAtMost() ?? own;
   return Math.floor(own - estimate < requestTimeoutMs ? Math.max(own, estimate) : estimate) + 1;
 }
 
@@ -33,7 +33,7 @@ const checkMs = 10;
 
 /** Returns the cluster time and the random seed that the transitions of one operation see. */
 export async function sampleTimeAndSeed({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
-  const readTime = (): number | undefined => replica().timeAtMost?.();
+  const readTime = (): number | undefined => replica().timeAtMost();
   let time = readTime();
   const willLearnTime = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
   while (time === undefined && clock.wall !== undefined && clock.now() < deadline && willLearnTime()) {

@@ -1,4 +1,4 @@
-import { type Clock, type PeerChannel, placementTuning } from "@quorate/replica";
+import type { Clock } from "@quorate/replica";
 import type { BaseContext } from "./context.ts";
 import { ServiceError } from "./error.ts";
 
@@ -17,7 +17,7 @@ export const gracePhases = 12;
 /** The typical latency of a Paxos phase on this node; 0 until the store is open. */
 export function phaseLatencyMs({ replica }: Pick<BaseContext, "replica">): number {
   try {
-    return replica().relay?.phaseMs ?? 0;
+    return replica().relay.phaseMs;
   } catch (error) {
     if (error instanceof ServiceError && error.reason === "NOT_READY") return 0;
     throw error;
@@ -43,9 +43,4 @@ export function timeoutOf(limitMs: number, callerMs: number): number {
 /** The error for an operation that has no result well after its deadline. */
 export function deadlineExceededError(): ServiceError {
   return new ServiceError("OUTCOME_UNKNOWN", "the operation did not complete before its deadline", {}, "unknown");
-}
-
-/** How long contention on a register is remembered. It spans several transactions, however slow the network is. */
-export function contentionWindowMs(peers: Pick<PeerChannel, "placement"> | undefined): number {
-  return peers?.placement?.windowMs ?? placementTuning.windowMsMin;
 }

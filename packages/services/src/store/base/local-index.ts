@@ -9,10 +9,8 @@ export const pageEntriesMax = 128;
 export type IndexSource = () => LocalIndex | undefined;
 
 /** Returns the index of pending work in this node's store. Throws NOT_READY until the store is open. */
-export function localIndex({ name, replica }: Pick<BaseContext, "name" | "replica">): LocalIndex {
-  const { index } = replica();
-  if (index === undefined) throw new ServiceError("NOT_READY", `the replica of ${name} has no index of pending work`);
-  return index;
+export function localIndex({ replica }: Pick<BaseContext, "replica">): LocalIndex {
+  return replica().index;
 }
 
 /** Waits for a read of the local index. Rejects with NOT_READY at the deadline, because the disk may be hung. */

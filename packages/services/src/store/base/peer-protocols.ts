@@ -31,7 +31,7 @@ export async function askOtherVoters(
   const others = configuration === undefined ? [] : votersOf(configuration).filter(({ store }) => store !== self);
   const deadline = node.clock.now() + timeoutMs;
   const ask = async (store: StoreId, retriesLeft: number): Promise<Uint8Array | undefined> => {
-    const response = await relay?.ask?.(store, request, deadline);
+    const response = await relay.ask(store, request, deadline);
     return response ?? (retriesLeft > 0 && node.clock.now() < deadline ? ask(store, retriesLeft - 1) : undefined);
   };
   const responses = await Promise.all(others.map(({ store }) => ask(store, retries)));

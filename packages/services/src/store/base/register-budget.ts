@@ -59,7 +59,7 @@ export class RegisterBudget {
 
   /** The size that is assumed for a register that is not cached. */
   get #unknownBytes(): number {
-    return Math.min(this.#valueBytesMax, this.#node.replica().sizeAtMost?.() ?? Infinity);
+    return Math.min(this.#valueBytesMax, this.#node.replica().internal.sizeAtMost());
   }
 
   /**
@@ -67,7 +67,7 @@ export class RegisterBudget {
    * request with a value of `requestBytes` has waited for other budgets, which suffice unless the register is much larger.
    */
   run<Result>(register: string, deadline: number, task: () => Promise<Result>, requestBytes = 0): Promise<Result> {
-    const bytes = this.#node.replica().sizeAtHand?.(register);
+    const bytes = this.#node.replica().internal.sizeAtHand(register);
     const shared = this.#allotments.get(register);
     // Requests on one register start in the order of their arrival.
     if (shared?.admission !== undefined) return this.#runReserved(register, shared, task);
@@ -120,7 +120,7 @@ export class RegisterBudget {
     const { clock, replica } = this.#node;
     const readsBy = clock.now() + (deadline - clock.now()) / 4;
     const sizeOf = async (register: string): Promise<number> =>
-      replica().sizeAtHand?.(register) ??
+      replica().internal.sizeAtHand(register) ??
       (await this.load(register, readsBy).then(registerBytes, () => this.#valueBytesMax));
     return (await Promise.all(Array.from(registers, sizeOf))).reduce((sum, bytes) => sum + bytes, 0);
   }
@@ -128,7 +128,7 @@ export class RegisterBudget {
   /** Reads a register from the local store. The caller must not keep it while it waits. Rejects at the deadline. */
   async load(register: string, deadline: number = requestDeadline(this.#node)): Promise<Current | undefined> {
     const index = localIndex(this.#node);
-    if (this.#node.replica().sizeAtHand?.(register) !== undefined) return (await index.load([register]))[0];
+    if (this.#node.replica().internal.sizeAtHand(register) !== undefined) return (await index.load([register]))[0];
     const bytes = Math.max(smallBytes, this.#unknownBytes);
     await this.#reads.take(bytes, deadline);
     const read = index.load([register]).finally(() => this.#reads.give(bytes));

@@ -50,7 +50,7 @@ export function getKey(node: KvContext, key: string, deadline: number): Promise<
 /** Reads one register. If it is large or its size is unknown, the read first waits for the memory budget. */
 export function readRegister(node: KvContext, register: string, deadline: number): Promise<Current | undefined> {
   const replica = node.replica();
-  const bytes = replica.sizeAtHand?.(register) ?? node.valueBytesMax;
+  const bytes = replica.internal.sizeAtHand(register) ?? node.valueBytesMax;
   return bytes <= smallBytes ? replica.read(register, deadline) : readWithinBudget(node, register, bytes, deadline);
 }
 

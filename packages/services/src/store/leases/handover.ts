@@ -155,7 +155,7 @@ async function ask<Response>(
 ): Promise<Response | undefined> {
   for (let attempts = 0; attempts < 3 && node.clock.now() < deadline; attempts++) {
     if (attempts > 0) await probeMember(node, store, deadline);
-    const response = await node.replica().relay?.ask?.(store, request, deadline);
+    const response = await node.replica().relay.ask(store, request, deadline);
     if (response !== undefined) return decodeJson<Response>(response);
   }
   return undefined;
@@ -164,5 +164,5 @@ async function ask<Response>(
 async function probeMember({ replica }: HandoverContext, store: StoreId, deadline: number): Promise<void> {
   const { configuration } = replica().status();
   const member = configuration && findMember(configuration, store);
-  if (member !== undefined) await replica().probe?.(member.address, deadline);
+  if (member !== undefined) await replica().probe(member.address, deadline);
 }

@@ -164,7 +164,7 @@ describe("R70: the expiry of a key", () => {
       const cluster = await startStoreCluster(names);
       for (const name of down) await cluster.stop(name);
       const [n1, keys] = [cluster.node("n1"), Array.from({ length: 12 }, (_, at) => `k${at}`)];
-      const requeue = vi.spyOn(n1.replica().index!, "requeue");
+      const requeue = vi.spyOn(n1.replica().index, "requeue");
       let dueMs = 0;
       for (let renewals = 0; renewals < 9; renewals++) {
         await cluster.sleep(1_000);

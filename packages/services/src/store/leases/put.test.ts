@@ -12,10 +12,13 @@ it("a put that was written is not reported as not applied when pruning its lease
   // The revisions of a batch arrive only after the pruning has failed.
   const failed = Promise.withResolvers<void>();
   const { transact } = replica;
-  replica.transact = (keys, transform, deadline, onPhase, onStored) =>
-    transact(keys, transform, deadline, onPhase, (key, after) => {
-      if (key === "kv/first") onStored?.(key, after);
-      else void failed.promise.then(() => onStored?.(key, after));
+  replica.transact = (keys, transform, deadline, options) =>
+    transact(keys, transform, deadline, {
+      ...options,
+      onKey: (key, after) => {
+        if (key === "kv/first") options?.onKey?.(key, after);
+        else void failed.promise.then(() => options?.onKey?.(key, after));
+      },
     });
   vi.spyOn(replica, "read").mockRejectedValue(new ServiceError("OVERLOADED", "the read was rejected"));
 

@@ -103,7 +103,7 @@ function takeBatch(queue: PendingPut[], replica: Replica): readonly PendingPut[]
   let bytes = 0;
   const end = queue.findIndex(({ register, value }, index) => {
     // The transaction also rewrites the value that the key has now, when it locks the key.
-    bytes += Math.max(value.length, replica.sizeAtHand?.(register) ?? 0);
+    bytes += Math.max(value.length, replica.internal.sizeAtHand(register) ?? 0);
     if (keys.has(register) || index === batchMax || (index > 0 && bytes > batchBytesMax)) return true;
     keys.add(register);
     return false;
@@ -160,14 +160,12 @@ async function writeLocally(
   shouldYield: (() => boolean) | undefined,
 ): Promise<readonly PendingPut[]> {
   const revisions = new Map(registers.map((key) => [key, Promise.withResolvers<string>()]));
-  const outcomes = await node.replica().transact(
-    registers,
-    (contents) => resolveBatch(lease, puts, contents),
-    deadline,
-    undefined,
-    (key, after) => revisions.get(key)?.resolve(after?.revision ?? ""),
-    shouldYield,
-  );
+  const outcomes = await node
+    .replica()
+    .transact(registers, (contents) => resolveBatch(lease, puts, contents), deadline, {
+      onKey: (key, after) => revisions.get(key)?.resolve(after?.revision ?? ""),
+      shouldYield,
+    });
   const full: PendingPut[] = [];
   for (const [put, outcome] of outcomes) {
     if (outcome === "full") full.push(put);

@@ -1,5 +1,5 @@
 import { type Contents, OperationError, type Resolution } from "@quorate/replica";
-import { requestDeadline, contentionWindowMs } from "../base/deadline.ts";
+import { requestDeadline } from "../base/deadline.ts";
 import { type Lease, parseLease } from "../leases/content.ts";
 import { registerOfLease } from "../leases/lease.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
@@ -38,14 +38,14 @@ export function selectRegisters(
 ): readonly string[] | undefined {
   // Renewals wait for the transaction, so a short lease could expire while it competes with other nodes.
   const ttlMs = node.leaseExpiry.ages.get(registerOfLease(lease))?.ttlMs;
-  if (ttlMs !== undefined && ttlMs < contentionWindowMs(node.replica().relay)) return undefined;
+  if (ttlMs !== undefined && ttlMs < node.replica().relay.placement.windowMs) return undefined;
   // All locks share the floor, so it is included only if the lock seems to be new.
   const registers = [
     registerOfLease(lease),
     register,
     ...(node.lockMaintenance.tracks(register) ? [] : [floorRegister]),
   ];
-  return node.replica().usesConditionalAccept?.(registers) === true ? registers : undefined;
+  return node.replica().internal.usesConditionalAccept(registers) ? registers : undefined;
 }
 
 /** Reads a lease and applies a step atomically. Resolves with undefined if it gave way to another node. */
@@ -56,7 +56,7 @@ export async function applyWithLease(
 ): Promise<LeasedStepResult | undefined> {
   const transform = (contents: Contents) => resolveStep(step, contents);
   try {
-    return await node.replica().transact(registers, transform, requestDeadline(node), undefined, undefined, () => true);
+    return await node.replica().transact(registers, transform, requestDeadline(node), { shouldYield: () => true });
   } catch (error) {
     if (error instanceof OperationError && error.reason === "OVERLOADED" && error.outcome === "not-applied")
       return undefined;

@@ -44,9 +44,9 @@ describe("a transaction whose comparison fails", () => {
 
   it("takes no locks on the coordinator", async () => {
     const { coordinator, node, send } = await start();
-    vi.spyOn(node.router, "coordinatorFor").mockImplementation(() => node.replica().relay?.coordinator());
+    vi.spyOn(node.router, "coordinatorFor").mockImplementation(() => node.replica().relay.coordinator());
     const locking = [coordinator, node].map((each) => vi.spyOn(each.replica(), "transact"));
-    const reading = vi.spyOn(coordinator.replica(), "readWithoutLocks");
+    const reading = vi.spyOn(coordinator.replica().internal, "readWithoutLocks");
     expect(await send(txnOf(7))).toMatchObject(failed);
     expect(reading).toHaveBeenCalledOnce();
     for (const spy of locking) expect(spy).not.toHaveBeenCalled();
@@ -86,7 +86,7 @@ describe("a transaction whose comparison fails", () => {
   it.each(["locally", "on the coordinator"])("is stored under its idempotency key %s", async (where) => {
     const { node, send } = await start();
     if (where !== "locally")
-      vi.spyOn(node.router, "coordinatorFor").mockImplementation(() => node.replica().relay?.coordinator());
+      vi.spyOn(node.router, "coordinatorFor").mockImplementation(() => node.replica().relay.coordinator());
     expect(await send(txnOf(2), "once")).toMatchObject(failed);
     await send(txnOf(1));
     expect(await send(txnOf(2), "once")).toMatchObject(failed);

@@ -39,7 +39,7 @@ async function countWrites(node: StoreNode): Promise<readonly number[]> {
 async function startForwardingCluster(options?: Parameters<typeof startRoutedStoreCluster>[0]) {
   const cluster = await startRoutedStoreCluster(options);
   const [coordinator, sender, other] = cluster.nodes;
-  vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay?.coordinator());
+  vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay.coordinator());
   const ranLocally = vi.spyOn(sender.replica(), "transact");
   return { cluster, clock: cluster.clock, coordinator, sender, other, ranLocally };
 }
@@ -179,7 +179,7 @@ describe("transaction routing", () => {
     };
     await Promise.all(nodes.map(runCaller));
     const expected = storeOf(nodes[at === 0 ? 1 : 0]);
-    expect(nodes.map((node) => node.replica().relay?.placement?.preferred())).toEqual([expected, expected, expected]);
+    expect(nodes.map((node) => node.replica().relay.placement.preferred())).toEqual([expected, expected, expected]);
     expect(remote.router.forwarded).toBeGreaterThan(5);
   });
 
@@ -337,7 +337,7 @@ describe("a forwarded transaction", () => {
     const { sender, coordinator } = await startForwardingCluster();
     await coordinator.replica().drain(coordinator.clock.now() + 100);
     await send(sender);
-    expect(sender.replica().relay?.coordinator()).toBeUndefined();
+    expect(sender.replica().relay.coordinator()).toBeUndefined();
     expect(await countWrites(sender)).toEqual([1, 1]);
   });
 
@@ -356,7 +356,7 @@ describe("a sender that leaves", () => {
     const cluster = await startRoutedStoreCluster();
     const { clock, nodes } = cluster;
     const [coordinator, sender, other] = nodes;
-    sender.replica().relay?.placement?.recordReport(["kv/a"], "contended");
+    sender.replica().relay.placement.recordReport(["kv/a"], "contended");
     await send(sender);
     expect(sender.router.forwarded).toBe(1);
     const target = [coordinator, other].map(({ name }) => ({ node: name as NodeId, address: name }));

@@ -1,6 +1,6 @@
 import { unknownOutcomeAdvice } from "@quorate/primitives";
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
-import { OperationError, type PeerChannel, placementTuning } from "@quorate/replica";
+import { OperationError, placementTuning } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "../base/context.ts";
 import { phaseLatencyMs } from "../base/deadline.ts";
@@ -109,8 +109,7 @@ export class Router {
     deadline: number,
   ): StoreId | undefined {
     const { relay } = node.replica();
-    const placement = relay?.placement;
-    if (relay === undefined || placement === undefined) return undefined;
+    const { placement } = relay;
     if (registers.some((register) => placement.isContended(register))) return placement.ownerOf(registers);
     const nowMs = node.clock.now();
     // With less time, the transaction could not recover from a failure of the coordinator.
@@ -137,10 +136,10 @@ export class Router {
     deadline: number,
     transaction: (hasWaited: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const placement = node.replica().relay?.placement;
+    const { placement } = node.replica().relay;
     const nowMs = node.clock.now();
     // A transaction that has expired fails at once, and must not make later ones wait for a change of owner.
-    if (placement === undefined || nowMs >= deadline) return transaction(false);
+    if (nowMs >= deadline) return transaction(false);
     if (coordinator === undefined) placement.recordUse(registers);
     const untilMs = nowMs + Math.min(placement.transactionMs, waitFraction * (deadline - nowMs));
     return this.#running.run(node.clock, coordinator, registers, untilMs, transaction);
@@ -176,8 +175,8 @@ export class Router {
   ): Promise<TxnResult | undefined> {
     const replica = node.replica();
     // A removed node may stop or erase its store before the response arrives. The local run rejects the transaction.
-    if (replica.role !== undefined && replica.role() !== "voter") return undefined;
-    const relay = replica.relay as PeerChannel;
+    if (replica.role() !== "voter") return undefined;
+    const { relay } = replica;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
     const sentAtMs = node.clock.now();
@@ -191,7 +190,7 @@ export class Router {
     if (status === forwardingStatus.unavailable || status === forwardingStatus.declined) return undefined;
     const sharing = sharingOf(status);
     if (response === undefined || sharing === undefined) return slot && (await this.#takeOver(node, slot, deadline));
-    relay.placement?.recordReport(registers, sharing);
+    relay.placement.recordReport(registers, sharing);
     this.#forwardedAtMs = node.clock.now();
     if (this.#timeouts?.coordinator === coordinator) this.#timeouts = undefined;
     this.forwarded++;
@@ -212,9 +211,7 @@ export class Router {
   async #takeOver(node: BaseContext, slot: Slot, deadline: number): Promise<TxnResult | undefined> {
     // The deadline is extended if necessary, because a late but definite outcome is better than an unknown one.
     const closeByMs = Math.max(deadline, node.clock.now() + transactionPhases * phaseLatencyMs(node));
-    const [replica, close] = [node.replica(), closeSlot(slot)];
-    const closing =
-      replica.changeInProgress?.(slot.register, close, closeByMs) ?? replica.change(slot.register, close, closeByMs);
+    const closing = node.replica().internal.changeInProgress(slot.register, closeSlot(slot), closeByMs);
     // If the slot cannot be closed, the coordinator may have applied the transaction, or may still do so.
     const status = (await closing.catch(node.ignoreOperationError))?.output ?? "unknown";
     if (status === "unknown") throw outcomeUnknownError();

@@ -60,7 +60,7 @@ describe("transactions that do not conflict", () => {
   ])("$what", async ({ waitMs, isForwarded }) => {
     const { cluster, sender, load: measureLatency } = await startBusyCluster();
     const { clock, nodes } = cluster;
-    vi.spyOn(sender.replica().relay!, "send").mockImplementationOnce(async () => {
+    vi.spyOn(sender.replica().relay, "send").mockImplementationOnce(async () => {
       await clock.sleep(waitMs);
       return Uint8Array.of(forwardingStatus.declined);
     });

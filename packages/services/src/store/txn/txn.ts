@@ -115,7 +115,7 @@ export async function runLocally(
 /** Whether a comparison fails on this node's copy of the registers. It sends no message, so the result is only a hint. */
 async function appearsStale(node: TxnContext, { compare }: Plan, deadline: number): Promise<boolean> {
   let isStale = false;
-  await node.replica().readWithoutLocks?.(
+  await node.replica().internal.readWithoutLocks(
     compare.map(({ register }) => register),
     deadline,
     (estimate) => {
@@ -160,7 +160,7 @@ async function runAttempt(
   if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
   const replica = node.replica();
   const bytes = namedRegisters.reduce(
-    (sum, register) => sum + (replica.sizeAtHand?.(register) ?? node.valueBytesMax),
+    (sum, register) => sum + (replica.internal.sizeAtHand(register) ?? node.valueBytesMax),
     0,
   );
   const isLarge = bytes > smallBytes;
@@ -183,7 +183,7 @@ async function runAttempt(
     let revision = "";
     const onPrimary = (applied: { readonly revision: string | undefined }) => void (revision = applied.revision ?? "");
     const commit = (each: Transform<TxnOutcome>) =>
-      replica.transact(keys, each, deadline, onPrimary, undefined, plan.shouldYield, newKeys);
+      replica.transact(keys, each, deadline, { onPrimary, shouldYield: plan.shouldYield, newKeys });
     const hasInstances = namedRegisters.some((register) => register.startsWith(machinePrefix));
     const outcome = await (hasInstances ? node.instanceSteps.commit(recorded, commit) : commit(recorded));
     return plan.needsRevisions === true && keys.length === 1 ? withRevisions(plan, outcome, () => revision) : outcome;
@@ -211,14 +211,18 @@ async function readWithoutLocks(
   recorder: Recorder | undefined,
 ): Promise<Contents | undefined> {
   const replica = node.replica();
-  if (readsOnly) return await replica.readWithoutLocks?.(registers, deadline);
+  if (readsOnly) return await replica.internal.readWithoutLocks(registers, deadline);
   const recordsFailure = recorder !== undefined && recorder.recordsOnlyWrites !== true;
   // An idempotency record stores a failed comparison too.
   if (compare.length === 0 || recordsFailure) return undefined;
   // A write of one register is an ordinary change, which takes no locks.
   if ((registers.length < 2 && recorder === undefined) || failure.some(({ mayChange }) => mayChange)) return undefined;
   const read = new Set([...compare, ...failure].map(({ register }) => register));
-  return await replica.readWithoutLocks?.([...read], deadline, (contents) => !allComparisonsHold(compare, contents));
+  return await replica.internal.readWithoutLocks(
+    [...read],
+    deadline,
+    (contents) => !allComparisonsHold(compare, contents),
+  );
 }
 
 function allComparisonsHold(compare: Plan["compare"], contents: Contents): boolean {
