@@ -11,6 +11,7 @@ const ttlMs = 8_000;
 /** The time from the end of a TTL to the deletion. It is less than the age of the keys when the members change. */
 const expiryDelayMsMax = 2_000;
 const pollMs = 100;
+const earlierKeys = 800;
 
 export function isReplacementSeed(seed: number): boolean {
   return Math.floor(seed / 1_000_000) === 14;
@@ -20,7 +21,7 @@ export function isReplacementSeed(seed: number): boolean {
 export function replacementPlan(): Plan {
   // This seed has no roles, sizes, distance or deployment. The run draws its schedule from its own seed.
   const plan = generatePlan(5);
-  const cluster = { ...plan.cluster, nodes: 3, witness: false, changes: 1, roundMs: 250 };
+  const cluster = { ...plan.cluster, nodes: 3, witness: false, changes: 1, roundMs: 250, pageEntries: 100 };
   return { ...plan, lateResponses: 0, requestTimeoutMs: 5_000, cluster };
 }
 
@@ -49,6 +50,8 @@ async function checkHandover(context: Context, process: ClientProcess): Promise<
   const leased = await write("leased", async () =>
     client.put("leased", "v", { lease: (await client.leases.grant(ttlMs)).id }),
   );
+  // The handover needs several pages, and so outlasts a commit that does not wait for it.
+  await Promise.all(Array.from({ length: earlierKeys }, (_, index) => put(`earlier-${index}`)));
   const keys = [leased, await put("plain")];
   await time.sleep(stream.between(3_000, 4_000));
   // This voter keeps the countdown of the first write, because a full disk takes neither the second nor its repair.

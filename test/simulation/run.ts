@@ -223,7 +223,7 @@ class SeedRun {
       const isFormed = await simulation.bootstrap();
       const limitMs = 10 * recoveryMsMax * slowdownFactor(this.#plan);
       const scenario = (): Promise<void> => {
-        if (api === "replacement") return runReplacement(this.#context, (name) => this.#createClientProcess(name));
+        if (api === "replacement") return this.#runReplacement();
         return api === "native" ? this.#runScenario(globals) : this.#runEtcdScenario(globals, api);
       };
       if (!isFormed || !(await simulation.run("workload", limitMs, scenario)) || api !== "native") return;
@@ -318,6 +318,11 @@ class SeedRun {
     bank.stop();
     await Promise.all(watching);
     await this.#checkResources([...processes, auditor, ...(await this.#checkContention())], globals);
+  }
+
+  #runReplacement(): Promise<void> {
+    new ClientFaults(this.#context, this.#network, []).resetDeadConnections();
+    return runReplacement(this.#context, (name) => this.#createClientProcess(name));
   }
 
   async #runModelRescue(): Promise<void> {
