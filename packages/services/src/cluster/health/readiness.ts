@@ -25,7 +25,7 @@ export async function checkReady(node: ReadinessContext, deadline: number): Prom
 async function checkIndex(node: ReadinessContext, deadline: number): Promise<void> {
   const { name, replica, clock } = node;
   const { index } = replica();
-  if (index === undefined || index.status.isReady) return;
+  if (index.status.isReady) return;
   // An ordinary start takes only a moment. The rest of the time lets the response reach a prober with the same timeout.
   await index.whenReady((clock.now() + deadline) / 2).catch(node.ignoreOperationError);
   const progress = describeIndexing(name, index.status);
