@@ -58,8 +58,8 @@ describe("the packages installed from their tarballs", () => {
   });
 
   it("compile for ES2022 with strict checks of their declarations", async () => {
-    const specifiers = [...declaredStability()].filter(([, stability]) => stability !== "internal");
-    const imports = specifiers.map(([specifier], index) => `export * as entry${index} from "${specifier}";`);
+    const specifiers = [...declaredStability().keys()];
+    const imports = specifiers.map((specifier, index) => `export * as entry${index} from "${specifier}";`);
     writeFileSync(join(project, "strict.ts"), imports.join("\n"));
     const compilerOptions = {
       noEmit: true,

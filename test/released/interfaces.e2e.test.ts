@@ -32,7 +32,8 @@ function upgrade(page: Page): Page {
 }
 
 describe("a program from the manual of the previous release", () => {
-  const pages = manual.pages.map(upgrade);
+  // The READMEs in `examples` run files of this repository, which the current manual covers.
+  const pages = manual.pages.filter(({ path }) => !path.startsWith("examples/")).map(upgrade);
 
   it("needs only the upgrade steps that the changelog gives", () => {
     const [unreleased = ""] = readFileSync(join(root, "CHANGELOG.md"), "utf8").split(`\n## ${previousRelease}`);

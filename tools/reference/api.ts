@@ -10,7 +10,7 @@ import {
 } from "typedoc";
 import type { PluginOptions } from "typedoc-plugin-markdown";
 import { root } from "../workspace.ts";
-import { declaredStability, entryPoints } from "./entry-points.ts";
+import { declaredStability, entryPoints, listedSpecifiers } from "./entry-points.ts";
 import { code, renderPage } from "./markdown.ts";
 
 const markdown: PluginOptions = {
@@ -46,9 +46,11 @@ export async function renderApiPages(): Promise<ReadonlyMap<string, string>> {
   });
 }
 
-/** Returns a list of the exported names for each entry point, by file name, so that a new export shows in a diff. */
+/** Returns the exported names of each public entry point, by file name, so that a new export shows in a diff. */
 export async function renderExportLists(): Promise<ReadonlyMap<string, string>> {
-  return await withTypeDoc(entryPoints(), { excludeExternals: false }, async ({ children = [] }) => {
+  const listed = listedSpecifiers();
+  const modules = new Map([...entryPoints()].filter(([, specifier]) => listed.includes(specifier)));
+  return await withTypeDoc(modules, { excludeExternals: false }, async ({ children = [] }) => {
     const reports = children.map((module) => {
       const file = `${module.name.replace("@quorate/", "").replaceAll("/", "-")}.md`;
       return [file, renderPage([`# ${module.name}`, exportedNames(module).toSorted().join("\n")])] as const;

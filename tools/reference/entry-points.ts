@@ -16,9 +16,14 @@ export function entryPoints(): ReadonlyMap<string, string> {
   );
 }
 
-/** The stability that docs/reference/packages.md declares for each import specifier. */
+/** The stability that docs/reference/packages.md declares for each public import specifier. */
 export function declaredStability(): ReadonlyMap<string, string> {
   const text = readFileSync(join(root, "docs/reference/packages.md"), "utf8");
-  const rows = text.matchAll(/^\| \[?`(@quorate\/[^`]+)`[^|]*\| (stable|advanced|internal) /gm);
+  const rows = text.matchAll(/^\| \[?`(@quorate\/[^`]+)`[^|]*\| (stable|advanced) /gm);
   return new Map([...rows].map(([, specifier = "", stability = ""]) => [specifier, stability]));
+}
+
+/** The entry points that have a list in `api/`. The subpaths of the protos export subsets of their main entry point. */
+export function listedSpecifiers(): readonly string[] {
+  return [...declaredStability().keys()].filter((specifier) => !specifier.startsWith("@quorate/protos/"));
 }

@@ -1,7 +1,7 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { declaredStability } from "../../../tools/reference/entry-points.ts";
+import { declaredStability, listedSpecifiers } from "../../../tools/reference/entry-points.ts";
 import { root } from "../../../tools/workspace.ts";
 import { type Page, readManual } from "../../docs/pages.ts";
 
@@ -48,11 +48,11 @@ function documentedNames(): Manual["names"] {
     ...find(["examples/**/*.ts"]).flatMap((file) => read(file).match(/^import [^;]*"@quorate\/[^;]*/gm) ?? []),
   ];
   const shown = new Set(code.join(" ").match(/\w+/g));
-  const entries = [...declaredStability()].flatMap(([specifier, stability]) => {
-    if (stability === "internal") return [];
+  const stability = declaredStability();
+  const entries = listedSpecifiers().map((specifier) => {
     const report = read(`api/${specifier.replace("@quorate/", "").replaceAll("/", "-")}.md`);
     const names = [...report.matchAll(/^- `(\w+)`/gm)].map(([, name = ""]) => name);
-    return [[specifier, names.filter((name) => stability === "stable" || shown.has(name))] as const];
+    return [specifier, names.filter((name) => stability.get(specifier) === "stable" || shown.has(name))] as const;
   });
   return Object.fromEntries(entries);
 }
