@@ -19,7 +19,7 @@ import { unpack } from "./support/archive.ts";
 import { type Stored, readContents } from "./support/contents.ts";
 import { authHeaders } from "./support/features.ts";
 import { install, openClient, planNodes, waitUntilHealthy } from "./support/fixture.ts";
-import { dataArchivePath, previousRelease, releases, timeoutFlags } from "./support/release.ts";
+import { dataArchivePath, previousRelease, redirectionEnv, releases, timeoutFlags } from "./support/release.ts";
 
 /** The level to which nodes raise a cluster by themselves. */
 const servedLevel = 7;
@@ -56,7 +56,8 @@ it.each(releases)(
         return startWriter(name, (turn) => `rolling/${name}/${turn % 20}`, ledger, withDelay(write));
       });
       onTestFinished(async () => void (await Promise.allSettled(writers.map((writer) => writer.stop()))));
-      const levels = () => Promise.all(names.map(async (name) => (await clientOf(name, token).status(urlOf(name))).level));
+      const levels = () =>
+        Promise.all(names.map(async (name) => (await clientOf(name, token).status(urlOf(name))).level));
       for (const name of names) {
         await cluster.node(name).stop();
         await waitForWrites(writers);
@@ -74,16 +75,16 @@ it.each(releases)(
 
 describe("a stored cluster below the oldest served format level", () => {
   it("explains that writes wait for a majority, and accepts them once it runs", async () => {
-    await withEmptyCluster({ flags: [] }, async (cluster) => {
+    await withEmptyCluster({ flags: ["--request-timeout=1s"] }, async (cluster) => {
       const { names, start, urlOf, clientOf } = await unpackCluster(cluster, "0.1.0");
       const [first = "", second = ""] = names;
-      await start(first);
-      await expect(clientOf(first).put("k", "v", { timeoutMs: 2_000 })).rejects.toMatchObject({
-        outcome: "not-applied",
-        message: expect.stringMatching(/writes require format level 7, but the cluster has level 1; .* a majority/),
-      });
+      const { info } = await start(first);
+      const response = await fetch(`${info.httpUrl}/v1/kv/k`, { method: "PUT", body: "v" });
+      expect(await response.json()).toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
       const doctor = [resolveCliScript(), "doctor", "--endpoints", urlOf(first)];
-      const { output } = await run(process.execPath, doctor, { deadlineMs: hangMs });
+      // The command must not connect to the stored addresses of the other members.
+      const env = redirectionEnv([{ url: urlOf(first), port: Number(new URL(urlOf(first)).port) }]);
+      const { output } = await run(process.execPath, doctor, { deadlineMs: hangMs, env });
       expect(output).toContain("writes wait until the cluster has raised its format level from 1 to 7");
       await start(second);
       await eventually("a write", () => clientOf(first).put("k", "v"));

@@ -1,3 +1,4 @@
+import { syncBuiltinESMExports } from "node:module";
 import net from "node:net";
 
 // Loaded into a node with --import. The stored configuration has the members' original addresses, which other processes
@@ -16,3 +17,5 @@ function connectToCurrentPort(address: net.TcpNetConnectOpts, onConnect?: () => 
 }
 
 Object.assign(net, { connect: connectToCurrentPort });
+// The archived packages of the previous release import `connect` by name.
+syncBuiltinESMExports();

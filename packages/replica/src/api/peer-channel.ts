@@ -19,7 +19,7 @@ export interface PeerChannel {
   isNear(store: StoreId): boolean;
   /**
    * Returns {@link Placement.preferred}, which coordinates conflicting transactions. Returns undefined if that is this
-   * node, or if the cluster's format level is below 4.
+   * node.
    */
   coordinator(): StoreId | undefined;
   /**

@@ -374,8 +374,8 @@ export interface Replica {
    */
   snapshot(query: SnapshotQuery, deadline: number): Promise<SnapshotPart>;
   /**
-   * Reads several keys atomically, and omits absent ones. Busy keys are read in a read-only transaction; below
-   * format level 2, it rejects with RANGE_CHANGED instead. Rejects with VALUE_TOO_LARGE if several values together exceed `bytesMax`.
+   * Reads several keys atomically, and omits absent ones. Busy keys are read in a read-only transaction.
+   * Rejects with VALUE_TOO_LARGE if several values together exceed `bytesMax`.
    * See {@link TransactOptions} for `shouldYield`.
    */
   readTogether(
