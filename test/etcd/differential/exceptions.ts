@@ -1,7 +1,8 @@
 import { type Call, type Reply, errorOf } from "./endpoint.ts";
 
-// Every difference that the test tolerates. docs/reference/etcd-compatibility.md gives the reasons.
-// Those that random requests cannot reach, such as certificate names and the expiry of tokens, are only listed there.
+// Every difference that the test tolerates. docs/reference/etcd-compatibility.md lists the deliberate ones, and
+// docs/internals/etcd-gateway.md the defects of etcd. Those that random requests cannot reach, such as certificate
+// names and the expiry of tokens, are only listed there.
 
 /** Differences that a scenario steps around. It passes the name to `Comparison.except`, which counts it. */
 export type Exception =
