@@ -53,7 +53,7 @@ export async function planNodes(cluster: Cluster, members: Members, others: read
   const urlOf = (name: string): string => `http://127.0.0.1:${nodes.find((node) => node.name === name)?.port}`;
   return {
     urlOf,
-    start: (name, flags = [], script = undefined) =>
+    start: (name, flags = [], script) =>
       cluster.start(name, [...flags, "--listen-url", urlOf(name), "--advertise-url", members[name] ?? urlOf(name)], {
         ...options,
         script,
