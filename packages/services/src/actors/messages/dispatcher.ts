@@ -30,9 +30,6 @@ const activeBytesMax = 32 * 1024 * 1024;
 const retryMsMin = 100;
 const retryMsMax = 5_000;
 
-/** The longest pause between two batches of a sender. */
-const pauseMsMax = 50;
-
 const { refreshMs, transactionPhases, inquiryFraction, inquiryMsMax, deliveryAttemptsMax, handoversMax } =
   placementTuning;
 
@@ -276,27 +273,11 @@ export class MessageDispatcher {
       if (route.stage === "active" && !this.#isStopped) this.#handleOutcome(node, route, outcome);
       this.#scheduleDispatch();
     };
-    const startedAt = this.#clock.now();
     if (isTooLarge) for (const route of routes) handleOutcome(route, { kind: "too-large" });
     else await new BatchDelivery(node, { routes: this.#routes, settle: handleOutcome }).run(routes);
     this.#committing -= routes.length;
-    this.#releaseBatch(batch, this.#clock.now() - startedAt);
-  }
-
-  /**
-   * Frees the registers of a batch. A sender that keeps sending gets no new batch for as long as this one took, so that
-   * its own transitions can run. Otherwise it would be locked nearly all the time, and each batch would find only a few
-   * messages.
-   */
-  #releaseBatch(batch: Batch, tookMs: number): void {
-    const paused = this.#ready.activeSenders(batch);
-    this.#ready.release(batch, (register) => !paused.has(register));
+    this.#ready.release(batch);
     this.#scheduleDispatch();
-    if (paused.size === 0) return;
-    this.#clock.after(Math.min(tookMs, pauseMsMax), () => {
-      this.#ready.release(batch, (register) => paused.has(register));
-      this.#scheduleDispatch();
-    });
   }
 
   #handleOutcome(node: MachineContext, route: Route, outcome: Outcome): void {

@@ -17,23 +17,6 @@ it("R33: deliveries that waited for a busy register are still dispatched if the 
   expect(queue.take(limits)?.routes).toEqual([third]);
 });
 
-it.each([
-  { waiting: 3, isReceiving: false, active: [] },
-  { waiting: 4, isReceiving: false, active: ["s"] },
-  { waiting: 4, isReceiving: true, active: [] },
-  { waiting: 64, isReceiving: false, active: [] },
-])(
-  "R33: delivery from a sender pauses only if that enlarges the sender's next batch: %j",
-  ({ waiting, isReceiving, active }) => {
-    const queue = new ReadyQueue();
-    queue.add(new Route("s", "first"));
-    const running = queue.take(limits)!;
-    for (let index = 0; index < waiting; index++) queue.add(new Route("s", `r${index}`));
-    if (isReceiving) queue.add(new Route("other", "s"));
-    expect([...queue.activeSenders(running)]).toEqual(active);
-  },
-);
-
 it("R33: a message is dispatched although its sender and its receiver are never free at the same time", () => {
   const queue = new ReadyQueue();
   const running = ["x", "y"].map((id) => {

@@ -14,12 +14,6 @@ const messagesMax = 256;
  */
 const skipsMax = 3;
 
-/**
- * A sender with fewer waiting routes than this is never paused, so that an exchange between a few instances is not
- * delayed.
- */
-const activeRoutesMin = 4;
-
 /** Routes that share a register. */
 export interface Batch {
   readonly routes: readonly Route[];
@@ -98,24 +92,10 @@ export class ReadyQueue {
     return undefined;
   }
 
-  /**
-   * Returns the senders of a batch that have since sent to several more receivers, but too few to fill a batch. An
-   * instance that also receives messages is excluded, because it sends more only when its next batch runs.
-   */
-  activeSenders({ routes }: Batch): ReadonlySet<string> {
-    const receivers = new Set(routes.map(({ receiver }) => receiver));
-    const isActive = (sender: string): boolean => {
-      if (receivers.has(sender) || this.#byReceiver.get(sender).size > 0) return false;
-      const waiting = this.#bySender.get(sender).size;
-      return waiting >= activeRoutesMin && waiting < routesMax;
-    };
-    return new Set(routes.map(({ sender }) => sender).filter(isActive));
-  }
-
-  /** Frees the registers of a batch, or those that `isSelected` accepts. */
-  release({ routes }: Batch, isSelected: (register: string) => boolean = () => true): void {
+  /** Frees the registers of a batch. */
+  release({ routes }: Batch): void {
     for (const route of routes) {
-      for (const register of [route.sender, route.receiver].filter(isSelected)) {
+      for (const register of [route.sender, route.receiver]) {
         this.#busy.delete(register, route);
         this.#requeueRoutesOf(register);
       }
