@@ -66,9 +66,8 @@ export class Router {
   /** The open sessions, one per coordinator, so that coordinators do not compete for a session register. */
   readonly #sessions = new Map<StoreId, OpenSession>();
   readonly #running = new RunningTransactions();
-  /** When a coordinator last ran a transaction of this node, and when one last declined. */
+  /** When a coordinator last ran a transaction of this node. */
   #forwardedAtMs = Number.NEGATIVE_INFINITY;
-  #declinedAtMs = Number.NEGATIVE_INFINITY;
   /** The period in which a coordinator has reported only timeouts. */
   #timeouts: { readonly coordinator: StoreId; readonly sinceMs: number; readonly untilMs: number } | undefined;
 
@@ -115,8 +114,6 @@ export class Router {
     // With less time, the transaction could not recover from a failure of the coordinator.
     if (!followsOwner || deadline - nowMs < Math.max(waitFraction * windowMsMin, placement.transactionMs))
       return undefined;
-    // The coordinator would probably decline the next transactions too, for example because their results are large.
-    if (nowMs - this.#declinedAtMs < placement.windowMs) return undefined;
     const owner = placement.ownerOf(registers);
     // The first forwarded transaction must create a result register. With a distant owner, running it here is faster.
     const isForwarding = nowMs - this.#forwardedAtMs < placement.windowMs;
@@ -185,8 +182,6 @@ export class Router {
     const hasExpired = node.clock.now() >= deadline;
     if (status === forwardingStatus.unavailable && (!hasExpired || this.#recordTimeout(node, coordinator, sentAtMs)))
       relay.avoid(coordinator);
-    // A request that expired in the coordinator's queue indicates contention, which local transactions would increase.
-    if (status === forwardingStatus.declined && !hasExpired) this.#declinedAtMs = node.clock.now();
     if (status === forwardingStatus.unavailable || status === forwardingStatus.declined) return undefined;
     const sharing = sharingOf(status);
     if (response === undefined || sharing === undefined) return slot && (await this.#takeOver(node, slot, deadline));

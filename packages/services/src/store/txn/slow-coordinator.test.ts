@@ -5,7 +5,6 @@ import {
   startRoutedStoreCluster,
 } from "../../testing/store-nodes.test-support.ts";
 import { makeBusy } from "./busy-cluster.test-support.ts";
-import { forwardingStatus } from "./forwarding-messages.ts";
 
 const storeOf = (node: StoreNode) => node.replica().status().store;
 
@@ -52,24 +51,6 @@ describe("transactions that do not conflict", () => {
     const before = sender.router.forwarded;
     await measureLatency(300);
     expect(sender.router.forwarded).toBeGreaterThan(before);
-  });
-
-  it.each([
-    { what: "stay local after the coordinator has declined one", waitMs: 0, isForwarded: false },
-    { what: "keep being forwarded after one has expired in the coordinator's queue", waitMs: 600, isForwarded: true },
-  ])("$what", async ({ waitMs, isForwarded }) => {
-    const { cluster, sender, load: measureLatency } = await startBusyCluster();
-    const { clock, nodes } = cluster;
-    vi.spyOn(sender.replica().relay, "send").mockImplementationOnce(async () => {
-      await clock.sleep(waitMs);
-      return Uint8Array.of(forwardingStatus.declined);
-    });
-    const txn = { kind: "txn", compare: [], success: [], failure: [], preview: false } as const;
-    const read = { txn, header: { machines: [] }, registers: [], mayWrite: false };
-    await sender.router.send(sender, storeOf(nodes[0]), read, sender.clock.now() + 600);
-    const before = sender.router.forwarded;
-    await measureLatency(100);
-    expect(sender.router.forwarded > before).toBe(isForwarded);
   });
 
   it("meet a short deadline when the coordinator dies", async () => {
