@@ -68,12 +68,6 @@ export class KeyTable {
     return hasFullStreak(state);
   }
 
-  /** Makes this node the key's only user without a streak of its own. */
-  takeOver(key: string): void {
-    const state = this.#stateOf(key);
-    state.streak = state.streakMax;
-  }
-
   /** Records what this node has learned about the other users of a key. */
   record(key: string, sharing: KeySharing, nowMs: number): void {
     const state = this.#stateOf(key);
