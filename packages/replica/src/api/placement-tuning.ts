@@ -1,6 +1,6 @@
 /**
  * The numbers that decide which node does a piece of work, and how long other nodes wait for it. Safety depends on none
- * of them, and any release may change them. `docs/internals/tuning.md` lists them.
+ * of them, and any release may change them. `docs/internals/tuning.md` describes the policies.
  */
 export const placementTuning = {
   /** The round-trip time up to which a member is near. Forwarding to it costs less than competing with it for ballots. */
