@@ -129,9 +129,6 @@ catalogs:
     get-tsconfig:
       specifier: 4.14.8
       version: 4.14.8
-    grpc-health-check:
-      specifier: 2.1.0
-      version: 2.1.0
     hdr-histogram-js:
       specifier: 3.0.1
       version: 3.0.1
@@ -809,9 +806,6 @@ importers:
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
-      grpc-health-check:
-        specifier: 'catalog:'
-        version: 2.1.0
       playwright-core:
         specifier: 'catalog:'
         version: 1.65.1
@@ -2700,9 +2694,6 @@ packages:
   glob@14.0.6:
     resolution: {integrity: sha512-OwXjVP2svY5EyLY75Vek96C8qK43gqrt4xsZ+qSILdnaEiJPXkd62mcfUSNx/TQErQRdu5uM5kF67sfONragKw==}
     engines: {node: 18 || 20 || >=22}
-
-  grpc-health-check@2.1.0:
-    resolution: {integrity: sha512-HH3WjwNtusMTEQAtRelFgsFyNcOdihvpjusNDIrGYfWG8tPNSHqELrSyriIjm70k65YSxetsKG1y4H1L5gi1wQ==}
 
   has-flag@4.0.0:
     resolution: {integrity: sha512-EykJT/Q1KjTWctppgIAgfSO0tKVuZUjhgMr17kqTumMl6Afv3EISleU7qZUzoXDFTAHTDC4NOoG/ZxU3EvlMPQ==}
@@ -5026,10 +5017,6 @@ snapshots:
       minimatch: 11.0.9
       minipass: 7.1.3
       path-scurry: 3.0.0
-
-  grpc-health-check@2.1.0:
-    dependencies:
-      '@grpc/proto-loader': 0.7.15
 
   has-flag@4.0.0: {}
 

@@ -77,8 +77,6 @@ catalog:
   fastest-levenshtein: 1.0.16
   fastify: 5.12.8
   get-tsconfig: 4.14.8
-  # Release 0.1.0 needs it, whose packages are tried with today's (test/released).
-  grpc-health-check: 2.1.0
   hdr-histogram-js: 3.0.1
   knip: 6.44.2
   kubernetes-models: 5.1.0

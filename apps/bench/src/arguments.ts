@@ -29,8 +29,8 @@ Benchmark quorate against etcd, Restate or other builds. A cell is one workload 
   --overview       run the cells of the manual's performance page, which need etcd, Go and Restate
   --full           add the long cells; cells completed by an earlier run are skipped
   --compare A,B,…  compare A with the other systems, in the cells that all support; a system is "current",
-                   "gateway", "member", "etcd", "restate", a release (0.4.0), a git revision, or the path of a
-                   built checkout (default: current, beside etcd if it is installed)
+                   "previous" (the previous release), "gateway", "member", "etcd", "restate", a git revision, or
+                   the path of a built checkout (default: current, beside etcd if it is installed)
   --only PATTERN   run only the cells whose name matches PATTERN; * is a wildcard; repeatable
   --repetitions N  number of repetitions (default for most cells: 6, or 2 with --quick or --overview)
   --results DIR    directory for the tables and samples (default: apps/bench/results)

@@ -77,7 +77,7 @@ export function listSuites({
     transferSuite,
     replicationSuite,
     ...storageSuites,
-    startSuite(1_000_000, "0.6.0"),
+    startSuite(1_000_000, "previous"),
     ...(isFull ? longSuites : []),
   ];
 }

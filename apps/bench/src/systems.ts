@@ -24,12 +24,8 @@ export interface RestateInstallation {
   readonly sdk: string;
 }
 
-const releaseCommits: ReadonlyMap<string, string> = new Map([
-  ["0.3.0", "6ac90b2f"],
-  ["0.4.0", "cea0216f"],
-  ["0.5.0", "2a953a33"],
-  ["0.6.0", "00fe271d"],
-]);
+/** The commit of the previous release, which the system `previous` denotes. */
+const previousRelease = "7c19c872";
 const repository = resolve(import.meta.dirname, "../../..");
 /** The cache is outside the repository, where the workspace's tools would find a second copy of every package. */
 const cache = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate-bench");
@@ -74,10 +70,10 @@ function findRestate(): System {
 function findCheckout(name: string, log: (line: string) => void): string {
   if (name === "current" || kindOf(name) === "gateway") return repository;
   if (/^[./]/.test(name)) return resolve(name);
-  const revision = `${releaseCommits.get(name) ?? name}^{commit}`;
+  const revision = `${name === "previous" ? previousRelease : name}^{commit}`;
   const commit = firstOutputLine("git", ["-C", repository, "rev-parse", "--verify", "--end-of-options", revision]);
   if (commit !== undefined) return buildCommit(commit, log);
-  const expected = `"current", "gateway", "member", "etcd", "restate", a release or revision in this clone's history, or a path that starts with / or .`;
+  const expected = `"current", "previous", "gateway", "member", "etcd", "restate", a revision in this clone's history, or a path that starts with / or .`;
   throw new UsageError(`--compare: a system must be ${expected}, got ${JSON.stringify(name)}`);
 }
 

@@ -32,8 +32,7 @@ async function assertSettled(node: ReadyNode, nodes: readonly ReadyNode[], token
   if (isIntact && view?.joint === true) throw new Error("a membership change is in progress");
   for (const member of view === undefined ? [node] : live) {
     const { status, body } = await get(member, isIntact ? "/healthz" : "/readyz");
-    // Old releases lack /healthz.
-    if (status !== 200 && status !== 404) throw new Error(`${member.name} is not healthy: ${body}`);
+    if (status !== 200) throw new Error(`${member.name} is not healthy: ${body}`);
     const epoch = (await fetchMembership(member, token))?.epoch;
     if (epoch !== view?.epoch) throw new Error(`${member.name} is at epoch ${epoch}, ${node.name} at ${view?.epoch}`);
   }

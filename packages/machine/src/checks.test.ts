@@ -192,7 +192,7 @@ it("infers the types of machines that send messages to each other and to their o
   expectTypeOf<InputOf<typeof pong, "hit">>().toEqualTypeOf<{ count: number }>();
 });
 
-describe("programs written for release 0.2.0", () => {
+describe("programs that use the names of added fields for their own data", () => {
   it("may use wider types for the transition names and inputs of alarms", () => {
     const define = (name: string, input: unknown, json: Json, maybe: number | undefined, tags: readonly string[]) =>
       defineMachine({

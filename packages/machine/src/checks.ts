@@ -76,8 +76,8 @@ type UnnamedEffectProblem<Effects> = 0 extends 1 & Effects
     : never;
 
 /**
- * The error text for a misspelled field. It covers only values that also fail at run time, because earlier releases
- * ignored unknown fields.
+ * The error text for a misspelled field. It covers only values that also fail at run time, because unknown fields
+ * are otherwise ignored.
  */
 type Misspelt<Value, Meant, Name extends string, Correct extends string> = 0 extends 1 & Value
   ? never
@@ -92,8 +92,8 @@ type AlarmProblem<Alarm, Transitions> = Alarm extends { readonly transition: inf
   : never;
 
 /**
- * The error text for invalid effects. Values that do not resemble effects are not errors, because earlier releases
- * accepted them. See `resemblesEffects`.
+ * The error text for invalid effects. Values that do not resemble effects are not errors, because they are
+ * accepted at run time. See `resemblesEffects`.
  */
 type EffectProblem<Given, Transitions> = 0 extends 1 & Given
   ? never

@@ -6,7 +6,7 @@ it.each([
   { to: "ann", startTimeoutMs: 5 },
   { limit: { daily: 5 } },
   { limit: 10 },
-])("an object with a type and %j is unrelated data, as in release 0.3.0", (fields) => {
+])("an object with a type and %j is unrelated data", (fields) => {
   expect(resemblesEffects({ x: { type: "mail", ...fields } })).toBe(false);
 });
 

@@ -169,7 +169,7 @@ function resemblesEffect(value: unknown): boolean {
   );
 }
 
-/** Release 0.3.0 ignored an object with these fields as unrelated data, so they count only if they have the right shape. */
+/** Deployed code may use these fields for unrelated data, so they count only if they have the right shape. */
 function isLaterField(field: string, value: unknown): boolean {
   if (value === undefined) return laterFields.includes(field);
   if (field === "ifPending") return value === "queue" || value === "keep" || value === "replace";

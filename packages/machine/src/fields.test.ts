@@ -70,7 +70,7 @@ describe("the result of a transition", () => {
   });
 
   it.each([{ everyMs: 5_000 }, { afterMs: 5 }, { interval: 5 }, { inptu: 1 }])(
-    "is replayed with an alarm that has %j, which an earlier release ignored",
+    "is replayed with an alarm that has %j, which deployed code may contain",
     (fields) => {
       const machine = machineReturning({ alarms: { due: { at: 1, transition: "t", ...fields } } });
       expect(replayTransition(machine, "t", "0", undefined)).toMatchObject({ kind: "applied", state: "1" });

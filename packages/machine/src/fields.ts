@@ -8,7 +8,7 @@ const warningsMax = 1_000;
 const warned = new Set<string>();
 
 /**
- * The fields that were added after release 0.2.0, by name. Older programs may use these or similar names for their own
+ * The fields that deployed code may not know, by name. Such code may use these or similar names for its own
  * data, so the value determines whether a property refers to the new field.
  */
 export type AddedFields = Readonly<
@@ -66,7 +66,7 @@ export function checkFields(
   return undefined;
 }
 
-/** Throws a TypeError for any field that is not in `known`. For objects that no earlier release accepted. */
+/** Throws a TypeError for any field that is not in `known`. For objects that never carry unrelated data. */
 export function checkExactFields(
   value: Readonly<Record<string, unknown>>,
   known: readonly string[],

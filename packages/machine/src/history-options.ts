@@ -26,7 +26,7 @@ const checks = new Map<string, (value: unknown) => boolean>([
   ],
 ]);
 
-/** Earlier releases ignored the option, so an invalid one causes only a warning. */
+/** Deployed code may use the name for its own data, so an invalid option causes only a warning. */
 export const historyField: AddedFields[string] = {
   form: "a boolean or { entries: 1 to 1000, bytes: 1024 to 49152, redact: true or an array of field names }",
   accepts: (value) =>

@@ -5,7 +5,7 @@ import { type MachineNames, checkName } from "./names.ts";
 import { type SentMessage, parseMessages } from "./send.ts";
 import { describeThrown, truncateMessage } from "./text.ts";
 
-// Earlier releases committed a result whose `effects` or `send` they did not recognize, so it cannot be rejected. Each
+// Deployed code may return unrelated data in `effects` or `send`, so such a result cannot be rejected. Each
 // object in such a field is reported to the node instead, which lists it as a failure (R35).
 
 type Field = "effects" | "send" | "alarms";

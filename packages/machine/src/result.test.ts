@@ -151,7 +151,7 @@ it("a result with empty send, effects and delete fields causes no write and no w
   expect(warnings).toEqual([]);
 });
 
-describe("a field whose name resembles that of a field added after release 0.2.0", () => {
+describe("a field whose name resembles that of an added field", () => {
   it.each([
     [{ sent: send }, "send"],
     [{ sends: send }, "send"],
@@ -173,7 +173,7 @@ describe("a field whose name resembles that of a field added after release 0.2.0
     { send: "mail" },
     { effects: { sound: "beep", light: null } },
     { delete: ["a"] },
-  ])("is ignored with a warning in %j, as in release 0.2.0", (fields) => {
+  ])("is ignored with a warning in %j", (fields) => {
     expect(run(fields)).toStrictEqual(expectedApplied({ state: undefined }));
     expect(warnings).toEqual([expect.stringContaining(`"${Object.keys(fields).join()}" in the result of`)]);
   });
@@ -182,7 +182,7 @@ describe("a field whose name resembles that of a field added after release 0.2.0
     { send: [{ to: "a@example.com", id: 1 }] },
     { effects: [{ type: "log" }] },
     { effects: { mail: { type: "mail", to: "a@example.com" } } },
-  ])("commits in %j, as in release 0.2.0, and is reported as invalid work", (fields) => {
+  ])("commits in %j and is reported as invalid work", (fields) => {
     const invalid = [expect.objectContaining({ id: "o-1", transition: `invalid/${Object.keys(fields).join()}` })];
     expect(run(fields)).toStrictEqual(expectedApplied({ state: "0", invalid }));
     expect(warnings).toHaveLength(1);

@@ -62,6 +62,6 @@ function parseMessage(item: unknown, where: string, sender: MachineNames): SentM
     transition,
     ...(input === undefined ? {} : { input: encodeJsonOrThrow(input, `${where}.input`) }),
   };
-  // `version` is not enumerable, because tests written for release 0.3.0 compare messages field by field.
+  // `version` is not enumerable, because users' tests compare messages field by field.
   return version === undefined ? sent : Object.defineProperty(sent, "version", { value: version });
 }

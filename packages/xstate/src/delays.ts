@@ -20,7 +20,7 @@ export interface StoredDelay extends StateName, Reaction {
   readonly alarm?: string | undefined;
   readonly hasFired?: true | undefined;
   /**
-   * Set if a release before 0.4.0 entered the state, so that the name of the alarm is a guess. The entry is kept after
+   * Set if the stored snapshot did not record the delay, so that the alarm's name is a guess. The entry is kept after
    * the state is exited, because an alarm with another name could not be cancelled.
    */
   readonly inherited?: "active" | "exited" | undefined;
@@ -128,14 +128,14 @@ export class Delays {
     const entry = named.find(({ stored }) => stored.inherited !== "exited");
     if (entry !== undefined) return this.#markFired(entry, alarm);
     if (named.length > 0) return {};
-    // A failed alarm of an earlier release is retried after its delay was restored.
-    return this.#unrecorded.some(({ type }) => type === alarm) ? { type: alarm } : this.#fireLegacyAlarm(alarm);
+    // A failed alarm that no snapshot recorded is retried after its delay was restored.
+    return this.#unrecorded.some(({ type }) => type === alarm) ? { type: alarm } : this.#fireUnrecordedAlarm(alarm);
   }
 
   /**
-   * Handles an alarm that an earlier release set for an earlier version of the chart. Only the alarm's name is known.
+   * Handles an unrecorded alarm that was set for an earlier version of the chart. Only the alarm's name is known.
    */
-  #fireLegacyAlarm(alarm: string): AlarmOutcome {
+  #fireUnrecordedAlarm(alarm: string): AlarmOutcome {
     const { delay, ...name } = parseDelayEventType(alarm, this.#chart.nodes);
     const { nodes } = this.#chart;
     const node = findState(nodes, name);

@@ -120,8 +120,8 @@ function toStorableOutput(output: unknown): unknown {
 }
 
 /**
- * Returns the output of an effect. Throws if it is the reserved output that reports a failure, which a 0.3.0 node
- * passes through.
+ * Returns the output of an effect. Throws if it is the reserved output that reports a failure, which a stored
+ * result may contain.
  */
 export function checkedOutput<Output>(output: Output): Output {
   const first = (Array.isArray(output) && output.length === 1 ? output[0] : undefined) as Reported | null | undefined;
@@ -207,7 +207,7 @@ function safeString(thrown: unknown): string {
 
 /** The encoded `event.error` for a failed effect: what the promise threw, or an Error if it never finished. */
 export function toErrorPayload({ message, code, data }: EffectError): unknown {
-  // The worker of release 0.3.0 reports an output that cannot be stored as an error.
+  // A stored failure without data reports an output that could not be stored.
   if (code === "INVALID_OUTPUT" && data === undefined) throw new TypeError(message);
   const fields = (typeof data === "object" && !Array.isArray(data) ? data : undefined) as object | null | undefined;
   const own = (fields as { readonly details?: { readonly xstate?: { readonly thrown?: unknown } } })?.details?.xstate;

@@ -83,7 +83,7 @@ export class HostedInstance {
     return this;
   }
 
-  /** Removes the fields that releases before 0.4.0 did not store. */
+  /** Removes the fields that old snapshots lack. */
   stripNewerFields(): this {
     const added = ["delays", "invoke"];
     this.#state = JSON.stringify(this.state, (key, value: unknown) => (added.includes(key) ? undefined : value));

@@ -59,7 +59,7 @@ interface RestoredChild extends Partial<StoredInvoke> {
   readonly id: string;
   readonly child: StoredChild;
   readonly node: AnyStateNode | undefined;
-  /** False if it may have been spawned, which release 0.3.0 did not record. */
+  /** False if it may have been spawned, which a stored snapshot may not record. */
   readonly isInvoked: boolean;
   /** Whether the chart has logic with the stored name. */
   readonly isDefined: boolean;

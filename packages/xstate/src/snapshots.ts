@@ -35,11 +35,11 @@ export interface StoredChild extends StoredTimers {
   readonly snapshot: Persisted;
   readonly systemId?: string | undefined;
   readonly syncSnapshot?: boolean | undefined;
-  /** Absent in snapshots of release 0.2.0, which stored spawned actors but never ran them. */
+  /** Absent in old snapshots, whose spawned actors never ran. */
   readonly sessionId?: string;
   /** The actor's id, unless it is the key under which the child is stored. */
   readonly id?: string | undefined;
-  /** False for a spawned actor. Absent in snapshots of release 0.3.0. */
+  /** False for a spawned actor. Absent in old snapshots. */
   readonly invoke?: StoredInvoke | false;
   /** Set while no active state has the child's invoke. */
   readonly isDetached?: true | undefined;
@@ -148,7 +148,7 @@ function storedInvoke({ node, targets, hash, code }: Invoke): StoredInvoke {
 export function toRestorableSnapshot(chart: Chart, persisted: Persisted): object {
   const children = Object.entries(persisted.children ?? {}).flatMap(([key, child]) => {
     const source = chart.sources.find(({ name }) => name === child.src);
-    // Release 0.2.0 stored such children without ever starting them.
+    // Such children were stored without ever being started.
     if (child.sessionId === undefined && (source === undefined || source.kind === "unsupported")) return [];
     if (source === undefined) {
       throw unsupportedError(

@@ -146,7 +146,7 @@ describe("XState machine input", () => {
   });
 });
 
-describe("an XState instance stored by release 0.2.0", () => {
+describe("an XState instance whose snapshot has no session IDs", () => {
   const stored = { status: "active", historyValue: {}, children: {}, isStarted: true };
 
   it("still processes its pending alarms", () => {

@@ -30,7 +30,7 @@ export const levels: readonly Mutant[] = [
   {
     name: "level-not-stored",
     rule: "R26",
-    breaks: "a store acknowledges a format level although an older release can still open it",
+    breaks: "a store acknowledges a format level although its header does not record it",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/adoption.ts",

@@ -210,11 +210,11 @@ const digests = mutantsOf("R52", [
   ],
   [
     "outdated-digest-compared",
-    "a store that an earlier release has written is reported as corrupt",
+    "a store whose last batch has no digest is reported as corrupt",
     "files/audit.ts",
     " && this.#digest.sequence >= this.#lastBatch",
     "",
-    digest("is computed again after an earlier release"),
+    digest("is computed again after a batch without a digest"),
   ],
   [
     "future-entry-counted",
@@ -273,7 +273,7 @@ const logs = mutantsOf("R53", [
     "files/names.ts",
     "`.${manifestNumber}${keptSuffix}`",
     '".0.kept"',
-    kept("is not replayed over the writes of an earlier release"),
+    kept("is not replayed over the writes of a program that ignores it"),
   ],
   [
     "older-log-replayed-alone",

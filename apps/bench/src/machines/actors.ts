@@ -1,7 +1,7 @@
 import { defineMachine, message } from "@quorate/machine";
 import { z } from "zod";
 
-// The machines of the `actors/*` cells, which release 0.3.0 must be able to load. actors/restate-service.ts mirrors them.
+// The machines of the `actors/*` cells. actors/restate-service.ts mirrors them.
 
 export const counter = defineMachine({
   name: "counter",

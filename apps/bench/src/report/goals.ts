@@ -25,6 +25,7 @@ export interface Goal extends Figure {
 }
 
 const etcd = { system: "etcd" };
+const previous = { system: "previous" };
 const restate = { system: "restate" };
 
 const throughputOverEtcd = {
@@ -68,7 +69,7 @@ const growthGoals = growthSizes
 const transferGoals = transferSuite.cells.flatMap(({ id: cell, megabits, replaces }): Goal[] => [
   { cell, metric: "failedChanges", max: 0 },
   ...(megabits === undefined
-    ? [{ cell, metric: "changeMs", over: { system: "0.6.0" }, max: 1 }]
+    ? [{ cell, metric: "changeMs", over: previous, max: 1 }]
     : [
         { cell, metric: "timeOverLink", max: replaces === true ? 3 : 1.3 },
         { cell, metric: "sentPerByte", max: 3 },
@@ -93,10 +94,10 @@ export const goals: readonly Goal[] = [
     .map((cell) => ({ cell, metric: "meanMs", over: etcd, max: 1 })),
   ...["put", "get", "get-1"]
     .flatMap((name) => [`stock/${name}`, `burst/${name}`])
-    .map((cell) => ({ cell, metric: "nodeMicros", over: { system: "0.5.0" }, max: 1.05 })),
+    .map((cell) => ({ cell, metric: "nodeMicros", over: previous, max: 1.05 })),
   ...["app/ttl", "core/idempotent", "contention/one-distant/idempotent"].map((cell) => ({
     cell,
-    over: { system: "0.5.0" },
+    over: previous,
     min: 0.9,
   })),
   { cell: "stock/memory", metric: "loadedMiB", over: etcd, max: 2.5 },
@@ -108,10 +109,10 @@ export const goals: readonly Goal[] = [
   { cell: "gateway/forwarded-latency", metric: "p50Ms", over: etcd, max: 2.5 },
   { cell: "actors/workflow-latency", metric: "p50Ms", over: restate, max: 1 },
   { cell: "actors/workflows", over: restate, min: 3 },
-  ...actorSuite.cells.map(({ id }) => ({ cell: id, over: { system: "0.4.0" }, min: 0.97 })),
-  ...storageSuites.flatMap(({ cells }) => cells).map(({ id }) => ({ cell: id, over: { system: "0.6.0" }, min: 0.9 })),
-  { cell: "storage/start", metric: "firstStartMs", over: { system: "0.6.0" } },
-  { cell: "storage/start", metric: "secondStartMs", over: { system: "0.6.0" }, max: 1.1 },
+  ...actorSuite.cells.map(({ id }) => ({ cell: id, over: previous, min: 0.97 })),
+  ...storageSuites.flatMap(({ cells }) => cells).map(({ id }) => ({ cell: id, over: previous, min: 0.9 })),
+  { cell: "storage/start", metric: "firstStartMs", over: previous },
+  { cell: "storage/start", metric: "secondStartMs", over: previous, max: 1.1 },
   { cell: "hot/1024/128B", min: 50_000 },
   { cell: "hot/1024/128B", metric: "failed", max: 0 },
   { cell: "shared/256", metric: "nodeMicros", over: { cell: "put/256/128B" }, max: 1.6 },

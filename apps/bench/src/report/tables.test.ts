@@ -28,7 +28,7 @@ it("formatReport judges the goals of the systems that were measured", () => {
   const text = formatReport(samples, ["ours", "restate"]);
   expect(text).toMatch(/^actors\/workflows: perSecond vs restate +ours +3\.00 .* at least 3\.00 +met$/m);
   expect(text).toMatch(/^actors\/workflow-latency: p50Ms vs restate +ours +1\.50 .* at most 1\.00 +MISSED$/m);
-  expect(text).not.toContain("0.4.0");
+  expect(text).not.toContain("previous");
 });
 
 it("formatReport shows CPU time, memory, the metrics of a scenario, and failed operations", () => {

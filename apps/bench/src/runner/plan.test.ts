@@ -28,7 +28,7 @@ it.each([
   ["--quick --only replication", ["replication"]],
   ["--full --only change/*", ["change/10000", "change/1000000"]],
   ["--full --only mixed/16/*", ["mixed/16/128B", "mixed/16/4KiB", "mixed/16/256KiB"]],
-  ["--compare current,etcd,0.3.0 --only steady/* --only witness", ["steady/idempotent"]],
+  ["--compare current,etcd,previous --only steady/* --only witness", ["steady/idempotent"]],
   ["--compare current,restate --only */hot", ["actors/hot"]],
   ["--compare gateway,etcd --only */get", ["gateway/get", "stock/get", "burst/get"]],
 ])("buildPlan selects the cells of %s", (line, ids) => {

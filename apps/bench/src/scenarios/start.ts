@@ -29,7 +29,6 @@ export function startSuite(count: number, writer: string): Suite {
   return {
     cells: [{ id: "storage/start", title: `the first and second start of a node with ${count} keys from ${writer}` }],
     supports: ["quorate"],
-    except: ["0.3.0", "0.4.0", "0.5.0"],
     reusesClusters: true,
     timing: ({ repetitions }) => ({ repetitions: Math.min(repetitions, 4), jitWarmUpMs: 0 }),
     async deploy({ system, log, onClose }) {

@@ -44,7 +44,7 @@ async function logOf(directory: string): Promise<string> {
   return join(directory, requireDefined((await readdir(directory)).find((name) => name.endsWith(".log"))));
 }
 
-describe.each(misplacements)("a key that an earlier release misplaced (%j)", (misplacement) => {
+describe.each(misplacements)("a misplaced key (%j)", (misplacement) => {
   const counters = expectedCounters(misplacement);
   const healed = [{ kind: "register", key: victim, wasStale: misplacement.isBuried }];
 
@@ -91,7 +91,7 @@ describe("healing", () => {
     expect(await inspect(directory)).toEqual({ healed: [], counters: [3, 3] });
   });
 
-  it("also follows a run of the earlier release without a compaction", async () => {
+  it("also follows writes that keep no digest, without a compaction", async () => {
     const directory = await createDamagedStore(buried);
     await withDatabase(directory, async () => {});
     expect((await inspect(directory)).counters).toEqual(expectedCounters(buried));

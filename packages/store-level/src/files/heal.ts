@@ -5,7 +5,7 @@ import { type DatabaseFiles, type Log, isUsed } from "./check.ts";
 import { decodeLogBatch, encodeLogBatch } from "./log-batch.ts";
 import { openTableFile } from "./table-file.ts";
 
-/** A record that release 0.6.0 or earlier left in the wrong place, and whose newest version was rewritten. */
+/** A record that a compaction left in the wrong place, and whose newest version was rewritten. */
 export interface HealedRecord {
   /** The kind of record. The store keeps those of the kind `internal` for itself. */
   readonly kind: "register" | "meta" | "index" | "internal";

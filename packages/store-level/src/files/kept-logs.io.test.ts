@@ -138,14 +138,17 @@ describe("a log that was kept", () => {
     },
   );
 
-  it.each([false, true])("is not replayed over the writes of an earlier release (flushed: %s)", async (isFlushed) => {
-    const directory = await createStore(1);
-    await openWithFault(directory, 0, failOpen);
-    const key = encodeTextKey(kinds.index, "entry");
-    await withDatabase(directory, (database) => database.del(key));
-    if (isFlushed) await withDatabase(directory, async () => {});
-    expect((await createTestStore(directory).open()).sequence).toBe(1);
-  });
+  it.each([false, true])(
+    "is not replayed over the writes of a program that ignores it (flushed: %s)",
+    async (isFlushed) => {
+      const directory = await createStore(1);
+      await openWithFault(directory, 0, failOpen);
+      const key = encodeTextKey(kinds.index, "entry");
+      await withDatabase(directory, (database) => database.del(key));
+      if (isFlushed) await withDatabase(directory, async () => {});
+      expect((await createTestStore(directory).open()).sequence).toBe(1);
+    },
+  );
 
   it("includes the batches that heal the store", async () => {
     const directory = await scratchDirectory();

@@ -10,7 +10,7 @@ export const keptFilePattern: RegExp = /^\d{6,}\.(log\.\d+|ldb|sst)\.kept$/;
 
 /**
  * The suffix of a kept log. It includes the number of the manifest that the open creates, so that the log is not replayed
- * after an earlier release has used the store.
+ * after a program that ignores kept logs has used the store.
  */
 export function keptLogSuffix(manifestNumber: number): string {
   return `.${manifestNumber}${keptSuffix}`;

@@ -16,7 +16,7 @@ export interface Misplacement {
   readonly isBuried: boolean;
 }
 
-/** Writes to a store as release 0.6.0 does: without a digest, and beside LevelDB's snapshots. */
+/** Writes to a store without a digest, and beside LevelDB's snapshots. */
 export class EarlierRelease {
   readonly level: ClassicLevel<Buffer, Buffer>;
   readonly #codec: RecordCodec;

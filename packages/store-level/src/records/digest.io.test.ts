@@ -160,7 +160,7 @@ describe("the digest", () => {
     await expectNoDamage(directory);
   });
 
-  it("is computed again after an earlier release has written the store, and then detects a loss", async () => {
+  it("is computed again after a batch without a digest, and then detects a loss", async () => {
     const directory = await scratchDirectory();
     const earlier = await EarlierRelease.open(directory);
     await earlier.write("key", registerAt(1, 10));

@@ -49,7 +49,7 @@ export async function readHead(database: Database, directory: string): Promise<O
   return { codec, head: { ...(last ?? noBatch), meta, ...levelFields(level) } };
 }
 
-/** Returns the digest after the last batch, or undefined if an earlier release wrote that batch. */
+/** Returns the digest after the last batch, or undefined if that batch stored none. */
 export async function readDigest(database: Database, directory: string, sequence: number): Promise<number | undefined> {
   if (sequence === 0) return 0;
   const [record] = await database.get([digestKey]);

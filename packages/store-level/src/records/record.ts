@@ -25,8 +25,8 @@ export const bindingBytes = 16;
 
 const version = 1;
 /**
- * The version of a format record that includes the format level. Release 0.1.0 rejects it, and therefore the entire
- * store (R26).
+ * The version of a format record that includes the format level. A reader that does not know format
+ * levels rejects it, and therefore the entire store (R26).
  */
 const leveledVersion = 2;
 const checksumBytes = 4;
@@ -59,14 +59,15 @@ export interface FormatRecord {
 export const formatKey: Buffer = Buffer.of(kinds.format);
 
 /**
- * The digest of the store after a batch (R52). Each batch rewrites it, unless a release before 0.7.0 writes the batch.
+ * The digest of the store after a batch (R52). Each batch rewrites it. In old data it may be absent, or
+ * belong to an earlier batch.
  */
 export interface DigestRecord {
   readonly sequence: number;
   readonly sum: number;
 }
 
-/** The LevelDB key of the digest record. Earlier releases ignore it, and remove it when they erase the store. */
+/** The LevelDB key of the digest record. */
 export const digestKey: Buffer = Buffer.of(kinds.format, 0);
 
 /** Returns the LevelDB key of the ring buffer slot that records the batch with this sequence number. */
