@@ -64,7 +64,7 @@ export class FounderCheck {
 
   /**
    * A cluster that an operator has added members to is wanted, and so is one that may have replaced the caller's by a restore.
-   * Old data may not record the origin of a restored cluster, which starts after epoch 1 (R25).
+   * A restored cluster whose identity lacks an origin is recognized by its first epoch, which is above 1 (R25).
    */
   #mayYieldTo(cluster: string): boolean {
     const { state } = this.#options.core().host;
