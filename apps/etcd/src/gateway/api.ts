@@ -47,8 +47,6 @@ export interface GatewayOptions {
   readonly transport: PeerTransport;
   /** Whether responses are piling up unsent. Large reads and watches then slow down. */
   readonly isCongested?: (() => boolean) | undefined;
-  /** Whether a large response is being encoded. Further large reads then slow down. */
-  readonly isBuildingResponse?: (() => boolean) | undefined;
   /** Whether the gateway is listed as a member only while it runs. */
   readonly leavesOnStop?: boolean | undefined;
   /** Reports a failure of background work or of an attempt to open, which is retried. */

@@ -102,13 +102,12 @@ class Services implements Gateway {
           );
     const health = (this.#health = new Health(replica, options));
     const expiry = (this.#expiry = new LeaseExpiry(replica, askPeers));
-    const delaysReads = (): boolean => options.isBuildingResponse?.() === true || options.isCongested?.() === true;
     // Watches and reads have separate pacers, so that events do not wait behind large lists.
     this.#hub = new WatchHub(replica, new Pacer(options.isCongested), () => log.wake(), options.watchBytes);
     this.#compactor = new Compactor(replica, options.compaction);
     const parts = { replica, access, hub: this.#hub, closing: this.#closing.signal, onError: options.onError };
     const leases = leaseCalls(replica, access, expiry, health);
-    const kv = kvCalls(replica, access, new Pacer(delaysReads), options.maxTxnOps);
+    const kv = kvCalls(replica, access, new Pacer(options.isCongested), options.maxTxnOps);
     this.#transfer = new LeaderTransfer({ log, replica, access, members, options });
     const leadership = (this.#leadership = new Leadership({ log, replica, members, health }));
     const maintenance = { ...parts, members, health, leadership };

@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Metric, Registry } from "prom-client";
+import { Counter, Gauge, type Metric, Registry } from "prom-client";
 import { Distribution } from "./distribution.ts";
 
 /** One value of a metric with labels. */
@@ -42,10 +42,6 @@ export class MetricRegistry extends Registry {
 
   addCounter<Label extends string>(name: string, help: string, labelNames: Label[] = []): Counter<Label> {
     return new Counter({ name, help, labelNames, registers: [this] });
-  }
-
-  addHistogram(name: string, help: string, buckets: number[]): Histogram {
-    return new Histogram({ name, help, buckets, registers: [this] });
   }
 
   /** Adds a histogram for frequent samples. That of prom-client looks up its labels for each. */

@@ -1,5 +1,4 @@
 import { Fragment, type JSX } from "preact";
-import { useState } from "preact/hooks";
 import { Button, Panel, Select } from "../ui/controls.tsx";
 import { consoleHash } from "../ui/routes.ts";
 import { Outcome, busyReason, newActionSignal, useAction } from "./actions.tsx";
@@ -10,7 +9,7 @@ import { Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
 import { type Condition, type ListedInstance, fetchByCondition } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
 import { retryAllEffects } from "./retry-all.ts";
-import { usePolledRequest } from "./use-polled.ts";
+import { usePolledPage } from "./use-polled.ts";
 
 const text = labels.conditions;
 const limit = 10;
@@ -49,14 +48,8 @@ function ConditionPanel({
   machine,
   condition,
 }: Scope & { readonly condition: Exclude<Condition, "failed"> }): JSX.Element {
-  const [cursors, setCursors] = useState<readonly string[]>([]);
-  const query = { condition, machine, limit, after: cursors.at(-1) };
-  const {
-    value: page,
-    problem,
-    isStale,
-    refresh,
-  } = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchByCondition(base, query, signal));
+  const query = { condition, machine, limit };
+  const { value: page, problem, isStale, refresh, cursors, setCursors } = usePolledPage(base, query, fetchByCondition);
   const { title, none, time } = text[condition];
   const isRetrying = condition === "retrying";
   const hasPages = cursors.length > 0 || page?.next !== undefined;

@@ -5,7 +5,7 @@ import { Outcome, RepairButtons, useAction } from "./actions.tsx";
 import { InstanceLink, RelativeTime, StackTrace } from "./details.tsx";
 import { Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
 import { type FailureAction, type WorkFailure, fetchFailures, resolveFailure } from "./machine-api.ts";
-import { usePolledRequest } from "./use-polled.ts";
+import { usePolledPage } from "./use-polled.ts";
 import { labels } from "./labels.ts";
 import { describeFailedCall } from "./work-text.ts";
 
@@ -24,15 +24,8 @@ interface FailuresPanelProps {
 /** A paginated list of failed alarms, messages and effects, each of which can be retried or discarded. */
 export function FailuresPanel({ base, machine, id = "" }: FailuresPanelProps): JSX.Element | null {
   const [kind, setKind] = useState("");
-  const [cursors, setCursors] = useState<readonly string[]>([]);
-  const query = { machine, id, kind, limit, after: cursors.at(-1) };
-  const queryKey = JSON.stringify([base, query]);
-  const {
-    value: page,
-    problem,
-    isStale,
-    refresh,
-  } = usePolledRequest(queryKey, (signal) => fetchFailures(base, query, signal));
+  const query = { machine, id, kind, limit };
+  const { value: page, problem, isStale, refresh, cursors, setCursors } = usePolledPage(base, query, fetchFailures);
   const { outcome, run } = useAction(refresh);
   const applyAction = (failure: WorkFailure, action: FailureAction): Promise<boolean> =>
     run(

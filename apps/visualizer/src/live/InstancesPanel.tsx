@@ -5,7 +5,7 @@ import { formatJson } from "./format.ts";
 import { type ConsoleRoute, consoleHash, replaceHash } from "../ui/routes.ts";
 import { Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
 import { type Instance, fetchInstances } from "./machine-api.ts";
-import { usePolledRequest } from "./use-polled.ts";
+import { usePolledPage } from "./use-polled.ts";
 import { labels } from "./labels.ts";
 
 const text = labels.instances;
@@ -22,17 +22,11 @@ interface InstancesPanelProps {
 export function InstancesPanel({ base, route, machines }: InstancesPanelProps): JSX.Element {
   const requested = { machine: route.machine || (machines[0] ?? ""), prefix: route.id };
   const [filter, setFilter] = useState({ ...requested, limit: 10 });
-  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const { value: page, problem, isStale, cursors, setCursors } = usePolledPage(base, filter, fetchInstances);
   useLayoutEffect(() => {
     setFilter((before) => ({ ...before, ...requested }));
     setCursors([]);
   }, [route]);
-  const query = { ...filter, after: cursors.at(-1) };
-  const {
-    value: page,
-    problem,
-    isStale,
-  } = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchInstances(base, query, signal));
   const updateFilter = (changes: Partial<typeof filter>): void => {
     const next = { ...filter, ...changes };
     setFilter(next);

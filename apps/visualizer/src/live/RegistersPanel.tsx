@@ -7,7 +7,7 @@ import { Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
 import { type NodeStatus, fetchRegisters } from "./node-api.ts";
 import { type RegisterRow, buildRegisterRow } from "./views.ts";
 import { labels } from "./labels.ts";
-import { usePolledRequest } from "./use-polled.ts";
+import { usePolledPage } from "./use-polled.ts";
 
 const text = labels.registers;
 const limits = [25, 50, 100, 250];
@@ -17,14 +17,9 @@ type Namespace = (typeof namespaces)[number];
 /** A paginated list of the registers in the node's store. Keys and instances appear under their own names. */
 export function RegistersPanel({ base, status }: { readonly base: string; readonly status: NodeStatus }): JSX.Element {
   const [filter, setFilter] = useState({ namespace: "kv/" as Namespace, prefix: "", limit: 25 });
-  const [cursors, setCursors] = useState<readonly string[]>([]);
   const { namespace, prefix, limit } = filter;
-  const query = { prefix: namespace + prefix, after: cursors.at(-1), limit };
-  const {
-    value: page,
-    problem,
-    isStale,
-  } = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchRegisters(base, query, signal));
+  const query = { prefix: namespace + prefix, limit };
+  const { value: page, problem, isStale, cursors, setCursors } = usePolledPage(base, query, fetchRegisters);
   const updateFilter = (changes: Partial<typeof filter>): void => {
     setFilter({ ...filter, ...changes });
     setCursors([]);

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { ApiResponse } from "./node-api.ts";
+import type { ApiResponse, PageQuery } from "./node-api.ts";
 import { type Polling, browserHost, startPolling, type PollingOptions } from "./polling.ts";
 import { labels } from "./labels.ts";
 
@@ -67,4 +67,20 @@ export function usePolledRequest<Value>(
   const isStale = success !== undefined && cause !== undefined;
   const problem = isStale ? `${cause} ${labels.outdated(success.atMs)}` : cause;
   return { value: success?.value, problem, isStale, refresh };
+}
+
+/** Polls one page of a list. `cursors` holds the cursor of each page after the first, up to the current one. */
+export function usePolledPage<Filter extends object, Page>(
+  base: string,
+  filter: Filter,
+  fetchPage: (
+    base: string,
+    query: Filter & Pick<PageQuery, "after">,
+    signal: AbortSignal,
+  ) => Promise<ApiResponse<Page>>,
+): Polled<Page> & { readonly cursors: readonly string[]; readonly setCursors: (cursors: readonly string[]) => void } {
+  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const query = { ...filter, after: cursors.at(-1) };
+  const polled = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchPage(base, query, signal));
+  return { ...polled, cursors, setCursors };
 }

@@ -1,3 +1,4 @@
+import { fnv1a } from "@quorate/primitives";
 import { type Preset, presets as allPresets } from "../texts/presets.ts";
 import { PackingError, pack, unpack } from "../ui/packing.ts";
 import { type Action, type Scenario, bounds } from "../world/index.ts";
@@ -90,7 +91,7 @@ function parsePayload(json: string): readonly unknown[] {
 
 function encodeSource(presets: readonly Texts[], part: "engine" | "machine", text: string): LinkText {
   const preset = presets.find((each) => each[part] === text);
-  return preset === undefined ? text : { preset: preset.id, sum: checksumOf(text) };
+  return preset === undefined ? text : { preset: preset.id, sum: fnv1a(text) };
 }
 
 function decodeSource(presets: readonly Texts[], part: "engine" | "machine", field: unknown): string {
@@ -99,15 +100,8 @@ function decodeSource(presets: readonly Texts[], part: "engine" | "machine", fie
   if (typeof id !== "string") throw new RunLinkError(labels.link.wrong(`the ${part} code`, field));
   const preset = presets.find((each) => each.id === id);
   if (preset === undefined) throw new RunLinkError(labels.link.preset(id));
-  if (checksumOf(preset[part]) !== (releasedSums.get(sum) ?? sum)) throw new RunLinkError(labels.link.otherPreset(id));
+  if (fnv1a(preset[part]) !== (releasedSums.get(sum) ?? sum)) throw new RunLinkError(labels.link.otherPreset(id));
   return preset[part];
-}
-
-/** A 32-bit checksum (FNV-1a) that distinguishes versions of a text. */
-function checksumOf(text: string): number {
-  let sum = 0x811c9dc5;
-  for (let at = 0; at < text.length; at++) sum = Math.imul(sum ^ text.charCodeAt(at), 0x01000193);
-  return sum >>> 0;
 }
 
 interface Range {

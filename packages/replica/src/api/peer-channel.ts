@@ -9,12 +9,8 @@ import type { Placement } from "./placement.ts";
 export interface PeerChannel {
   /** Decides which member should run a transaction or a background task. */
   readonly placement: Placement;
-  /** Whether this node has competed with another for a key since `sinceMs`, or would encounter its lock now. */
-  isContended(key: string, sinceMs: number): boolean;
   /** The typical latency of a Paxos prepare or accept phase on this node. Callers derive their timeouts from it. */
   readonly phaseMs: number;
-  /** Whether the local cache shows that another member holds the Paxos promise for a key's next round. */
-  isOwnedElsewhere(key: string): boolean;
   /** Whether the round trip to a member is short, as within one region. */
   isNear(store: StoreId): boolean;
   /**

@@ -14,8 +14,6 @@ export interface Resolution<Output> {
    * changes one of its keys. The caller then gets the latest values, on which a retry can succeed.
    */
   readonly prefersLatest?: boolean | undefined;
-  /** Has no effect: the size limit of a value always applies to each payload, and the writes must fit into a peer message. */
-  readonly mayExceedValueLimit?: boolean | undefined;
   /**
    * The size limit for the value of the primary (lowest) key, in place of the configured one. The other writes may use the
    * rest of a peer message, so no operation may ever write a larger value to that key.

@@ -71,17 +71,6 @@ export class PeerChannelSender implements PeerChannel {
     return this.#options.placement;
   }
 
-  isContended(key: string, sinceMs: number): boolean {
-    return this.#options.placement.isContended(key, sinceMs);
-  }
-
-  isOwnedElsewhere(key: string): boolean {
-    const { self, currentConfiguration, peers, host } = this.#options;
-    const promised = host.cachedPromiseOf(key);
-    if (promised === undefined || promised.epoch !== currentConfiguration.configuration?.epoch) return false;
-    return (peers.storeOf(promised.proposer) ?? self) !== self;
-  }
-
   isNear(store: StoreId): boolean {
     return this.#options.placement.distances.isNear(store);
   }

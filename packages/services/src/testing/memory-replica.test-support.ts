@@ -80,8 +80,6 @@ function createLoneChannel(): PeerChannel {
       recordReport: () => {},
     },
     phaseMs: 0,
-    isContended: () => false,
-    isOwnedElsewhere: () => false,
     isNear: () => true,
     coordinator: () => undefined,
     send: async () => undefined,

@@ -6,7 +6,7 @@ import { formatBytes, formatQuantity } from "../format.ts";
 import { labels } from "../labels.ts";
 import { Pager, PrefixField, Problem, Table } from "../list-controls.tsx";
 import type { Identity } from "../session.ts";
-import { usePolledRequest } from "../use-polled.ts";
+import { usePolledPage } from "../use-polled.ts";
 import { type KeyEntry, fetchKeys } from "./api.ts";
 import { text } from "./labels.ts";
 import { previewValue, revealControls } from "./value.ts";
@@ -47,7 +47,7 @@ interface KeyListProps extends Omit<KeysPageProps, "identity"> {
 
 function KeyList({ base, route, readable }: KeyListProps): JSX.Element {
   const [filter, setFilter] = useState({ prefix: route.id, limit: 25 });
-  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const { value: page, problem, isStale, cursors, setCursors } = usePolledPage(base, filter, fetchKeys);
   const updateFilter = (changes: Partial<typeof filter>): void => {
     const next = { ...filter, ...changes };
     setFilter(next);
@@ -55,12 +55,6 @@ function KeyList({ base, route, readable }: KeyListProps): JSX.Element {
     replaceHash(consoleHash("keys", "", next.prefix));
   };
   useLayoutEffect(() => updateFilter({ prefix: route.id }), [route]);
-  const query = { ...filter, after: cursors.at(-1) };
-  const {
-    value: page,
-    problem,
-    isStale,
-  } = usePolledRequest(JSON.stringify([base, query]), (signal) => fetchKeys(base, query, signal));
   const { prefix, limit } = filter;
   return (
     <>

@@ -13,11 +13,6 @@ const { windowMsMin, transactionPhases, waitFraction } = placementTuning;
 
 type Announced = readonly (readonly [register: string, topic: string])[];
 
-/** Whether a peer request is an announcement of effects. */
-export function isAnnouncement(request: Uint8Array): boolean {
-  return request[0] === peerProtocol.announcement;
-}
-
 /** Announces unclaimed effects to the other voters, and rereads the instances that those report as stale. */
 export async function announceEffects(node: EffectContext, effects: readonly WaitingEffect[]): Promise<void> {
   if (node.replica().status().stage.kind !== "member") return;
