@@ -101,7 +101,7 @@ describe("record encoding", () => {
     expect(() => decodeFormat(withValidChecksum(later))).toThrow(UnknownVersion);
   });
 
-  it("stores a format level above 1 in a record version that release 0.1.0 rejects", () => {
+  it("stores a format level above 1 in a record version of its own", () => {
     const format = { binding: Buffer.alloc(16, 3), erasing: false, level: newestLevel };
     const record = encodeFormat(format);
     expect(decodeFormat(record)).toEqual(format);

@@ -41,7 +41,7 @@ async function setUp() {
       cluster: "c1",
       epoch: 7,
       members: ["n1"],
-      writtenBy: "0.2.0",
+      writtenBy: "1.2.3",
       since: since === undefined ? undefined : { id: since, takenAt },
     };
     const chunks: Uint8Array[] = [];
