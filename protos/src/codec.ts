@@ -40,7 +40,7 @@ interface Field {
  * Returns the codec of a message type, such as "quorate.v1.PutRequest". It interprets the generated schema, and takes
  * and returns objects of the generated types. It is built on first use, which keeps startup fast.
  */
-export function codecOf<Sent = object, Received = object>(fullName: string): Codec<Sent, Received> {
+export function codecOf<Sent = object, Received = object>(fullName: string, isRequest = false): Codec<Sent, Received> {
   let fields: readonly Field[] | undefined;
   const getFields = (): readonly Field[] => (fields ??= fieldsOf(fullName));
   return {
@@ -50,8 +50,19 @@ export function codecOf<Sent = object, Received = object>(fullName: string): Cod
       writeMessage(writer, getFields(), message as Message);
       return writer.finish();
     },
-    deserialize: (bytes) => readMessage(new WireReader(bytes), getFields()) as Received,
+    deserialize: (bytes) => {
+      const reader = new WireReader(bytes);
+      return readMessage(isRequest ? reader.beginRequest() : reader, getFields()) as Received;
+    },
   };
+}
+
+/** The messages of these services are batches, for which nodes have decoders with their own limits. */
+const batchServices: readonly string[] = ["quorate.v1.Peer", "quorate.v1.Session"];
+
+/** Returns the codec of a service's request type. Its decoder rejects a request with too many elements. */
+export function requestCodecOf(service: string, requestType: string | undefined): Codec {
+  return codecOf(`quorate.v1.${requestType}`, !batchServices.includes(service));
 }
 
 const writer = new WireWriter();
@@ -186,8 +197,13 @@ function readField(reader: WireReader, { name, kind, shape, choice }: Field, mes
 
 /** Accepts packed and unpacked numbers. They are always written unpacked. */
 function readElements(reader: WireReader, kind: FieldCodec, list: unknown[]): void {
-  if (kind.packedAs === undefined) list.push(kind.read(reader));
-  else reader.repeated(kind.packedAs, () => list.push(kind.read(reader)));
+  if (kind.packedAs === undefined) readElement(reader, kind, list);
+  else reader.repeated(kind.packedAs, () => readElement(reader, kind, list));
+}
+
+function readElement(reader: WireReader, kind: FieldCodec, list: unknown[]): void {
+  reader.countElement();
+  list.push(kind.read(reader));
 }
 
 function fieldsOf(fullName: string): readonly Field[] {

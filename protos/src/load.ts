@@ -1,7 +1,7 @@
 import { fromJSON } from "@grpc/proto-loader";
 import type { MessageTypeDefinition, PackageDefinition, ServiceDefinition } from "@grpc/proto-loader";
 import { type Clients, createClientClasses } from "./clients.ts";
-import { codecOf } from "./codec.ts";
+import { requestCodecOf } from "./codec.ts";
 import { definitionOf } from "./definitions.ts";
 import { descriptors } from "./gen/descriptors.ts";
 import type { Hello, Hello__Output as HelloReceived } from "./gen/quorate/v1/Hello.ts";
@@ -59,7 +59,7 @@ function getDefinition<Definition>(name: string): Definition {
 function withStrictDecoding(name: string, service: ServiceDefinition): ServiceDefinition {
   const types = definitionOf(name)?.methods ?? {};
   const methods = Object.entries(service).map(([method, one]) => {
-    const requestDeserialize = codecOf(`quorate.v1.${types[method]?.requestType}`).deserialize;
+    const requestDeserialize = requestCodecOf(name, types[method]?.requestType).deserialize;
     return [method, { ...one, requestDeserialize }];
   });
   return Object.fromEntries(methods) as ServiceDefinition;

@@ -1,4 +1,4 @@
-import { codecOf } from "./codec.ts";
+import { codecOf, requestCodecOf } from "./codec.ts";
 import { definitionOf } from "./definitions.ts";
 import { type Definitions, serviceNames } from "./gen/services.ts";
 
@@ -20,7 +20,7 @@ function buildServiceDefinition(service: string): object {
   const methods = Object.entries(definitionOf(`quorate.v1.${service}`)?.methods ?? {});
   return Object.fromEntries(
     methods.map(([name, { requestType, responseType, requestStream = false, responseStream = false }]) => {
-      const request = codecOf(`quorate.v1.${requestType}`);
+      const request = requestCodecOf(`quorate.v1.${service}`, requestType);
       const response = codecOf(`quorate.v1.${responseType}`);
       const method = {
         path: `/quorate.v1.${service}/${name}`,

@@ -20,9 +20,6 @@ export const scalars: Readonly<Record<Scalar, { type: string; method: string; ze
   uint64: { type: "number", method: "varint", zero: "0" },
 };
 
-/** Limits on the total length of a message's repeated fields. A two-byte element decodes to a much larger object. */
-const elementsMax: Readonly<Record<string, number>> = { TxnRequest: 4_096 };
-
 /** Returns the source of `protos/src/gen/session-codec.ts`. */
 export function emitSessionCodec(roots: readonly Type[]): string {
   const parts = buildModels(roots).flatMap((message) => [
@@ -34,7 +31,7 @@ export function emitSessionCodec(roots: readonly Type[]): string {
   ]);
   return `// Generated from quorate/v1/session.proto by tools/protos/session-codec.ts. Do not edit.
 
-import { DecodeError, type WireReader } from "../wire/wire-reader.ts";
+import type { WireReader } from "../wire/wire-reader.ts";
 import type { WireWriter } from "../wire/wire-writer.ts";
 import { readStringEntry, writeStringMap } from "../wire/string-map.ts";
 
@@ -115,7 +112,7 @@ function emitReadValue(type: ValueType, previous?: string): string {
 
 function emitReadField({ shape, isOmittable }: Property, { name, type }: Field, target: string): string {
   const containerOf = (initial: string): string => (isOmittable ? `(${target} ??= ${initial})` : target);
-  if (shape === "repeated") return `${containerOf("[]")}.push(${emitReadValue(type)});`;
+  if (shape === "repeated") return `reader.countElement(); ${containerOf("[]")}.push(${emitReadValue(type)});`;
   if (shape === "map") return `readStringEntry(reader, ${containerOf("Object.create(null)")});`;
   if (shape === "implicit" && isOmittable) {
     // Some encoders send default values, which mean the same as an absent field.
@@ -141,13 +138,6 @@ function emitReader(message: Message): string {
     ),
   );
   const loop = [emitBlock("switch (field) {", [...cases, "default: reader.skip();"])];
-  const limit = elementsMax[name];
-  if (limit !== undefined) {
-    const lengths = properties.filter(({ shape }) => shape === "repeated").map((one) => `(m.${one.name}?.length ?? 0)`);
-    loop.push(
-      `if (${lengths.join(" + ")} > ${limit}) throw new DecodeError("${name} must have at most ${limit} elements");`,
-    );
-  }
   const initial = soleOneof(message) === undefined ? ` = ${emptyLiteral(message)}` : "";
   return emitBlock(`export function read${name}(reader: WireReader, m: any${initial}, isNested = true): ${name} {`, [
     "const outer = isNested ? reader.enter() : 0;",

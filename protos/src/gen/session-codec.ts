@@ -1,6 +1,6 @@
 // Generated from quorate/v1/session.proto by tools/protos/session-codec.ts. Do not edit.
 
-import { DecodeError, type WireReader } from "../wire/wire-reader.ts";
+import type { WireReader } from "../wire/wire-reader.ts";
 import type { WireWriter } from "../wire/wire-writer.ts";
 import { readStringEntry, writeStringMap } from "../wire/string-map.ts";
 
@@ -355,7 +355,7 @@ export function readListRequest(reader: WireReader, m: any = { prefix: "", after
       case 5: m.reverse = reader.bool(); break;
       case 6: m.snapshot = reader.bool(); break;
       case 7: m.mark = reader.text(); break;
-      case 8: m.keys.push(reader.text()); break;
+      case 8: reader.countElement(); m.keys.push(reader.text()); break;
       case 9: { const value = reader.bool(); if (value !== false) m.withTtl = value; else delete m.withTtl; } break;
       default: reader.skip();
     }
@@ -722,14 +722,13 @@ export function readTxnRequest(reader: WireReader, m: any = { compare: [], succe
   const outer = isNested ? reader.enter() : 0;
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     switch (field) {
-      case 1: m.compare.push(readTxnCompare(reader, { result: "EQUAL", key: "", machine: "", id: "", target: undefined })); break;
-      case 2: m.success.push(readTxnOperation(reader, undefined)); break;
-      case 3: m.failure.push(readTxnOperation(reader, undefined)); break;
+      case 1: reader.countElement(); m.compare.push(readTxnCompare(reader, { result: "EQUAL", key: "", machine: "", id: "", target: undefined })); break;
+      case 2: reader.countElement(); m.success.push(readTxnOperation(reader, undefined)); break;
+      case 3: reader.countElement(); m.failure.push(readTxnOperation(reader, undefined)); break;
       case 4: m.preview = reader.bool(); break;
       case 5: m.retry = readTxnRetry(reader, m.retry ?? { id: "", ageMs: 0, reserveMs: 0 }); break;
       default: reader.skip();
     }
-    if ((m.compare?.length ?? 0) + (m.success?.length ?? 0) + (m.failure?.length ?? 0) > 4096) throw new DecodeError("TxnRequest must have at most 4096 elements");
   }
   if (isNested) reader.leave(outer);
   return m;
@@ -1014,12 +1013,12 @@ export function readEffectPollRequest(reader: WireReader, m: any = { machine: ""
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     switch (field) {
       case 1: m.machine = reader.text(); break;
-      case 2: m.types.push(reader.text()); break;
+      case 2: reader.countElement(); m.types.push(reader.text()); break;
       case 3: m.limit = reader.varint(); break;
       case 4: m.waitMs = reader.varint(); break;
       case 5: m.worker = reader.text(); break;
       case 6: m.ttlMs = reader.varint(); break;
-      case 7: m.running.push(readEffectClaim(reader, { id: "", claim: "", finished: false, preparing: false })); break;
+      case 7: reader.countElement(); m.running.push(readEffectClaim(reader, { id: "", claim: "", finished: false, preparing: false })); break;
       case 8: m.sequence = reader.varint(); break;
       case 15: m.version = reader.varint(); break;
       default: reader.skip();
@@ -1644,7 +1643,7 @@ export function readListResponse(reader: WireReader, m: any = { entries: [], nex
   const outer = isNested ? reader.enter() : 0;
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     switch (field) {
-      case 2: m.entries.push(readListEntry(reader, { key: "", value: noBytes, revision: "", version: 0 })); break;
+      case 2: reader.countElement(); m.entries.push(readListEntry(reader, { key: "", value: noBytes, revision: "", version: 0 })); break;
       case 3: m.next = reader.text(); break;
       case 4: m.mark = reader.text(); break;
       default: reader.skip();
@@ -1736,7 +1735,7 @@ export function readListStatesResponse(reader: WireReader, m: any = { states: []
   const outer = isNested ? reader.enter() : 0;
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     switch (field) {
-      case 2: m.states.push(readListedState(reader, { id: "", stateJson: "", revision: "", version: 0 })); break;
+      case 2: reader.countElement(); m.states.push(readListedState(reader, { id: "", stateJson: "", revision: "", version: 0 })); break;
       case 3: m.next = reader.text(); break;
       case 4: m.mark = reader.text(); break;
       default: reader.skip();
@@ -1840,7 +1839,7 @@ export function readTxnResponse(reader: WireReader, m: any = { succeeded: false,
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     switch (field) {
       case 2: m.succeeded = reader.bool(); break;
-      case 3: m.results.push(readTxnResult(reader, undefined)); break;
+      case 3: reader.countElement(); m.results.push(readTxnResult(reader, undefined)); break;
       default: reader.skip();
     }
   }
@@ -2001,8 +2000,8 @@ export function readEffectPollResponse(reader: WireReader, m: any = { effects: [
   const outer = isNested ? reader.enter() : 0;
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     switch (field) {
-      case 2: m.effects.push(readClaimedEffect(reader, { id: "", effectId: "", claim: "", name: "", type: "", inputJson: "", attempt: 0, timeoutMs: 0, usesOutput: false, traceparent: "", version: 0 })); break;
-      case 3: m.cancelled.push(reader.text()); break;
+      case 2: reader.countElement(); m.effects.push(readClaimedEffect(reader, { id: "", effectId: "", claim: "", name: "", type: "", inputJson: "", attempt: 0, timeoutMs: 0, usesOutput: false, traceparent: "", version: 0 })); break;
+      case 3: reader.countElement(); m.cancelled.push(reader.text()); break;
       default: reader.skip();
     }
   }
@@ -2146,7 +2145,7 @@ export function readSessionResponses(reader: WireReader, m: any = { header: unde
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     switch (field) {
       case 1: m.header = readResponseHeader(reader, m.header ?? { clusterId: "", member: "", epoch: 0 }); break;
-      case 2: m.responses.push(readSessionResponse(reader, { id: 0, result: undefined })); break;
+      case 2: reader.countElement(); m.responses.push(readSessionResponse(reader, { id: 0, result: undefined })); break;
       case 3: m.draining = reader.bool(); break;
       case 4: { const value = reader.text(); if (value !== "") m.ownerUrl = value; else delete m.ownerUrl; } break;
       default: reader.skip();

@@ -115,7 +115,7 @@ export function readRequests(
   return collectRequests(message, (reader) => {
     const bytes = reader.bytes();
     try {
-      return codec.readSessionRequest(new WireReader(bytes), undefined, false);
+      return codec.readSessionRequest(new WireReader(bytes).beginRequest(), undefined, false);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       onMalformed(readRequestId(bytes), error);
@@ -170,7 +170,7 @@ function collectRequests(
       reader.skip();
       continue;
     }
-    const wire = read(reader);
+    const wire = read(reader.beginRequest());
     const request = wire && toReceivedRequest(wire);
     if (request !== undefined) requests.push(request);
     count += elementsOf(request?.operation);

@@ -13,6 +13,7 @@ export function writeStringMap(writer: WireWriter, field: number, map: Readonly<
 
 /** Reads one entry of a `map<string, string>` field into `map`. */
 export function readStringEntry(reader: WireReader, map: Record<string, string>): void {
+  reader.countElement();
   let [key, value] = ["", ""];
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {

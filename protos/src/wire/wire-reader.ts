@@ -15,6 +15,12 @@ export class DecodeError extends Error {
   }
 }
 
+/**
+ * The limit on the elements of all repeated fields and maps in one request. A two-byte element decodes to a much larger
+ * object, so a limit in bytes does not protect the heap. The widest valid request is an effect poll with 2,000.
+ */
+export const requestElementsMax = 4_096;
+
 const fieldNumberMax = 2 ** 29 - 1;
 const nestingMax = 32;
 /** No message here has a group, but a parser must be able to skip one as an unknown field. */
@@ -37,6 +43,8 @@ export class WireReader {
   #wireType = 0;
   /** The offset of the current field's tag. */
   #fieldStart = 0;
+  #isRequest = false;
+  #elements = 0;
 
   /** Creates a reader for `buffer`, without copying it. */
   constructor(buffer: Buffer) {
@@ -48,6 +56,19 @@ export class WireReader {
   /** The offset of the next unread byte. */
   get position(): number {
     return this.#position;
+  }
+
+  /** Limits what is read from here on, until the next call, to the elements of one request. */
+  beginRequest(): this {
+    this.#isRequest = true;
+    this.#elements = 0;
+    return this;
+  }
+
+  /** Call this before reading an element of a repeated field or a map. Throws if a request has too many. */
+  countElement(): void {
+    if (this.#isRequest && ++this.#elements > requestElementsMax)
+      throw this.#decodeError(`exceeds the limit of ${requestElementsMax} repeated elements per request`);
   }
 
   /** Advances to the next field and returns its number, or 0 at the end of the message. */

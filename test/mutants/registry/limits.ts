@@ -7,6 +7,13 @@ const endingTest = `${leases}/ending.test.ts`;
 /** Mutants of operations at the documented size limits. */
 export const limits: readonly Mutant[] = [
   {
+    name: "request-elements-not-counted",
+    rule: "R28",
+    breaks: "a request is decoded before its elements are counted, so one wide request exhausts the heap",
+    rewrites: [{ file: "protos/src/codec.ts", from: "reader.countElement();", to: "" }],
+    killer: byTest("protos/src/request-elements.test.ts", "is rejected before the rest is read"),
+  },
+  {
     name: "keys-count-as-values",
     rule: "R71",
     breaks: "the keys of a transaction count against the value limit, so a lease with many long keys never ends",

@@ -61,7 +61,7 @@ export async function runGateway(
   lifetime: Lifetime,
   openBackend: () => Promise<Backend>,
 ): Promise<void> {
-  const { namespace, maxRequestBytes } = flags;
+  const { namespace, maxRequestBytes, maxTxnOps } = flags;
   const { log, signal } = lifetime;
   const [settings, tlsPolicy, registry] = [
     gatewaySettingsOf(flags, budget),
@@ -79,7 +79,7 @@ export async function runGateway(
   let gateway: Gateway | undefined;
   const tls = { certificates: loadCertificates(files.server, log), tlsPolicy, trustsCommonNames: flags.clientCertAuth };
   const nodeMetrics = async (): Promise<string> => (await backend?.nodeMetrics?.()) ?? "";
-  const server = new Server({ ...tls, maxRequestBytes, registry, nodeMetrics, log, limits: budget });
+  const server = new Server({ ...tls, maxRequestBytes, maxTxnOps, registry, nodeMetrics, log, limits: budget });
   const peers = new PeerTunnels(loadCertificates(files.peer, log), plaintextUrl === undefined, tlsPolicy);
   try {
     const urls = await listenInOrder(server.clients, flags.listenClientUrls);

@@ -8,7 +8,7 @@ function readKeys(body: string, chunkBytes = Buffer.byteLength(body)): string[] 
   const [input, stream] = [Buffer.from(body), new PassThrough()];
   const exchange = { method: "POST", url: "/", headers: {}, input: stream, output: stream, writeHead() {} };
   const rpc = { method: methods.put, unary: () => Promise.resolve(new Uint8Array()) };
-  const channel = new JsonChannel(exchange, rpc, 1_000, undefined);
+  const channel = new JsonChannel(exchange, rpc, 1_000, undefined, 3);
   const requests = [...input.keys()].flatMap((index) => [
     ...channel.read(input.subarray(index * chunkBytes, (index + 1) * chunkBytes)),
   ]);
@@ -19,6 +19,12 @@ function readKeys(body: string, chunkBytes = Buffer.byteLength(body)): string[] 
 it("finds the same objects wherever the input is split", () => {
   const body = String.raw`{"a":"x}\"{é\\","key":"AQ=="} {"b":{"":"\\\"}"},"key":"Ag=="}{"key":"\u0041w=="}`;
   for (let size = 1; size <= Buffer.byteLength(body); size++) expect(readKeys(body, size)).toEqual(["01", "02", "03"]);
+});
+
+it("limits the elements of each object, and does not count those in strings", () => {
+  const put = (items: number): string => JSON.stringify({ key: "AQ==", "{[,:": Array(items).fill(0) });
+  expect(readKeys(put(8) + put(8), 5)).toEqual(["01", "01"]);
+  expect(() => readKeys(put(9), 5)).toThrow("at most 12 objects, arrays, commas and colons");
 });
 
 it.each([

@@ -29,10 +29,16 @@ export class JsonChannel implements Channel {
   readonly #exchange: Exchange;
   readonly #rpc: Rpc;
   readonly #maxBytes: number;
-  readonly #objects = new ObjectSplitter();
+  readonly #objects: ObjectSplitter;
   #hasResponded = false;
 
-  constructor(exchange: Exchange, rpc: Rpc, maxBytes: number, credentials: Credentials | undefined) {
+  constructor(
+    exchange: Exchange,
+    rpc: Rpc,
+    maxBytes: number,
+    credentials: Credentials | undefined,
+    elementsMax: number,
+  ) {
     this.input = exchange.input;
     this.output = exchange.output;
     this.requiresLeader = exchange.headers["grpc-metadata-hasleader"] === "true";
@@ -40,6 +46,8 @@ export class JsonChannel implements Channel {
     this.#exchange = exchange;
     this.#rpc = rpc;
     this.#maxBytes = maxBytes;
+    // The factor leaves room for the fields of each element.
+    this.#objects = new ObjectSplitter(4 * elementsMax);
   }
 
   get bufferedBytes(): number {
@@ -93,12 +101,19 @@ function formatStreamError({ code, message }: EtcdError): string {
   });
 }
 
-/** Finds the ends of consecutive JSON objects, which need no separator. */
+/** Finds the ends of consecutive JSON objects, which need no separator, and rejects one that is too wide to parse. */
 class ObjectSplitter {
   /** The start of an incomplete object, with one character per byte. */
   pending = "";
   #depth = 0;
   #state: "structure" | "string" | "escape" = "structure";
+  /** The objects, arrays, commas and colons of the current object. Parsing takes up to 300 bytes for each. */
+  #elements = 0;
+  readonly #elementsMax: number;
+
+  constructor(elementsMax: number) {
+    this.#elementsMax = elementsMax;
+  }
 
   *push(chunk: Buffer): Iterable<string> {
     const text = chunk.toString("latin1");
@@ -114,14 +129,20 @@ class ObjectSplitter {
       } else if (this.#state === "escape") this.#state = "string";
       else if (character === '"') this.#state = this.#state === "string" ? "structure" : "string";
       else if (this.#state === "string") this.#state = character === "\\" ? "escape" : "string";
-      else if (character === "{") this.#depth++;
+      else if ("{[,:".includes(character)) this.#addElement(character);
       else if (character === "}" && --this.#depth === 0) {
         const object = this.pending + text.slice(start, index + 1);
-        [this.pending, start] = ["", index + 1];
+        [this.pending, this.#elements, start] = ["", 0, index + 1];
         yield Buffer.from(object, "latin1").toString();
       }
     }
     this.pending += text.slice(start);
+  }
+
+  #addElement(character: string): void {
+    if (character === "{") this.#depth++;
+    if (++this.#elements > this.#elementsMax)
+      throw new EtcdError(3, `a request must have at most ${this.#elementsMax} objects, arrays, commas and colons`);
   }
 }
 

@@ -31,8 +31,8 @@ export type Rpc = {
 const pendingRequestsMax = 1_024;
 const pendingBytesMax = 64 * 1_024;
 
-/** The methods that a gateway serves, by gRPC path. */
-export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
+/** The methods that a gateway serves, by gRPC path. `elementsMax` limits the requests that have repeated fields. */
+export function rpcsOf(gateway: Gateway, elementsMax: number): ReadonlyMap<string, Rpc> {
   const { leaseKeepAlive: _, ...unaryCalls } = gateway.calls;
   const { check } = healthMethods;
   const rpcs: Rpc[] = [
@@ -41,12 +41,12 @@ export function rpcsOf(gateway: Gateway): ReadonlyMap<string, Rpc> {
       return {
         method,
         async unary(request, context) {
-          const response = await call(method.request.decode(request) as never, context);
+          const response = await call(method.request.decodeRequest(request, elementsMax) as never, context);
           return method.response.encodeLazily(response);
         },
       };
     }),
-    { method: methods.watch, type: "bidi_stream", stream: (stream) => serveWatch(gateway, stream) },
+    { method: methods.watch, type: "bidi_stream", stream: (stream) => serveWatch(gateway, stream, elementsMax) },
     { method: methods.leaseKeepAlive, type: "bidi_stream", stream: (stream) => serveKeepAlive(gateway, stream) },
     serverStreaming(methods.observe, gateway.streamingCalls.observe),
     serverStreaming(methods.snapshot, gateway.streamingCalls.snapshot),
@@ -78,7 +78,7 @@ function serverStreaming<Request, Response>(
   };
 }
 
-async function serveWatch(gateway: Gateway, stream: Stream): Promise<void> {
+async function serveWatch(gateway: Gateway, stream: Stream, elementsMax: number): Promise<void> {
   const watches = gateway.watch(
     {
       send(response) {
@@ -95,7 +95,7 @@ async function serveWatch(gateway: Gateway, stream: Stream): Promise<void> {
     stream,
   );
   const ended = new Promise<void>((resolve) => stream.signal.addEventListener("abort", () => resolve(watches.close())));
-  await forEachRequest(stream, (request) => watches.handle(methods.watch.request.decode(request)));
+  await forEachRequest(stream, (request) => watches.handle(methods.watch.request.decodeRequest(request, elementsMax)));
   await ended;
 }
 

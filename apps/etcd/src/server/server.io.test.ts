@@ -325,7 +325,8 @@ describe("HTTP", () => {
 
   it("rejects endless bodies, browsers and other methods", async () => {
     const { post, put } = await start();
-    expect(await post("/v3/kv/put", "{".repeat(1_200_000))).toMatch(/^429 /);
+    expect(await post("/v3/kv/put", `{"key":"${"A".repeat(1_200_000)}`)).toMatch(/^429 /);
+    expect(await post("/v3/kv/put", "{".repeat(1_200_000))).toMatch(/^400 .*at most 262144 objects/);
     expect(await post("/v3/kv/put", "{}", { origin: "null" })).toMatch(/^403 /);
     expect(await post("/v3/auth/enable", "{}")).toMatch(/^501 .*does not support \/v3\/auth\/enable/);
     expect(put).not.toHaveBeenCalled();

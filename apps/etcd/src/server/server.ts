@@ -26,6 +26,7 @@ export interface ServerOptions {
   /** Whether the common name of a client's certificate identifies a user, as with etcd's `--client-cert-auth`. */
   readonly trustsCommonNames?: boolean | undefined;
   readonly maxRequestBytes: number;
+  readonly maxTxnOps?: number;
   readonly registry: MetricRegistry;
   readonly nodeMetrics?: NodeMetrics | undefined;
   readonly log: Logger;
@@ -35,6 +36,8 @@ export interface ServerOptions {
 const defaultLimits: CallLimits = { calls: 100_000, bufferedBytes: 512 * 2 ** 20 };
 /** As in etcd, a request that is only slightly too large gets the service's error, which clients recognize. */
 const requestSlackBytes = 512 * 1_024;
+/** The repeated elements that a request may have, unless `--max-txn-ops` allows more in a transaction without nesting. */
+const requestElementsMax = 65_536;
 
 const jsonRoutes = new Map(Object.values({ ...methods }).map(({ route, path }) => [route, path]));
 
@@ -45,6 +48,7 @@ export class Server {
   readonly buffers: BufferBudget;
   readonly #options: ServerOptions;
   readonly #messageBytesMax: number;
+  readonly #elementsMax: number;
   readonly #calls: Calls;
   #gateway: Gateway | undefined;
   #rpcs: ReadonlyMap<string, Rpc> = new Map();
@@ -53,6 +57,7 @@ export class Server {
     const { certificates, tlsPolicy, registry, log, limits = defaultLimits } = options;
     this.#options = options;
     this.#messageBytesMax = options.maxRequestBytes + requestSlackBytes;
+    this.#elementsMax = Math.max(requestElementsMax, 3 * (options.maxTxnOps ?? 0));
     this.buffers = new BufferBudget(limits.bufferedBytes);
     this.#calls = new Calls(limits.calls, this.buffers, new CallMetrics(registry), log);
     const handlers: Handlers = {
@@ -79,7 +84,7 @@ export class Server {
   /** Call it after listening, because a gateway needs its own URL to open. Until then, only monitoring works. */
   serve(gateway: Gateway): void {
     this.#gateway = gateway;
-    this.#rpcs = rpcsOf(gateway);
+    this.#rpcs = rpcsOf(gateway, this.#elementsMax);
     gateway.onLeaderLost(() => this.#calls.handleLeaderLost());
     observeGateway(this.#options.registry, gateway);
   }
@@ -112,7 +117,7 @@ export class Server {
       respondWithError(exchange, new EtcdError(7, "requests from browsers are not allowed"));
     else {
       const credentials = credentialsOf(exchange.input, exchange.headers, this.#options.trustsCommonNames);
-      const channel = new JsonChannel(exchange, rpc, this.#messageBytesMax, credentials);
+      const channel = new JsonChannel(exchange, rpc, this.#messageBytesMax, credentials, this.#elementsMax);
       return this.#calls.start(rpc, channel, this.#gateway?.hasLeader === true);
     }
     exchange.input.resume();

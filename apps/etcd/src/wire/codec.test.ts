@@ -31,3 +31,12 @@ it("limits nesting", () => {
   decode(encode(nest(256)));
   expect(() => decode(encode(nest(257)))).toThrow("nested at most 512 deep");
 });
+
+it("limits the elements of a request across nested transactions and packed lists, but not those of stored data", () => {
+  const { encode, decode, decodeRequest } = methods.txn.request;
+  const requestTxn = { compare: [{}, {}] };
+  const txn = encode({ success: [{ requestTxn }], failure: [{ requestTxn }] });
+  expect(() => decodeRequest(txn, 5)).toThrow(expect.objectContaining({ code: 3 }));
+  expect(decode(txn)).toEqual(decodeRequest(txn, 6));
+  expect(() => methods.watch.request.decodeRequest(hex("0a052a03000100"), 2)).toThrow("at most 2 operations");
+});

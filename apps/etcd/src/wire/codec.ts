@@ -19,6 +19,8 @@ export interface Codec<Message> {
   readonly encodeLazily: (message: Sparse<Message>) => Uint8Array | LargeMessage;
   /** Fills in default values, and throws an `EtcdError` for malformed input. Byte fields are views of the input. */
   readonly decode: (bytes: Uint8Array) => Message;
+  /** Like `decode`, but fails as soon as the repeated fields, at any depth, exceed `elementsMax` elements in total. */
+  readonly decodeRequest: (bytes: Uint8Array, elementsMax: number) => Message;
 }
 
 /** A message that is encoded in parts, because a copy would take too much time and memory. */
@@ -75,6 +77,15 @@ const noItems: readonly unknown[] = Object.freeze([]);
 const [varint, delimited] = [0, 2];
 /** Whether a command is valid must not depend on the size of a gateway's stack. */
 const depthMax = 512;
+/** The elements of the message that is being decoded. Decoding is synchronous, so all codecs share the count. */
+const elements = { count: 0, max: 0 };
+
+/** A two-byte element decodes to a much larger object, so a limit in bytes does not protect the heap. */
+function readElement(field: FieldCodec, reader: Reader, depth: number): unknown {
+  if (++elements.count > elements.max)
+    throw new EtcdError(3, `a request must have at most ${elements.max} operations and other repeated elements`);
+  return field.read(reader, depth);
+}
 
 /** A negative number is extended to 64 bits. */
 const signedVarintLength = (value: number): number => (value < 0 ? 10 : varintLength(value));
@@ -238,10 +249,10 @@ class MessageCodec {
       } else if (field.repeated) {
         if (message[field.name] === noItems) message[field.name] = [];
         const items = message[field.name] as unknown[];
-        if (tag === field.tag) items.push(field.read(reader, depth));
+        if (tag === field.tag) items.push(readElement(field, reader, depth));
         else
           for (const packed = protobuf.Reader.create(reader.bytes()); packed.pos < packed.len; )
-            items.push(field.read(packed, depth));
+            items.push(readElement(field, packed, depth));
       } else {
         if (chosen !== undefined && field.oneof?.includes(chosen)) delete message[chosen];
         if (field.oneof) chosen = field.name;
@@ -275,6 +286,16 @@ export function parseCodecs(schema: string): <Message>(name: string) => Codec<Me
     const type = root.lookupType(name);
     const codec = new MessageCodec(type, known);
     const encode = (message: unknown) => codec.write(protobuf.Writer.create(), message as Fields).finish();
+    const decodeRequest = (bytes: Uint8Array, elementsMax: number): Message => {
+      elements.count = 0;
+      elements.max = elementsMax;
+      try {
+        return codec.read(protobuf.Reader.create(asBuffer(bytes)), bytes.length, 0) as Message;
+      } catch (error) {
+        if (error instanceof EtcdError) throw error;
+        throw new EtcdError(13, `grpc: error unmarshalling ${name}: ${messageOf(error)}`);
+      }
+    };
     return {
       type,
       encode,
@@ -285,13 +306,8 @@ export function parseCodecs(schema: string): <Message>(name: string) => Codec<Me
         if (costBytes <= partCostBytes) return encode(message);
         return { byteLength, costBytes, parts: codec.writeParts(message as Fields, measurement) };
       },
-      decode(bytes) {
-        try {
-          return codec.read(protobuf.Reader.create(asBuffer(bytes)), bytes.length, 0) as Message;
-        } catch (error) {
-          throw new EtcdError(13, `grpc: error unmarshalling ${name}: ${messageOf(error)}`);
-        }
-      },
+      decode: (bytes) => decodeRequest(bytes, Number.POSITIVE_INFINITY),
+      decodeRequest,
     };
   };
 }

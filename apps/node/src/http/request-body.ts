@@ -15,14 +15,14 @@ export const rawBody: Body<Uint8Array> = { read: (bytes) => bytes };
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /** Parses a body as JSON. Throws INVALID_ARGUMENT. */
-export function parseJsonBody(bytes: Uint8Array): unknown {
+export function parseJsonBody(bytes: Uint8Array, elementsMax?: number): unknown {
   let text: string;
   try {
     text = utf8.decode(bytes);
   } catch {
     throw invalidArgument("body", "the request body must be valid UTF-8");
   }
-  return parseJson("body", text);
+  return parseJson("body", text, elementsMax);
 }
 
 /** A JSON object with these fields and no others. An empty body counts as `{}`. Errors quote the example. */
@@ -32,7 +32,8 @@ export function defineJsonBody<Fields extends v.ObjectEntries>(
 ): Body<v.InferOutput<v.StrictObjectSchema<Fields, undefined>>> {
   const schema = v.strictObject(fields);
   const read = (bytes: Uint8Array): v.InferOutput<typeof schema> => {
-    const parsed = v.safeParse(schema, bytes.length === 0 ? {} : parseJsonBody(bytes));
+    // An issue for every element of a long array would exhaust the heap.
+    const parsed = v.safeParse(schema, bytes.length === 0 ? {} : parseJsonBody(bytes), { abortEarly: true });
     if (parsed.success) return parsed.output;
     const [issue] = parsed.issues;
     // Every interface reports a TTL that is out of range under the field `ttl`.

@@ -53,6 +53,9 @@ const stepResult = v.partial(
   }),
 );
 
+/** Unlike other bodies, this one may exceed `--max-value-bytes`. As empty objects, it would take 130 MiB of the heap. */
+const bodyElementsMax = 500_000;
+
 /** The route for transactions. The client's parser validates the body; the schema only documents it. */
 export const txnRoute: Route = defineRoute({
   id: "transact",
@@ -68,7 +71,7 @@ export const txnRoute: Route = defineRoute({
         else: [{ get: { key: "a" } }],
       },
     },
-    read: (bytes) => parseTxn(parseJsonBody(bytes)),
+    read: (bytes) => parseTxn(parseJsonBody(bytes, bodyElementsMax)),
   },
   // Fits the largest gRPC message, 4 MiB, in base64. The service limits the values.
   bodyLimit: 6 * 1024 * 1024,

@@ -31,6 +31,21 @@ export function findLossyJson(json: string): string | undefined {
   return undefined;
 }
 
+/**
+ * Whether a text has more than `limit` objects, arrays, commas and colons. Each becomes up to 64 bytes when it is
+ * parsed. The text need not be valid JSON.
+ */
+export function hasMoreElements(json: string, limit: number): boolean {
+  if (json.length <= limit) return false;
+  let count = 0;
+  for (let at = 0; at < json.length && count <= limit; at++) {
+    const character = json[at];
+    if (character === '"') at = endOfString(json, at) - 1;
+    else if (character === "{" || character === "[" || character === "," || character === ":") count++;
+  }
+  return count > limit;
+}
+
 /** The index after the closing quote of the string that starts at `start`. */
 function endOfString(json: string, start: number): number {
   for (let at = start + 1; at < json.length; at++) {

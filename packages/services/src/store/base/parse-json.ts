@@ -1,10 +1,12 @@
 import { inexactNumber } from "@quorate/machine";
 import { cutText } from "@quorate/protos/codecs";
 import { invalidArgument } from "./error.ts";
-import { findLossyJson } from "./json-text.ts";
+import { findLossyJson, hasMoreElements } from "./json-text.ts";
 
-/** Throws INVALID_ARGUMENT if the text is not JSON, or if parsing would lose or alter part of it (R28). */
-export function parseJson(what: string, text: string): unknown {
+/** Throws INVALID_ARGUMENT if the text is not JSON or has too many elements, or if parsing would lose or alter part of it (R28). */
+export function parseJson(what: string, text: string, elementsMax: number = Number.POSITIVE_INFINITY): unknown {
+  if (hasMoreElements(text, elementsMax))
+    throw invalidArgument(what, `the ${what} must have at most ${elementsMax} objects, arrays, commas and colons`);
   let value: unknown;
   try {
     value = JSON.parse(text);
