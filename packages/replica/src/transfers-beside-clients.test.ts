@@ -2,7 +2,7 @@ import { mapConcurrently } from "@quorate/primitives";
 import { afterEach, describe, expect, it } from "vitest";
 import type { AcceptorStore } from "./api/ports.ts";
 import { defaultReplicaLimits } from "./default-limits.ts";
-import { keyAfter } from "./encoding/ranges.ts";
+import { keyAfter } from "./encoding/keys.ts";
 import { type TestNode, reconfigure } from "./test-support/cluster.test-support.ts";
 import { Links } from "./test-support/links.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";

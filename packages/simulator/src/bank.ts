@@ -1,10 +1,9 @@
 import type { Operation } from "@quorate/linearizability";
 import { type Contents, type Current, type Replica, type Resolution, withPrefix } from "@quorate/replica";
-import { RevisionChecker, type RevisionReport } from "./bank-revisions.ts";
-import { bytesOf, textOf } from "./text.ts";
-import type { Stream } from "./random.ts";
-import { type BankInput, type BankOutput, balancesAfter, accountIndexesOf } from "./watching/bank-model.ts";
 import { type ActorOptions, outcomeOf } from "./cluster.ts";
+import type { Stream } from "./random.ts";
+import { bytesOf, textOf } from "./text.ts";
+import { type BankInput, type BankOutput, accountIndexesOf, balancesAfter } from "./watching/bank-model.ts";
 import type { SimNode } from "./world/node.ts";
 
 /** There are few accounts, so that transactions conflict. */
@@ -260,4 +259,34 @@ async function runBankOperation(
 
 function amountOf(current: Current | undefined): number {
   return current === undefined ? 0 : Number(textOf(current.payload));
+}
+
+/** The revision and version that were reported to a caller for one write. */
+interface RevisionReport {
+  readonly key: string;
+  /** Identifies the write. It is stored in the value's metadata tag. */
+  readonly write: string;
+  readonly revision: string | undefined;
+  readonly version: number;
+}
+
+/**
+ * Checks that every caller receives the same revision and version for a write, whether it observed the write within its
+ * group commit or later in the register, and that no revision identifies two writes (R15, R23).
+ */
+class RevisionChecker {
+  readonly #byWrite = new Map<string, string>();
+  readonly #byRevision = new Map<string, string>();
+
+  /** Records a report, and describes the contradiction if there is one. */
+  add({ key, write, revision, version }: RevisionReport): string | undefined {
+    const reported = `revision ${revision} and version ${version}`;
+    const earlier = this.#byWrite.get(`${key} ${write}`) ?? reported;
+    if (earlier !== reported) return `write ${write} to ${key} was reported with ${earlier}, and with ${reported}`;
+    const other = this.#byRevision.get(`${key} ${revision}`) ?? write;
+    if (other !== write) return `revision ${revision} of ${key} names the writes ${other} and ${write}`;
+    this.#byWrite.set(`${key} ${write}`, reported);
+    this.#byRevision.set(`${key} ${revision}`, write);
+    return undefined;
+  }
 }

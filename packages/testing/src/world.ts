@@ -1,7 +1,9 @@
 import type { Client } from "@quorate/client";
 import type { AnyHandlers, AnyMachine } from "@quorate/machine";
+import { MultiMap } from "@quorate/primitives";
 import type { NodeId } from "@quorate/replica";
 import { type Logger, inlineMachines } from "@quorate/services";
+import type { Tag } from "@quorate/services/internal";
 import { type Stream, streamOf } from "@quorate/simulator/services";
 import type { SimulatedConnection } from "./client-network.ts";
 import { ClientProcess } from "./client-process.ts";
@@ -10,8 +12,7 @@ import { IdleTime } from "./idle-time.ts";
 import { Networks, type Target } from "./networks.ts";
 import { TestNode } from "./node.ts";
 import { wrapClient } from "./observed-client.ts";
-import { isCommitting, findPendingWork } from "./pending-work.ts";
-import { RecurringWork } from "./recurring-work.ts";
+import { findPendingWork, isCommitting } from "./pending-work.ts";
 import { Timeline } from "./timeline.ts";
 import { type Intercept, type Work, WorkerProcess } from "./worker.ts";
 
@@ -295,5 +296,46 @@ export class World {
     this.#killClient(this.#main);
     for (const node of this.nodes) node.crash();
     for (const reject of this.#sleepers) reject(error);
+  }
+}
+
+/** An instance that is still busy after this long, and after this many runs, is kept busy by its recurring alarms. */
+const busyMsMax = 60_000;
+const busyRunsMax = 10;
+/** This many consecutive checks without pending work stand in for a period without writes. */
+const emptyChecksMin = 5;
+
+/** Lets one wait for pending work end, although recurring alarms keep writing and creating work. */
+class RecurringWork {
+  readonly #time: Timeline;
+  readonly #beganAtMs: number;
+  /** The due times seen during this wait, by register and alarm name. */
+  readonly #dueTimes = new MultiMap<string, number>();
+  #hasRun = false;
+  #emptyChecks = 0;
+
+  constructor(time: Timeline) {
+    this.#time = time;
+    this.#beganAtMs = time.wallMs;
+  }
+
+  /** Returns the part of an instance's work to wait for. It excludes runs that became due after the wait began. */
+  select(register: string, tag: Tag): Tag {
+    const alarms = Object.entries(tag.alarms ?? {});
+    for (const [name, { at }] of alarms.filter(([, { schedule }]) => schedule !== undefined)) {
+      const key = JSON.stringify([register, name]);
+      this.#dueTimes.add(key, at);
+      const runs = this.#dueTimes.get(key).size - 1;
+      this.#hasRun ||= runs > 0;
+      if (runs >= busyRunsMax && this.#time.wallMs >= this.#beganAtMs + busyMsMax) return {};
+    }
+    const awaited = alarms.filter(([, { at, schedule }]) => schedule === undefined || at <= this.#beganAtMs);
+    return { ...tag, alarms: Object.fromEntries(awaited) };
+  }
+
+  /** Records whether a check found no work. Returns whether the wait may end even if the cluster is being written to. */
+  recordCheck(isEmpty: boolean): boolean {
+    this.#emptyChecks = isEmpty ? this.#emptyChecks + 1 : 0;
+    return this.#hasRun && this.#emptyChecks >= emptyChecksMin;
   }
 }

@@ -1,8 +1,9 @@
-import { messageOf, backoffMs, withJitter } from "@quorate/primitives";
-import { type ProbeListener, startProbing } from "./connection-probe.ts";
+import { type Socket, connect, isIP } from "node:net";
+import { backoffMs, messageOf, withJitter } from "@quorate/primitives";
+import type { Clock } from "@quorate/replica";
 import type { GrpcTransportOptions } from "./options.ts";
-import { type StreamEnd, PeerStream, type StreamHooks } from "./peer-stream.ts";
-import { placeOf } from "./target.ts";
+import { PeerStream, type StreamEnd, type StreamHooks } from "./peer-stream.ts";
+import { type Place, placeOf } from "./target.ts";
 
 /** The operations for connecting to one address. Both throw if the address is invalid. */
 export interface Endpoint {
@@ -259,4 +260,73 @@ export class Dialer {
     this.#hooks.onAttemptFailed({ kind: "peer-down", reason: messageOf(error) });
     this.stop("the peer address is invalid");
   }
+}
+
+/** The interval between probes. */
+const everyMs = 200;
+
+/**
+ * The timeout of one probe, long enough for a slow link. Probes overlap, because TCP retransmits a lost SYN with
+ * exponential backoff.
+ */
+const timeoutMs = 3_000;
+
+/**
+ * After a DNS lookup, wait this many times its duration: a slow resolver occupies a pool thread that the store also
+ * needs.
+ */
+const lookupPauseFactor = 4;
+
+/** The callbacks of a connection probe. */
+interface ProbeListener {
+  /** Called before each probe. Returning false stops probing. */
+  readonly shouldContinue: () => boolean;
+  /** Called when a probe connects, with its latency. */
+  readonly onConnected: (tookMs: number) => void;
+}
+
+/**
+ * Repeatedly tests whether an address accepts TCP connections, without sending data. Returns a function that stops
+ * probing.
+ */
+function startProbing(
+  { host, port }: Pick<Place, "host" | "port">,
+  clock: Clock,
+  { shouldContinue, onConnected }: ProbeListener,
+): () => void {
+  const sockets = new Set<Socket>();
+  let cancel = (): void => undefined;
+  let lookingUp: Socket | undefined;
+  let quietUntilMs = 0;
+  const probeOnce = (): void => {
+    if (!shouldContinue()) return;
+    cancel = clock.after(everyMs, probeOnce);
+    const startedAtMs = clock.now();
+    if (lookingUp !== undefined || startedAtMs < quietUntilMs) return;
+    const socket = connect({ host, port });
+    if (isIP(host) === 0) lookingUp = socket;
+    sockets.add(socket);
+    const onLookupDone = (): void => {
+      if (lookingUp !== socket) return;
+      lookingUp = undefined;
+      quietUntilMs = clock.now() + lookupPauseFactor * (clock.now() - startedAtMs);
+    };
+    const cancelTimeout = clock.after(timeoutMs, () => socket.destroy());
+    socket.once("lookup", onLookupDone);
+    socket.on("error", () => undefined);
+    socket.once("close", () => {
+      sockets.delete(socket);
+      onLookupDone();
+      cancelTimeout();
+    });
+    socket.once("connect", () => {
+      socket.destroy();
+      onConnected(clock.now() - startedAtMs);
+    });
+  };
+  cancel = clock.after(0, probeOnce);
+  return () => {
+    cancel();
+    for (const socket of sockets) socket.destroy();
+  };
 }

@@ -7,6 +7,7 @@ export {
   type GrpcTransportOptions,
   type TransportEvent,
   type TransportLimits,
+  defaultTransportLimits,
   peerServerOptions,
 } from "./options.ts";
 export { checkServerUsage } from "./peer-certificate.ts";
@@ -14,6 +15,5 @@ export { type Encrypt, PeerCredentials } from "./peer-credentials.ts";
 export { widenServerWindows } from "./server-window.ts";
 export { type Place, placeOf, targetOf } from "./target.ts";
 export { type GrpcTransport, type PeerService, createGrpcTransport } from "./transport.ts";
-export { defaultTransportLimits } from "./default-limits.ts";
 export { type PeerTls, type ServeReplicaOptions, type ServedReplica, serveReplica } from "./serve-replica.ts";
 export { deadlineIn, systemClock, systemRandom } from "./system.ts";

@@ -1,5 +1,5 @@
 import type { ChannelOptions, ServerOptions } from "@grpc/grpc-js";
-import type { Clock, Random } from "@quorate/replica";
+import { type Clock, type Random, defaultReplicaLimits } from "@quorate/replica";
 import type { PeerAuthentication } from "./authentication.ts";
 import type { Hello, PeerIdentity } from "./hello.ts";
 import type { Encrypt } from "./peer-credentials.ts";
@@ -112,3 +112,17 @@ function connectionOptions(limits: TransportLimits): ChannelOptions {
     "grpc.enable_channelz": 0,
   };
 }
+
+const { frameBytesMax } = defaultReplicaLimits;
+
+/** Transport limits and timeouts that match `defaultReplicaLimits` of `@quorate/replica`. */
+export const defaultTransportLimits: TransportLimits = Object.freeze({
+  frameBytesMax,
+  queueBytesMax: 8 * frameBytesMax,
+  handshakeMs: 3_000,
+  backoffMinMs: 50,
+  backoffMaxMs: 3_000,
+  keepaliveMs: 10_000,
+  keepaliveTimeoutMs: 3_000,
+  closeMs: 1_000,
+});

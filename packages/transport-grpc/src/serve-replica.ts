@@ -14,9 +14,13 @@ import {
   defaultReplicaLimits,
   openReplica,
 } from "@quorate/replica";
-import { defaultTransportLimits } from "./default-limits.ts";
 import { describeOutdatedAddress, rejectForeignStore } from "./identity-checks.ts";
-import { type GrpcTransportOptions, type TransportEvent, peerServerOptions } from "./options.ts";
+import {
+  type GrpcTransportOptions,
+  type TransportEvent,
+  defaultTransportLimits,
+  peerServerOptions,
+} from "./options.ts";
 import { byNodeCertificate } from "./peer-certificate.ts";
 import type { Encrypt } from "./peer-credentials.ts";
 import { systemClock, systemRandom } from "./system.ts";

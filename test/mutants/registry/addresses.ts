@@ -87,7 +87,7 @@ export const addresses: readonly Mutant[] = [
     name: "displaced-member-must-respond",
     rule: "R44",
     breaks: "a member cannot record the address of one that is down",
-    rewrites: [{ file: "packages/membership/src/coordinator/displaced.ts", from: "!isDisplaced ||", to: "true ||" }],
+    rewrites: [{ file: "packages/membership/src/coordinator/probing.ts", from: "!isDisplaced ||", to: "true ||" }],
     killer: byTest(simulation, "swapped addresses converge"),
   },
   {

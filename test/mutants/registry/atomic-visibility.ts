@@ -2,7 +2,7 @@ import { type Killer, type Mutant, byTest } from "../mutant.ts";
 
 const folder = "packages/replica/src/watch";
 const staging = `${folder}/staging.ts`;
-const closure = `${folder}/holdback.ts`;
+const closure = `${folder}/staging.ts`;
 const watcher = `${folder}/watcher.ts`;
 const client = "packages/client/src/watching";
 const snapshots = "packages/replica/src/list/snapshot-reads.ts";

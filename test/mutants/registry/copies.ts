@@ -84,12 +84,12 @@ export const copies: readonly Mutant[] = [
     breaks: "the pages of a scan omit deleted keys",
     rewrites: [
       {
-        file: "packages/replica/src/encoding/pages.ts",
+        file: "packages/replica/src/acceptor/store-requests.ts",
         from: "    if (value === undefined) continue;",
         to: "    if (value === undefined || isTombstone(value)) continue;",
       },
       {
-        file: "packages/replica/src/encoding/pages.ts",
+        file: "packages/replica/src/acceptor/store-requests.ts",
         from: 'import type { StorePage } from "../api/ports.ts";',
         to: 'import { isTombstone } from "./envelope.ts";\nimport type { StorePage } from "../api/ports.ts";',
       },

@@ -155,9 +155,7 @@ export const durability: readonly Mutant[] = [
     name: "stop-hides-last-batch",
     rule: "R19",
     breaks: "a member stops without telling the others its last batch number",
-    rewrites: [
-      { file: "packages/replica/src/membership/batch-numbers.ts", from: "others.length === 0 ||", to: "true ||" },
-    ],
+    rewrites: [{ file: "packages/replica/src/membership/requests.ts", from: "others.length === 0 ||", to: "true ||" }],
     killer: byTest("packages/replica/src/reverted-disk.test.ts", "graceful stops"),
   },
   {

@@ -1,7 +1,7 @@
 import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const replica = "packages/replica/src";
-const [lateVote, recentVotes] = [`${replica}/proposer/late-vote.ts`, `${replica}/acceptor/recent-votes.ts`];
+const [lateVote, recentVotes] = [`${replica}/proposer/reader.ts`, `${replica}/acceptor/recent-votes.ts`];
 const readerTests = `${replica}/proposer/reader.test.ts`;
 
 /** Mutants of reads that count a late vote of the local store. */

@@ -61,7 +61,7 @@ export const lifecycle: readonly Mutant[] = [
     breaks: "a delete in a transaction discards the undelivered messages of the instance",
     rewrites: [
       {
-        file: `${services}/actors/steps/plan-step.ts`,
+        file: `${services}/actors/steps/instance-steps.ts`,
         from: "deletionWrite(parseTag(current.tag))",
         to: "deletionWrite({})",
       },
@@ -87,7 +87,7 @@ export const lifecycle: readonly Mutant[] = [
     breaks: "a watch reports a deleted instance while its messages are undelivered",
     rewrites: [
       {
-        file: `${services}/actors/watches/instance-filter.ts`,
+        file: `${services}/actors/watches/watch-instances.ts`,
         from: "isAbsent: isStateless",
         to: "isAbsent: () => false",
       },

@@ -149,7 +149,7 @@ export const localIndex: readonly Mutant[] = [
     breaks: "reads skip an entry that was added during an earlier read",
     rewrites: [
       {
-        file: `${replica}/indexing/range-reader.ts`,
+        file: `${replica}/indexing/replica-index.ts`,
         from: "head.lowestAdded &&= lowerOf(head.lowestAdded, position);",
         to: "",
       },

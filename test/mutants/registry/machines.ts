@@ -99,7 +99,7 @@ export const machines: readonly Mutant[] = [
     breaks: "a round that waited long for a transition reuses its old promises",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/slow-changes.ts",
+        file: "packages/replica/src/proposer/round-work.ts",
         from: "resolve(!isLate);",
         to: "resolve(true);",
       },

@@ -40,7 +40,7 @@ export const rescue: readonly Mutant[] = [
     name: "rescue-keeps-unchosen-batch",
     rule: "R45",
     breaks: "a batch that lost its race is kept together with its retry",
-    rewrites: [{ file: `${folder}extent.ts`, from: "this.#findUnchosen(batch)", to: "undefined" }],
+    rewrites: [{ file: `${folder}logs.ts`, from: "this.#findUnchosen(batch)", to: "undefined" }],
     killer: byTest(logTests, "lost the race for its number"),
   },
   {

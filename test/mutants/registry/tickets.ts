@@ -60,7 +60,7 @@ export const tickets: readonly Mutant[] = [
     breaks: "a slow change starts again whenever another node has written its key",
     rewrites: [
       {
-        file: "packages/replica/src/proposer/slow-changes.ts",
+        file: "packages/replica/src/proposer/round-work.ts",
         from: '? "restart" : "conflict"',
         to: '? "restart" : "restart"',
       },

@@ -117,7 +117,7 @@ export const ttl: readonly Mutant[] = [
     name: "scan-reports-overwritten-register",
     rule: "R24",
     breaks: "the store scan reports a value after the write that replaced it",
-    rewrites: [{ file: "packages/replica/src/indexing/startup-report.ts", from: " && !written.has(key)", to: "" }],
+    rewrites: [{ file: "packages/replica/src/indexing/replica-index.ts", from: " && !written.has(key)", to: "" }],
     killer: byTest("packages/replica/src/indexing/replica-index.test.ts", "is written while its page is being read"),
   },
   {

@@ -1,13 +1,12 @@
 import { type StoreId, isQuorum, majority, quorumOf } from "@quorate/synod";
-import type { Target, ChangeEvent, EventOf, Effect, ChangeRejection } from "../change.ts";
-import { type ChangeStage, type ChangeState, type Probing, progressOf } from "./change-state.ts";
+import type { ChangeEvent, ChangeRejection, Effect, EventOf, Target } from "../change.ts";
 import { type HeartbeatResponses, type MemberSets, findMissingMembers, joiningMembersOf } from "../commit-rule.ts";
-import { type Member, enterJoint, validateMembers, storesIn, membersNotIn } from "../configuration.ts";
+import { type Member, enterJoint, membersNotIn, storesIn, validateMembers } from "../configuration.ts";
+import { type PlanEntry, listsSameMembers, validateProbeResponse } from "../plan.ts";
+import { majorityOfVoters, roleFields, suspendedIn, votersIn } from "../roles.ts";
+import { type ChangeStage, type ChangeState, type Probing, progressOf } from "./change-state.ts";
 import { noFaultToleranceMessage } from "./failure-detector.ts";
-import { acceptDisplacedMembers } from "./displaced.ts";
-import { validateProbeResponse, listsSameMembers } from "../plan.ts";
-import { majorityOfVoters, suspendedIn, votersIn } from "../roles.ts";
-import { concurrentChangeRejection, createFinalStage, formatNodes, rejectChange, finishUnchanged } from "./outcome.ts";
+import { concurrentChangeRejection, createFinalStage, finishUnchanged, formatNodes, rejectChange } from "./outcome.ts";
 
 /**
  * An objection is final after this fraction of `probeMs`. By default that is long enough for a peer to reconnect, and the
@@ -227,4 +226,23 @@ function isProbedAddress(stage: Probing, address: string): boolean {
     stage.current.configuration.members.some((member) => member.address === address) ||
     stage.entries.some((entry) => entry.kind === "probe" && entry.target.address === address)
   );
+}
+
+/**
+ * Accepts the unconfirmed new address of each member at whose current address a probe has found another member (R44).
+ * That address is known to be wrong, and addresses are unique, so a member that is down would otherwise keep the other
+ * one from recording it. The displaced member counts as running only if it answers a heartbeat.
+ */
+function acceptDisplacedMembers(stage: Probing): Probing {
+  const { joining, current } = stage;
+  const entries = stage.entries.map((entry): PlanEntry => {
+    if (entry.kind === "keep" || entry.replaced || entry.present === undefined) return entry;
+    const { target, present } = entry;
+    const occupant = joining.get(present.address);
+    const isDisplaced = current.configuration.members.some(({ store }) => store === occupant?.store);
+    if (!isDisplaced || joining.has(target.address)) return entry;
+    const { node, store } = present;
+    return { kind: "keep", member: { node, store, address: target.address, ...roleFields(target.role) } };
+  });
+  return { ...stage, entries };
 }

@@ -1,5 +1,5 @@
 import { type Ballot, type Quorum, type StoreId, isQuorum, sameBallot } from "@quorate/synod";
-import { sameBytes } from "../encoding/same-bytes.ts";
+import { sameBytes } from "../encoding/bytes.ts";
 import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
 import { type ControlBody, type FencedBody, type Rejection, requestKinds } from "../api/frame.ts";
 import { isReserved } from "../encoding/keys.ts";

@@ -1,12 +1,11 @@
 import type { ScanPage } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
-import type { ResponseBody, FencedBody } from "../api/frame.ts";
-import { compareKeys, isAtOrBelow, reservedEnd } from "../encoding/keys.ts";
-import { toScanPage } from "../encoding/pages.ts";
+import type { FencedBody, ResponseBody } from "../api/frame.ts";
 import type { AcceptorStore, Clock, StorePage } from "../api/ports.ts";
 import type { ReplicationLag } from "../api/replication-lag.ts";
-import { digestOf } from "../encoding/digest.ts";
 import { type StoreRanges, scanRange } from "../cache/ranges/range-scan.ts";
+import { digestOf } from "../encoding/digest.ts";
+import { compareKeys, isAtOrBelow, reservedEnd } from "../encoding/keys.ts";
 import type { RecordTable } from "./record-table.ts";
 
 /** The requests that are served by reading the store, once the writes of all earlier requests are durable. */
@@ -181,4 +180,22 @@ async function fetchValues(
 /** Returns the key after which a listing starts. Reserved keys are skipped, because they are not data. */
 export function skipReservedKeys(after: string | undefined): string {
   return after === undefined || compareKeys(after, reservedEnd) < 0 ? reservedEnd : after;
+}
+
+/**
+ * Converts a store's page to a scan reply, omitting registers that hold only a promise. `total` is the number of
+ * registers in the store.
+ */
+function toScanPage({ entries, last }: StorePage, total: number, withValues: boolean): ScanPage {
+  const keys: string[] = [];
+  const ballots: Ballot[] = [];
+  const values: Uint8Array[] = [];
+  for (const [key, { accepted, value }] of entries) {
+    if (value === undefined) continue;
+    keys.push(key);
+    ballots.push(accepted);
+    if (withValues) values.push(value);
+  }
+  const end = last ? undefined : entries.at(-1)?.[0];
+  return { keys, ballots, values: withValues ? values : undefined, end, total };
 }

@@ -12,9 +12,8 @@ import type {
   Target,
 } from "@quorate/membership";
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
-import type { Applied, Change, Current } from "./change.ts";
+import type { Applied, Change, Command, Commands, Current } from "./change.ts";
 import type { ChangeAssessor } from "./change-assessor.ts";
-import type { Command, Commands } from "./command.ts";
 import type { BackupSnapshot } from "./backup-snapshot.ts";
 import type { Delays } from "./delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./listing.ts";

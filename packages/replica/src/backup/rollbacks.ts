@@ -9,8 +9,7 @@ import {
   zeroBallot,
 } from "@quorate/synod";
 import type { BackupSnapshotEntry } from "../api/backup-snapshot.ts";
-import { isAtOrBelow } from "../encoding/keys.ts";
-import { cursorBefore, keyAfter } from "../encoding/ranges.ts";
+import { cursorBefore, isAtOrBelow, keyAfter } from "../encoding/keys.ts";
 import type { SnapshotPage } from "./merge-pages.ts";
 
 // Decides unfinished transactions for a backup or a rescue as a recovery would, but without writing (M11).

@@ -4,7 +4,7 @@ import type { StoreId, TransactionRecord } from "@quorate/synod";
 import type { BackupSnapshot, BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import { notAppliedError } from "../api/error.ts";
 import type { ControlBody, ResponseBody } from "../api/frame.ts";
-import { keyAfter } from "../encoding/ranges.ts";
+import { keyAfter } from "../encoding/keys.ts";
 import { type SnapshotPage, mergeSnapshotPages } from "./merge-pages.ts";
 import { type RecordSource, createRollbackFilter, findRollbacks } from "./rollbacks.ts";
 import { type Requester, sendToMembers } from "../membership/requests.ts";

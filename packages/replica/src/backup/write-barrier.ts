@@ -1,6 +1,6 @@
 import { type ConfigurationEntry, votersOf, withSnapshot, type Stable } from "@quorate/membership";
 import type { Exchange } from "../peers/exchange.ts";
-import { adoptOnAllMembers } from "../membership/adopt-on-all.ts";
+import { adoptOnAllMembers } from "../membership/requests.ts";
 import type { ConfigurationRegister } from "../membership/register.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 

@@ -1,7 +1,7 @@
 import { mixBits } from "@quorate/primitives";
-import type { Register } from "@quorate/synod";
-import { isTombstone } from "./envelope.ts";
+import type { Ballot, Register } from "@quorate/synod";
 import type { StorePage } from "../api/ports.ts";
+import { isTombstone } from "./envelope.ts";
 
 /**
  * Whether a register has a value that clients can see, and not just a promise or a tombstone. Those two are left to
@@ -29,7 +29,7 @@ export function digestOf(entries: StorePage["entries"]): number {
 }
 
 /** A multiplicative hash with two 32-bit lanes. It detects accidental differences and is not cryptographic. */
-export class Hash {
+class Hash {
   #high = 0x9e3779b9;
   #low = 0x7f4a7c15;
 
@@ -56,4 +56,39 @@ export class Hash {
     this.#low = Math.imul(this.#low ^ word, 0xc2b2ae35);
     this.#low ^= this.#low >>> 13;
   }
+}
+
+/** Checksums stay below this value, so that any two can be added without losing precision. */
+const modulus = 2 ** 52;
+
+/** The checksum of an empty range. It is not 0, which the wire format would omit. */
+export const emptySum = 1;
+
+/** A 52-bit hash of a key and its accepted ballot, which also identifies the value (R15). */
+export function hashKeyAndBallot(key: string, { epoch, counter, proposer }: Ballot): number {
+  const hash = new Hash();
+  hash.text(key);
+  hash.number(epoch);
+  hash.number(counter);
+  hash.text(proposer);
+  return Math.floor(hash.digest / 2);
+}
+
+/** Adds a hash to a checksum. Addition is commutative, so a partial range can be summed without its keys. */
+export function addToChecksum(sum: number, hash: number): number {
+  const result = sum + hash;
+  return result >= modulus ? result - modulus : result;
+}
+
+/** Returns the checksum of two disjoint ranges together. */
+export function joinChecksums(first: number, second: number): number {
+  return addToChecksum(addToChecksum(first, second), modulus - emptySum);
+}
+
+/** A hash of a key and its revision. Unlike the accepted ballot, the revision changes only with the content. */
+export function hashKeyAndRevision(key: string, revision: string): number {
+  const hash = new Hash();
+  hash.text(key);
+  hash.text(revision);
+  return Math.floor(hash.digest / 2);
 }

@@ -1,7 +1,6 @@
 import type { Member } from "@quorate/membership";
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
-import type { Applied, Change } from "../api/change.ts";
-import type { Command, Commands } from "../api/command.ts";
+import type { Applied, Change, Command, Commands } from "../api/change.ts";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { OperationError } from "../api/error.ts";
 import type { ResponseBody, ForwardBody, ForwardReply } from "../api/frame.ts";

@@ -2,9 +2,13 @@ import type { Member } from "@quorate/membership";
 import { type Ballot, sameBallot } from "@quorate/synod";
 import { reportSlowStep } from "../api/delays.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
-import { type KeyQueue, type OperationCounter, removeRoundOperations } from "../operations/key-queue.ts";
+import {
+  type KeyQueue,
+  type OperationCounter,
+  type Settlement,
+  removeRoundOperations,
+} from "../operations/key-queue.ts";
 import type { Batch } from "../operations/round-batch.ts";
-import type { Settlement } from "../operations/settlement.ts";
 import { DominantOwner } from "../placement/dominant-owner.ts";
 import type { NodePlacement } from "../placement/placement.ts";
 import type { ForwardedBatch, Forwarder, Owner } from "./forwarder.ts";

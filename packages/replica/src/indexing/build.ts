@@ -2,7 +2,7 @@ import { sleep } from "@quorate/primitives";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { AcceptorStore, Clock } from "../api/ports.ts";
 import type { ReplicaLimits } from "../api/replica.ts";
-import { keyAfter } from "../encoding/ranges.ts";
+import { keyAfter } from "../encoding/keys.ts";
 import { type BuildState, buildStart, isCovered, storesIndex } from "./state.ts";
 import type { BuildStep, StoredIndex } from "./stored-index.ts";
 

@@ -1,4 +1,5 @@
-import { MultiMap, getOrInsert, waitForCallback, withDeadline } from "@quorate/primitives";
+import { BoundedMap, MultiMap, getOrInsert, waitForCallback, withDeadline } from "@quorate/primitives";
+import type { Register } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Current } from "../api/change.ts";
 import { OperationError, notAppliedError } from "../api/error.ts";
@@ -6,6 +7,7 @@ import type {
   IndexChange,
   IndexEntry,
   IndexQuery,
+  IndexRange,
   IndexStatus,
   IndexWindow,
   IndexWindowOptions,
@@ -13,12 +15,11 @@ import type {
   StoredCountdown,
 } from "../api/local-index.ts";
 import type { ReplicaOptions } from "../api/replica.ts";
-import { compareKeys } from "../encoding/keys.ts";
-import { buildIndex } from "./build.ts";
+import { type ReadLimits, unsizedReadsMax } from "../api/unsized-reads.ts";
+import { compareKeys, keyAfter, reservedEnd } from "../encoding/keys.ts";
+import { type BuildOptions, buildIndex } from "./build.ts";
 import { indexedContentOf } from "./items.ts";
-import { spanOf, startOf } from "./positions.ts";
-import { RangeReader } from "./range-reader.ts";
-import { type StartupReportOptions, reportQueue, reportStore } from "./startup-report.ts";
+import { type Span, decodeEntry, higherOf, isBelow, lowerOf, spanOf, startOf } from "./positions.ts";
 import type { StoredIndex } from "./stored-index.ts";
 import { QueueWindow } from "./window.ts";
 
@@ -227,4 +228,107 @@ export class ReplicaIndex implements LocalIndex {
 function requirePositive(name: string, value: number): number {
   if (Number.isSafeInteger(value) && value > 0) return value;
   throw new RangeError(`${name} must be a positive integer, got ${value}`);
+}
+
+/** The start of a range's entries. */
+interface Head {
+  /** The range has no entry below this position. */
+  from: string;
+  /** While a read is looking for the first entry, the lowest position added since it began. */
+  lowestAdded: string | undefined;
+}
+
+const headsMax = 1024;
+
+/**
+ * Reads entries, and remembers where each range begins. Queues are consumed from the front, and LevelDB steps over every
+ * deleted record until it is compacted.
+ */
+export class RangeReader {
+  readonly #stored: Pick<StoredIndex, "records" | "counts">;
+  /** By the first possible position of the range. */
+  readonly #heads = new BoundedMap<string, Head>(headsMax);
+
+  constructor(stored: Pick<StoredIndex, "records" | "counts">) {
+    this.#stored = stored;
+  }
+
+  /** Must be called for every new entry. */
+  onAdded({ position }: IndexEntry): void {
+    if (this.#heads.size === 0) return;
+    const queueLength = position.indexOf("\0") + 1;
+    for (const length of [queueLength, position.indexOf("\0", queueLength) + 1]) {
+      const head = this.#heads.get(position.slice(0, length));
+      if (head === undefined) continue;
+      head.from = lowerOf(head.from, position);
+      head.lowestAdded &&= lowerOf(head.lowestAdded, position);
+    }
+  }
+
+  /** Reads the first entries in a part of a range. */
+  async read(range: IndexRange, part: Span, entriesMax: number): Promise<readonly IndexEntry[]> {
+    const { records, counts } = this.#stored;
+    if ((counts.get(range.queue.toWellFormed()) ?? 0) === 0) return [];
+    const start = spanOf(range).from;
+    const head = this.#heads.get(start) ?? { from: start, lowestAdded: undefined };
+    this.#heads.set(start, head);
+    const from = higherOf(part.from, head.from);
+    if (!isBelow(from, part.end)) return [];
+    const movesHead = from === head.from && head.lowestAdded === undefined;
+    if (movesHead) head.lowestAdded = part.end;
+    const found = await records.listIndex(from, part.end, entriesMax);
+    if (movesHead) {
+      head.from = lowerOf(found[0]?.[0] ?? part.end, head.lowestAdded ?? from);
+      head.lowestAdded = undefined;
+    }
+    return found.map(decodeEntry);
+  }
+}
+
+interface StartupReportOptions extends Omit<BuildOptions, "host"> {
+  readonly limits: BuildOptions["limits"] & ReadLimits;
+  /** Called for each register found, unless a write of it has been reported since it was read. */
+  readonly onFound: (key: string, register: Register) => void;
+}
+
+type Found = readonly (readonly [key: string, register: Register | undefined])[];
+
+/** The maximum number of registers that are read at once by key. */
+const keysPerReadMax = 32;
+
+/** Reports every register of the store. */
+async function reportStore(options: StartupReportOptions): Promise<void> {
+  const { store, limits, isStopped } = options;
+  for (let after: string | undefined = reservedEnd; after !== undefined && !isStopped(); ) {
+    await report(options, async () => {
+      const { entries, last } = await store.list(after, limits.pageEntriesMax, limits.pageBytesMax);
+      after = last ? undefined : entries.at(-1)?.[0];
+      return entries;
+    });
+  }
+}
+
+/** Reports the registers that have an entry in a queue. */
+async function reportQueue(options: StartupReportOptions, queue: string): Promise<void> {
+  const { store, stored, isStopped } = options;
+  const keysPerRead = unsizedReadsMax(options.limits, keysPerReadMax);
+  const span = spanOf({ queue });
+  for (let { from } = span; !isStopped(); ) {
+    const records = await stored.records.listIndex(from, span.end, keysPerRead);
+    const keys = records.map((record) => decodeEntry(record).key);
+    await report(options, async () => (await store.get(keys)).map((register, at) => [keys[at] as string, register]));
+    if (records.length < keysPerRead) return;
+    from = keyAfter(records.at(-1)?.[0] ?? from);
+  }
+}
+
+async function report(options: StartupReportOptions, read: () => Promise<Found>): Promise<void> {
+  const { stored, clock, onFound, isStopped } = options;
+  // A store in memory would otherwise never yield to the event loop.
+  await new Promise<void>((resolve) => clock.defer(resolve));
+  await stored.observeWrites(async (written) => {
+    for (const [key, register] of await read()) {
+      if (register !== undefined && !written.has(key) && !isStopped()) onFound(key, register);
+    }
+  });
 }

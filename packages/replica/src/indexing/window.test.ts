@@ -4,7 +4,7 @@ import { MemoryIndexRecords } from "../memory/index-records.ts";
 import { seededRandom } from "../test-support/cluster.test-support.ts";
 import { ManualClock } from "../test-support/manual-clock.test-support.ts";
 import { createEntry, decodeEntry, spanOf } from "./positions.ts";
-import { RangeReader } from "./range-reader.ts";
+import { RangeReader } from "./replica-index.ts";
 import { QueueWindow } from "./window.ts";
 
 const queue = "q";

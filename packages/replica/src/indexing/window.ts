@@ -1,8 +1,7 @@
 import { Timer, WeightedMap, keyWeight, timerMsMax } from "@quorate/primitives";
 import type { IndexChange, IndexEntry, IndexWindow, IndexWindowOptions } from "../api/local-index.ts";
 import type { Clock } from "../api/ports.ts";
-import { compareKeys } from "../encoding/keys.ts";
-import { isInRange, keyAfter } from "../encoding/ranges.ts";
+import { compareKeys, isInRange, keyAfter } from "../encoding/keys.ts";
 import { type Span, higherOf, isBelow, lowerOf, spanOf } from "./positions.ts";
 
 export interface WindowOptions extends IndexWindowOptions {

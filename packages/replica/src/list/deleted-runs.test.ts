@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
 import type { AcceptorStore } from "../api/ports.ts";
-import { withPrefix } from "../encoding/ranges.ts";
+import { withPrefix } from "../encoding/keys.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 

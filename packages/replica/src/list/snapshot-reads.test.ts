@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KeyRange, ListQuery, Listing } from "../api/listing.ts";
 import { type Content, emptyEnvelope } from "../encoding/envelope.ts";
-import { isInRange } from "../encoding/ranges.ts";
+import { isInRange } from "../encoding/keys.ts";
 import type { ListedKey } from "./page.ts";
 import { SnapshotReads, type SnapshotReadsOptions } from "./snapshot-reads.ts";
 

@@ -1,16 +1,14 @@
 import { OperationError, notAppliedError } from "../api/error.ts";
-import type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "../api/listing.ts";
+import type { KeyRange, ListedEntry, Listing, ListQuery, SnapshotPart, SnapshotQuery } from "../api/listing.ts";
 import type { Contents } from "../api/transaction.ts";
-import { revisionOf } from "../encoding/envelope.ts";
-import { compareKeys } from "../encoding/keys.ts";
-import { keyAfter } from "../encoding/ranges.ts";
-import { addToChecksum, emptySum, hashKeyAndRevision } from "../encoding/checksum.ts";
 import type { Deletions } from "../cache/ranges/deletions.ts";
+import { addToChecksum, emptySum, hashKeyAndRevision } from "../encoding/digest.ts";
+import { revisionOf } from "../encoding/envelope.ts";
+import { compareKeys, keyAfter } from "../encoding/keys.ts";
 import { timeoutError } from "../operations/errors.ts";
 import { type QuorumContactOptions, hasQuorumContact } from "../proposer/quorum-contact.ts";
 import type { Lister } from "./lister.ts";
-import { type SnapshotToken, parseSnapshotToken, formatSnapshotToken } from "./snapshot-token.ts";
-import { PageBuilder, type ListedKey } from "./page.ts";
+import { type ListedKey, PageBuilder } from "./page.ts";
 
 export interface SnapshotReadsOptions extends QuorumContactOptions {
   readonly lister: Pick<Lister, "list">;
@@ -326,4 +324,36 @@ function rangeChangedError(why = "its keys kept changing"): OperationError {
 function tooLargeError(bytesMax: number): OperationError {
   const detail = `the snapshot exceeds the response limit of ${bytesMax} bytes; request fewer keys`;
   return notAppliedError("VALUE_TOO_LARGE", detail, { limit: String(bytesMax) });
+}
+
+/** The progress of a snapshot read that spans several pages. */
+interface SnapshotToken {
+  /** The process that started the snapshot. Only that process knows its deletion count. */
+  readonly process: string;
+  readonly epoch: number;
+  /** How many deletions its store had accepted when the snapshot began. */
+  readonly deletions: number;
+  /** The checksum of the keys and revisions returned so far. */
+  readonly sent: number;
+  /** The checksum of the second, validating scan so far, or undefined before that scan starts. */
+  readonly seen: number | undefined;
+}
+
+const tokenPattern = /^([^ ]+) (\d{1,16}) (\d{1,16}) (\d{1,16}) (\d{0,16})$/;
+
+function formatSnapshotToken({ process, epoch, deletions, sent, seen }: SnapshotToken): string {
+  return `${process} ${epoch} ${deletions} ${sent} ${seen ?? ""}`;
+}
+
+/** Parses a snapshot token. Throws INVALID_ARGUMENT if the text is not a valid token. */
+function parseSnapshotToken(text: string): SnapshotToken {
+  const [, process = "", ...numbers] = tokenPattern.exec(text) ?? [];
+  const [epoch = Number.NaN, deletions = Number.NaN, sent = Number.NaN, seen = 0] = numbers.map(Number);
+  if (![epoch, deletions, sent, seen].every(Number.isSafeInteger)) {
+    throw notAppliedError(
+      "INVALID_ARGUMENT",
+      "`mark` is not a valid snapshot token; pass the `mark` field of the previous page unchanged",
+    );
+  }
+  return { process, epoch, deletions, sent, seen: numbers[3] === "" ? undefined : seen };
 }

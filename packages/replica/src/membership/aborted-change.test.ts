@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from "vitest";
-import { PendingDecision } from "../api/pending-decision.ts";
+import { PendingDecision } from "../api/change.ts";
 import { encodeText } from "../encoding/text.ts";
 import { reconfigure } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";

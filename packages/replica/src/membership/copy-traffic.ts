@@ -3,7 +3,7 @@ import type { Quorum, StoreId } from "@quorate/synod";
 import { CopyThrottle } from "../peers/copy-throttle.ts";
 import type { FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
-import { cursorBefore } from "../encoding/ranges.ts";
+import { cursorBefore } from "../encoding/keys.ts";
 import type { Peers } from "../peers/peers.ts";
 import { type EndTransfer, TransferWindow, type WindowLimits } from "../peers/transfer-window.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";

@@ -1,11 +1,12 @@
-import type { Member, ProbeResponse } from "@quorate/membership";
-import { waitForCallback } from "@quorate/primitives";
+import { type ConfigurationEntry, type Member, type ProbeResponse, membersOf } from "@quorate/membership";
+import { waitForCallback, withTimeout } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import type { ControlBody, FencedBody, ResponseBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
-import type { Exchange } from "../peers/exchange.ts";
 import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
+import { configurationKey } from "../encoding/keys.ts";
+import type { Exchange } from "../peers/exchange.ts";
 
 /** The components with which {@link sendToMembers} sends a request. */
 export interface Requester {
@@ -47,4 +48,48 @@ export function probeAddress(
       resolve({ ...body.answer, ...(process && { process }), ...(isFull && { isFull }) });
     }),
   );
+}
+
+interface AdoptionOptions extends Pick<Dependencies, "self" | "currentConfiguration"> {
+  readonly exchange: Pick<Exchange, "notify">;
+}
+
+/** Makes all members, including this node, adopt a configuration that has the same members. */
+export async function adoptOnAllMembers(
+  { self, currentConfiguration, exchange }: AdoptionOptions,
+  entry: ConfigurationEntry,
+): Promise<void> {
+  // Include the previous history entry, which a member may be missing.
+  const links = currentConfiguration.adopted === undefined ? [entry] : [currentConfiguration.adopted, entry];
+  for (const member of membersOf(entry.configuration)) {
+    if (member.store !== self) exchange.notify(member, currentConfiguration.context(), { kind: "adopt", links });
+  }
+  await currentConfiguration.adopt([entry]);
+}
+
+type Options = Pick<Dependencies, "self" | "clock" | "roundMs" | "exchange" | "peers" | "currentConfiguration">;
+
+/**
+ * Makes a round trip to the other members before a stop, so that each side knows the other's last batch (R19). A
+ * proposer sends its accepts before its own sync, and would otherwise report that batch only with its next poll.
+ */
+export async function exchangeBatchNumbers(options: Options, deadline: number): Promise<void> {
+  const { self, clock, roundMs, exchange, peers, currentConfiguration } = options;
+  const { configuration } = currentConfiguration;
+  const others = (configuration === undefined ? [] : membersOf(configuration)).filter(
+    ({ store }) => store !== self && peers.lastFrameAtMs(store) !== undefined,
+  );
+  if (others.length === 0 || clock.now() >= deadline) return;
+  const pending = new Set(others.map(({ store }) => store));
+  const request = { kind: "read", key: configurationKey } as const;
+  let cancel = (): void => {};
+  const promise = new Promise<void>((resolve) => {
+    cancel = exchange.request(others, currentConfiguration.context(), request, (store) => {
+      pending.delete(store);
+      if (pending.size === 0) resolve();
+    });
+  });
+  // A member that is down must not delay the stop for long.
+  await withTimeout(clock, Math.min(roundMs / 2, deadline - clock.now()), promise);
+  cancel();
 }

@@ -1,9 +1,7 @@
 import { afterEach, expect, it } from "vitest";
-import type { Change } from "../api/change.ts";
-import type { Command, Commands } from "../api/command.ts";
+import { type Change, type Command, type Commands, PendingDecision } from "../api/change.ts";
 import type { Frame } from "../api/frame.ts";
 import type { Clock, PeerConnection, Transport } from "../api/ports.ts";
-import { PendingDecision } from "../api/pending-decision.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";

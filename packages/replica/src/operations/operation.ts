@@ -1,5 +1,5 @@
 import { type Ballot, type ProposerId, ballotBefore, sameBallot } from "@quorate/synod";
-import type { Applied, Change, Decision } from "../api/change.ts";
+import { type Applied, type Change, type Decision, PendingDecision } from "../api/change.ts";
 import type { Lock, TransactionState, Position, Write } from "../encoding/transaction-state.ts";
 import {
   type Envelope,
@@ -9,7 +9,6 @@ import {
   recordApplied,
   revisionOf,
 } from "../encoding/envelope.ts";
-import { PendingDecision } from "../api/pending-decision.ts";
 
 /** A round that carried an operation. */
 export interface RoundAttempt {

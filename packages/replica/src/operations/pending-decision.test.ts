@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Change, Current } from "../api/change.ts";
+import { type Change, type Current, PendingDecision } from "../api/change.ts";
 import { append } from "../proposer/proposer.test-support.ts";
 import { decodeText } from "../encoding/text.ts";
-import { PendingDecision } from "../api/pending-decision.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
 let cluster: VirtualCluster;

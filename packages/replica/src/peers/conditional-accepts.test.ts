@@ -1,8 +1,7 @@
 import type { Register } from "@quorate/synod";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Change } from "../api/change.ts";
+import { type Change, PendingDecision } from "../api/change.ts";
 import type { Message } from "../api/frame.ts";
-import { PendingDecision } from "../api/pending-decision.ts";
 import type { AcceptorStore } from "../api/ports.ts";
 import type { Transform } from "../api/transaction.ts";
 import { defaultReplicaLimits } from "../default-limits.ts";

@@ -1,7 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Change } from "../api/change.ts";
+import { type Change, PendingDecision } from "../api/change.ts";
 import type { Message } from "../api/frame.ts";
-import { PendingDecision } from "../api/pending-decision.ts";
 import type { Contents, Transform } from "../api/transaction.ts";
 import { defaultReplicaLimits } from "../default-limits.ts";
 import { encodeText } from "../encoding/text.ts";

@@ -5,6 +5,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import { type TicketTable, hashKeys, ticketMsMax } from "../acceptor/ticket-table.ts";
 import { requiredKeysOf } from "../acceptor/vote.ts";
 import type { FencedBody } from "../api/frame.ts";
+import type { Intent, Intents } from "../api/intents.ts";
 import { placementTuning } from "../api/placement-tuning.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Ticket } from "../operations/ticket.ts";
@@ -17,7 +18,7 @@ const { timeoutMsMin, timeoutFactor, slowFactor } = placementTuning;
 /** A ticket that has collected more keys than this starts over with those of its current attempt. */
 const keysMax = 4_096;
 
-export interface TicketsOptions {
+interface TicketsOptions {
   readonly self: Member["store"];
   readonly clock: Pick<Clock, "now">;
   readonly ballots: Pick<Ballots, "draw" | "proposer">;
@@ -170,16 +171,67 @@ class IssuedTicket implements Ticket {
   }
 }
 
-export function drawTicket({ ballots, quorumContext }: TicketsOptions): Ballot {
+function drawTicket({ ballots, quorumContext }: TicketsOptions): Ballot {
   return ballots.draw(quorumContext().context.epoch);
 }
 
 /** Replaces the keys of a ticket at the local store, and sends it to the others. */
-export function announce(options: TicketsOptions, ticket: Ballot, keyHashes: readonly number[], ttlMs: number): void {
+function announce(options: TicketsOptions, ticket: Ballot, keyHashes: readonly number[], ttlMs: number): void {
   const { self, exchange, peers, ticketTable, quorumContext } = options;
   const { members, context } = quorumContext();
   const body = { kind: "ticket", ticket, keyHashes, ttlMs } as const;
   ticketTable.apply(body, 0);
   for (const member of members)
     if (member.store !== self && peers.isKnown(member.store)) exchange.notify(member, context, body);
+}
+
+/** Implements intents as tickets that reserve other hashes than rounds check. */
+export class TicketIntents implements Intents {
+  readonly #options: TicketsOptions;
+  readonly #hasConfiguration: () => boolean;
+
+  constructor(options: TicketsOptions, hasConfiguration: () => boolean) {
+    this.#options = options;
+    this.#hasConfiguration = hasConfiguration;
+  }
+
+  get isEmpty(): boolean {
+    return this.#options.ticketTable.isEmpty;
+  }
+
+  /** Whether the oldest intent on a key is that of another node. */
+  isDeclaredElsewhere(key: string): boolean {
+    const { ticketTable, ballots } = this.#options;
+    return !ticketTable.isEmpty && ticketTable.blockerOf(hashIntents([key]), ballots.proposer) !== undefined;
+  }
+
+  create(): Intent {
+    let ticket: Ballot | undefined;
+    const declare: Intent["declare"] = (keys, ttlMs) => {
+      if (!this.#hasConfiguration()) return;
+      // The remaining space is for the tickets of rounds.
+      if (keys.length > 0 && this.#options.ticketTable.isHalfFull) return;
+      ticket ??= drawTicket(this.#options);
+      announce(this.#options, ticket, hashIntents(keys), Math.min(ticketMsMax, Math.ceil(ttlMs)));
+    };
+    return { declare, withdraw: () => declare([], 0) };
+  }
+
+  waitFor(keys: readonly string[], timeoutMs: number): Promise<void> | undefined {
+    const { ticketTable, clock } = this.#options;
+    const tickets = ticketTable.ticketsOn(hashIntents(keys));
+    if (tickets.length === 0) return undefined;
+    return this.#waitForEach(tickets, clock.now() + timeoutMs);
+  }
+
+  async #waitForEach(tickets: readonly Ballot[], untilMs: number): Promise<void> {
+    const { ticketTable, clock } = this.#options;
+    for (const ticket of tickets) {
+      if (clock.now() < untilMs) await ticketTable.waitForRelease(ticket, untilMs - clock.now());
+    }
+  }
+}
+
+function hashIntents(keys: readonly string[]): number[] {
+  return hashKeys(keys).map((hash) => ~hash >>> 0);
 }

@@ -1,10 +1,15 @@
 import type { AcceptVerdict } from "@quorate/synod";
+import { PendingDecision } from "../api/change.ts";
+import { reportSlowStep } from "../api/delays.ts";
+import type { Clock } from "../api/ports.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
+import { currentOf } from "../encoding/envelope.ts";
 import type { KeyForwarding } from "../forwarding/key-forwarding.ts";
 import type { ReceivedBatches } from "../forwarding/received-batches.ts";
 import {
   type Operation,
   type OperationCounter,
+  type Settlement,
   hasUnknownOutcome,
   moveInDoubtToFront,
   removeOperations,
@@ -12,13 +17,10 @@ import {
 } from "../operations/key-queue.ts";
 import { type ReceivedBatch, selectBatches } from "../operations/received-batch.ts";
 import { type BaseState, type Batch, buildBatch, isBlocked, needsRound } from "../operations/round-batch.ts";
-import type { Settlement } from "../operations/settlement.ts";
 import type { InTime } from "../peers/phase.ts";
 import type { ActiveKey } from "./active-key.ts";
 import type { Promised } from "./promises.ts";
 import { type RoundEnd, reportFailure } from "./round-end.ts";
-import { type SlowChangeOptions, endLateRound, waitUntilReady } from "./slow-changes.ts";
-import { runSpeculatively } from "./speculative-execution.ts";
 
 export interface RoundWorkOptions extends SlowChangeOptions, Pick<Dependencies, "observe"> {
   readonly settlement: Settlement;
@@ -167,4 +169,95 @@ export class RoundWork {
     for (const each of removeOperations(queue, (operation) => unknown.has(operation)))
       this.#options.settlement.abandon(each, why);
   }
+}
+
+interface SlowChangeOptions extends Pick<Dependencies, "clock" | "delays" | "host" | "process"> {
+  readonly received: Pick<ReceivedBatches, "decline">;
+}
+
+/**
+ * How long forwarded batches may wait for a change that is still computing its result. Their senders would time out
+ * soon after.
+ */
+const blockedMsMax = 30;
+
+/**
+ * Waits until a change is ready, and resolves with true if that took less than `blockedMsMax`. After that time, any
+ * waiting forwarded batches are declined, which ends the wait.
+ */
+function waitUntilReady(
+  { clock, received, delays }: SlowChangeOptions,
+  queue: ActiveKey,
+  pending: PendingDecision,
+): Promise<boolean> {
+  const startedAt = clock.now();
+  // A local flag is needed, because another wait for the same change may already have reset `queue.isBlocked`.
+  let isLate = false;
+  return new Promise((resolve) => {
+    const cancel = clock.after(blockedMsMax, () => {
+      isLate = true;
+      queue.isBlocked = true;
+      for (const claim of queue.claims ?? []) claim.onBlocked();
+      if (queue.batches.length === 0) return;
+      received.decline(queue);
+      resolve(false);
+    });
+    // Defer, so that a change that keeps resolving `ready` without being ready cannot block the event loop.
+    void pending.ready.then(() =>
+      clock.defer(() => {
+        cancel();
+        reportSlowStep(delays, { key: queue.key, step: "machine", tookMs: clock.now() - startedAt });
+        queue.isBlocked = false;
+        resolve(!isLate);
+      }),
+    );
+  });
+}
+
+/**
+ * Ends a round that has waited too long. Its register may have been garbage-collected, and an accept under the stale
+ * promise would remain in doubt forever. If another node has overtaken the change, it needs a ticket, although it has
+ * sent no accept that could lose.
+ */
+function endLateRound({ host, process }: SlowChangeOptions, key: string): "restart" | "conflict" {
+  return (host.cachedPromiseOf(key)?.proposer ?? process) === process ? "restart" : "conflict";
+}
+
+/**
+ * While a round's accepts are in flight, runs the queued changes speculatively on the content that the round proposes,
+ * so that slow changes start computing early. New changes are included until `onArrival` is cleared.
+ */
+function runSpeculatively(queue: ActiveKey, { operations, envelope }: Batch, clock: Pick<Clock, "defer">): void {
+  // The key is locked, so later changes will not run (R23).
+  if (envelope.transactionState?.lock !== undefined) return;
+  let last = operations.at(-1);
+  let content = currentOf(envelope);
+  const runQueued = (): void => {
+    const at = last === undefined ? -1 : queue.operations.indexOf(last);
+    // The last operation that ran has been abandoned, so the content after it is unknown.
+    if (last !== undefined && at < 0) return;
+    for (const operation of queue.operations.slice(at + 1)) {
+      last = operation;
+      if (operation.kind === "read") continue;
+      const decision = operation.change(content);
+      // Stop at a change that completes synchronously. The next round computes its result.
+      if (!(decision instanceof PendingDecision)) return end();
+      content = decision;
+    }
+  };
+  let isScheduled = false;
+  const onArrival = (): void => {
+    if (isScheduled) return;
+    isScheduled = true;
+    clock.defer(() => {
+      isScheduled = false;
+      // If the callback was cleared, the round has ended, and the next one runs the changes on the actual content.
+      if (queue.onArrival === onArrival) runQueued();
+    });
+  };
+  const end = (): void => {
+    queue.onArrival = undefined;
+  };
+  queue.onArrival = onArrival;
+  runQueued();
 }

@@ -3,8 +3,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import { notAppliedError } from "../api/error.ts";
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
 import { absentEnvelope, decodeContent, encodeEnvelope } from "../encoding/envelope.ts";
-import { isAtOrBelow } from "../encoding/keys.ts";
-import { cursorBefore, withPrefix } from "../encoding/ranges.ts";
+import { cursorBefore, isAtOrBelow, withPrefix } from "../encoding/keys.ts";
 import type { BackupEntry } from "./backup-entry.ts";
 
 /** The registers of a restore, before their cluster exists. Calls must not overlap. */

@@ -1,5 +1,4 @@
-import type { Change } from "../api/change.ts";
-import type { Command, Commands } from "../api/command.ts";
+import type { Change, Command, Commands } from "../api/change.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 
 /** Increments a decimal counter and outputs its new value. */

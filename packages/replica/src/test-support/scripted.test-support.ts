@@ -8,7 +8,7 @@ import {
   memberOf,
 } from "./acceptor.test-support.ts";
 import { testLimits } from "./cluster.test-support.ts";
-import type { Commands } from "../api/command.ts";
+import type { Commands } from "../api/change.ts";
 import type { ResponseBody, Frame, PeerRequest, RequestBody } from "../api/frame.ts";
 import { ManualClock } from "./manual-clock.test-support.ts";
 import type { MemoryDisk } from "../memory/index.ts";

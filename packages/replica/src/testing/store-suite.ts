@@ -1,7 +1,6 @@
 import type { TestRunner } from "./runner.ts";
 import { bytesOf, expect, acceptedRegister, rejectionOf, sampleKeys } from "./store-samples.ts";
-import { declareListTests, declareRegisterTests } from "./store-suite-content.ts";
-import { declareIndexTests } from "./store-suite-index.ts";
+import { declareIndexTests, declareListTests, declareRegisterTests } from "./store-suite-content.ts";
 import { type StoreTest, type StoreUnderTest, empty, closeAndReopen } from "./store-harness.ts";
 
 /**

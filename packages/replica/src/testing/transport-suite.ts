@@ -1,7 +1,6 @@
 import type { Frame, Message } from "../api/frame.ts";
 import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
 import { checkProtocols } from "../api/protocol.ts";
-import { Mailbox } from "./mailbox.ts";
 import type { TestRunner } from "./runner.ts";
 import { assertDeepEqual } from "./same.ts";
 import { frameWith, probeFrame, sampleMessages } from "./sample-frames.ts";
@@ -209,5 +208,46 @@ async function sendUntilArrived(clock: Clock, link: PeerConnection, mailbox: Mai
     }
   } finally {
     cancel();
+  }
+}
+
+/** How long a frame may take before a test fails instead of hanging. */
+const timeoutMs = 5_000;
+
+export interface Arrival {
+  readonly frame: Frame;
+  /** The connection on which to reply. */
+  readonly from: PeerConnection;
+}
+
+/** Receives frames and returns them one at a time, in order. */
+class Mailbox {
+  readonly #clock: Clock;
+  readonly #arrived: Arrival[] = [];
+  #waiting: ((arrival: Arrival) => void) | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  readonly receive: FrameReceiver = (frame, from) => {
+    if (this.#waiting === undefined) this.#arrived.push({ frame, from });
+    else this.#waiting({ frame, from });
+    this.#waiting = undefined;
+  };
+
+  /** Resolves with the next frame, or rejects on timeout. */
+  next(): Promise<Arrival> {
+    const arrival = this.#arrived.shift();
+    if (arrival !== undefined) return Promise.resolve(arrival);
+    return new Promise((resolve, reject) => {
+      const cancel = this.#clock.after(timeoutMs, () => {
+        reject(new Error(`no frame arrived within ${timeoutMs} ms`));
+      });
+      this.#waiting = (next) => {
+        cancel();
+        resolve(next);
+      };
+    });
   }
 }

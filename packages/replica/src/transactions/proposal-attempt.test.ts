@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Message } from "../api/frame.ts";
-import { PendingDecision } from "../api/pending-decision.ts";
+import { PendingDecision } from "../api/change.ts";
 import type { Contents, Transform } from "../api/transaction.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import { type TestClusterOptions, type TestNode, formCluster } from "../test-support/cluster.test-support.ts";

@@ -1,7 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Change, Current } from "../api/change.ts";
+import { type Change, type Current, PendingDecision } from "../api/change.ts";
 import type { Transform } from "../api/transaction.ts";
-import { PendingDecision } from "../api/pending-decision.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";

@@ -1,6 +1,5 @@
-import type { Change, Current, Decision } from "../api/change.ts";
+import { type Change, type Current, type Decision, PendingDecision } from "../api/change.ts";
 import type { Resolution, Transform } from "../api/transaction.ts";
-import { PendingDecision } from "../api/pending-decision.ts";
 import { checkKeys } from "./resolution.ts";
 
 /** The result of a transform, or the error that it threw. */

@@ -3,7 +3,7 @@ import { type Ballot, type Register, sameBallot } from "@quorate/synod";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
-import { isInRange } from "../encoding/ranges.ts";
+import { isInRange } from "../encoding/keys.ts";
 import { coveringRangeOf } from "./range-index.ts";
 
 type FollowBody = Extract<FencedBody, { readonly kind: "follow" }>;

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Current } from "../api/change.ts";
 import type { Watch } from "../api/watching.ts";
-import { withPrefix } from "../encoding/ranges.ts";
+import { withPrefix } from "../encoding/keys.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import { type TestClusterOptions, type TestNode, seededRandom } from "../test-support/cluster.test-support.ts";
 import { unreliableTransport } from "../test-support/unreliable.test-support.ts";

@@ -9,8 +9,7 @@ import type { Lock } from "../encoding/transaction-state.ts";
 import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
 import type { ReadOptions, Phases } from "../peers/phases.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { tryDecodeContent, lockOwnerOf, isLocked, undefinedIfBlank } from "./contents.ts";
-import type { Chosen } from "./view.ts";
+import { type Chosen, isLocked, lockOwnerOf, tryDecodeContent, undefinedIfBlank } from "./view.ts";
 
 export interface CommitDetectorOptions extends Pick<Dependencies, "ignoreOperationError"> {
   readonly self: StoreId;

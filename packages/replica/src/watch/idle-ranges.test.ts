@@ -1,6 +1,6 @@
 // @isolated: replaces globals
 import { expect, it, onTestFinished, vi } from "vitest";
-import { keyAfter } from "../encoding/ranges.ts";
+import { keyAfter } from "../encoding/keys.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { RangeLearner } from "./range-learner.ts";
 import { recordWatch } from "./watching.test-support.ts";

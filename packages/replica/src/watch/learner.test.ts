@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import type { Frame } from "../api/frame.ts";
-import { keyAfter } from "../encoding/ranges.ts";
+import { keyAfter } from "../encoding/keys.ts";
 import { encodeText } from "../encoding/text.ts";
 import { type TestNode, reconfigure, seededRandom } from "../test-support/cluster.test-support.ts";
 import { wrapConnections } from "../test-support/latency.test-support.ts";

@@ -1,7 +1,7 @@
 import type { ProposerId, Register } from "@quorate/synod";
 import type { WriteSubscription } from "../api/replica.ts";
 import { currentOf, hasTag } from "../encoding/envelope.ts";
-import { tryDecodeContent, isLocked } from "./contents.ts";
+import { tryDecodeContent, isLocked } from "./view.ts";
 
 /**
  * Returns a listener that passes matching local writes to `subscription`. A register locked by a transaction is

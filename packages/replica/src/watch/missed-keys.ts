@@ -3,8 +3,7 @@ import type { ScannedKey } from "../list/pass.ts";
 import { type Requester, sendToMembers } from "../membership/requests.ts";
 import { ReadWindow, type ReadWindowOptions } from "../peers/read-window.ts";
 import type { CommitDetector, CommitDetectorOptions } from "./commit-detector.ts";
-import { isLocked } from "./contents.ts";
-import type { Chosen } from "./view.ts";
+import { type Chosen, isLocked } from "./view.ts";
 
 export interface MissedKeysOptions
   extends Pick<CommitDetectorOptions, "self" | "isUnseen" | "position" | "learn" | "ignoreOperationError">,

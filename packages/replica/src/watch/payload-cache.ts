@@ -1,5 +1,4 @@
-import { withoutPayload } from "./contents.ts";
-import type { KeyState } from "./view.ts";
+import { type KeyState, withoutPayload } from "./view.ts";
 
 /** A published or staged state whose payload may be evicted. */
 type Evictable = Pick<KeyState, "content" | "put">;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KeyRange } from "../api/listing.ts";
-import { isInRange, keyAfter, withPrefix } from "../encoding/ranges.ts";
+import { isInRange, keyAfter, withPrefix } from "../encoding/keys.ts";
 import { seededRandom } from "../test-support/cluster.test-support.ts";
 import { RangeIndex } from "./range-index.ts";
 

@@ -1,7 +1,6 @@
 import { MultiMap } from "@quorate/primitives";
 import type { KeyRange } from "../api/listing.ts";
-import { compareKeys } from "../encoding/keys.ts";
-import { isInRange, keyAfter } from "../encoding/ranges.ts";
+import { compareKeys, isInRange, keyAfter } from "../encoding/keys.ts";
 import { findFirstIndex } from "../encoding/search.ts";
 
 interface Entry<Value> {

@@ -1,8 +1,7 @@
 import { Semaphore } from "@quorate/primitives";
 import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { configurationKey } from "../encoding/keys.ts";
-import { keyAfter } from "../encoding/ranges.ts";
+import { configurationKey, keyAfter } from "../encoding/keys.ts";
 import type { PassRequest } from "../list/page-requests.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { RangeLearner } from "./range-learner.ts";

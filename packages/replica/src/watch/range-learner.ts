@@ -1,24 +1,21 @@
-import type { Semaphore } from "@quorate/primitives";
+import { type Semaphore, waitForCallback } from "@quorate/primitives";
 import { type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
-import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
-import { compareKeys, reservedEnd } from "../encoding/keys.ts";
-import { isInRange, cursorBefore } from "../encoding/ranges.ts";
+import type { WatchFilter } from "../api/watching.ts";
+import type { Dependencies } from "../dependencies/dependencies.ts";
+import { compareKeys, cursorBefore, isInRange, reservedEnd } from "../encoding/keys.ts";
 import type { Lister } from "../list/lister.ts";
 import type { PassResult, ScannedKey } from "../list/pass.ts";
-import { Wakeup } from "./wakeup.ts";
-import { tryDecodeContent, isLocked } from "./contents.ts";
-import type { PayloadCache } from "./payload-cache.ts";
 import type { CommitDetector } from "./commit-detector.ts";
 import type { MissedKeys } from "./missed-keys.ts";
-import { isSingleKeyRange } from "./range-index.ts";
+import type { PayloadCache } from "./payload-cache.ts";
 import type { ProposalCache } from "./proposal-cache.ts";
+import { isSingleKeyRange } from "./range-index.ts";
 import { Staging } from "./staging.ts";
 import type { Streams } from "./streams.ts";
-import type { WatchFilter } from "../api/watching.ts";
-import { type Chosen, View } from "./view.ts";
+import { type Chosen, View, isLocked, tryDecodeContent } from "./view.ts";
 
 export interface RangeLearnerOptions extends Pick<Dependencies, "ignoreOperationError"> {
   readonly range: KeyRange;
@@ -341,5 +338,29 @@ export class RangeLearner {
       if (!keys.has(key) && !this.learn(key, absent, requestedAt)) commitDetector.read(key);
     }
     return index;
+  }
+}
+
+/** An auto-reset event for a single waiter, with an optional timeout. */
+class Wakeup {
+  readonly #clock: Clock;
+  #isPending = false;
+  #resolve: (() => void) | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Wakes the waiter, or makes the next wait return immediately. */
+  wake(): void {
+    this.#isPending = true;
+    this.#resolve?.();
+  }
+
+  /** Waits for `wake`, for at most `timeoutMs` if that is given. */
+  async wait(timeoutMs: number = Number.POSITIVE_INFINITY): Promise<void> {
+    if (!this.#isPending) await waitForCallback<void>(this.#clock, timeoutMs, (wake) => void (this.#resolve = wake));
+    this.#resolve = undefined;
+    this.#isPending = false;
   }
 }

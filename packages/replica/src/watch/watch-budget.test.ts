@@ -1,6 +1,6 @@
 // @isolated: replaces globals
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { withPrefix } from "../encoding/ranges.ts";
+import { withPrefix } from "../encoding/keys.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { Staging } from "./staging.ts";
 import { recordWatch } from "./watching.test-support.ts";

@@ -1,7 +1,7 @@
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchEvent, WatchQuery } from "../api/watching.ts";
 import { decodeText } from "../encoding/text.ts";
-import { withPrefix } from "../encoding/ranges.ts";
+import { withPrefix } from "../encoding/keys.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 
 /** Consumes a watch and records its events, as a client would. */

@@ -2,15 +2,15 @@ import type { Current } from "@quorate/replica";
 import type { ClusterServices } from "../cluster/create-cluster.ts";
 import { system } from "../store/auth/caller.ts";
 import { type AuthContext, withCaller } from "../store/auth/context.ts";
+import { clusterTime } from "../store/base/cluster-time.ts";
 import type { CommandHandlers } from "../store/base/commands.ts";
+import type { Logger } from "../store/base/context.ts";
 import { phaseLatencyMs } from "../store/base/deadline.ts";
 import { machinePrefix } from "../store/base/instance-register.ts";
-import type { Layer } from "../store/base/layer.ts";
+import type { Layer, LocalNode } from "../store/base/layer.ts";
 import { localIndex } from "../store/base/local-index.ts";
-import type { LocalNode } from "../store/base/local-node.ts";
-import type { Logger } from "../store/base/context.ts";
 import { peerProtocol } from "../store/base/peer-protocols.ts";
-import { WorkCounters } from "./transitions/work-counters.ts";
+import type { TaskErrors } from "../store/base/task-errors.ts";
 import type { StoreServices } from "../store/create-store.ts";
 import { isTrackedInMemory } from "../store/leases/content.ts";
 import { rankOf } from "../store/leases/lease.ts";
@@ -19,10 +19,12 @@ import { fireAlarm } from "./alarms/fire.ts";
 import { DeploymentFollower, type DeploymentOptions } from "./deployment/follower.ts";
 import { type ReloadRetries, createReloadRetries } from "./deployment/retry-after-reload.ts";
 import { deploymentsRegister } from "./deployment/store.ts";
-import { serveAnnouncement } from "./effects/announcements.ts";
-import { createEffectTasks } from "./effects/background.ts";
-import { EffectIndex } from "./effects/effect-index.ts";
+import { announceEffects, serveAnnouncement } from "./effects/announcements.ts";
+import type { EffectContext } from "./effects/context.ts";
+import { EffectIndex, type EffectTasks } from "./effects/effect-index.ts";
 import { limiterCommands } from "./effects/limiter.ts";
+import { logReplacements } from "./effects/replaced.ts";
+import { expireAttempts } from "./effects/results.ts";
 import { FailureIndex } from "./failures/failure-index.ts";
 import { actorIndexer } from "./indexer.ts";
 import { deleteStateCommands } from "./instances/delete-state.ts";
@@ -31,7 +33,9 @@ import { transitionCommands } from "./transitions/commands.ts";
 import { CrashLog } from "./transitions/crash-log.ts";
 import { FailureLog } from "./transitions/failure-log.ts";
 import type { Machines, TransitionHost } from "./transitions/hosted-machine.ts";
+import { remainingRolloutMs } from "./transitions/internal-call.ts";
 import type { MachineCode, MachineSource } from "./transitions/machine-code.ts";
+import { WorkCounters } from "./transitions/work-counters.ts";
 import { Upkeep } from "./upkeep.ts";
 
 /** The settings of the actors. */
@@ -180,5 +184,23 @@ function resumeAfterReload(node: ActorContext): () => void {
   const timers = [requestTimeoutMs / 10, requestTimeoutMs].map((delayMs) => clock.after(delayMs, retry));
   return () => {
     for (const cancel of timers) cancel();
+  };
+}
+
+/** The background work that a node does for its pending effects. */
+function createEffectTasks(node: EffectContext, errors: TaskErrors): EffectTasks {
+  return {
+    index: localIndex(node),
+    rankOf: (register) => rankOf(node, register),
+    phaseMs: () => phaseLatencyMs(node),
+    time: () => clusterTime(node),
+    rolloutLeftMs: (at) => remainingRolloutMs(node, at),
+    expire: async (register) =>
+      await node.registerBudget.runInBackground(await node.registerBudget.measure([register]), () =>
+        errors.observe("time out an effect", expireAttempts(node, register), { register }),
+      ),
+    onError: (error) => errors.report("check the backlog of effects", error),
+    announce: (effects) => announceEffects(node, effects),
+    onWritten: (register, effects) => logReplacements(node, register, effects),
   };
 }

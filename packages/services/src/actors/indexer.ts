@@ -5,13 +5,12 @@ import { ttlEntries } from "../store/leases/ttl-expiry.ts";
 import { alarmEntries } from "./alarms/alarm-scheduler.ts";
 import { deploymentsRegister } from "./deployment/store.ts";
 import { effectEntries, effectQueues } from "./effects/effect-entries.ts";
-import { failurePrefix } from "./failures/failure-id.ts";
+import { failurePrefix } from "./failures/content.ts";
 import { failureEntries } from "./failures/failure-index.ts";
 import { messageEntries } from "./messages/message-entries.ts";
 import { conditionEntries } from "./repair/condition-index.ts";
 import { finalResultCountdown } from "./transitions/final-result.ts";
-import { withHistory } from "./transitions/tag-text.ts";
-import { parseTag } from "./transitions/tag.ts";
+import { parseTag, withHistory } from "./transitions/tag.ts";
 
 /** Indexes the pending work of instances, the failures, and the list of deployments. Pure. */
 export const actorIndexer: LayerIndexer = {

@@ -1,7 +1,7 @@
 import type { Current } from "@quorate/replica";
 import type { TaskErrors } from "../store/base/task-errors.ts";
 import { ClockRecovery } from "./repair/clock-recovery.ts";
-import { OrphanCollector } from "./failures/orphan-collector.ts";
+import { OrphanCollector } from "./failures/orphans.ts";
 import type { MachineContext } from "./transitions/context.ts";
 import { unlessStateless } from "./transitions/tag.ts";
 

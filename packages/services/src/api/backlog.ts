@@ -1,5 +1,5 @@
 import type { EffectLimit } from "@quorate/machine";
-import { versionsOf } from "../cluster/health/code-status.ts";
+import { versionsOf } from "../cluster/health/condition.ts";
 import { Rights } from "../store/auth/rights.ts";
 import { clusterTime } from "../store/base/cluster-time.ts";
 import { instanceOf, machinePrefix } from "../store/base/instance-register.ts";

@@ -1,10 +1,9 @@
 import type { ChangeAssessor, Commands, PeerChannelHandler, Replica, WriteSubscription } from "@quorate/replica";
 import type { ClusterLayer, ClusterServices } from "../cluster/create-cluster.ts";
-import type { CodeStatus } from "../cluster/health/code-status.ts";
+import type { CodeStatus } from "../cluster/health/condition.ts";
 import { dispatchCommands } from "../store/base/commands.ts";
 import { machinePrefix } from "../store/base/instance-register.ts";
-import type { Layer, PeerHandler } from "../store/base/layer.ts";
-import type { LocalNode } from "../store/base/local-node.ts";
+import type { Layer, LocalNode, PeerHandler } from "../store/base/layer.ts";
 import type { StoreLayer, StoreServices } from "../store/create-store.ts";
 import { runForwardedTxn } from "../store/idempotency/coordinator.ts";
 import { timePrefix } from "../store/leases/content.ts";

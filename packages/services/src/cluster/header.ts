@@ -1,7 +1,6 @@
 import type { Configuration, Member, Role } from "@quorate/membership";
 import { ServiceError } from "../store/base/error.ts";
-import type { BaseContext } from "../store/base/context.ts";
-import { clusterOf } from "../store/base/features.ts";
+import { type BaseContext, clusterOf } from "../store/base/context.ts";
 import type { Directory } from "./directory/directory.ts";
 import type { LocalRole } from "./directory/local-role.ts";
 import { toWireMember } from "./standby/view.ts";

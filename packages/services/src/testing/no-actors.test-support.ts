@@ -1,11 +1,10 @@
 import { type ReplicaBinding, joinLayers } from "../assembly/join-layers.ts";
 import type { ServicesOptions } from "../assembly/services.ts";
 import { type ClusterLayer, createCluster } from "../cluster/create-cluster.ts";
-import type { CodeStatus } from "../cluster/health/code-status.ts";
-import type { Layer } from "../store/base/layer.ts";
-import { createLocalNode } from "../store/base/local-node.ts";
+import type { CodeStatus } from "../cluster/health/condition.ts";
+import { type Layer, createLocalNode } from "../store/base/layer.ts";
 import { type StoreServices, createStore } from "../store/create-store.ts";
-import type { InstanceSteps } from "../store/txn/instance-steps.ts";
+import type { InstanceSteps } from "../store/txn/plan.ts";
 
 /**
  * Like `createServices`, without actors. The cluster layer stays, because its health check keeps the store's copy of

@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { directed } from "./directed.ts";
 import { explore } from "./explore.ts";
 import { StateTable } from "./state-table.ts";
-import type { System } from "./system.ts";
+import { type System, directed } from "./system.ts";
 
 const bounds = { statesMax: 100_000, depthMax: 1_000 };
 

@@ -1,10 +1,9 @@
 import { zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { configurationKey } from "./cluster-observer.ts";
-import { responsesMatchAdoptedEpoch } from "./responses-match-adopted-epoch.ts";
-import { catchUpIsComplete } from "./catch-up-is-complete.ts";
-import { configurationsAreChosen } from "./configurations-are-chosen.ts";
-import { newVotersHaveAllData } from "./new-voters-have-all-data.ts";
+import { responsesMatchAdoptedEpoch } from "./epochs.ts";
+import { catchUpIsComplete, newVotersHaveAllData } from "./catch-up.ts";
+import { configurationsAreChosen } from "./configurations.ts";
 import {
   InvariantHarness,
   ballot,

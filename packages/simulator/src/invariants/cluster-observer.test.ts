@@ -2,7 +2,7 @@ import { type ConfigurationId, type ConfigurationEntry, enterJoint } from "@quor
 import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { InvariantHarness, ballot, buildHistory, register } from "./invariant-harness.test-support.ts";
-import { onlyMembersVote } from "./only-members-vote.ts";
+import { onlyMembersVote } from "./epochs.ts";
 
 describe("ClusterObserver: a value stored while its store adopts a joint configuration", () => {
   const chain = buildHistory("a", "b", "c");

@@ -3,16 +3,12 @@ import { type StoreId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../text.ts";
 import { durableBeforeResponse } from "./durable-before-response.ts";
-import { framesAreValid } from "./frames-are-valid.ts";
 import { InvariantHarness, ballot, buildHistory, register } from "./invariant-harness.test-support.ts";
-import { oneClusterInvariant } from "./one-cluster.ts";
-import { oneConfigurationPerEpoch } from "./one-configuration-per-epoch.ts";
-import { oneValuePerBallot } from "./one-value-per-ballot.ts";
-import { onlyMembersVote } from "./only-members-vote.ts";
-import { promisesNeverDecrease } from "./promises-never-decrease.ts";
-import { resultsAreChosen } from "./results-are-chosen.ts";
+import { oneClusterInvariant, oneConfigurationPerEpoch } from "./configurations.ts";
+import { framesAreValid, oneValuePerBallot, promisesNeverDecrease } from "./ballots.ts";
+import { resultsAreChosen } from "./client-results.ts";
 import { revisionsIncrease } from "./revisions-increase.ts";
-import { votesMatchAdoptedEpoch } from "./votes-match-adopted-epoch.ts";
+import { onlyMembersVote, votesMatchAdoptedEpoch } from "./epochs.ts";
 
 describe("invariant: one value per ballot", () => {
   it("allows the same value on two disks and in a message, and reports a different value at that ballot", () => {

@@ -1,10 +1,11 @@
+import type { Copies, Message } from "@quorate/replica";
+import { decodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, compareBallots, formatBallot, sameBallot, zeroBallot } from "@quorate/synod";
 import { firstProblem } from "../collections.ts";
-import type { DurableStep, RecordChange } from "./cluster-observer.ts";
+import type { ClusterObserver, DurableStep, RecordChange } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
-import { newValueOf } from "./proposed-values.ts";
-import { onTransactionKeys } from "./transaction-keys.ts";
-import { type TransactionLedger, ballotOn } from "./transaction-ledger.ts";
+import { type ProposedValue, newValueOf, proposedValuesOf } from "./proposed-values.ts";
+import { type TransactionLedger, ballotOn, originalBallotOf } from "./transaction-ledger.ts";
 
 /** M2: a store writes all keys of a proposal together with its record, or nothing. */
 export function proposalsAreAcceptedAtomically(): Invariant {
@@ -117,5 +118,130 @@ export function recordsAreKeptUntilFinished(): Invariant {
         const key = before.keys.find((each, at) => sameBallot(acceptedOf(each), before.ballots[at] as Ballot));
         return key === undefined ? undefined : `${store.node} keeps ${key} of the unfinished ${id} without its record`;
       }),
+  };
+}
+
+// A value's deduplication entries show which transactions it was built on: each transaction leaves one with its
+// original ballot in every key (M7).
+
+/** M5, M9: no value is built on a transaction that is not finished, and may therefore still be rolled back. */
+export function valuesBuildOnFinishedTransactions(): Invariant {
+  return {
+    name: "values are built only on finished transactions",
+    rule: "M5, M9",
+    ...onTransactionKeys(({ key, ballot, value }, ledger) => {
+      const own = ledger.proposalAt(key, ballot)?.transaction;
+      for (const entry of decodeEnvelope(value).entries) {
+        const base = ledger.unfinishedAt(key, entry.ballot);
+        if (base !== undefined && base !== own)
+          return `ballot ${formatBallot(ballot)} of ${key} is built on ${base.id}, which is not finished`;
+      }
+      return undefined;
+    }),
+  };
+}
+
+/** M5, M6: every value at a higher ballot than a chosen transaction is built on that transaction. */
+export function chosenTransactionsAreNotRolledBack(): Invariant {
+  return {
+    name: "a chosen transaction is never rolled back",
+    rule: "M5, M6",
+    ...onTransactionKeys(({ key, ballot, value }, ledger) => {
+      const chosen = ledger.lastChosenOn(key);
+      if (chosen === undefined || compareBallots(ballot, ballotOn(chosen, key)) <= 0) return undefined;
+      const original = originalBallotOf(chosen.transaction, key);
+      const { entries, forgotten } = decodeEnvelope(value);
+      const entry = entries.find(({ origin }) => origin === `${original.proposer}+`);
+      // The entry is missing if it was evicted, or if the key was garbage-collected.
+      if (compareBallots(entry?.ballot ?? forgotten, original) >= 0) return undefined;
+      return `ballot ${formatBallot(ballot)} of ${key} lacks the chosen transaction ${chosen.transaction.id}`;
+    }),
+  };
+}
+
+/** M6: a transaction is never chosen once another value has been chosen in its place on any of its keys. */
+export function rolledBackTransactionsAreNotChosen(): Invariant {
+  let checked = 0;
+  const check = (_: unknown, { transactions: { chosen } }: ClusterObserver): string | undefined => {
+    while (checked < chosen.length) {
+      const { id, replacedOn } = chosen[checked++] ?? {};
+      if (replacedOn !== undefined) return `${id} is chosen after another value replaced it on ${replacedOn}`;
+    }
+    return undefined;
+  };
+  return { name: "a transaction that was rolled back is never chosen", rule: "M6", onDurable: check, onSent: check };
+}
+
+/** The values that a message offers for copying. Those in `recorded` are flagged, and will not be copied. */
+type Offer = Pick<Copies, "keys" | "ballots"> & { readonly recorded?: readonly string[] };
+
+/**
+ * M9, M10, M12: repair, garbage collection and the catch-up of a new or returning voter never handle a value of an
+ * unfinished transaction. A copy has no record, so it could give one key a quorum without the others.
+ */
+export function onlyFinishedTransactionsAreCopied(): Invariant {
+  return {
+    name: "no value of an unfinished transaction is copied or collected",
+    rule: "M9, M10, M12",
+    onSent: ({ from, messages }, observer) => {
+      for (const message of messages) {
+        const offer = offerOf(message, observer);
+        if (offer === undefined) continue;
+        for (const [at, key] of offer.keys.entries()) {
+          const transaction = observer.transactions.unfinishedAt(key, offer.ballots[at] as Ballot);
+          if (transaction === undefined || offer.recorded?.includes(key) === true) continue;
+          return `${from.node} sent ${message.body.kind} with ${key} of ${transaction.id}, which is not finished`;
+        }
+      }
+      return undefined;
+    },
+    onDurable: ({ store, writes }, { transactions }) =>
+      firstProblem(writes, ([key, before, after]) => {
+        if (before?.value === undefined || after?.value !== undefined) return undefined;
+        const transaction = transactions.unfinishedAt(key, before.accepted);
+        return transaction && `${store.node} collects ${key} of ${transaction.id}, which is not finished`;
+      }),
+  };
+}
+
+function offerOf(message: Message, observer: ClusterObserver): Offer | undefined {
+  const { body } = message;
+  if (body.kind === "fill" || body.kind === "fetched") return body.copies;
+  if (body.kind !== "scanned" || message.kind !== "answer") return undefined;
+  // The pages of listings and backups are not copied to other stores.
+  const request = observer.questionOf(message.process, message.attempt);
+  const isCatchUp = request?.kind === "scan" && (request.entriesMax === undefined || request.isPassing === true);
+  return isCatchUp ? body.page : undefined;
+}
+
+/**
+ * Returns the hooks that check each value for a key of any transaction, when it first appears in a frame or on a disk.
+ * A conditional accept may be built on a stale value, so it is checked only when a store accepts it (R50).
+ */
+function onTransactionKeys(
+  check: (proposed: ProposedValue, ledger: TransactionLedger) => string | undefined,
+): Pick<Invariant, "onSent" | "onDurable"> {
+  // All members of a round receive and write the same value.
+  const lastChecked = new Map<string, Ballot>();
+  const checkOnce = (proposed: ProposedValue | undefined, ledger: TransactionLedger): string | undefined => {
+    if (proposed === undefined || !ledger.covers(proposed.key)) return undefined;
+    if (sameBallot(lastChecked.get(proposed.key) ?? zeroBallot, proposed.ballot)) return undefined;
+    lastChecked.set(proposed.key, proposed.ballot);
+    return check(proposed, ledger);
+  };
+  return {
+    onSent: ({ messages }, observer) => {
+      const { transactions } = observer;
+      for (const message of messages) {
+        const isVote = message.kind === "answer" && message.body.kind === "accepted";
+        const body = isVote ? observer.questionOf(message.process, message.attempt) : message.body;
+        if (body?.kind !== "accept" && body?.kind !== "acceptAll") continue;
+        const problem = firstProblem(proposedValuesOf(body), (proposed) => checkOnce(proposed, transactions));
+        if (problem !== undefined) return problem;
+      }
+      return undefined;
+    },
+    onDurable: ({ writes }, { transactions }) =>
+      firstProblem(writes, (write) => checkOnce(newValueOf(write), transactions)),
   };
 }

@@ -3,7 +3,6 @@ import { type Ballot, type MultiProposal, type StoreId, zeroBallot } from "@quor
 import { describe, expect, it } from "vitest";
 import { findUnfinishedRecord } from "../liveness.ts";
 import { SimNode } from "../world/node.ts";
-import { onlyFinishedTransactionsAreCopied } from "./copies-are-finished.ts";
 import { durableBeforeResponse } from "./durable-before-response.ts";
 import {
   InvariantHarness,
@@ -13,20 +12,17 @@ import {
   valueAfter,
 } from "./invariant-harness.test-support.ts";
 import type { Invariant } from "./invariant.ts";
-import { oneValuePerBallot } from "./one-value-per-ballot.ts";
-import { promisesNeverDecrease } from "./promises-never-decrease.ts";
-import { reportedPromisesAreKept } from "./reported-promises-are-kept.ts";
-import {
-  commitsFollowTheChoice,
-  keysAreReusedOnlyWhenFinished,
-  proposalsAreAcceptedAtomically,
-  recordsAreKeptUntilFinished,
-} from "./transaction-phases.ts";
+import { oneValuePerBallot, promisesNeverDecrease, reportedPromisesAreKept } from "./ballots.ts";
 import {
   chosenTransactionsAreNotRolledBack,
+  commitsFollowTheChoice,
+  keysAreReusedOnlyWhenFinished,
+  onlyFinishedTransactionsAreCopied,
+  proposalsAreAcceptedAtomically,
+  recordsAreKeptUntilFinished,
   rolledBackTransactionsAreNotChosen,
   valuesBuildOnFinishedTransactions,
-} from "./transaction-recovery.ts";
+} from "./transaction-phases.ts";
 
 const [first, next, later] = [ballot(3, 10), ballot(3, 11), ballot(3, 20, "q")];
 const [previous, value] = [valueAfter(), valueAfter(first)];

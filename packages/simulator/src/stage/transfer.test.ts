@@ -2,7 +2,7 @@ import type { Operation } from "@quorate/linearizability";
 import { describe, expect, it } from "vitest";
 import type { Output } from "../watching/model.ts";
 import type { Command } from "./command.ts";
-import { type ClientRequest, checkClientHistory } from "./history.ts";
+import { type ClientRequest, checkClientHistory } from "./clients.ts";
 import { applyAndWaitForIdle, applyCommand, openPlayback, operationCommand, put } from "./stage.test-support.ts";
 
 const transfer = (from: string, to: string, amount = 5): Command => ({

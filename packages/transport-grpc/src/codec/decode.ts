@@ -1,16 +1,15 @@
 import { DecodeError, WireReader } from "@quorate/protos/contract";
 import {
-  type ResponseBody,
   type Frame,
   type Message,
   type ProposerId,
   type RequestBody,
+  type ResponseBody,
   type StoreId,
   isRequestBody,
 } from "@quorate/replica";
 import { codecForField } from "./codecs.ts";
 import { checkUint, readGeneratedBody } from "./decode-generated.ts";
-import { intern } from "./intern.ts";
 import { type Processes, processAt } from "./process-table.ts";
 import { messagesMax, readRun } from "./run-codec.ts";
 
@@ -140,4 +139,20 @@ function readBodies(
     return undefined;
   }
   return [codec === "generated" ? readGeneratedBody(reader, processes) : codec.read(reader, processes)];
+}
+
+/** Every frame carries store, process and configuration IDs, but a cluster uses few distinct ones over several days. */
+const idsMax = 256;
+const ids = new Map<string, string>();
+
+/**
+ * Interns a string. IDs are compared often and stored with every register, so sharing one instance saves time and
+ * memory.
+ */
+function intern(text: string): string {
+  const known = ids.get(text);
+  if (known !== undefined) return known;
+  if (ids.size >= idsMax) ids.clear();
+  ids.set(text, text);
+  return text;
 }

@@ -1,6 +1,6 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
 import { type Ballot, type RecordSummary, type Report, copyShortLived } from "@quorate/replica";
-import type { BodyCodecs, BodyOf } from "./body-codec.ts";
+import { type BodyCodecs, type BodyOf, retainValue } from "./body-codec.ts";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
 import {
   checkId,
@@ -9,7 +9,6 @@ import {
   readRecordSummary,
   writeRecordSummary,
 } from "./record-summary-codec.ts";
-import { retainValue } from "./retained.ts";
 import {
   checkBallot,
   checkDrawnBallot,

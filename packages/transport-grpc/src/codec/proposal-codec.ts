@@ -1,10 +1,9 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
 import { type Ballot, type ProposerId, type TransactionRecord, copyOf, copyShortLived } from "@quorate/replica";
-import type { BodyCodecs, BodyOf } from "./body-codec.ts";
+import { type BodyCodecs, type BodyOf, retainValue } from "./body-codec.ts";
 import { checkLength } from "./copies-codec.ts";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
 import { checkId, checkKeys, checkRecordKeys, estimateTextsSize } from "./record-summary-codec.ts";
-import { retainValue } from "./retained.ts";
 import { checkBallot, checkDrawnBallot, checkEncodable } from "./round-codec.ts";
 
 /** Codecs for accepting, committing and forgetting a transaction (M2 to M4), and for its stored record (M11). */

@@ -1,9 +1,8 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
 import { type Ballot, type RecordSummary, copyShortLived, isBallot } from "@quorate/replica";
-import type { BodyCodecs, BodyOf } from "./body-codec.ts";
+import { type BodyCodecs, type BodyOf, retainValue } from "./body-codec.ts";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
 import { readRecordSummary, writeRecordSummary } from "./record-summary-codec.ts";
-import { retainValue } from "./retained.ts";
 
 /** Codecs for the prepare phase and for conflicts. */
 export const roundCodecs: BodyCodecs<"prepare" | "promised" | "conflict"> = {

@@ -8,7 +8,7 @@ import {
   copyOf,
 } from "@quorate/replica";
 import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
-import { retainValue } from "./retained.ts";
+import { retainValue } from "./body-codec.ts";
 import { checkBallot, isZeroBallot, checkEncodable } from "./round-codec.ts";
 
 /**

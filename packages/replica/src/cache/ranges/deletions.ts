@@ -2,7 +2,7 @@ import { BoundedMap, keyWeight } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { KeyRange } from "../../api/listing.ts";
 import { decodeContent, isTombstone, revisionOf } from "../../encoding/envelope.ts";
-import { isInRange } from "../../encoding/ranges.ts";
+import { isInRange } from "../../encoding/keys.ts";
 
 /** The total weight of the keys that are retained. An older deletion is assumed to affect every key range. */
 const rememberedMax = 4_096;

@@ -1,7 +1,6 @@
 import type { KeyRange } from "../../api/listing.ts";
 import type { AcceptorStore } from "../../api/ports.ts";
-import { compareKeys } from "../../encoding/keys.ts";
-import { isInRange, cursorBefore } from "../../encoding/ranges.ts";
+import { compareKeys, cursorBefore, isInRange } from "../../encoding/keys.ts";
 
 /** The page size for a store that cannot list in reverse. */
 const pageEntries = 1_000;

@@ -1,8 +1,7 @@
 import type { Register } from "@quorate/synod";
-import { compareKeys } from "../../encoding/keys.ts";
-import { isInRange, keyAfter } from "../../encoding/ranges.ts";
+import { compareKeys, isInRange, keyAfter } from "../../encoding/keys.ts";
 import { findFirstIndex } from "../../encoding/search.ts";
-import { addToChecksum, emptySum, hashKeyAndBallot } from "../../encoding/checksum.ts";
+import { addToChecksum, emptySum, hashKeyAndBallot } from "../../encoding/digest.ts";
 import { type CachedPage, DeletedPages } from "./deleted-pages.ts";
 
 type Entry = readonly [key: string, register: Register];
@@ -12,7 +11,7 @@ interface CachedRange {
   readonly from: string;
   end: string | undefined;
   entries: Entry[];
-  /** The hash of each entry (see `checksum.ts`). */
+  /** The hash of each entry (see `digest.ts`). */
   hashes: number[];
   usedAt: number;
 }

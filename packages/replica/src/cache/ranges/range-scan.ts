@@ -2,9 +2,8 @@ import type { ScanPage } from "@quorate/membership";
 import type { Ballot, Register } from "@quorate/synod";
 import type { FencedBody } from "../../api/frame.ts";
 import type { AcceptorStore } from "../../api/ports.ts";
-import { compareKeys } from "../../encoding/keys.ts";
-import { isInRange, keyAfter } from "../../encoding/ranges.ts";
-import { addToChecksum, emptySum, hashKeyAndBallot, joinChecksums } from "../../encoding/checksum.ts";
+import { compareKeys, isInRange, keyAfter } from "../../encoding/keys.ts";
+import { addToChecksum, emptySum, hashKeyAndBallot, joinChecksums } from "../../encoding/digest.ts";
 import { type CachedPage, type DeletedPages, isAllDeleted } from "./deleted-pages.ts";
 import type { RangeQuery, RangeCache } from "./range-cache.ts";
 

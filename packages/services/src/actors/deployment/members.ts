@@ -1,8 +1,12 @@
 import { membersOf } from "@quorate/membership";
 import { sleep } from "@quorate/primitives";
-import type { MachineVersion } from "../../cluster/health/code-status.ts";
 import { ServiceError } from "../../store/base/error.ts";
-import { type ConditionContext, type NodeCondition, conditionOf } from "../../cluster/health/condition.ts";
+import {
+  type ConditionContext,
+  type MachineVersion,
+  type NodeCondition,
+  conditionOf,
+} from "../../cluster/health/condition.ts";
 import { runSurvey } from "../../cluster/health/survey.ts";
 import { notAllowedError, unprotectedError } from "./follower.ts";
 

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { MachineVersion } from "../../cluster/health/code-status.ts";
+import type { MachineVersion } from "../../cluster/health/condition.ts";
 import type { BaseContext } from "../../store/base/context.ts";
 import { requestDeadline } from "../../store/base/deadline.ts";
 import { ServiceError } from "../../store/base/error.ts";

@@ -1,7 +1,6 @@
 import { backoffMs, withJitter } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/codecs";
-import { attemptTimeoutMs } from "../transitions/attempt-timeout.ts";
-import type { PendingEffect, StoredResult } from "../transitions/tag.ts";
+import { type PendingEffect, type StoredResult, attemptTimeoutMs } from "../transitions/tag.ts";
 
 // Pure functions for the life cycle of an effect's attempts (R34).
 

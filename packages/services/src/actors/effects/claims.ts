@@ -3,9 +3,8 @@ import { clusterTime } from "../../store/base/cluster-time.ts";
 import { phaseLatencyMs, requestDeadline } from "../../store/base/deadline.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
 import { randomId } from "../../store/base/random.ts";
-import { attemptTimeoutMs } from "../transitions/attempt-timeout.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";
-import type { PendingEffect } from "../transitions/tag.ts";
+import { type PendingEffect, attemptTimeoutMs } from "../transitions/tag.ts";
 import {
   type ClaimedEffect,
   claimableEffects,

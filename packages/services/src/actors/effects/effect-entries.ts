@@ -2,9 +2,8 @@ import type { EffectLimit } from "@quorate/machine";
 import type { IndexEntry, IndexItem, LocalIndex } from "@quorate/replica";
 import { instanceOf, instancePrefix } from "../../store/base/instance-register.ts";
 import { replacementsOf } from "../transitions/replacement.ts";
-import { type PendingEffect, type Tag, activeWorkOf } from "../transitions/tag.ts";
+import { type PendingEffect, type Tag, activeWorkOf, workerKeyOf } from "../transitions/tag.ts";
 import { claimableEffects, isCrashSuspect, startDeadline } from "./attempts.ts";
-import { workerKeyOf } from "../transitions/attempt-timeout.ts";
 import { limiterRegister } from "./limiter.ts";
 
 // The entries of effects in the index of pending work (R48). A change here needs a new version of the indexer. Pure.
@@ -143,4 +142,33 @@ function indexedDeadline(effect: PendingEffect): number {
 /** The number of unfinished effects in the local store, except those that a pause holds. */
 export function countEffects(index: LocalIndex): number {
   return index.count(effectQueues.waiting) + index.count(effectQueues.running) + index.count(effectQueues.others);
+}
+
+const pageEntriesMin = 2;
+const pageEntriesMax = 256;
+
+/** The first entries of a group. */
+export interface GroupHead {
+  readonly group: string;
+  readonly entries: readonly [IndexEntry, ...IndexEntry[]];
+  /** Whether the group may have further entries. */
+  readonly isTruncated: boolean;
+}
+
+/**
+ * Lists the groups whose names extend `prefix`. The size of a read follows the number of groups in the previous one, so
+ * that the cost depends on the number of groups and not on their size.
+ */
+export async function* groupHeads(index: LocalIndex, queue: string, prefix: string): AsyncGenerator<GroupHead, void> {
+  for (let [last, entriesMax] = [prefix, pageEntriesMin]; ; ) {
+    const page = await index.page({ queue, after: { group: last }, entriesMax });
+    const groups = Map.groupBy(page, ({ group }) => group);
+    const truncated = page[entriesMax - 1]?.group;
+    for (const [group, entries] of groups) {
+      if (!group.startsWith(prefix)) return;
+      yield { group, entries: entries as [IndexEntry], isTruncated: group === truncated };
+    }
+    if (truncated === undefined) return;
+    [last, entriesMax] = [truncated, Math.min(pageEntriesMax, 4 * groups.size)];
+  }
 }

@@ -1,7 +1,7 @@
 import type { EffectLimit } from "@quorate/machine";
 import { MultiMap } from "@quorate/primitives";
 import type { Clock, Current } from "@quorate/replica";
-import { workerKeyOf } from "../transitions/attempt-timeout.ts";
+import { workerKeyOf } from "../transitions/tag.ts";
 import { type Limiter, freePermits, needsPermit, nextExpiry, parseLimiter } from "./limiter.ts";
 
 interface Entry extends Limiter {

@@ -1,7 +1,7 @@
 import { messageOf } from "@quorate/primitives";
 import { clusterTime, latestClusterTime } from "../../store/base/cluster-time.ts";
 import { checkCountdownLimit } from "../../store/leases/countdown-limit.ts";
-import { workerKeyOf } from "../transitions/attempt-timeout.ts";
+import { workerKeyOf } from "../transitions/tag.ts";
 import type { EffectContext } from "./context.ts";
 import { type LimiterEvents, type PermitRequest, freePermits, limiterChange, limiterCommand } from "./limiter.ts";
 import { isWorkerAlive } from "./worker-lease.ts";

@@ -1,7 +1,13 @@
 import { getOrInsert } from "@quorate/primitives";
 import type { Clock, IndexEntry, LocalIndex } from "@quorate/replica";
-import { type GroupHead, groupHeads } from "./group-heads.ts";
-import { type WaitingEffect, decodeWaiting, effectQueues, laneGroup } from "./effect-entries.ts";
+import {
+  type GroupHead,
+  type WaitingEffect,
+  decodeWaiting,
+  effectQueues,
+  groupHeads,
+  laneGroup,
+} from "./effect-entries.ts";
 import type { Lane, Offer } from "./lane.ts";
 import { type ReadyQueue, type ReadyQueues, admits } from "./ready-queues.ts";
 

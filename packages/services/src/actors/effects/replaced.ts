@@ -1,10 +1,9 @@
 import { clusterTime } from "../../store/base/cluster-time.ts";
-import { groupHeads } from "./group-heads.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
 import { replacementsOf } from "../transitions/replacement.ts";
 import type { PendingEffect } from "../transitions/tag.ts";
 import type { EffectContext } from "./context.ts";
-import { effectQueues, typeOf } from "./effect-entries.ts";
+import { effectQueues, groupHeads, typeOf } from "./effect-entries.ts";
 import type { EffectIndex } from "./effect-index.ts";
 import { groupsMax } from "./waiting-ages.ts";
 

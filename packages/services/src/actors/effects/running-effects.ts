@@ -1,6 +1,5 @@
 import { BoundedMap, MultiMap } from "@quorate/primitives";
-import type { PendingEffect } from "../transitions/tag.ts";
-import { workerKeyOf } from "../transitions/attempt-timeout.ts";
+import { type PendingEffect, workerKeyOf } from "../transitions/tag.ts";
 
 /** A claim, and the Unix time at which its attempt times out. */
 export interface Attempt {

@@ -1,7 +1,6 @@
 import type { IndexQuery, LocalIndex } from "@quorate/replica";
-import { groupHeads } from "./group-heads.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
-import { afterTopic, decodeWaiting, effectQueues, laneGroup } from "./effect-entries.ts";
+import { afterTopic, decodeWaiting, effectQueues, groupHeads, laneGroup } from "./effect-entries.ts";
 import type { EffectIndex } from "./effect-index.ts";
 
 /** The longest wait among the due effects of one machine and type. */

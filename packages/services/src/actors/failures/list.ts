@@ -14,14 +14,15 @@ import {
   withPageMemory,
 } from "../../store/kv/list.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { type StoredFailure, decodeFailure } from "./content.ts";
 import {
   type FailureLocation,
+  type StoredFailure,
+  decodeFailure,
   failureIdBytesMax,
   failureIdOf,
   failurePrefix,
   parseFailureRegister,
-} from "./failure-id.ts";
+} from "./content.ts";
 import { redactFailure } from "./redact.ts";
 
 /** The minimum number of entries per read. A smaller read would cost the same, and a filter may skip most entries. */

@@ -1,7 +1,13 @@
+import { Timer } from "@quorate/primitives";
 import type { Contents, Current, Resolution } from "@quorate/replica";
+import { phaseLatencyMs, requestDeadline } from "../../store/base/deadline.ts";
+import { IndexSweep } from "../../store/base/index-sweep.ts";
+import { Scheduler } from "../../store/base/scheduler.ts";
+import type { TaskErrors } from "../../store/base/task-errors.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import { parseTag, unlessStateless } from "../transitions/tag.ts";
-import { type StoredFailure, decodeFailure, failureBytesMax } from "./content.ts";
+import { type StoredFailure, decodeFailure, failureBytesMax, parseFailureRegister } from "./content.ts";
+import { ownedFailureQueues } from "./failure-index.ts";
 
 // Deletes the failed alarms and effects of deleted instances (R35).
 
@@ -12,7 +18,7 @@ export function isOrphaned({ work, owner, outlivesInstance }: StoredFailure, ins
 }
 
 /** Deletes the failure in `register` if its instance was deleted. */
-export async function deleteIfOrphaned(
+async function deleteIfOrphaned(
   node: MachineContext,
   instance: string,
   register: string,
@@ -31,4 +37,70 @@ export async function deleteIfOrphaned(
 export async function deleteOrphansOf(node: MachineContext, instance: string, deadline: number): Promise<void> {
   for await (const register of node.failureIndex.ownedBy(instance))
     await deleteIfOrphaned(node, instance, register, deadline);
+}
+
+/** How often a voter looks for the failures of instances whose deletion it has not seen. */
+const sweepMs = 10 * 60_000;
+const firstSweepMs = 5_000;
+const concurrency = 8;
+
+/** Deletes the failed alarms and effects of deleted instances in the background (R35). */
+export class OrphanCollector {
+  readonly #node: MachineContext & { readonly taskErrors: TaskErrors };
+  readonly #deleted: Scheduler;
+  readonly #sweep: IndexSweep;
+  readonly #timer: Timer;
+
+  /** `rankOf` is undefined while this node is not a voter. */
+  constructor(
+    node: MachineContext & { readonly taskErrors: TaskErrors },
+    rankOf: (register: string) => number | undefined,
+  ) {
+    this.#node = node;
+    this.#deleted = new Scheduler(node.clock);
+    this.#deleted.start({
+      rankOf,
+      concurrency,
+      phaseMs: () => phaseLatencyMs(node),
+      act: async (instance) => {
+        for await (const register of node.failureIndex.ownedBy(instance)) await this.#check(register);
+        this.#deleted.clear(instance);
+      },
+    });
+    this.#sweep = new IndexSweep(node, {
+      queues: ownedFailureQueues,
+      isReady: () => rankOf("") !== undefined,
+      visit: (register) => this.#check(register),
+    });
+    this.#timer = new Timer(node.clock, () => {
+      if (node.failureIndex.hasOwned) this.#sweep.request(0);
+      this.#timer.start(sweepMs);
+    });
+    this.#timer.start(sweepMs);
+    this.#sweep.request(firstSweepMs);
+  }
+
+  /** Called when the local store has written the deletion of an instance. */
+  onDeleted(instance: string): void {
+    if (this.#node.failureIndex.hasOwned) this.#deleted.set(instance, 0, 0);
+  }
+
+  stop(): void {
+    for (const each of [this.#deleted, this.#sweep, this.#timer]) each.stop();
+  }
+
+  #check(register: string): Promise<void> {
+    return this.#node.taskErrors.observe("delete the failures of an instance", this.#collect(register), { register });
+  }
+
+  async #collect(register: string): Promise<void> {
+    const [node, instance] = [this.#node, parseFailureRegister(register)?.instance ?? ""];
+    const { registerBudget } = node;
+    // The local store only saves the transaction, which decides.
+    const [stored, current] = await Promise.all([register, instance].map((each) => registerBudget.load(each)));
+    if (stored === undefined || !isOrphaned(decodeFailure(stored.payload), current)) return;
+    await registerBudget.runOnAll([instance, register], undefined, () =>
+      deleteIfOrphaned(node, instance, register, requestDeadline(node)),
+    );
+  }
 }

@@ -19,8 +19,14 @@ import {
   unlessStateless,
 } from "../transitions/tag.ts";
 import { describeAlarmExcess, describeLimitExcess } from "../transitions/work-limits.ts";
-import { type FailedWork, type StoredFailure, decodeFailure, failureBytesMax } from "./content.ts";
-import { failureIdBytesMax, parseFailureId } from "./failure-id.ts";
+import {
+  type FailedWork,
+  type StoredFailure,
+  decodeFailure,
+  failureBytesMax,
+  failureIdBytesMax,
+  parseFailureId,
+} from "./content.ts";
 import { isOrphaned } from "./orphans.ts";
 import { recordsFailures, withFailureEntry } from "./history.ts";
 

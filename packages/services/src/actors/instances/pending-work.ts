@@ -1,14 +1,26 @@
+import type { Current } from "@quorate/replica";
 import { clusterTime } from "../../store/base/cluster-time.ts";
+import { instanceRegister } from "../../store/base/instance-register.ts";
 import { readRegister } from "../../store/kv/kv.ts";
-import { redactInput } from "../failures/redact.ts";
-import { redactText, redactionOf, redactionOfWork } from "../history/redact.ts";
-import { listedNamesOf } from "../history/xstate.ts";
-import type { MachineContext } from "../transitions/context.ts";
-import { sortAlarms } from "../transitions/due-alarm.ts";
-import { type NamedAlarm, type PendingEffect, type Tag, parseTag } from "../transitions/tag.ts";
-import { type ExplainedMessage, explainMessages } from "./blocked-messages.ts";
-import { requireMachine, registerOfInstance } from "./execute.ts";
+import { heldAlarmError } from "../alarms/catch-up.ts";
 import { stackOf } from "../effects/stacks.ts";
+import { redactInput } from "../failures/redact.ts";
+import { redactionOf, redactionOfWork, redactText } from "../history/redact.ts";
+import { listedNamesOf } from "../history/xstate.ts";
+import { decodeStamp } from "../transitions/code-stamp.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import { dueAlarmOf, sortAlarms } from "../transitions/due-alarm.ts";
+import { describeVersionMismatch } from "../transitions/internal-call.ts";
+import {
+  type NamedAlarm,
+  type PendingEffect,
+  type PendingMessage,
+  type Tag,
+  parseMachineVersion,
+  parseTag,
+} from "../transitions/tag.ts";
+import { outdatedRejection } from "../transitions/transition-result.ts";
+import { registerOfInstance, requireMachine } from "./execute.ts";
 
 type ListedEffect = PendingEffect & { readonly stack: string | undefined };
 
@@ -72,4 +84,63 @@ export function listEffects({ machines }: MachineContext, machine: string, tag: 
       ...(limit?.key && { limit: { ...limit, key: redact(limit.key) } }),
     };
   });
+}
+
+/** A pending message, with the reason why this node cannot deliver it, if there is one. */
+type ExplainedMessage = PendingMessage & { readonly error?: string };
+
+/** The limits on reading receivers. Blocked messages are the oldest, so their receivers come first. */
+const receiversMax = 32;
+const readMsMax = 1_000;
+
+/** Marks the messages of an instance of the machine `sender` that wait for other code (R30) or for `resume` (R41). */
+async function explainMessages(
+  node: MachineContext,
+  sender: string,
+  outbox: readonly PendingMessage[],
+  deadline: number,
+): Promise<readonly ExplainedMessage[]> {
+  const now = node.clock.now();
+  const readBy = now + Math.min(readMsMax, (deadline - now) / 2);
+  const receivers = new Set(outbox.map(({ machine, id }) => instanceRegister(machine, id)));
+  const contents = new Map<string, Current | undefined>();
+  // A receiver that cannot be read must not hide the sender's pending work.
+  await Promise.allSettled(
+    [...receivers].slice(0, receiversMax).map(async (register) => {
+      const current = await readRegister(node, register, readBy);
+      // Only the metadata is needed, and the states may be large.
+      contents.set(register, current && { ...current, payload: new Uint8Array(0) });
+    }),
+  );
+  return outbox.map((message) => {
+    const receiver = contents.get(instanceRegister(message.machine, message.id));
+    const error =
+      describePause(message, receiver, clusterTime(node)) ??
+      describeMissingCode(node, sender, message, parseMachineVersion(receiver?.tag));
+    return error === undefined ? message : { ...message, error };
+  });
+}
+
+function describePause(
+  { machine, id, heldAt }: PendingMessage,
+  receiver: Current | undefined,
+  now: number,
+): string | undefined {
+  if (heldAt !== undefined)
+    return "held by the pause of an earlier instance with this ID; resume the instance to deliver it";
+  const alarm = dueAlarmOf(receiver, now);
+  return alarm?.isHeld && heldAlarmError(instanceRegister(machine, id), alarm).message;
+}
+
+function describeMissingCode(
+  node: MachineContext,
+  sender: string,
+  { machine, code }: PendingMessage,
+  storedVersion: number,
+): string | undefined {
+  const receiver = node.machines.get(machine);
+  if (receiver === undefined) return `state machine ${JSON.stringify(machine)} is not loaded on this node`;
+  if (storedVersion > receiver.version) return outdatedRejection(storedVersion, receiver.version).message;
+  const { version, inputVersion } = decodeStamp(code, node.machines.get(sender), receiver);
+  return describeVersionMismatch(node, sender, version) ?? describeVersionMismatch(node, machine, inputVersion);
 }

@@ -5,7 +5,7 @@ import { awaitLocalRead, localIndex } from "../../store/base/local-index.ts";
 import { checkText, quoteForMessage, readRegister } from "../../store/kv/kv.ts";
 import { rootCauseOf } from "../effects/stacks.ts";
 import { type Page, checkPageLimit } from "../../store/kv/list.ts";
-import { failureIdBytesMax, failurePrefix, parseFailureRegister } from "../failures/failure-id.ts";
+import { failureIdBytesMax, failurePrefix, parseFailureRegister } from "../failures/content.ts";
 import { listFailures } from "../failures/list.ts";
 import { requireMachine } from "../instances/execute.ts";
 import { listEffects } from "../instances/pending-work.ts";

@@ -1,7 +1,12 @@
 import type { BackupEntry, StagedRegisters } from "@quorate/replica";
 import { type Limiter, freePermits, limiterRegister, parseLimiter } from "../effects/limiter.ts";
-import { type FailedWork, decodeFailure } from "../failures/content.ts";
-import { failureIdOf, failurePrefix, parseFailureRegister } from "../failures/failure-id.ts";
+import {
+  type FailedWork,
+  decodeFailure,
+  failureIdOf,
+  failurePrefix,
+  parseFailureRegister,
+} from "../failures/content.ts";
 import { type PendingEffect, type Tag, isSameAlarm, parseTag } from "../transitions/tag.ts";
 import { encodeJson } from "../../store/base/commands.ts";
 import { machinePrefix } from "../../store/base/instance-register.ts";

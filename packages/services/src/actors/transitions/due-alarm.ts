@@ -1,7 +1,6 @@
 import { type Change, type Current, PendingDecision } from "@quorate/replica";
 import type { TransitionResult } from "./transition-result.ts";
-import { withHistory } from "./tag-text.ts";
-import { parseAlarms, parseTag, type NamedAlarm } from "./tag.ts";
+import { type NamedAlarm, parseAlarms, parseTag, withHistory } from "./tag.ts";
 
 // Pure functions that defer a transition while its instance has an alarm that is due (R76).
 

@@ -3,7 +3,7 @@ import type { Change } from "@quorate/replica";
 import type { BaseContext } from "../../store/base/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import { formatDurationMs } from "../../store/base/units.ts";
-import { type CodeStatus, type MachineVersion, versionsOf } from "../../cluster/health/code-status.ts";
+import { type CodeStatus, type MachineVersion, versionsOf } from "../../cluster/health/condition.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
 import type { Step } from "./job.ts";
 import type { TransitionResult } from "./transition-result.ts";

@@ -1,7 +1,6 @@
 import type { EffectChanges } from "@quorate/machine";
 import { decodeStamp } from "./code-stamp.ts";
-import { attemptStartOf } from "./attempt-timeout.ts";
-import type { PendingEffect } from "./tag.ts";
+import { type PendingEffect, attemptStartOf } from "./tag.ts";
 
 // Pure functions for an effect that is started while one with its name is pending (R34). The history of a replacement is
 // the suffix `-COUNT-SINCE` of its id, in base 36.

@@ -1,6 +1,6 @@
 import { OperationError, type Transform } from "@quorate/replica";
 import { lastEntryOf } from "../history/format.ts";
-import { historyOf, withHistory, withoutDiagnostics } from "./tag-text.ts";
+import { historyOf, withHistory, withoutDiagnostics } from "./tag.ts";
 
 /**
  * Runs a transaction. If it is too large with the histories of its instances, it keeps only the last entry of each, or

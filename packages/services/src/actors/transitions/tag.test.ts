@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { instanceFilter } from "../watches/instance-filter.ts";
+import { instanceFilter } from "../watches/watch-instances.ts";
 import { alarmsInOrder } from "./due-alarm.ts";
 import { deletionWrite, parseTag } from "./tag.ts";
 

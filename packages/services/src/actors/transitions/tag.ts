@@ -3,7 +3,6 @@ import type { Current } from "@quorate/replica";
 import { machinePrefix } from "../../store/base/instance-register.ts";
 import { isObject } from "../../store/base/parse-json.ts";
 import type { Marks } from "../history/copies.ts";
-import { historyOf, withHistory, withStacks } from "./tag-text.ts";
 
 /** The metadata that is stored with the state of an instance. A writer must preserve the fields it does not change. */
 export interface Tag {
@@ -300,4 +299,65 @@ export function isSameAlarm(one: PendingAlarm, other: PendingAlarm): boolean {
 /** Whether two alarms have equal schedules, or none. */
 export function isSameSchedule(one: SetAlarm, other: SetAlarm): boolean {
   return one.schedule === other.schedule || JSON.stringify(one.schedule) === JSON.stringify(other.schedule);
+}
+
+// Pure functions for the time limit of an attempt (R34).
+
+/** The largest `timeoutMs` that a transition may give. An effect without one is stored with a larger value. */
+const givenTimeoutMsMax = 24 * 60 * 60_000;
+
+/** The default for a worker without a lease, whose crash only the timeout reveals. */
+const unleasedTimeoutMs = 30_000;
+
+/** The key of the worker whose lease a claim depends on. */
+export function workerKeyOf(claim: string | undefined): string | undefined {
+  const end = claim?.indexOf(".") ?? -1;
+  return end < 0 ? undefined : claim?.slice(0, end);
+}
+
+/** The time limit of the attempt with this claim. Without a claim, it is that for a worker without a lease. */
+export function attemptTimeoutMs({ timeoutMs, claim }: Pick<PendingEffect, "timeoutMs" | "claim">): number {
+  return timeoutMs > givenTimeoutMsMax && workerKeyOf(claim) === undefined ? unleasedTimeoutMs : timeoutMs;
+}
+
+/** When the running attempt was claimed, as Unix time in milliseconds. */
+export function attemptStartOf(effect: PendingEffect): number {
+  return effect.at - attemptTimeoutMs(effect);
+}
+
+// The layout of an instance's metadata as JSON. The diagnostic fields `stacks` and `history` come last, in that order,
+// and each starts a line. They can therefore be skipped or replaced without parsing.
+
+const stacksStart = '\n"stacks":';
+const historyStart = '\n"history":[';
+
+/** The items of the array `history`. */
+export function historyOf(tag: string | undefined): string | undefined {
+  const at = tag?.indexOf(historyStart) ?? -1;
+  return at < 0 ? undefined : tag?.slice(at + historyStart.length, -"]}".length);
+}
+
+/** Replaces or removes the history. */
+export function withHistory(tag: string | undefined, history: string | undefined): string | undefined {
+  const others = cutAt(tag, historyStart);
+  return history === undefined ? others : appendField(others, `${historyStart}${history}]`);
+}
+
+/** Adds stacks to metadata that has no diagnostic field. */
+function withStacks(tag: string | undefined, stacks: Readonly<Record<string, string>> | undefined): string | undefined {
+  return stacks === undefined ? tag : appendField(tag, stacksStart + JSON.stringify(stacks));
+}
+
+export function withoutDiagnostics(tag: string | undefined): string | undefined {
+  return cutAt(cutAt(tag, historyStart), stacksStart);
+}
+
+function cutAt(tag: string | undefined, fieldStart: string): string | undefined {
+  const at = tag?.indexOf(fieldStart) ?? -1;
+  if (at < 0) return tag;
+  return at === "{".length ? undefined : `${tag?.slice(0, at - ",".length)}}`;
+}
+
+function appendField(tag: string | undefined, field: string): string {
+  return tag === undefined ? `{${field}}` : `${tag.slice(0, -1)},${field}}`;
 }

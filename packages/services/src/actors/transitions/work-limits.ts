@@ -1,5 +1,4 @@
-import { type Tag, encodeTag } from "./tag.ts";
-import { withoutDiagnostics } from "./tag-text.ts";
+import { type Tag, encodeTag, withoutDiagnostics } from "./tag.ts";
 
 // The limits on the alarms, messages and effects of one instance. This module has no side effects.
 

@@ -1,5 +1,5 @@
 import { stageMsMax } from "../../actors/transitions/machine-code.ts";
-import { type MachineVersion, versionsOf } from "../../cluster/health/code-status.ts";
+import { type MachineVersion, versionsOf } from "../../cluster/health/condition.ts";
 import type { RequestContext } from "../../assembly/services.ts";
 import { administrator, anyUser, everything } from "../../store/auth/required-permissions.ts";
 import { deploy, rollBack, type DeployResult } from "../../actors/deployment/deploy.ts";

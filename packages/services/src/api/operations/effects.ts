@@ -13,7 +13,7 @@ import { checkSize, checkText } from "../../store/kv/kv.ts";
 import { checkTtl } from "../../store/leases/lease.ts";
 import { requireMachine, registerOfInstance } from "../../actors/instances/execute.ts";
 import { parseJson } from "../../store/base/parse-json.ts";
-import { attemptTimeoutMs } from "../../actors/transitions/attempt-timeout.ts";
+import { attemptTimeoutMs } from "../../actors/transitions/tag.ts";
 import { decodeStamp } from "../../actors/transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
 import type { OutputOf } from "./fields.ts";

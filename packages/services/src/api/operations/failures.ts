@@ -2,8 +2,7 @@ import { anyUser, machinePermission } from "../../store/auth/required-permission
 import type { Right } from "../../store/auth/rights.ts";
 import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
 import type { WorkKind } from "../../actors/transitions/work-counters.ts";
-import type { FailedWork } from "../../actors/failures/content.ts";
-import { parseFailureId } from "../../actors/failures/failure-id.ts";
+import { type FailedWork, parseFailureId } from "../../actors/failures/content.ts";
 import { type FailureQuery, type ListedFailure, listFailures as list } from "../../actors/failures/list.ts";
 import * as failures from "../../actors/failures/resolve.ts";
 import type { Operation, Service } from "../operation.ts";

@@ -1,9 +1,9 @@
+import type { ReplicaStatus } from "@quorate/replica";
 import { ServiceError } from "../../store/base/error.ts";
-import type { HeapBudget } from "../../store/base/heap-budget.ts";
+import type { HeapBudget, HeapUsage } from "../../store/base/heap-budget.ts";
 import type { TaskErrors } from "../../store/base/task-errors.ts";
 import { type ClusterContext, currentMembership } from "../header.ts";
 import { type ConditionContext, conditionOf } from "./condition.ts";
-import { findMemoryProblems } from "./memory-problems.ts";
 import { type Health, type HealthProblem, assessHealth } from "./model.ts";
 import { type ReadinessContext, checkReady, readyMsMax } from "./readiness.ts";
 import type { Surveyor } from "./surveyor.ts";
@@ -97,4 +97,28 @@ export async function checkFullyHealthy(node: CheckContext, deadline: number): P
       ? "its sandbox for state machines cannot start; `quorate doctor` shows the cause"
       : `${problem.message}; ${problem.advice}`;
   throw new ServiceError("NOT_READY", `${node.name} is serving, but degraded: ${cause}`);
+}
+
+const warningShare = 0.8;
+
+/** Warns of the uses of the heap that approach their limits. A restart would not help, so the node stays healthy. */
+function findMemoryProblems(
+  { node, watchMemory }: ReplicaStatus,
+  others: readonly HeapUsage[],
+): readonly HealthProblem[] {
+  const watches: HeapUsage[] = watchMemory ? [{ ...watchMemory, use: "watches", advice: "watch fewer keys" }] : [];
+  const scarce = [...watches, ...others].filter(
+    (each) => each.isRejecting || each.bytes >= warningShare * each.bytesMax,
+  );
+  if (scarce.length === 0) return [];
+  const message = `${node} is low on memory: ${scarce.map(describeUsage).join("; ")}`;
+  const nodes = scarce.some((each) => each.isLimitedElsewhere) ? "all voters" : "the node";
+  const advice = `${scarce.map((each) => each.advice).join(", ")}, or give ${nodes} more memory`;
+  return [{ kind: "memory-low", member: node, message, advice, unhealthy: false }];
+}
+
+function describeUsage({ use, bytes, bytesMax, isRejecting, isLimitedElsewhere }: HeapUsage): string {
+  const limit = `${isLimitedElsewhere ? "another voter's" : "their"} limit of ${Number((bytesMax / 2 ** 20).toFixed(1))} MiB`;
+  if (isRejecting) return `${use} were recently rejected for exceeding ${limit}`;
+  return `${use} use ${Math.round((100 * bytes) / bytesMax)}% of ${limit}`;
 }

@@ -1,4 +1,5 @@
-import type { Clock, Random, Replica } from "@quorate/replica";
+import { type Feature, supports } from "@quorate/membership";
+import type { Clock, Random, Replica, ReplicaStatus } from "@quorate/replica";
 import type { DeadlineTimer } from "./deadline-timer.ts";
 
 /** One log level: a message, optionally preceded by structured fields. */
@@ -30,3 +31,13 @@ export interface BaseContext {
 
 /** The maximum length of a key or of a machine instance id, in UTF-8 bytes. */
 export const keyBytesMax = 1024;
+
+/** The cluster id and configuration of a replica. Its whole status is too costly to build for every request. */
+export function clusterOf(replica: Replica): Pick<ReplicaStatus, "cluster" | "configuration"> {
+  return replica.internal.membership();
+}
+
+/** Whether the format level in this node's configuration allows a feature (R26). */
+export function clusterSupports({ replica }: Pick<BaseContext, "replica">, feature: Feature): boolean {
+  return supports(clusterOf(replica()).configuration, feature);
+}

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { realRandom, silentLog } from "../../testing/platform.test-support.ts";
 import { ServiceError } from "./error.ts";
 import { IndexSweep } from "./index-sweep.ts";
-import { createLocalNode } from "./local-node.ts";
+import { createLocalNode } from "./layer.ts";
 import { ManualClock } from "./manual-clock.test-support.ts";
 import { TaskErrors } from "./task-errors.ts";
 

@@ -6,9 +6,8 @@ import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
 import type { RegisterBudget } from "../base/register-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
 import { changeKeepingExpiry, changeWithTtl, commandKeepingExpiry, commandWithTtl } from "./ttl.ts";
-import { clusterSupports } from "../base/features.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
-import { keyBytesMax, type BaseContext } from "../base/context.ts";
+import { type BaseContext, clusterSupports, keyBytesMax } from "../base/context.ts";
 
 /** The dependencies of reads and writes of keys. */
 export interface KvContext extends BaseContext {

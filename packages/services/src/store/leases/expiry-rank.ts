@@ -2,7 +2,7 @@ import { crc32 } from "node:zlib";
 import type { Configuration } from "@quorate/membership";
 import { getOrInsert } from "@quorate/primitives";
 import { placementTuning } from "@quorate/replica";
-import { clusterOf } from "../base/features.ts";
+import { clusterOf } from "../base/context.ts";
 import { leasePrefix } from "./content.ts";
 import { rankOf } from "./lease.ts";
 import type { LeaseContext } from "./permissions.ts";

@@ -4,7 +4,7 @@ import type { Span } from "../auth/rights.ts";
 import { keyPrefix } from "../kv/list.ts";
 import { type Lease, belongsToGrant, lockPrefix, parseLock } from "../leases/content.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
-import { readFullQueue } from "./lock-pages.ts";
+import { readFullQueue } from "./queue-pages.ts";
 
 /** Yields the names of the locks within a key or prefix that the lease holds or waits for. */
 export async function* listLocksOfLease(

@@ -1,7 +1,7 @@
 import type { Current } from "@quorate/replica";
 import { leasePrefix, parseLock, lockPrefix } from "../leases/content.ts";
 import type { LockMaintenance } from "./lock-maintenance.ts";
-import { pagePrefix } from "./lock-pages.ts";
+import { pagePrefix } from "./queue-pages.ts";
 import type { LockWaiters } from "./lock-waiters.ts";
 
 /** The components of a node that track the locks in its store. */

@@ -8,7 +8,7 @@ import { grantLease, revokeLease } from "../leases/lease.ts";
 import { acquireLock, readHolder, releaseLock, resumeLock } from "./lock.ts";
 import { notifyLockFollowers } from "./lock-events.ts";
 import { LockMaintenance, deletePageIfUnreferenced, moveToPages } from "./lock-maintenance.ts";
-import { pagePrefix, readFullQueue } from "./lock-pages.ts";
+import { pagePrefix, readFullQueue } from "./queue-pages.ts";
 import { LockWaiters } from "./lock-waiters.ts";
 
 const never = Number.POSITIVE_INFINITY;

@@ -1,12 +1,17 @@
 import { requestDeadline } from "../base/deadline.ts";
-import { lockCommand } from "./commands.ts";
 import { type Lease, type Lock, type QueueEntry, belongsToGrant, parseLock } from "../leases/content.ts";
 import { readTokenFloor } from "./fencing-tokens.ts";
 import { readLease, shortId } from "../leases/lease.ts";
-import { readFullQueue, readPages } from "./lock-pages.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
-import type { Pages } from "./queue-pages.ts";
-import { type EnterRequest, type LockStep, type LockStepResult, type QueuePosition, lockChange } from "./queue.ts";
+import { type Pages, readFullQueue, readPages } from "./queue-pages.ts";
+import {
+  type EnterRequest,
+  type LockStep,
+  type LockStepResult,
+  type QueuePosition,
+  lockChange,
+  lockCommand,
+} from "./queue.ts";
 
 // Reads and changes the register of a lock.
 

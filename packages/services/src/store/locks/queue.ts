@@ -1,13 +1,14 @@
-import type { Change, Decision } from "@quorate/replica";
+import type { Change, Command, Decision } from "@quorate/replica";
+import { type CommandHandlers, commandKind, decodeJson, encodeTagged, withEncodedOutput } from "../base/commands.ts";
 import { type Lease, type Lock, type QueueEntry, belongsToGrant } from "../leases/content.ts";
-import { encodedSizeOf, decodeLock, encodeLock } from "./queue-encoding.ts";
+import { decodeLock, encodedSizeOf, encodeLock } from "./queue-encoding.ts";
 import {
   type Pages,
   countEntriesAhead,
-  queueLength,
   pagesBeforeFirstEntry,
-  pagesForWaiter,
   pagesContainingTokens,
+  pagesForWaiter,
+  queueLength,
   withPagesLoaded,
   withPagesStored,
 } from "./queue-pages.ts";
@@ -207,3 +208,16 @@ function removeEntries(lock: Lock, isRemoved: (place: QueueEntry) => boolean): R
 function belongsToCaller(place: QueueEntry, { lease, by }: Party): boolean {
   return place.lease === lease && place.by === by;
 }
+
+/** {@link lockChange} as a command that can be forwarded. */
+export function lockCommand(step: LockStep, pages?: Pages): Command<LockStepResult> {
+  return { encode: () => encodeTagged(commandKind.lockQueue, { step, pages }), decode: decodeJson };
+}
+
+/** Executes the lock queue operations that other nodes forward. */
+export const lockCommands: CommandHandlers = {
+  [commandKind.lockQueue]: (content) => {
+    const { step, pages } = decodeJson<{ readonly step: LockStep; readonly pages?: Pages }>(content);
+    return withEncodedOutput(lockChange(step, pages));
+  },
+};

@@ -11,9 +11,8 @@ import {
   parseLease,
   parseLock,
 } from "../leases/content.ts";
-import { type Page, pagePrefix } from "../locks/lock-pages.ts";
 import { isLive } from "../locks/lock-register.ts";
-import { queueLength, withPagesLoaded } from "../locks/queue-pages.ts";
+import { type Page, pagePrefix, queueLength, withPagesLoaded } from "../locks/queue-pages.ts";
 import { keyPrefix } from "../kv/list.ts";
 import type { RepairReport } from "./report.ts";
 

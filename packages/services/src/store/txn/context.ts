@@ -1,6 +1,6 @@
 import type { Tracing } from "../base/tracing.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
-import type { InstanceSteps } from "./instance-steps.ts";
+import type { InstanceSteps } from "./plan.ts";
 import type { RetryPriorities } from "./priorities.ts";
 import type { Router } from "./router.ts";
 

@@ -3,17 +3,18 @@ import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { invalidArgument } from "../base/error.ts";
-import { clusterSupports } from "../base/features.ts";
+import { clusterSupports } from "../base/context.ts";
 import { keptTagOf } from "../kv/ttl.ts";
 import { checkText, validateAndCopyValue, registerOfKey } from "../kv/kv.ts";
 import { type Expiry, pruneLease, resolveExpiry, leaseFullError } from "../leases/attach.ts";
 import type { TxnContext } from "./context.ts";
-import { type InstanceStep, isInstanceStep } from "./instance-steps.ts";
 import {
   type Comparison,
+  type InstanceStep,
   type Operation,
   type Plan,
   type StepOutcome,
+  isInstanceStep,
   keepsExpiry,
   revisionAndVersionOf,
 } from "./plan.ts";

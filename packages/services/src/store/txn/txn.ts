@@ -10,8 +10,15 @@ import { recordPrefix } from "../leases/content.ts";
 import { isRestricted } from "../leases/permissions.ts";
 import type { TxnContext } from "./context.ts";
 import type { RecordName, ForwardingHeader } from "./forwarding-messages.ts";
-import { type ContentsCheck, isInstanceStep } from "./instance-steps.ts";
-import { type Plan, type DeferredError, leaseRegistersOf, operationsOf, registersOf } from "./plan.ts";
+import {
+  type ContentsCheck,
+  type DeferredError,
+  type Plan,
+  isInstanceStep,
+  leaseRegistersOf,
+  operationsOf,
+  registersOf,
+} from "./plan.ts";
 import { planTransaction } from "./planning.ts";
 
 /** The size limit of the results. Standard gRPC clients reject messages above 4 MiB. */

@@ -1,18 +1,20 @@
-import type { Txn, TxnStep } from "@quorate/protos/codecs";
+import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
+import type { StoreId } from "@quorate/synod";
 import {
   type Precondition,
-  runAsTransaction,
-  transactOnce,
   type WriteOptions,
+  runAsTransaction,
   toPrecondition,
+  transactOnce,
 } from "../idempotency/idempotency.ts";
+import { isFinalError } from "../idempotency/record.ts";
 import { type WriteResult, deleteKey, putKey, putKeyIf } from "../kv/kv.ts";
 import { type Expiry, type NoExpiry, isNoExpiry } from "../leases/attach.ts";
 import { checkTtl } from "../leases/lease.ts";
-import { putWithLease } from "../leases/put.ts";
-import { type TxnResult, transact } from "../txn/txn.ts";
+import { isRestricted } from "../leases/permissions.ts";
+import { type PendingPut, type PutBatch, putWithLease } from "../leases/put.ts";
 import type { TxnContext } from "../txn/context.ts";
-import { routePuts } from "./route-puts.ts";
+import { type TxnResult, transact } from "../txn/txn.ts";
 
 // The entry points of writes to keys. Each accepts any combination of options and picks the cheapest way to apply them.
 
@@ -82,4 +84,49 @@ export function runTxn(
 /** Prefers a plain revision as the condition, because it can be forwarded to another node and a precondition cannot. */
 export function toDeleteCondition({ condition }: WriteOptions): string | Precondition | undefined {
   return condition !== undefined && "revision" in condition ? condition.revision : toPrecondition(condition);
+}
+
+/**
+ * Writes a batch of puts with a lease, at the owner of its registers if they are contended. Returns the puts that do not
+ * fit in the lease.
+ */
+function routePuts(node: TxnContext, batch: PutBatch): Promise<readonly PendingPut[]> {
+  const { puts, registers, deadline, runHere } = batch;
+  const hasLocalCondition = puts.some(({ condition, expected }) => condition !== undefined && expected === undefined);
+  if (hasLocalCondition) return runHere();
+  const forward = async (coordinator: StoreId) => ((await forwardPuts(node, coordinator, batch)) ? [] : undefined);
+  return node.router.route(node, { registers, mayWrite: true, followsOwner: false, runHere, forward }, deadline);
+}
+
+/**
+ * Resolves with whether the coordinator wrote the batch. If it rejects one put it writes none, and the local run then
+ * gives each put its own outcome.
+ */
+async function forwardPuts(node: TxnContext, coordinator: StoreId, batch: PutBatch): Promise<boolean> {
+  const { puts, registers, deadline } = batch;
+  const restricted = puts.map(({ context }) => context).filter(isRestricted);
+  const users = [...new Set(restricted.map(({ caller }) => caller.actor))];
+  // Several users can share only a lease without an owner, which needs no user id.
+  const actor = users.length === 1 ? users[0] : undefined;
+  const header = { actor, machines: [], leases: { isAdministrator: users.length === 0, needsRevisions: true } };
+  const request = { txn: toTransaction(batch), header, registers, mayWrite: true };
+  const result = await node.router.send(node, coordinator, request, deadline).catch((error: unknown) => {
+    if (isFinalError(error)) return undefined;
+    throw error;
+  });
+  if (result?.succeeded !== true) return false;
+  for (const [at, put] of puts.entries()) {
+    const { revision, version, created } = result.results[at] as WriteResult;
+    put.resolve({ revision, version, created });
+  }
+  return true;
+}
+
+function toTransaction({ lease, puts }: PutBatch): Txn<TxnStep> {
+  const expiry = { kind: "lease", lease } as const;
+  const compare = puts.flatMap(({ key, expected }): TxnComparison[] =>
+    expected === undefined ? [] : [{ key, machine: "", id: "", result: "EQUAL", target: expected }],
+  );
+  const success = puts.map(({ key, value }): TxnStep => ({ kind: "expiringPut", key, value, expiry }));
+  return { kind: "txn", compare, success, failure: [], preview: false };
 }

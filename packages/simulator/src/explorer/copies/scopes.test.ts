@@ -1,6 +1,6 @@
 import { isScanComplete, mayCopy } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
-import { directed } from "../directed.ts";
+import { directed } from "../system.ts";
 import { explore } from "../explore.ts";
 import { type CopyRules, type CopyScope, copySystem } from "./system.ts";
 

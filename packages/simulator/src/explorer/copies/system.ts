@@ -18,8 +18,7 @@ import {
 } from "@quorate/membership";
 import { isQuorum } from "@quorate/synod";
 import { currentConfiguration } from "../model/agent.ts";
-import { initialHistory } from "../model/build.ts";
-import { membersNamed } from "../model/members.ts";
+import { initialHistory, membersNamed } from "../model/build.ts";
 import type { Emit, System } from "../system.ts";
 import {
   type CopyState,

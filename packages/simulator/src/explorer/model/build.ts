@@ -1,19 +1,21 @@
 import {
   type ConfigurationHistory,
   type ConfigurationId,
+  type Member,
+  type NodeId,
   type Stable,
-  roleIn,
   featureLevels,
+  roleFields,
+  roleIn,
 } from "@quorate/membership";
 import { type Change, applyOperations, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type Register, type StoreId, zeroBallot } from "@quorate/synod";
-import type { StoreState } from "./store-state.ts";
-import { type ModelRequest, dataKey } from "./request.ts";
-import { createStore } from "./store.ts";
-import { membersNamed } from "./members.ts";
-import type { OperationPlan } from "./proposer.ts";
 import { bytesOf } from "../../text.ts";
 import { currentConfiguration } from "./agent.ts";
+import type { OperationPlan } from "./proposer.ts";
+import { type ModelRequest, dataKey } from "./request.ts";
+import type { StoreState } from "./store-state.ts";
+import { createStore } from "./store.ts";
 
 /** The epoch that models start in. */
 const firstEpoch = 1;
@@ -97,4 +99,14 @@ export function deleteOperation(name: string): OperationPlan {
   const change: Change<unknown> = (current) =>
     current === undefined ? { kind: "keep", output: false } : { kind: "delete", output: true };
   return { name, change };
+}
+
+/** One member for each letter, which is the name of its node, its store and its address. `w` is a witness. */
+export function membersNamed(names: string): readonly Member[] {
+  return Array.from(names, (name) => ({
+    node: name as NodeId,
+    store: name as StoreId,
+    address: name,
+    ...roleFields(name === "w" ? "witness" : "voter"),
+  }));
 }

@@ -1,39 +1,41 @@
 import {
-  type ConfigurationHistory,
   type ChangeEvent,
+  type ConfigurationHistory,
   type NodeId,
   beginChange,
+  canFailOver,
   dataQuorum,
+  failOver,
   levelOf,
   majorityOfVoters,
   membersOf,
   registerQuorum,
   resumeChange,
+  roleIn,
   stepChange,
   stepName,
   votersIn,
 } from "@quorate/membership";
-import { quorumOf } from "@quorate/synod";
-import { type AgentStep, type View, possibleResponseSets, stepsToSend, adoptionSteps, noCounter } from "./agent.ts";
+import { type StoreId, quorumOf } from "@quorate/synod";
+import { type AgentStep, type View, adoptionSteps, noCounter, possibleResponseSets, stepsToSend } from "./agent.ts";
 import { dataCopySteps } from "./coordinator-copy.ts";
-import { failoverSteps } from "./coordinator-failover.ts";
 import { configurationRoundSteps } from "./coordinator-register.ts";
 import {
   type Coordinator,
   type CoordinatorPlan,
   allowDegraded,
-  restrictToDeciders,
-  withAdditionalRequest,
   applyEffects,
-  higherRecord,
+  applyEvents,
   configurationIdsOf,
+  higherRecord,
+  idleState,
   isProcessedImmediately,
   limits,
-  idleState,
+  restrictToDeciders,
   self,
-  applyEvents,
+  withAdditionalRequest,
 } from "./coordinator-state.ts";
-import { membersNamed } from "./members.ts";
+import { membersNamed } from "./build.ts";
 import { cluster } from "./store.ts";
 import { describeConfiguration } from "./text.ts";
 
@@ -204,5 +206,27 @@ function takeOverSteps(agent: Coordinator, view: View): readonly AgentStep<Coord
       const after = applyEffects({ ...agent, history, change: step.state }, step.effects, view);
       return { agent: after, label: `${plan.name} takes over ${abort ? "to abort" : "the change"}` };
     });
+  });
+}
+
+/**
+ * Starts a failover to the plan's survivor, if the configuration of the plan's epoch allows one (W3, W8). The model has no
+ * failure detector, so this can happen at any time, also while the other voter is serving.
+ */
+function failoverSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+  const { name, survivor, startEpoch } = agent.plan;
+  if (survivor === undefined || agent.wanted !== undefined || agent.isDone) return [];
+  return view.histories.flatMap((history) => {
+    const from = history.at(-1)?.configuration;
+    if (from?.kind !== "stable" || from.epoch !== startEpoch || !canFailOver(from.members)) return [];
+    if (roleIn(from, survivor as StoreId) !== "voter") return [];
+    const to = failOver(from, survivor as StoreId, configurationIdsOf(agent).stable);
+    const after: Coordinator = {
+      ...agent,
+      history,
+      wanted: { kind: "decide", from: from.id, to },
+      register: { kind: "due" },
+    };
+    return [{ agent: after, label: `${name} starts a failover to ${survivor}` }];
   });
 }

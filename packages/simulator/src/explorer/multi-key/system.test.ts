@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { directed } from "../directed.ts";
+import { directed } from "../system.ts";
 import { explore } from "../explore.ts";
 import { multiKeyScopes } from "../scopes/multi-key.ts";
 import type { MultiKeyCore } from "./core.ts";

@@ -1,7 +1,7 @@
-import { majority } from "@quorate/synod";
+import { majority, unreachable } from "@quorate/synod";
 import type { Emit, Label, System } from "../system.ts";
 import { type MultiKeyCore, productionCore } from "./core.ts";
-import { describeRequest } from "./labels.ts";
+import { idsOf, logOf } from "./history.ts";
 import { type Operation, type Proposer, needOf, normalize } from "./proposer.ts";
 import type { Part } from "./shapes.ts";
 import {
@@ -14,7 +14,7 @@ import {
   newCounters,
 } from "./state.ts";
 import { type Checked, type InternedStep, type Steps, createSteps, hasQuorum, isAccept } from "./steps.ts";
-import { type Request, type Store, createStore, stepStore, storeIds } from "./store.ts";
+import { type Request, type Store, createStore, stepStore, storeIds, withoutConditions } from "./store.ts";
 
 /** The proposers and faults to explore, on three stores. */
 export interface MultiKeyScope {
@@ -281,4 +281,33 @@ class Transitions {
       return proposal.kind === "acceptAll" && proposal.id === value.id && this.#mayHaveEffect(other, state);
     });
   }
+}
+
+/** Describes a request in a counterexample. A value is shown as the operations that wrote it. */
+function describeRequest(request: Request): string {
+  if (request.conditional !== undefined) return `${describeRequest(withoutConditions(request))} conditionally`;
+  switch (request.kind) {
+    case "prepare":
+      return `prepare ${request.key}`;
+    case "prepareAll": {
+      const purpose = request.transaction === undefined ? "" : ` to recover ${request.transaction}`;
+      return `prepare ${request.keys.join("")}${request.localTo === undefined ? purpose : " locally"}`;
+    }
+    case "accept":
+      return `accept ${describeValue(request.key, request.value)}`;
+    case "acceptAll": {
+      const values = request.keys.map((key, at) => describeValue(key, request.values[at]));
+      return `accept ${values.join(" ")} as ${request.id}${request.previous === undefined ? " (committed)" : ""}`;
+    }
+    case "commit":
+      return `commit ${request.id}`;
+    case "forget":
+      return `forget ${request.ids.join(", ")}`;
+    default:
+      return unreachable(request);
+  }
+}
+
+function describeValue(key: string, value: Uint8Array | undefined): string {
+  return `${key}=[${idsOf(logOf(value)).join()}]`;
 }

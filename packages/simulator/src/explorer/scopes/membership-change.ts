@@ -1,4 +1,4 @@
-import { directed } from "../directed.ts";
+import { directed } from "../system.ts";
 import { appendOperation, buildInitialCluster } from "../model/build.ts";
 import type { Chosen } from "../model/chosen.ts";
 import {

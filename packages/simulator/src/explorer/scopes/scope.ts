@@ -9,8 +9,7 @@ import type { Core } from "../model/core.ts";
 import { type OperationPlan, type ProposerPlan, createProposer } from "../model/proposer.ts";
 import { createReader } from "../model/reader.ts";
 import { type RegisterModel, type RegisterState, registerSystem } from "../model/register-system.ts";
-import type { System } from "../system.ts";
-import { directed } from "../directed.ts";
+import { type System, directed } from "../system.ts";
 
 /** The fields that the scopes of all models have. */
 export interface NamedScope {

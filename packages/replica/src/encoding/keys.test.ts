@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { compareKeys } from "./keys.ts";
-import { keyAfter, cursorBefore, withPrefix } from "./ranges.ts";
+import { compareKeys, cursorBefore, keyAfter, withPrefix } from "./keys.ts";
 
 /** Characters at the boundaries of the code point ranges that a key can contain. */
 const edges = ["\u0000", "\u0001", "a", "b", "\ud7ff", "\ue000", "\uffff", "\u{10000}", "\u{10ffff}"];

@@ -2,7 +2,7 @@ import { OperationError } from "@quorate/replica";
 import { expect, it, vi } from "vitest";
 import { realClock, realRandom, silentLog } from "../../testing/platform.test-support.ts";
 import { ServiceError } from "./error.ts";
-import { createLocalNode } from "./local-node.ts";
+import { createLocalNode } from "./layer.ts";
 
 it("a node ignores the errors of operations that may fail, and logs any other", () => {
   const log = { ...silentLog, error: vi.fn<() => void>() };

@@ -3,7 +3,7 @@ import { frameWith } from "@quorate/replica/testing";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { type StoreView, ClusterObserver } from "./cluster-observer.ts";
-import { responsesMatchAdoptedEpoch } from "./responses-match-adopted-epoch.ts";
+import { responsesMatchAdoptedEpoch } from "./epochs.ts";
 import { ballot } from "./invariant-harness.test-support.ts";
 
 const requester = "asker" as ProposerId;

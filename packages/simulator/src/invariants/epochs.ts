@@ -1,6 +1,8 @@
+import type { Frame } from "@quorate/replica";
 import {
   type Ballot,
   type Register,
+  type StoreId,
   compareBallots,
   formatBallot,
   isZeroBallot,
@@ -9,14 +11,16 @@ import {
 } from "@quorate/synod";
 import type { Write } from "../world/disk.ts";
 import {
+  type ClusterObserver,
   type DurableStep,
   type StoreView,
-  type ClusterObserver,
   configurationKey,
+  includesStore,
   promiseOf,
 } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { requestedBallotsOf } from "./proposed-values.ts";
+import { isRegisterResponse } from "./register-response.ts";
 
 /**
  * R1, R2, R4, R7: a requested ballot belongs to its frame's epoch, and a store promises or accepts only ballots of its
@@ -95,4 +99,87 @@ function isCatchUpCopy(
   if (isPromiseFromMemory(store, previous, promised)) return true;
   const kept = [promiseOf(previous, before.floor), store.floor, accepted];
   return promised.epoch >= before.epoch || kept.some((ballot) => sameBallot(promised, ballot));
+}
+
+/**
+ * R2, R5: a store responds about its registers only in the epoch that it has durably adopted. It serves neither a
+ * request that arrived after it adopted a later epoch, nor a page of an epoch that it has not adopted yet.
+ */
+export function responsesMatchAdoptedEpoch(): Invariant {
+  /** Requests that reached a store in a later epoch, by sender, attempt and store. */
+  const late = new Set<string>();
+  /**
+   * Frames that arrived before their store adopted a later epoch, with that store. Their requests may still be answered
+   * after the adoption.
+   */
+  const inTime = new WeakMap<Frame, StoreId>();
+  /**
+   * Heartbeats that arrived before their store adopted a later epoch. They reuse one attempt number, so a response may
+   * belong to any of them.
+   */
+  const heartbeats = new Set<string>();
+  return {
+    name: "answers belong to the adopted epoch",
+    rule: "R2, R5",
+    onArrived: (frame, { id, configuration }) => {
+      const { from, epoch, messages } = frame;
+      if (epoch >= (configuration?.epoch ?? 0)) {
+        for (const { body, attempt } of messages) {
+          if (body.kind === "read" && body.key === configurationKey) heartbeats.add(`${from.process} ${attempt} ${id}`);
+        }
+        return void inTime.set(frame, id);
+      }
+      // A duplicate of a frame that was already processed, in the same batch as the adoption (R4).
+      if (inTime.get(frame) === id) return;
+      for (const { kind, attempt, body } of messages) {
+        const request = `${from.process} ${attempt} ${id}${renewalOf(body)}`;
+        if (kind === "question" && !heartbeats.has(request)) late.add(request);
+      }
+    },
+    onSent: ({ from, epoch, messages }, observer) => {
+      const adopted = observer.stores.get(from.store)?.configuration?.epoch ?? 0;
+      for (const message of messages) {
+        if (!isRegisterResponse(message)) continue;
+        // Data saved for a backup snapshot belongs to the snapshot's epoch, regardless of the current one (R25).
+        if (observer.questionOf(message.process, message.attempt)?.kind === "cut") continue;
+        const isLate = late.has(`${message.process} ${message.attempt} ${from.store}${renewalOf(message.body)}`);
+        if (epoch > adopted || isLate)
+          return `${from.node} responded ${message.body.kind} for epoch ${epoch}, but its adopted epoch is ${adopted}`;
+      }
+      return undefined;
+    },
+  };
+}
+
+/** The renewals of a subscription share one attempt number, and each notification names the last one served. */
+function renewalOf(body: Frame["messages"][number]["body"]): string {
+  return body.kind === "follow" || body.kind === "told" ? ` ${body.number}` : "";
+}
+
+/** R12, R19: a store votes only in a configuration that includes it, and never after losing a batch that a peer saw. */
+export function onlyMembersVote(): Invariant {
+  return {
+    name: "only members vote",
+    rule: "R12, R19",
+    onSent: (frame, observer, isOlder) => {
+      const { from, epoch, messages } = frame;
+      for (const message of messages) {
+        if (!isRegisterResponse(message)) continue;
+        // Data saved for a backup snapshot is not a vote, and a member that has since been removed still serves it
+        // (R25).
+        if (observer.questionOf(message.process, message.attempt)?.kind === "cut") continue;
+        const { body } = message;
+        if (isOlder) return `${from.node} responded ${body.kind} from a disk that was rolled back`;
+        const configuration = observer.links.get(epoch)?.configuration;
+        if (configuration === undefined)
+          return `${from.node} responded ${body.kind} at epoch ${epoch}, which no store has adopted`;
+        if (configuration.id !== frame.configuration)
+          return `${from.node} voted in a configuration other than the one chosen for epoch ${epoch}`;
+        if (!includesStore(configuration, from.store)) {
+          return `${from.node} responded ${body.kind} at epoch ${epoch}, in which its store is not a member`;
+        }
+      }
+      return undefined;
+    },
+  };
 }

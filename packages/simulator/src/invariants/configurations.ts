@@ -1,10 +1,9 @@
-import { type ConfigurationEntry, storesIn } from "@quorate/membership";
+import { type ConfigurationEntry, isValidSuccessor, storesIn } from "@quorate/membership";
 import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@quorate/synod";
-import { type ClusterObserver, configurationKey } from "./cluster-observer.ts";
-import { hasReachedEpoch } from "./has-reached.ts";
+import { firstProblem } from "../collections.ts";
+import { type ClusterObserver, configurationKey, hasReachedEpoch } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { expectedDataQuorum, expectedRegisterQuorum, voterStores } from "./layout.ts";
-import { firstProblem } from "../collections.ts";
 
 /**
  * R3, R10, R11, W2: a configuration is adopted only after a majority of the deciding members accepted it or a later one.
@@ -56,4 +55,51 @@ function findAdoptionProblem(
   return isQuorum(quorumOf(members), members.filter(hasAcceptedOrAdopted))
     ? undefined
     : "which too few of its members hold";
+}
+
+/** R3: an epoch has one configuration, and each one follows the one before it. */
+export function oneConfigurationPerEpoch(): Invariant {
+  const links = new Map<number, ConfigurationEntry>();
+  const checkEntry = (link: ConfigurationEntry, who: string): string | undefined => {
+    const { epoch, id } = link.configuration;
+    const known = links.get(epoch);
+    if (known !== undefined) {
+      return known.configuration.id === id
+        ? undefined
+        : `${who}: epoch ${epoch} has two configurations, ${known.configuration.id} and ${id}`;
+    }
+    links.set(epoch, link);
+    const before = links.get(epoch - 1);
+    if (before === undefined || isValidSuccessor(before.configuration, link.configuration)) return undefined;
+    return `${who}: configuration ${id} of epoch ${epoch} does not follow ${before.configuration.id}`;
+  };
+  return {
+    name: "one configuration per epoch",
+    rule: "R3, R9",
+    onDurable: ({ store, links }) => firstProblem(links, (link) => checkEntry(link, store.node)),
+    onSent: ({ messages, from }) =>
+      firstProblem(messages, ({ body }) => {
+        const sent = body.kind === "adopt" ? body.links : body.kind === "install" ? [body.link] : [];
+        return firstProblem(sent, (link) => checkEntry(link, from.node));
+      }),
+  };
+}
+
+/**
+ * R12 and the bootstrap rules: all stores that belong to a cluster have the same cluster id, and no frame carries a
+ * different one.
+ */
+export function oneClusterInvariant(): Invariant {
+  let cluster: string | undefined;
+  const checkClusterId = (name: string | undefined, who: string): string | undefined => {
+    if (name === undefined || name === "") return undefined;
+    cluster ??= name;
+    return name === cluster ? undefined : `${who} belongs to cluster ${name}, but the other nodes belong to ${cluster}`;
+  };
+  return {
+    name: "one cluster",
+    rule: "R12, Birth",
+    onDurable: ({ store }) => checkClusterId(store.cluster, store.node),
+    onSent: (frame) => checkClusterId(frame.cluster, frame.from.node),
+  };
 }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { StallDetector } from "./stall-detector.ts";
+import { StallDetector } from "./outgoing.ts";
 
 beforeEach(() => {
   vi.useFakeTimers();
