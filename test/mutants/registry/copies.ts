@@ -85,13 +85,13 @@ export const copies: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/acceptor/store-requests.ts",
-        from: "    if (value === undefined) continue;",
-        to: "    if (value === undefined || isTombstone(value)) continue;",
+        from: "    if (value === undefined) continue;\n    keys.push(key);",
+        to: "    if (value === undefined || isTombstone(value)) continue;\n    keys.push(key);",
       },
       {
         file: "packages/replica/src/acceptor/store-requests.ts",
         from: 'import type { StorePage } from "../api/ports.ts";',
-        to: 'import { isTombstone } from "./envelope.ts";\nimport type { StorePage } from "../api/ports.ts";',
+        to: 'import { isTombstone } from "../encoding/envelope.ts";\nimport type { StorePage } from "../api/ports.ts";',
       },
     ],
     killer: byTest("packages/replica/src/acceptor/acceptor-catch-up.test.ts", "returns accepted values and tombstones"),
