@@ -56,7 +56,7 @@ export const ballots: readonly Mutant[] = [
       "an acceptor serves a ballot whose epoch differs from the message's, and proposers send accepts in the current epoch",
     rewrites: [
       {
-        file: "packages/replica/src/acceptor/reporters.ts",
+        file: "packages/replica/src/acceptor/pending-batch.ts",
         from: "    if (ballot.epoch !== epoch) {",
         to: "    if (ballot.epoch > epoch) {",
       },

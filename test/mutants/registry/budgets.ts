@@ -236,8 +236,8 @@ export const budgets: readonly Mutant[] = [
     name: "locks-unpaced",
     rule: "R47",
     breaks: "a transaction locks all its large values at once",
-    rewrites: [{ file: "packages/replica/src/transactions/paced-steps.ts", from: "this.#bytes += bytes;", to: "" }],
-    killer: byTest("packages/replica/src/transactions/paced-steps.test.ts", "a few at a time"),
+    rewrites: [{ file: "packages/replica/src/transactions/lock-resolver.ts", from: "this.#bytes += bytes;", to: "" }],
+    killer: byTest("packages/replica/src/transactions/lock-resolver.test.ts", "a few at a time"),
   },
   {
     name: "large-values-prepared-together",
@@ -250,14 +250,14 @@ export const budgets: readonly Mutant[] = [
         to: "false &&",
       },
     ],
-    killer: byTest("packages/replica/src/transactions/paced-steps.test.ts", "a few at a time"),
+    killer: byTest("packages/replica/src/transactions/lock-resolver.test.ts", "a few at a time"),
   },
   {
     name: "lock-pace-fixed",
     rule: "R23",
     breaks: "a transaction that is aborted as too slow keeps its pace",
     rewrites: [{ file: "packages/replica/src/transactions/lock-attempt.ts", from: "2 ** lostCommits", to: "1" }],
-    killer: byTest("packages/replica/src/transactions/paced-steps.test.ts", "aborted as abandoned"),
+    killer: byTest("packages/replica/src/transactions/lock-resolver.test.ts", "aborted as abandoned"),
   },
   {
     name: "large-lease-has-one-timeout",

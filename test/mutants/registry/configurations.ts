@@ -28,7 +28,7 @@ export const configurations: readonly Mutant[] = [
         to: "    if (header.epoch === adopted.epoch && header.configuration !== adopted.id) {",
       },
       {
-        file: "packages/replica/src/acceptor/reporters.ts",
+        file: "packages/replica/src/acceptor/pending-batch.ts",
         from: "    if (ballot.epoch !== epoch) {",
         to: "    if (ballot.epoch > epoch) {",
       },

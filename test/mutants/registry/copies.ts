@@ -90,8 +90,8 @@ export const copies: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/acceptor/store-requests.ts",
-        from: 'import type { StorePage } from "../api/ports.ts";',
-        to: 'import { isTombstone } from "../encoding/envelope.ts";\nimport type { StorePage } from "../api/ports.ts";',
+        from: "import type { AcceptorStore,",
+        to: 'import { isTombstone } from "../encoding/envelope.ts";\nimport type { AcceptorStore,',
       },
     ],
     killer: byTest("packages/replica/src/acceptor/acceptor-catch-up.test.ts", "returns accepted values and tombstones"),

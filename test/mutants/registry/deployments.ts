@@ -167,9 +167,7 @@ export const deployments: readonly Mutant[] = [
     name: "ready-without-machines",
     rule: "R42",
     breaks: "a voter that alone cannot run the machines is ready",
-    rewrites: [
-      { file: "packages/services/src/cluster/health/machine-readiness.ts", from: "!isServedElsewhere && ", to: "" },
-    ],
+    rewrites: [{ file: "packages/services/src/cluster/health/readiness.ts", from: "!isServedElsewhere && ", to: "" }],
     killer: byTest(selection, "is not ready while"),
   },
 ];

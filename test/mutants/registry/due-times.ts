@@ -87,7 +87,7 @@ export const dueTimes: readonly Mutant[] = [
     name: "leases-not-found-at-start",
     rule: "R47",
     breaks: "a restarted node does not track the leases in its store",
-    rewrites: [{ file: `${services}/store/indexer.ts`, from: "? [startupEntry]", to: "? []" }],
+    rewrites: [{ file: `${services}/store/create-store.ts`, from: "? [startupEntry]", to: "? []" }],
     killer: byTest(pendingWorkTest, "the store is not scanned"),
   },
   {

@@ -224,14 +224,11 @@ export const forwarding: readonly Mutant[] = [
     breaks: "a round-trip sample that spans a process pause hides the failure of the transaction coordinator",
     rewrites: [
       {
-        file: "packages/replica/src/forwarding/peer-channel-sender.ts",
+        file: "packages/replica/src/forwarding/peer-channel.ts",
         from: "Math.min(peers.roundTripMsOf(store) ?? 0, roundMs);",
         to: "peers.roundTripMsOf(store) ?? 0;",
       },
     ],
-    killer: byTest(
-      "packages/replica/src/forwarding/peer-channel-sender.test.ts",
-      "is considered failed within a few rounds",
-    ),
+    killer: byTest("packages/replica/src/forwarding/peer-channel.test.ts", "is considered failed within a few rounds"),
   },
 ];

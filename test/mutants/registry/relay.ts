@@ -55,7 +55,7 @@ export const relay: readonly Mutant[] = [
     breaks: "a duplicated frame runs a transaction again after its comparison failed",
     rewrites: [
       {
-        file: "packages/replica/src/forwarding/peer-channel-receiver.ts",
+        file: "packages/replica/src/forwarding/peer-channel.ts",
         from: " && body.sequence > (this.#highest.get(from.process) ?? 0)",
         to: "",
       },

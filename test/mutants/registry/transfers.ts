@@ -100,7 +100,7 @@ const fullDisks = mutantsOf("R55", [
   [
     "round-fills-reserve",
     "a catch-up sends its accepts to a full disk",
-    `${replica}/proposer/partial-round.ts`,
+    `${replica}/proposer/multi-key-rounds.ts`,
     "{ ...quorumContext, ...recipients }",
     "quorumContext",
     bySimulator("transfers"),

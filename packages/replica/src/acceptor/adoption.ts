@@ -21,8 +21,7 @@ import {
   stageOf,
 } from "../encoding/durable-state.ts";
 import type { ResponseBody, ControlBody } from "../api/frame.ts";
-import { type Reporters, checkBallotCounter, rejectInvalidSuccessor } from "./reporters.ts";
-import type { PendingBatch } from "./pending-batch.ts";
+import { type PendingBatch, type Reporters, checkBallotCounter, rejectInvalidSuccessor } from "./pending-batch.ts";
 import { installConfiguration } from "./vote.ts";
 
 /** The result of {@link adopt}. */

@@ -3,8 +3,7 @@ import { type Ballot, accept, compareBallots, fill, isAbsent, zeroBallot } from 
 import { isTombstone } from "../encoding/envelope.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import { isReserved } from "../encoding/keys.ts";
-import { type Reporters, checkBallotCounter } from "./reporters.ts";
-import type { PendingBatch } from "./pending-batch.ts";
+import { type PendingBatch, type Reporters, checkBallotCounter } from "./pending-batch.ts";
 
 /**
  * Stores the values copied during a catch-up, including tombstones. Requires a joint configuration (R7). They are

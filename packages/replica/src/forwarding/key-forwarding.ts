@@ -9,8 +9,7 @@ import {
   removeRoundOperations,
 } from "../operations/key-queue.ts";
 import type { Batch } from "../operations/round-batch.ts";
-import { DominantOwner } from "../placement/dominant-owner.ts";
-import type { NodePlacement } from "../placement/placement.ts";
+import { DominantOwner, type NodePlacement } from "../placement/placement.ts";
 import type { ForwardedBatch, Forwarder, Owner } from "./forwarder.ts";
 
 export interface KeyForwardingOptions extends Pick<Dependencies, "clock" | "observe" | "delays" | "process"> {

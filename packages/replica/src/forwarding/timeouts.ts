@@ -1,5 +1,5 @@
 import type { StoreId } from "@quorate/synod";
-import { placementTuning } from "../api/placement-tuning.ts";
+import { placementTuning } from "../api/placement.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
 const { timeoutMsMin, timeoutMsMax, timeoutFactor, slowFactor, bytesPerMs, transferMsMax } = placementTuning;

@@ -1,7 +1,7 @@
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { type Envelope, emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
 import type { ResponseBody, RequestBody } from "../api/frame.ts";
-import { rendezvousRank } from "../placement/rendezvous.ts";
+import { rendezvousRank } from "../placement/placement.ts";
 import type { CollectionStatus } from "../api/replica.ts";
 import { type ScriptedMember, type Sent, startScriptedMember } from "../test-support/scripted.test-support.ts";
 

@@ -1,7 +1,6 @@
 import type { StoreId } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
-import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
-import { requiredProtocol } from "../api/protocol.ts";
+import { type Clock, type FrameReceiver, type PeerConnection, type Transport, requiredProtocol } from "../api/ports.ts";
 
 /** Decides whether to deliver or drop a frame between two addresses. */
 export type FrameFilter = (frame: Frame, from: string, to: string) => "deliver" | "drop";

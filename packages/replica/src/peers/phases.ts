@@ -55,6 +55,18 @@ import {
 import type { Clock } from "../api/ports.ts";
 import type { Tickets } from "./tickets.ts";
 
+export interface PhasesOptions {
+  readonly self: StoreId;
+  readonly peers: Pick<Peers, "isKnown" | "lastFrameAtMs" | "lastResponseAtMs" | "queueMovedAtMs">;
+  readonly exchange: Pick<Exchange, "request" | "lastAttempt">;
+  readonly ballots: Ballots;
+  readonly clock: Clock;
+  readonly roundMs: number;
+  readonly delays?: Delays | undefined;
+  readonly tickets?: Pick<Tickets, "onPhase" | "onNoQuorum">;
+  readonly onFatal?: (error: Error) => void;
+}
+
 /** Whether every store has responded to a request to remove a tombstone. */
 export interface CollectVerdict {
   readonly kind: "pending" | "answered";
@@ -78,42 +90,18 @@ export class Phases {
   hadQuorum = true;
   /** Keys on which a store has missed a transaction. It refuses every successor until it gets an ordinary accept (M16). */
   readonly refusedKeys: Map<string, true> = new BoundedMap(refusedKeysMax);
-  readonly #self: StoreId;
-  readonly #peers: Pick<Peers, "isKnown" | "lastFrameAtMs" | "lastResponseAtMs" | "queueMovedAtMs">;
-  readonly #exchange: Pick<Exchange, "request" | "lastAttempt">;
-  readonly #clock: Clock;
-  readonly #ballots: Ballots;
-  readonly #onFatal: ((error: Error) => void) | undefined;
+  readonly #options: PhasesOptions;
   readonly #timeouts: AdaptiveTimeout;
   /** Takes the samples of local phases, which would distort the latencies of the others. */
   readonly #localTimeouts: AdaptiveTimeout;
   readonly #rules: PhaseRules;
-  readonly #delays: Delays | undefined;
-  readonly #tickets: Pick<Tickets, "onPhase" | "onNoQuorum"> | undefined;
   readonly #open = new ChurnMap<Pick<Phase<never, never>, "dueMs" | "quorumContext" | "timeOut" | "end">, true>();
   /** All phases share one timer, because nearly all end long before their timeout. */
   readonly #timer: Timer;
   #stopped = false;
 
-  constructor(options: {
-    readonly self: StoreId;
-    readonly peers: Pick<Peers, "isKnown" | "lastFrameAtMs" | "lastResponseAtMs" | "queueMovedAtMs">;
-    readonly exchange: Pick<Exchange, "request" | "lastAttempt">;
-    readonly ballots: Ballots;
-    readonly clock: Clock;
-    readonly roundMs: number;
-    readonly delays?: Delays | undefined;
-    readonly tickets?: Pick<Tickets, "onPhase" | "onNoQuorum">;
-    readonly onFatal?: (error: Error) => void;
-  }) {
-    this.#self = options.self;
-    this.#peers = options.peers;
-    this.#ballots = options.ballots;
-    this.#onFatal = options.onFatal;
-    this.#tickets = options.tickets;
-    this.#delays = options.delays;
-    this.#exchange = options.exchange;
-    this.#clock = options.clock;
+  constructor(options: PhasesOptions) {
+    this.#options = options;
     this.#timeouts = new AdaptiveTimeout(options.roundMs);
     this.#localTimeouts = new AdaptiveTimeout(options.roundMs);
     this.#rules = createPhaseRules(options.ballots);
@@ -172,8 +160,8 @@ export class Phases {
     ballot: Ballot,
     roundTripMs: number,
   ): Promise<InTime<PrepareAllVerdict>> {
-    const members = quorumContext.members.filter(({ store }) => store === this.#self);
-    const local = { ...quorumContext, members, quorum: quorumOf([this.#self]) };
+    const members = quorumContext.members.filter(({ store }) => store === this.#options.self);
+    const local = { ...quorumContext, members, quorum: quorumOf([this.#options.self]) };
     const body = { kind: "prepareAll", keys, ballot, transaction: undefined } as const;
     const timeoutMs = Math.min(this.#timeouts.roundMs, Math.ceil(Math.max(roundTripMs, this.latencyMs)));
     return this.#phase(local, body, this.#rules.prepareAll(keys.length, false), { isLocal: true, timeoutMs });
@@ -210,7 +198,7 @@ export class Phases {
     const { gate } = quorumContext;
     if (gate?.isOpen === false)
       return this.#runWhenUnblocked(gate, deadline, () => this.read(quorumContext, key, readOptions));
-    const timeoutMs = Math.min(this.#timeouts.timeoutMs, Math.max(0, deadline - this.#clock.now()));
+    const timeoutMs = Math.min(this.#timeouts.timeoutMs, Math.max(0, deadline - this.#options.clock.now()));
     const rule = needsAllMembers === true ? this.#rules.thoroughRead : this.#rules.read;
     const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { timeoutMs, deadline };
     if (onResponse !== undefined) options.onResponse = onResponse;
@@ -237,10 +225,10 @@ export class Phases {
 
   /** Stops the node before it proposes a value under a ballot that may belong to another value (R1, R15). */
   #checkBallot({ context }: QuorumContext, ballot: Ballot, next: Ballot | undefined): void {
-    const isOwn = ballot.proposer === this.#ballots.proposer && ballot.epoch === context.epoch;
+    const isOwn = ballot.proposer === this.#options.ballots.proposer && ballot.epoch === context.epoch;
     if (isOwn && (next === undefined || next.counter > ballot.counter)) return;
     this.stop();
-    this.#onFatal?.(
+    this.#options.onFatal?.(
       new Error(
         `assertion failed: cannot propose under ballot ${formatBallot(ballot)} in epoch ${context.epoch} (rule R15)`,
       ),
@@ -256,7 +244,7 @@ export class Phases {
     if (this.#stopped) return Promise.resolve<InTime<Verdict>>(late);
     const { gate } = quorumContext;
     if (gate?.isOpen === false) {
-      this.#tickets?.onNoQuorum(body);
+      this.#options.tickets?.onNoQuorum(body);
       return this.#runWhenUnblocked(gate, Number.POSITIVE_INFINITY, () =>
         this.#phase(quorumContext, body, rule, options),
       );
@@ -264,23 +252,24 @@ export class Phases {
     return new Promise((resolve) => {
       let cancel: (isWon?: boolean) => void = noop;
       const timeouts = options.isLocal === true ? this.#localTimeouts : this.#timeouts;
-      const phase = new Phase(quorumContext, rule, timeouts, this.#clock, options, (ended, verdict) => {
+      const phase = new Phase(quorumContext, rule, timeouts, this.#options.clock, options, (ended, verdict) => {
         cancel(verdict.kind === "won");
         this.#open.delete(ended);
-        if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#reportSlowPhase(ended, body);
+        if (this.#options.delays !== undefined && ended.tookMs >= this.#options.delays.stepMs)
+          this.#reportSlowPhase(ended, body);
         if (options.isLocal !== true) this.#recordEnd(ended, body, verdict, options);
         resolve(verdict);
       });
-      if (this.#delays?.isDetailed === true) phase.responseTimesMs = [];
+      if (this.#options.delays?.isDetailed === true) phase.responseTimesMs = [];
       this.#open.set(phase, true);
       this.#timer.fireBy(phase.dueMs);
       void options.until?.then(() => phase.interrupt());
-      this.#tickets?.onPhase(body);
+      this.#options.tickets?.onPhase(body);
       cancel = this.#send(quorumContext, body, options, (from, reply) => {
         if (phase.recordResponse(from, reply)) this.#timer.fireBy(phase.dueMs);
       });
       phase.body = body;
-      phase.attempt = this.#exchange.lastAttempt;
+      phase.attempt = this.#options.exchange.lastAttempt;
       // The local store may have replied synchronously and ended the phase.
       if (phase.isOver) cancel();
     });
@@ -293,9 +282,9 @@ export class Phases {
     { until }: PhaseOptions,
   ): void {
     // Background work that makes way for an operation must not release that operation's keys.
-    if (lacksQuorum(verdict) && !isInterrupted) this.#tickets?.onNoQuorum(body);
+    if (lacksQuorum(verdict) && !isInterrupted) this.#options.tickets?.onNoQuorum(body);
     if (body.kind === "collect") return;
-    if (verdict.kind === "late" && tookMs >= this.#timeouts.roundMs) this.timedOutAtMs = this.#clock.now();
+    if (verdict.kind === "late" && tookMs >= this.#timeouts.roundMs) this.timedOutAtMs = this.#options.clock.now();
     // Background work may wait for all members.
     if (until === undefined) this.hadQuorum = !lacksQuorum(verdict);
   }
@@ -308,8 +297,9 @@ export class Phases {
     onResponse: OnResponse,
   ): (isWon?: boolean) => void {
     if (conditions === undefined || (body.kind !== "accept" && body.kind !== "acceptAll"))
-      return this.#exchange.request(quorumContext.members, quorumContext.context, body, onResponse);
-    const options = { self: this.#self, peers: this.#peers, exchange: this.#exchange, quorumContext, onResponse };
+      return this.#options.exchange.request(quorumContext.members, quorumContext.context, body, onResponse);
+    const { self, peers, exchange } = this.#options;
+    const options = { self, peers, exchange, quorumContext, onResponse };
     const delivery = new ConditionalDelivery(options, { kind: "acceptIf", accept: body, conditions });
     return (isWon) => {
       const keys = body.kind === "acceptAll" ? body.keys.filter((_, at) => conditions[at]?.needsMark === true) : [];
@@ -320,8 +310,8 @@ export class Phases {
 
   /** Waits for the farther store's reply to a chosen transaction, unless that store is silent. */
   #listenForRefusal(quorumContext: QuorumContext, delivery: ConditionalDelivery, keys: readonly string[]): void {
-    const [now, { roundMs }] = [this.#clock.now(), this.#timeouts];
-    if (!delivery.awaited.some((store) => now - (this.#peers.lastFrameAtMs(store) ?? 0) < roundMs))
+    const [now, { roundMs }] = [this.#options.clock.now(), this.#timeouts];
+    if (!delivery.awaited.some((store) => now - (this.#options.peers.lastFrameAtMs(store) ?? 0) < roundMs))
       return delivery.cancel();
     const end = (): void => {
       delivery.cancel();
@@ -345,7 +335,7 @@ export class Phases {
     deadline: number,
     begin: () => Promise<InTime<Verdict>>,
   ): Promise<InTime<Verdict>> {
-    const isOpen = await gate.waitUntilOpen(Math.min(deadline, this.#clock.now() + this.#timeouts.roundMs));
+    const isOpen = await gate.waitUntilOpen(Math.min(deadline, this.#options.clock.now() + this.#timeouts.roundMs));
     return isOpen ? begin() : late;
   }
 
@@ -356,14 +346,14 @@ export class Phases {
     const silent = quorumContext.members.map(({ store }) => store).filter((store) => !responders.includes(store));
     const responses = responseTimesMs?.map((afterMs, at) => ({ store: responders[at] as StoreId, afterMs }));
     const slowStep = { key, step, tookMs, last: responders.at(-1), silent };
-    this.#delays?.onStep(responses === undefined ? slowStep : { ...slowStep, answers: responses });
+    this.#options.delays?.onStep(responses === undefined ? slowStep : { ...slowStep, answers: responses });
   }
 
   #timeOutDuePhases(): void {
-    const now = this.#clock.now();
+    const now = this.#options.clock.now();
     let nextMs = Number.POSITIVE_INFINITY;
     for (const phase of this.#open.keys()) {
-      if (phase.dueMs <= now) phase.timeOut(this.#peers);
+      if (phase.dueMs <= now) phase.timeOut(this.#options.peers);
       if (phase.dueMs > now) nextMs = Math.min(nextMs, phase.dueMs);
     }
     this.#timer.fireBy(nextMs);

@@ -6,7 +6,7 @@ import { type TicketTable, hashKeys, ticketMsMax } from "../acceptor/ticket-tabl
 import { requiredKeysOf } from "../acceptor/vote.ts";
 import type { FencedBody } from "../api/frame.ts";
 import type { Intent, Intents } from "../api/intents.ts";
-import { placementTuning } from "../api/placement-tuning.ts";
+import { placementTuning } from "../api/placement.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Ticket } from "../operations/ticket.ts";
 import type { Exchange } from "./exchange.ts";

@@ -1,6 +1,6 @@
 import { dataQuorum, votersOf } from "@quorate/membership";
 import { type StoreId, majority } from "@quorate/synod";
-import { placementTuning } from "../api/placement-tuning.ts";
+import { placementTuning } from "../api/placement.ts";
 import { decodeText, encodeText } from "../encoding/text.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 

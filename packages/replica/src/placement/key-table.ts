@@ -1,7 +1,6 @@
 import { keyWeight } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
-import type { KeySharing } from "../api/placement.ts";
-import { placementTuning } from "../api/placement-tuning.ts";
+import { type KeySharing, placementTuning } from "../api/placement.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
 
 const { keysMax, takeoverStreak, sharedTakeoverStreak } = placementTuning;

@@ -1,6 +1,5 @@
 import type { Frame, Message } from "../api/frame.ts";
-import type { Clock, FrameReceiver, PeerConnection, Transport } from "../api/ports.ts";
-import { checkProtocols } from "../api/protocol.ts";
+import { type Clock, type FrameReceiver, type PeerConnection, type Transport, checkProtocols } from "../api/ports.ts";
 import type { TestRunner } from "./runner.ts";
 import { assertDeepEqual } from "./same.ts";
 import { frameWith, probeFrame, sampleMessages } from "./sample-frames.ts";

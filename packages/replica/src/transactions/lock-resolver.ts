@@ -1,14 +1,14 @@
-import { withDeadline, backoffMs, BoundedMap, MultiMap, getOrInsert } from "@quorate/primitives";
+import { BoundedMap, MultiMap, backoffMs, getOrInsert, withDeadline, withTimeout } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
+import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Applied } from "../api/change.ts";
 import { notAppliedError } from "../api/error.ts";
-import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
-import type { Lock, TransactionState, CommitRecord } from "../encoding/transaction-state.ts";
-import type { Proposer } from "../proposer/proposer.ts";
-import { type LocalSizesOptions, loadSizes } from "./local-sizes.ts";
-import { PacedSteps } from "./paced-steps.ts";
-import { removeCommitRecord, abortUnlessCommitted, unlockStep } from "./steps.ts";
+import type { ReplicaLimits } from "../api/replica.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
+import { decodeContent, hasTransactionState } from "../encoding/envelope.ts";
+import type { CommitRecord, Lock, TransactionState } from "../encoding/transaction-state.ts";
+import type { Proposer } from "../proposer/proposer.ts";
+import { abortUnlessCommitted, removeCommitRecord, unlockStep } from "./steps.ts";
 
 /** Receives a key's revision and version after a committed transaction, or undefined if they are unknown. */
 export type OnKey = (key: string, result: Omit<Applied<unknown>, "output"> | undefined) => void;
@@ -225,5 +225,78 @@ export function storedTransactionState(register: Register | undefined): Transact
     return decodeContent(value).transactionState;
   } catch {
     return undefined;
+  }
+}
+
+export interface LocalSizesOptions extends Pick<Dependencies, "clock" | "roundMs"> {
+  readonly host: Pick<AcceptorHost, "cachedValueSize" | "loadRegister" | "keysPerRead">;
+}
+
+/**
+ * Whether the values of these keys in the local store total more than `bytesMax`. This is a hint. It reads the disk only
+ * if so many keys are uncached that loading them all at once could exhaust the memory.
+ */
+export function exceedsLocally(
+  options: LocalSizesOptions,
+  keys: readonly string[],
+  bytesMax: number,
+): boolean | Promise<boolean> {
+  const uncached: string[] = [];
+  let bytes = 0;
+  for (const key of keys) {
+    const size = options.host.cachedValueSize(key);
+    if (size === undefined) uncached.push(key);
+    else bytes += size;
+  }
+  if (bytes > bytesMax || uncached.length <= options.host.keysPerRead) return bytes > bytesMax;
+  return loadSizes(options, uncached).then(
+    (sizes) => [...sizes.values()].reduce((sum, size) => sum + size, bytes) > bytesMax,
+  );
+}
+
+/**
+ * Returns the size of each key's value in the local store. The acceptor loads only a few large values at a time. Those
+ * that take longer than a round are omitted, because the other voters can commit while the local disk hangs.
+ */
+export async function loadSizes(
+  { host, clock, roundMs }: LocalSizesOptions,
+  keys: readonly string[],
+): Promise<ReadonlyMap<string, number>> {
+  const sizes = new Map<string, number>();
+  const load = async (key: string) => sizes.set(key, (await host.loadRegister(key))?.value?.length ?? 0);
+  await withTimeout(clock, roundMs, Promise.all(keys.map(load)));
+  return sizes;
+}
+
+/** Steps in flight may cover this fraction of the memory for queued requests. Each makes several copies of its value. */
+const queueShare = 1 / 8;
+
+/** Runs the steps of one transaction on several keys concurrently, but only a few of those that rewrite large values. */
+export class PacedSteps {
+  readonly #bytesMax: number;
+  #running: Promise<unknown>[] = [];
+  #bytes = 0;
+
+  constructor({ waitingBytesMax = Infinity }: Pick<ReplicaLimits, "waitingBytesMax">, factor = 1) {
+    this.#bytesMax = factor * waitingBytesMax * queueShare;
+  }
+
+  /** Whether the caller must {@link drain} the steps before it adds another. */
+  get isFull(): boolean {
+    return this.#bytes >= this.#bytesMax;
+  }
+
+  /** Tracks a step on a value of this size. */
+  add(bytes: number, step: Promise<unknown>): void {
+    this.#bytes += bytes;
+    this.#running.push(step);
+  }
+
+  /** Waits for the steps that were added since the last call. */
+  drain(): Promise<unknown> {
+    const running = this.#running;
+    this.#running = [];
+    this.#bytes = 0;
+    return Promise.all(running);
   }
 }

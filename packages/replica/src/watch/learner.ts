@@ -8,8 +8,7 @@ import { type Content, hasTransactionState, hasLastTransaction } from "../encodi
 import { DeliveryPacer } from "./delivery-pacer.ts";
 import { RangeLearner, type RangeLearnerOptions } from "./range-learner.ts";
 import { MissedKeys, type MissedKeysOptions } from "./missed-keys.ts";
-import { PayloadCache } from "./payload-cache.ts";
-import { ProposalCache } from "./proposal-cache.ts";
+import { PayloadCache, ProposalCache } from "./payload-cache.ts";
 import { RangeIndex, coveringRangeOf, isSingleKeyRange } from "./range-index.ts";
 import { CommitDetector, type CommitDetectorOptions } from "./commit-detector.ts";
 import { Streams, type StreamsOptions } from "./streams.ts";

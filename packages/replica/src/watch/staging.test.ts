@@ -1,8 +1,7 @@
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { Content } from "../encoding/envelope.ts";
-import { PayloadCache } from "./payload-cache.ts";
-import { ProposalCache } from "./proposal-cache.ts";
+import { PayloadCache, ProposalCache } from "./payload-cache.ts";
 import { Staging } from "./staging.ts";
 import { View } from "./view.ts";
 import { Watcher } from "./watcher.ts";

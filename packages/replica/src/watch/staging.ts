@@ -1,8 +1,7 @@
 import { getOrInsert } from "@quorate/primitives";
 import { type Ballot, compareBallots, isZeroBallot, maxBallot, zeroBallot } from "@quorate/synod";
 import { type Content, emptyEnvelope } from "../encoding/envelope.ts";
-import type { PayloadCache } from "./payload-cache.ts";
-import type { ProposalCache } from "./proposal-cache.ts";
+import type { PayloadCache, ProposalCache } from "./payload-cache.ts";
 import {
   type Chosen,
   type KeyState,

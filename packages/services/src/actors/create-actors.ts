@@ -1,40 +1,43 @@
-import type { Current } from "@quorate/replica";
+import type { Current, IndexItem } from "@quorate/replica";
 import type { ClusterServices } from "../cluster/create-cluster.ts";
 import { system } from "../store/auth/caller.ts";
 import { type AuthContext, withCaller } from "../store/auth/context.ts";
 import { clusterTime } from "../store/base/cluster-time.ts";
-import type { CommandHandlers } from "../store/base/commands.ts";
-import type { Logger } from "../store/base/context.ts";
-import { phaseLatencyMs } from "../store/base/deadline.ts";
+import { type CommandHandlers, peerProtocol } from "../store/base/commands.ts";
+import { type Logger, localIndex, phaseLatencyMs } from "../store/base/context.ts";
 import { machinePrefix } from "../store/base/instance-register.ts";
-import type { Layer, LocalNode } from "../store/base/layer.ts";
-import { localIndex } from "../store/base/local-index.ts";
-import { peerProtocol } from "../store/base/peer-protocols.ts";
+import { type Layer, type LayerIndexer, type LocalNode, startupEntry } from "../store/base/layer.ts";
 import type { TaskErrors } from "../store/base/task-errors.ts";
 import type { StoreServices } from "../store/create-store.ts";
 import { isTrackedInMemory } from "../store/leases/content.ts";
 import { rankOf } from "../store/leases/lease.ts";
-import { AlarmScheduler } from "./alarms/alarm-scheduler.ts";
+import { ttlEntries } from "../store/leases/ttl-expiry.ts";
+import { AlarmScheduler, alarmEntries } from "./alarms/alarm-scheduler.ts";
 import { fireAlarm } from "./alarms/fire.ts";
 import { DeploymentFollower, type DeploymentOptions } from "./deployment/follower.ts";
 import { type ReloadRetries, createReloadRetries } from "./deployment/retry-after-reload.ts";
 import { deploymentsRegister } from "./deployment/store.ts";
 import { announceEffects, serveAnnouncement } from "./effects/announcements.ts";
 import type { EffectContext } from "./effects/context.ts";
+import { effectEntries, effectQueues } from "./effects/effect-entries.ts";
 import { EffectIndex, type EffectTasks } from "./effects/effect-index.ts";
 import { limiterCommands } from "./effects/limiter.ts";
-import { logReplacements } from "./effects/replaced.ts";
+import { logReplacements } from "./effects/samples.ts";
 import { expireAttempts } from "./effects/results.ts";
-import { FailureIndex } from "./failures/failure-index.ts";
-import { actorIndexer } from "./indexer.ts";
+import { failurePrefix } from "./failures/content.ts";
+import { FailureIndex, failureEntries } from "./failures/failure-index.ts";
 import { deleteStateCommands } from "./instances/delete-state.ts";
 import { MessageDispatcher } from "./messages/dispatcher.ts";
+import { messageEntries } from "./messages/route-loader.ts";
+import { conditionEntries } from "./repair/condition-index.ts";
 import { transitionCommands } from "./transitions/commands.ts";
 import { CrashLog } from "./transitions/crash-log.ts";
 import { FailureLog } from "./transitions/failure-log.ts";
+import { finalResultCountdown } from "./transitions/final-result.ts";
 import type { Machines, TransitionHost } from "./transitions/hosted-machine.ts";
 import { remainingRolloutMs } from "./transitions/internal-call.ts";
 import type { MachineCode, MachineSource } from "./transitions/machine-code.ts";
+import { parseTag, withHistory } from "./transitions/tag.ts";
 import { WorkCounters } from "./transitions/work-counters.ts";
 import { Upkeep } from "./upkeep.ts";
 
@@ -203,4 +206,27 @@ function createEffectTasks(node: EffectContext, errors: TaskErrors): EffectTasks
     announce: (effects) => announceEffects(node, effects),
     onWritten: (register, effects) => logReplacements(node, register, effects),
   };
+}
+
+/** Indexes the pending work of instances, the failures, and the list of deployments. Pure. */
+export const actorIndexer: LayerIndexer = {
+  selects: (key, isTagged) =>
+    (isTagged && key.startsWith(machinePrefix)) || key.startsWith(failurePrefix) || key === deploymentsRegister,
+  itemsOf(key, current) {
+    if (key.startsWith(machinePrefix)) return instanceEntries(key, current);
+    if (key.startsWith(failurePrefix)) return failureEntries(key, current);
+    return key === deploymentsRegister ? [startupEntry] : undefined;
+  },
+  startupQueues: [effectQueues.running],
+};
+
+function instanceEntries(register: string, current: Current): readonly IndexItem[] {
+  const tag = parseTag(withHistory(current.tag, undefined));
+  return [
+    ...alarmEntries(tag),
+    ...conditionEntries(tag),
+    ...ttlEntries(finalResultCountdown(current, tag)),
+    ...messageEntries(tag),
+    ...effectEntries(register, tag),
+  ];
 }

@@ -3,7 +3,7 @@ import { versionsOf } from "../cluster/health/condition.ts";
 import { Rights } from "../store/auth/rights.ts";
 import { clusterTime } from "../store/base/cluster-time.ts";
 import { instanceOf, machinePrefix } from "../store/base/instance-register.ts";
-import { localIndex } from "../store/base/local-index.ts";
+import { localIndex } from "../store/base/context.ts";
 import type { Operation } from "./operation.ts";
 
 /** The due effects of one machine, type and limit key. The details are those of the one that has waited longest. */

@@ -1,8 +1,9 @@
-import type { services } from "@quorate/protos/codecs";
+import type { SessionFailure, services } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../assembly/services.ts";
-import type { RequiredPermission } from "../store/auth/rights.ts";
-import type { TraceHeaders } from "../store/base/tracing.ts";
 import type { ProxiedRequest } from "../cluster/standby/voter-proxy.ts";
+import type { RequiredPermission } from "../store/auth/rights.ts";
+import { ServiceError, toServiceError, toSessionFailure } from "../store/base/error.ts";
+import type { TraceHeaders } from "../store/base/tracing.ts";
 
 /** Declares who may call an operation. */
 export interface AccessRule<Input> {
@@ -97,3 +98,20 @@ export type Service<Name extends keyof Definitions> = {
 type Handler<Method> =
   | Operation<RequestOf<Method>, ResponseOf<Method>>
   | StreamOperation<RequestOf<Method>, never, ResponseOf<Method>>;
+
+type Reporter = Pick<Services, "log" | "random">;
+
+/** Converts anything thrown into the error that the client sees. An unexpected error is logged and becomes INTERNAL. */
+export function toClientError({ log, random }: Reporter, method: string, thrown: unknown): ServiceError {
+  return toServiceError(thrown, random, (errorId, err) => log.error({ err, errorId, method }, "internal error"));
+}
+
+/** Like {@link toClientError}, in the form that gRPC, sessions and embedded calls send. */
+export function toWireError(services: Reporter, method: string, thrown: unknown): SessionFailure {
+  return toSessionFailure(toClientError(services, method, thrown));
+}
+
+/** Creates the error for a request message that cannot be decoded. */
+export function malformedError({ message }: Error): ServiceError {
+  return new ServiceError("INVALID_ARGUMENT", `the request message cannot be decoded: ${message}`);
+}

@@ -1,6 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { withCaller } from "../store/auth/context.ts";
-import { nothing } from "../store/auth/required-permissions.ts";
+import { nothing, withCaller } from "../store/auth/context.ts";
 import { ByteBudget } from "../store/base/byte-budget.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import type { Call, Operation } from "./operation.ts";

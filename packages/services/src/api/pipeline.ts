@@ -1,17 +1,15 @@
 import { ChurnMap } from "@quorate/replica";
 import type { RequestContext, Services } from "../assembly/services.ts";
-import { withCaller } from "../store/auth/context.ts";
+import { anyUser, withCaller } from "../store/auth/context.ts";
 import { type Credentials, system } from "../store/auth/caller.ts";
-import { anyUser } from "../store/auth/required-permissions.ts";
 import { denialReasonFor } from "../store/auth/rights.ts";
 import { type ByteBudget, smallBytes } from "../store/base/byte-budget.ts";
-import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../store/base/deadline.ts";
+import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../store/base/context.ts";
 import { type ServiceError, invalidArgument } from "../store/base/error.ts";
 import { isPriorityCall } from "../store/base/priority.ts";
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
-import { toClientError } from "./failure.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
-import type { AccessRule, Call, Operation } from "./operation.ts";
+import { type AccessRule, type Call, type Operation, toClientError } from "./operation.ts";
 import { proxyToVoter } from "./proxied.ts";
 import { estimateRequestMemory, namesMachine } from "./request-memory.ts";
 

@@ -1,7 +1,7 @@
 import { services } from "@quorate/protos/codecs";
 import { expect, it } from "vitest";
-import { anyUser } from "../store/auth/required-permissions.ts";
-import { deadlineExceededError } from "../store/base/deadline.ts";
+import { anyUser } from "../store/auth/context.ts";
+import { deadlineExceededError } from "../store/base/context.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import type { Operation } from "./operation.ts";
 import { estimateRequestMemory } from "./request-memory.ts";

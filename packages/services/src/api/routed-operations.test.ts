@@ -8,7 +8,7 @@ import { getKey } from "../store/kv/kv.ts";
 import { pageBytesMax } from "../store/kv/list.ts";
 import { grantLease } from "../store/leases/lease.ts";
 import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
-import { readKeys } from "../store/txn/read-keys.ts";
+import { readKeys } from "../store/txn/txn.ts";
 import { type Put, put } from "../store/writes/write.ts";
 
 const value = Buffer.from("v");

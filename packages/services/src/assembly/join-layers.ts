@@ -1,14 +1,20 @@
-import type { ChangeAssessor, Commands, PeerChannelHandler, Replica, WriteSubscription } from "@quorate/replica";
+import type {
+  ChangeAssessor,
+  Commands,
+  Indexer,
+  PeerChannelHandler,
+  Replica,
+  WriteSubscription,
+} from "@quorate/replica";
 import type { ClusterLayer, ClusterServices } from "../cluster/create-cluster.ts";
 import type { CodeStatus } from "../cluster/health/condition.ts";
 import { dispatchCommands } from "../store/base/commands.ts";
 import { machinePrefix } from "../store/base/instance-register.ts";
-import type { Layer, LocalNode, PeerHandler } from "../store/base/layer.ts";
+import type { Layer, LayerIndexer, LocalNode, PeerHandler } from "../store/base/layer.ts";
 import type { StoreLayer, StoreServices } from "../store/create-store.ts";
 import { runForwardedTxn } from "../store/idempotency/coordinator.ts";
 import { timePrefix } from "../store/leases/content.ts";
 import { handOverCountdowns } from "../store/leases/handover.ts";
-import { joinIndexers } from "./indexer.ts";
 
 /** How a program connects the services to a replica. */
 export interface ReplicaBinding {
@@ -94,5 +100,22 @@ function joinSubscriptions<Actors>({ store, cluster, actors }: Layers<Actors>): 
       cluster.stored(key, current, isOwn);
       actors.stored(key, current, isOwn);
     },
+  };
+}
+
+/** Returns the indexer of a node (R46), without the clock for its countdowns. */
+export function joinIndexers(
+  store: LayerIndexer,
+  cluster: LayerIndexer,
+  actors: LayerIndexer,
+): Omit<Indexer, "countdowns"> {
+  return {
+    // Raise it whenever the entries of an existing register change, so that every node rebuilds its index.
+    version: "1",
+    startupQueues: [store, cluster, actors].flatMap(({ startupQueues = [] }) => startupQueues),
+    selects: (key, isTagged) =>
+      store.selects(key, isTagged) || cluster.selects(key, isTagged) || actors.selects(key, isTagged),
+    itemsOf: (key, current) =>
+      actors.itemsOf(key, current) ?? cluster.itemsOf(key, current) ?? store.itemsOf(key, current) ?? [],
   };
 }

@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
-import { commandKind } from "../store/base/commands.ts";
+import { commandKind, peerProtocol } from "../store/base/commands.ts";
 import { ManualClock } from "../store/base/manual-clock.test-support.ts";
-import { peerProtocol } from "../store/base/peer-protocols.ts";
 import { realRandom, silentLog } from "../testing/platform.test-support.ts";
 import { createLayers } from "./services.ts";
 

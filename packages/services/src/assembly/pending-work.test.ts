@@ -4,8 +4,7 @@ import { createTestClient, job } from "../actors/failures/failures.test-support.
 import { findByCondition } from "../actors/repair/condition-index.ts";
 import { listInstances } from "../actors/repair/list-instances.ts";
 import { inlineMachines } from "../actors/transitions/inline.ts";
-import { requestDeadline } from "../store/base/deadline.ts";
-import { localIndex } from "../store/base/local-index.ts";
+import { localIndex, requestDeadline } from "../store/base/context.ts";
 import { currentHealth } from "../cluster/health/checks.ts";
 import { checkReady } from "../cluster/health/readiness.ts";
 import { grantLease } from "../store/leases/lease.ts";

@@ -4,8 +4,8 @@ import { accessRegister } from "../store/auth/content.ts";
 import type { UserSource } from "../store/auth/create-access.ts";
 import { decodePeerKeys } from "../store/auth/peer-keys.ts";
 import { ServiceError } from "../store/base/error.ts";
-import type { Layer, LocalNode } from "../store/base/layer.ts";
-import { peerProtocol } from "../store/base/peer-protocols.ts";
+import { type Layer, type LayerIndexer, type LocalNode, startupEntry } from "../store/base/layer.ts";
+import { peerProtocol } from "../store/base/commands.ts";
 import type { StoreServices } from "../store/create-store.ts";
 import { Autopilot } from "./autopilot/autopilot.ts";
 import { autopilotRegister } from "./autopilot/content.ts";
@@ -15,13 +15,11 @@ import { LocalRole } from "./directory/local-role.ts";
 import { createChangeAssessor } from "./health/change-assessor.ts";
 import type { CodeStatus, ConditionContext, DeploymentCondition } from "./health/condition.ts";
 import { DiskCheck } from "./health/disk-check.ts";
-import { withMachineReadiness } from "./health/machine-readiness.ts";
-import { ReadinessMonitor } from "./health/readiness.ts";
+import { ReadinessMonitor, withMachineReadiness } from "./health/readiness.ts";
 import { SharedProbes } from "./health/shared-probes.ts";
 import { serveSurvey } from "./health/survey.ts";
 import { Surveyor } from "./health/surveyor.ts";
 import type { HostDiagnostics } from "./host.ts";
-import { clusterIndexer, isClusterRegister } from "./indexer.ts";
 import type { Connect } from "./standby/port.ts";
 import { VoterProxy } from "./standby/voter-proxy.ts";
 
@@ -179,4 +177,15 @@ const noDiagnostics: HostDiagnostics = {
   },
   unreached: () => [],
   certificates: () => [],
+};
+
+/** Whether a register holds the node directory or the state of autopilot. */
+function isClusterRegister(key: string): boolean {
+  return key === directoryRegister || key === autopilotRegister;
+}
+
+/** Indexes the cluster's registers for the next start. Pure. */
+export const clusterIndexer: LayerIndexer = {
+  selects: isClusterRegister,
+  itemsOf: (key) => (isClusterRegister(key) ? [startupEntry] : undefined),
 };

@@ -1,10 +1,11 @@
-import type { ConfigurationEntry, Member, NodeId, Progress, Target } from "@quorate/membership";
+import type { Configuration, ConfigurationEntry, Member, NodeId, Progress, Target } from "@quorate/membership";
 import { OperationError, type ReconfigureRequest, type Replica } from "@quorate/replica";
-import { UrlError, isSameUrl, parsePeerUrl } from "../store/base/url.ts";
-import { ServiceError, invalidArgument } from "../store/base/error.ts";
-import { checkText } from "../store/kv/kv.ts";
-import { type Membership, requireMembership, membershipOf } from "./header.ts";
 import type { BaseContext } from "../store/base/context.ts";
+import { ServiceError, invalidArgument } from "../store/base/error.ts";
+import { UrlError, isSameUrl, parsePeerUrl } from "../store/base/url.ts";
+import { checkText } from "../store/kv/kv.ts";
+import type { Directory } from "./directory/directory.ts";
+import { type Membership, type WireMember, membershipOf, requireMembership } from "./header.ts";
 
 /** A node that a request names. An empty or undefined role selects the default. */
 interface RequestedMember {
@@ -30,7 +31,7 @@ export type MembershipChange =
   /** Keeps the members and raises the format level (R26). */
   | { readonly kind: "upgrade" };
 
-export interface ChangeOptions {
+interface ChangeOptions {
   /** Fails with EPOCH_MISMATCH unless the current configuration has this epoch. */
   readonly expectedEpoch: number | undefined;
   /** Runs the checks and probes without changing anything. */
@@ -187,4 +188,60 @@ export function parsePeerAddress(text: string): string {
 function addCurrentEpoch({ reason, message, metadata, outcome }: OperationError, replica: Replica): ServiceError {
   const { epoch } = membershipOf(replica.status().configuration);
   return new ServiceError(reason, message, { ...metadata, epoch: String(epoch) }, outcome);
+}
+
+/** Returns the registered standbys in this node's copy of the directory. */
+export function listWireStandbys(directory: Pick<Directory, "standbys">): readonly WireMember[] {
+  return directory.standbys().map(({ name, store, url, zone, neverPromote }) => ({
+    name,
+    storeId: store,
+    peerUrl: url,
+    role: "standby",
+    ...(zone === undefined ? {} : { zone }),
+    ...(neverPromote && { neverPromote }),
+  }));
+}
+
+/**
+ * Throws if the change adds a standby that must not be promoted. The replica's probe of the new member would fail too,
+ * but without this explanation.
+ */
+export function rejectForbiddenPromotion(directory: Pick<Directory, "standbys">, change: MembershipChange): void {
+  const added = change.kind === "set" ? change.members : "peerUrl" in change ? [change] : [];
+  const standby = directory
+    .standbys()
+    .find(({ url, neverPromote }) => neverPromote && added.some(({ peerUrl }) => peerUrl === url));
+  if (standby === undefined) return;
+  const message = `standby ${standby.name} was started with --never-promote; restart it without that option, or choose another node`;
+  throw new ServiceError("INVALID_ARGUMENT", message);
+}
+
+/**
+ * Unregisters a standby, including one that has stopped and may still return. The epoch does not change (G1). Resolves
+ * with the current configuration, or with undefined if the name is a member's or is unknown.
+ */
+export async function unregisterStandby(
+  node: BaseContext & { readonly directory: Directory },
+  name: string,
+  { expectedEpoch, dryRun }: ChangeOptions,
+  deadline: number,
+): Promise<Configuration | undefined> {
+  const { directory, replica } = node;
+  const isMember = (): boolean => {
+    const { members, joining } = membershipOf(replica().status().configuration);
+    return [...members, ...joining].some((member) => member.node === name);
+  };
+  if (isMember()) return undefined;
+  // The read also brings this node's configuration up to date: the standby may have been promoted.
+  await directory.refresh();
+  const { configuration } = replica().status();
+  if (configuration === undefined || isMember() || !directory.entries.some((entry) => entry.name === name)) {
+    return undefined;
+  }
+  const { epoch } = configuration;
+  if (expectedEpoch !== undefined && expectedEpoch !== epoch) {
+    const message = `expected epoch ${expectedEpoch}, but the current epoch is ${epoch}`;
+    throw new ServiceError("EPOCH_MISMATCH", message, { epoch: String(epoch) });
+  }
+  return dryRun || (await directory.remove(name, deadline)) ? configuration : undefined;
 }

@@ -6,33 +6,29 @@ import { withCaller } from "./auth/context.ts";
 import { type UserSource, createAccess } from "./auth/create-access.ts";
 import { BulkWindows } from "./base/bulk-window.ts";
 import { ByteBudget } from "./base/byte-budget.ts";
-import type { CommandHandlers } from "./base/commands.ts";
-import type { BaseContext } from "./base/context.ts";
-import { phaseLatencyMs } from "./base/deadline.ts";
+import { type CommandHandlers, peerProtocol } from "./base/commands.ts";
+import { type BaseContext, localIndex, phaseLatencyMs } from "./base/context.ts";
 import { HeapBudget } from "./base/heap-budget.ts";
 import { InFlight } from "./base/in-flight.ts";
-import type { Layer, LocalNode } from "./base/layer.ts";
-import { localIndex } from "./base/local-index.ts";
-import { peerProtocol } from "./base/peer-protocols.ts";
+import { type Layer, type LayerIndexer, type LocalNode, startupEntry } from "./base/layer.ts";
 import { RegisterBudget } from "./base/register-budget.ts";
 import { TaskErrors } from "./base/task-errors.ts";
 import type { Tracing } from "./base/tracing.ts";
 import { runForwardedTxn } from "./idempotency/coordinator.ts";
-import { storeIndexer } from "./indexer.ts";
 import { kvCommands } from "./kv/commands.ts";
-import { isTrackedInMemory, leasePrefix } from "./leases/content.ts";
-import { createExpiredDeleter } from "./leases/delete-expired.ts";
-import { createExpiryRanker } from "./leases/expiry-rank.ts";
-import { serveAdoption, serveRemainingTimes } from "./leases/handover.ts";
+import { isTrackedInMemory, leasePrefix, timePrefix } from "./leases/content.ts";
+import { countdownOf } from "./leases/countdown.ts";
+import { createExpiredDeleter, createExpiryRanker } from "./leases/delete-expired.ts";
 import { LeaseExpiry } from "./leases/expiry.ts";
+import { serveAdoption, serveRemainingTimes } from "./leases/handover.ts";
 import type { LeaseContext } from "./leases/permissions.ts";
-import { TtlExpiry } from "./leases/ttl-expiry.ts";
-import { lockCommands } from "./locks/queue.ts";
+import { TtlExpiry, ttlEntries } from "./leases/ttl-expiry.ts";
 import { listLocksOfLease } from "./locks/list.ts";
 import { type LockFollowers, notifyLockFollowers } from "./locks/lock-events.ts";
 import { LockMaintenance } from "./locks/lock-maintenance.ts";
 import { LockWaiters } from "./locks/lock-waiters.ts";
-import type { TxnContext } from "./txn/context.ts";
+import { lockCommands } from "./locks/queue.ts";
+import type { TxnContext } from "./txn/planning.ts";
 import type { InstanceSteps } from "./txn/plan.ts";
 import { RetryPriorities } from "./txn/priorities.ts";
 import { Router } from "./txn/router.ts";
@@ -172,3 +168,11 @@ function startExpiry(node: LeaseContext & LockFollowers): void {
   node.ttlExpiry.begin(index, expiry);
   node.lockMaintenance.begin(node);
 }
+
+/** Indexes the users, leases and locks for the next start, and everything with a TTL by its due time. Pure. */
+export const storeIndexer: LayerIndexer = {
+  selects: (key, isTagged) => isTagged || key.startsWith(timePrefix) || key === accessRegister,
+  itemsOf: (key, current) =>
+    isTrackedInMemory(key) || key === accessRegister ? [startupEntry] : ttlEntries(countdownOf(key, current)),
+  startupQueues: [startupEntry.queue],
+};

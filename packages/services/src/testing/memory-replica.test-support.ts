@@ -18,10 +18,10 @@ import {
 } from "@quorate/replica";
 import { type MemoryDisk, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
 import { onTestFinished } from "vitest";
-import { actorIndexer } from "../actors/indexer.ts";
-import { joinIndexers } from "../assembly/indexer.ts";
-import { clusterIndexer } from "../cluster/indexer.ts";
-import { storeIndexer } from "../store/indexer.ts";
+import { actorIndexer } from "../actors/create-actors.ts";
+import { joinIndexers } from "../assembly/join-layers.ts";
+import { clusterIndexer } from "../cluster/create-cluster.ts";
+import { storeIndexer } from "../store/create-store.ts";
 import type { TtlExpiry } from "../store/leases/ttl-expiry.ts";
 import { realClock, realRandom as random, throwIfFatal } from "./platform.test-support.ts";
 

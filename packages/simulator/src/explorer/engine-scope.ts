@@ -48,3 +48,103 @@ export interface EngineScope<Slot> {
   /** Returns a description of the violation, or undefined if the state is valid. */
   readonly invariant: (view: EngineView<Slot>) => string | undefined;
 }
+
+/** Throws a TypeError naming the first invalid value in a scope. */
+export function checkScope<Slot>({ engine, acceptors, clients }: EngineScope<Slot>): void {
+  if (!Number.isSafeInteger(acceptors) || acceptors < 1) {
+    throw new TypeError(`acceptors must be an integer of at least 1, got ${acceptors}`);
+  }
+  checkPlainData(engine.blank, "the blank slot");
+  const owners = new Map<number, string>();
+  for (const { name, ballots } of clients) {
+    let last = 0;
+    for (const ballot of ballots) {
+      if (!Number.isSafeInteger(ballot) || ballot <= last) {
+        throw new TypeError(
+          `the ballots of client ${name} must be increasing positive integers, got ${ballot} after ${last}`,
+        );
+      }
+      const owner = owners.get(ballot);
+      if (owner !== undefined)
+        throw new TypeError(`ballots must be unique, but clients ${owner} and ${name} share ballot ${ballot}`);
+      owners.set(ballot, name);
+      last = ballot;
+    }
+  }
+}
+
+/** Returns the slot if it is plain data that JSON can represent. Otherwise throws a TypeError naming the value. */
+function checkPlainData<Slot>(slot: Slot, what: string): Slot {
+  const invalid = findNonPlainValue(slot);
+  if (invalid === undefined) return slot;
+  throw new TypeError(
+    `${what} must contain only strings, finite numbers, booleans, null, arrays and plain objects, got ${invalid.text}`,
+  );
+}
+
+/**
+ * Validates the result of an engine step. `text` is the JSON of `slot` before the step. Throws a TypeError if the
+ * result has the wrong shape or the step mutated `slot`.
+ */
+export function checkStepResult<Step extends { readonly slot: unknown }>(
+  returned: Step,
+  name: "prepare" | "accept",
+  slot: unknown,
+  text: string,
+): Step {
+  const part = name === "prepare" ? "promise" : "isAccepted";
+  if (Object(returned) !== returned || !("slot" in returned && part in returned)) {
+    throw new TypeError(`${name} must return { slot, ${part} }, got ${formatValue(returned)}`);
+  }
+  if (JSON.stringify(slot) !== text) {
+    throw new TypeError(`${name} must not mutate its slot, but it changed ${text}; return a new slot instead`);
+  }
+  checkPlainData(returned.slot, `the slot after ${name === "prepare" ? "a prepare" : "an accept"}`);
+  return returned;
+}
+
+/** Returns the promise from the result of a prepare. Throws a TypeError if it is malformed. */
+export function parsePromise(step: { readonly promise?: unknown }): EnginePromise | undefined {
+  const { promise } = step;
+  if (promise === undefined) return undefined;
+  const { ballot, value } = Object(promise) as Partial<EnginePromise>;
+  if (typeof value === "string" && ballot !== undefined && Number.isSafeInteger(ballot) && ballot >= 0) {
+    return { ballot, value };
+  }
+  const right = 'undefined (to refuse) or { ballot, value }, with { ballot: 0, value: "" } if nothing was accepted';
+  throw new TypeError(`the promise returned by prepare must be ${right}, got ${formatValue(promise)}`);
+}
+
+/** Returns `isAccepted` from the result of an accept. Throws a TypeError if it is not a boolean. */
+export function parseIsAccepted(step: { readonly isAccepted?: unknown }): boolean {
+  if (typeof step.isAccepted === "boolean") return step.isAccepted;
+  throw new TypeError(`isAccepted returned by accept must be a boolean, got ${formatValue(step.isAccepted)}`);
+}
+
+/** Returns the result of a scope callback. Throws a TypeError naming the callback if it is not a string. */
+export function checkString(returned: unknown, what: string): string {
+  if (typeof returned === "string") return returned;
+  throw new TypeError(`${what} must return a string, got ${formatValue(returned)}`);
+}
+
+function formatValue(value: unknown): string {
+  if (typeof value === "function" || value instanceof Promise) return `a ${value.constructor.name}`;
+  return typeof value === "bigint" ? `${value}n` : (JSON.stringify(value) ?? typeof value);
+}
+
+/** Finds the first nested value that is not plain data. */
+function findNonPlainValue(value: unknown): { readonly text: string } | undefined {
+  if (value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value))
+    return undefined;
+  if (typeof value !== "object")
+    return { text: typeof value === "number" ? `${value}` : `a value of type ${typeof value}` };
+  const prototype: unknown = Object.getPrototypeOf(value);
+  const isPlain = Array.isArray(value) || prototype === Object.prototype || prototype === null;
+  if (!isPlain) return { text: `a ${value.constructor.name}` };
+  for (const part of Object.values(value) as unknown[]) {
+    // An undefined property is equivalent to a missing one.
+    const invalid = part === undefined && !Array.isArray(value) ? undefined : findNonPlainValue(part);
+    if (invalid !== undefined) return invalid;
+  }
+  return undefined;
+}

@@ -1,5 +1,14 @@
-import { checkScope, parseIsAccepted, parsePromise, checkStepResult, checkString } from "./engine-checks.ts";
-import type { Engine, EngineClient, EnginePromise, EngineScope } from "./engine-scope.ts";
+import {
+  type Engine,
+  type EngineClient,
+  type EnginePromise,
+  type EngineScope,
+  checkScope,
+  checkStepResult,
+  checkString,
+  parseIsAccepted,
+  parsePromise,
+} from "./engine-scope.ts";
 import type { Emit, System } from "./system.ts";
 
 interface Sent {

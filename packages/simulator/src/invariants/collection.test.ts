@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
+import { onlyReplicatedTombstonesAreCollected } from "./catch-up.ts";
 import {
   InvariantHarness,
   ballot,

@@ -1,5 +1,9 @@
-import { catchUpIsComplete, newVotersHaveAllData, oldBallotsOnAQuorumAreChosen } from "./catch-up.ts";
-import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
+import {
+  catchUpIsComplete,
+  newVotersHaveAllData,
+  oldBallotsOnAQuorumAreChosen,
+  onlyReplicatedTombstonesAreCollected,
+} from "./catch-up.ts";
 import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
 import { conditionalAcceptsCompleteTheirPrepare } from "./conditional-accepts.ts";
 import { configurationsAreChosen, oneClusterInvariant, oneConfigurationPerEpoch } from "./configurations.ts";

@@ -2,7 +2,7 @@ import { type ConfigurationEntry, membersOf } from "@quorate/membership";
 import { encodeConfiguration } from "@quorate/replica/steps";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { onlyReplicatedTombstonesAreCollected } from "./collected-everywhere.ts";
+import { onlyReplicatedTombstonesAreCollected } from "./catch-up.ts";
 import type { Invariant } from "./invariant.ts";
 import {
   InvariantHarness,

@@ -1,8 +1,7 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
 import { type Ballot, copyOf } from "@quorate/replica";
-import { type BodyCodecs, type BodyOf, retainValue } from "./body-codec.ts";
+import { type BodyCodecs, type BodyOf, type Processes, type ProcessTable, retainValue } from "./body-codec.ts";
 import { checkLength } from "./copies-codec.ts";
-import type { ProcessTable, Processes } from "./process-table.ts";
 import { proposalCodecs } from "./proposal-codec.ts";
 import { checkBallot, checkDrawnBallot, readBallot, requireField, writeBallot } from "./round-codec.ts";
 import { checkNextBallot } from "./run-codec.ts";

@@ -13,7 +13,7 @@ import type {
   Rejection,
   StoreId,
 } from "@quorate/replica";
-import { type Processes, processAt } from "./process-table.ts";
+import { type Processes, processAt } from "./body-codec.ts";
 import { requireField } from "./round-codec.ts";
 import { fromWireName, reasons, stages } from "./enums.ts";
 

@@ -10,7 +10,7 @@ import {
 } from "@quorate/replica";
 import { codecForField } from "./codecs.ts";
 import { checkUint, readGeneratedBody } from "./decode-generated.ts";
-import { type Processes, processAt } from "./process-table.ts";
+import { type Processes, processAt } from "./body-codec.ts";
 import { messagesMax, readRun } from "./run-codec.ts";
 
 /**

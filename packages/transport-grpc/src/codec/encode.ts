@@ -13,7 +13,7 @@ import type {
   Rejection,
 } from "@quorate/replica";
 import { type CodedBody, codecOf } from "./codecs.ts";
-import { ProcessTable } from "./process-table.ts";
+import { ProcessTable } from "./body-codec.ts";
 import { type RunBody, isRunBody, collectRun, estimateRunSize, writeRun } from "./run-codec.ts";
 import { reasons, stages } from "./enums.ts";
 

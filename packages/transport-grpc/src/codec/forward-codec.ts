@@ -8,8 +8,7 @@ import type {
   ProposerId,
 } from "@quorate/replica";
 import { readRelay, readRelayed, writeRelay, writeRelayed } from "../gen/peer-codec.ts";
-import { type BodyCodecs, retainValue } from "./body-codec.ts";
-import type { Processes } from "./process-table.ts";
+import { type BodyCodecs, type Processes, retainValue } from "./body-codec.ts";
 import { readBallot, requireField, writeBallot } from "./round-codec.ts";
 
 type Reply<Kind> = Extract<ForwardReply, { readonly kind: Kind }>;

@@ -1,8 +1,14 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
 import { type Ballot, type ProposerId, type TransactionRecord, copyOf, copyShortLived } from "@quorate/replica";
-import { type BodyCodecs, type BodyOf, retainValue } from "./body-codec.ts";
+import {
+  type BodyCodecs,
+  type BodyOf,
+  type Processes,
+  type ProcessTable,
+  processAt,
+  retainValue,
+} from "./body-codec.ts";
 import { checkLength } from "./copies-codec.ts";
-import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
 import { checkId, checkKeys, checkRecordKeys, estimateTextsSize } from "./record-summary-codec.ts";
 import { checkBallot, checkDrawnBallot, checkEncodable } from "./round-codec.ts";
 

@@ -1,9 +1,8 @@
 import { DecodeError, type WireReader } from "@quorate/protos/contract";
 import type { ReplicationLag, ScanPage } from "@quorate/replica";
 import * as wire from "../gen/peer-codec.ts";
-import type { BodyCodecs } from "./body-codec.ts";
+import type { BodyCodecs, Processes } from "./body-codec.ts";
 import { estimateCopiesSize, readCopies, requireValues, writeCopies, type CopiesReceived } from "./copies-codec.ts";
-import type { Processes } from "./process-table.ts";
 
 type CatchUpKind = "scanned" | "fill" | "filled";
 type RepairKind = "compare" | "same" | "differs" | "fetch" | "fetched";

@@ -1,7 +1,13 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
 import { type Ballot, type RecordSummary, copyShortLived, isBallot } from "@quorate/replica";
-import { type BodyCodecs, type BodyOf, retainValue } from "./body-codec.ts";
-import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
+import {
+  type BodyCodecs,
+  type BodyOf,
+  type Processes,
+  type ProcessTable,
+  processAt,
+  retainValue,
+} from "./body-codec.ts";
 import { readRecordSummary, writeRecordSummary } from "./record-summary-codec.ts";
 
 /** Codecs for the prepare phase and for conflicts. */

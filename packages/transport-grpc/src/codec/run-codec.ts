@@ -7,8 +7,7 @@ import {
   copyShortLived,
   copyOf,
 } from "@quorate/replica";
-import { type ProcessTable, type Processes, processAt } from "./process-table.ts";
-import { retainValue } from "./body-codec.ts";
+import { type Processes, type ProcessTable, processAt, retainValue } from "./body-codec.ts";
 import { checkBallot, isZeroBallot, checkEncodable } from "./round-codec.ts";
 
 /**

@@ -1,6 +1,5 @@
 import { DecodeError } from "@quorate/protos/contract";
-import type { BodyCodecs } from "./body-codec.ts";
-import { processAt } from "./process-table.ts";
+import { type BodyCodecs, processAt } from "./body-codec.ts";
 import { checkBallot, checkDrawnBallot, checkEncodable } from "./round-codec.ts";
 
 const hashBytes = 4;

@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import type { MachineVersion } from "../../cluster/health/condition.ts";
-import type { BaseContext } from "../../store/base/context.ts";
-import { requestDeadline } from "../../store/base/deadline.ts";
+import { type BaseContext, requestDeadline } from "../../store/base/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
 
 /** Lists the kept deployments, newest first. The first is selected. It is absent if the nodes run their own code. */

@@ -1,7 +1,6 @@
 import { placementTuning } from "@quorate/replica";
-import { decodeJson, encodeJson, encodeTagged } from "../../store/base/commands.ts";
-import { phaseLatencyMs } from "../../store/base/deadline.ts";
-import { askOtherVoters, peerProtocol } from "../../store/base/peer-protocols.ts";
+import { askOtherVoters, decodeJson, encodeJson, encodeTagged, peerProtocol } from "../../store/base/commands.ts";
+import { phaseLatencyMs } from "../../store/base/context.ts";
 import type { EffectContext } from "./context.ts";
 import type { WaitingEffect } from "./effect-entries.ts";
 import { readEffects } from "./store.ts";

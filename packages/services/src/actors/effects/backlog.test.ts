@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from "vitest";
 import { backlogOperation } from "../../api/backlog.ts";
 import { Rights, allRights } from "../../store/auth/rights.ts";
-import { localIndex } from "../../store/base/local-index.ts";
+import { localIndex } from "../../store/base/context.ts";
 import { currentHealth } from "../../cluster/health/checks.ts";
 import { laneGroup, topicOf } from "./effect-entries.ts";
 import { JobCluster } from "./effects.test-support.ts";
-import { waitingAges } from "./waiting-ages.ts";
+import { waitingAges } from "./samples.ts";
 
 const names = ["a", "b", "c"];
 const hour = { timeoutMs: 3_600_000 };

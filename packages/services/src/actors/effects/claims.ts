@@ -1,6 +1,6 @@
 import { placementTuning } from "@quorate/replica";
 import { clusterTime } from "../../store/base/cluster-time.ts";
-import { phaseLatencyMs, requestDeadline } from "../../store/base/deadline.ts";
+import { phaseLatencyMs, requestDeadline } from "../../store/base/context.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
 import { randomId } from "../../store/base/random.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";

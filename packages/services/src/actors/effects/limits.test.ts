@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { JobCluster } from "./effects.test-support.ts";
 import { type Limiter, freePermits, limiterPrefix, updateLimiter } from "./limiter.ts";
-import { waitingAges } from "./waiting-ages.ts";
+import { waitingAges } from "./samples.ts";
 
 const one = { limit: { concurrency: 1 }, timeoutMs: 3_600_000 };
 const briefly = { waitMs: 1_500 };

@@ -1,7 +1,7 @@
 import { getOrInsert } from "@quorate/primitives";
 import { requirePermission } from "../../store/auth/context.ts";
 import { type RequiredPermission, type Rights, allRights } from "../../store/auth/rights.ts";
-import { phaseLatencyMs, requestDeadline } from "../../store/base/deadline.ts";
+import { phaseLatencyMs, requestDeadline } from "../../store/base/context.ts";
 import { withUnknownOutcome } from "../../store/base/error.ts";
 import { instancePrefix } from "../../store/base/instance-register.ts";
 import { decodeStamp } from "../transitions/code-stamp.ts";

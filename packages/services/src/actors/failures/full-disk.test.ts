@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { requestDeadline } from "../../store/base/deadline.ts";
+import { requestDeadline } from "../../store/base/context.ts";
 import { ActorCluster, actor } from "../messages/cluster.test-support.ts";
 import { inlineMachines } from "../transitions/inline.ts";
 import { listFailures } from "./list.ts";

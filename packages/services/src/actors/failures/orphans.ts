@@ -1,6 +1,6 @@
 import { Timer } from "@quorate/primitives";
 import type { Contents, Current, Resolution } from "@quorate/replica";
-import { phaseLatencyMs, requestDeadline } from "../../store/base/deadline.ts";
+import { phaseLatencyMs, requestDeadline } from "../../store/base/context.ts";
 import { IndexSweep } from "../../store/base/index-sweep.ts";
 import { Scheduler } from "../../store/base/scheduler.ts";
 import type { TaskErrors } from "../../store/base/task-errors.ts";

@@ -1,6 +1,5 @@
 import { type Change, type Contents, type Current, type Resolution, PendingDecision } from "@quorate/replica";
-import { requirePermission } from "../../store/auth/context.ts";
-import { machinePermission } from "../../store/auth/required-permissions.ts";
+import { machinePermission, requirePermission } from "../../store/auth/context.ts";
 import { clusterTime } from "../../store/base/cluster-time.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { instanceRegister } from "../../store/base/instance-register.ts";

@@ -1,4 +1,4 @@
-import type { HistoryEntry, HistoryOptions, HistoryWork, InstanceHistory } from "@quorate/machine";
+import type { HistoryEntry, HistoryOptions, HistoryWork, InstanceHistory, TransitionWork } from "@quorate/machine";
 import { type ReadOptions, type StoredCall, decodeCall, parseField, redactCall } from "./call.ts";
 import type { Marks } from "./copies.ts";
 import { type Delta, applyDelta } from "./delta.ts";
@@ -234,4 +234,19 @@ export function decodeHistory(
   });
   const labels = new Map(lines.flatMap((line) => line[detailsIndex].labels ?? []));
   return { ...parseField("start", state), entries: entries.toReversed(), labels };
+}
+
+/** Lists the work of a transition without its inputs, which may hold what the history must redact. */
+export function summarizeWork({ alarms = {}, effects = {}, send = [], invalid = [] }: TransitionWork): HistoryWork[] {
+  return [
+    ...Object.entries(effects).map(([name, each]) => ({ kind: "effect", name, target: each?.type ?? null }) as const),
+    ...Object.entries(alarms).map(
+      ([name, each]) => ({ kind: "alarm", name, target: each?.transition ?? null }) as const,
+    ),
+    ...send
+      .filter((each) => !invalid.includes(each))
+      .map(
+        ({ machine, id, transition }) => ({ kind: "message", name: `${machine}/${id}`, target: transition }) as const,
+      ),
+  ];
 }

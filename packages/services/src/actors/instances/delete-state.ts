@@ -1,7 +1,7 @@
 import type { DeleteResult } from "@quorate/machine";
 import type { Change, Current } from "@quorate/replica";
 import { type CommandHandlers, commandKind, decodeJson, withEncodedOutput } from "../../store/base/commands.ts";
-import { awaitLocalRead } from "../../store/base/local-index.ts";
+import { awaitLocalRead } from "../../store/base/context.ts";
 import { deleteCommand } from "../../store/kv/commands.ts";
 import { type Condition, type DeleteCondition, conditionFailedError, quoteForMessage } from "../../store/kv/kv.ts";
 import { deleteOrphansOf } from "../failures/orphans.ts";

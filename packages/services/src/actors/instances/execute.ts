@@ -1,25 +1,25 @@
 import { type Moment, decodeState } from "@quorate/machine";
-import type { Current } from "@quorate/replica";
-import { instanceRegister } from "../../store/base/instance-register.ts";
-import { describeInvalidCall } from "../transitions/internal-call.ts";
-import { parseMachineVersion, unlessStateless } from "../transitions/tag.ts";
+import type { Current, ListedEntry } from "@quorate/replica";
+import { sampleTimeAndSeed } from "../../store/base/cluster-time.ts";
+import { keyBytesMax } from "../../store/base/context.ts";
+import { ServiceError, invalidArgument } from "../../store/base/error.ts";
+import { instancePrefix, instanceRegister } from "../../store/base/instance-register.ts";
+import { parseJson } from "../../store/base/parse-json.ts";
+import { checkSize, checkText, readRegister } from "../../store/kv/kv.ts";
+import { type Page, type PageQuery, listPage } from "../../store/kv/list.ts";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
 import type { EffectContext } from "../effects/context.ts";
 import { changeWithHandoff } from "../effects/handoff.ts";
-import { unlessAlarmDue } from "../transitions/due-alarm.ts";
-import { outdatedRejection } from "../transitions/transition-result.ts";
-import type { TransitionSite } from "../transitions/failure-log.ts";
-import { type Step, stepOf } from "../transitions/job.ts";
-import { runnerBusyError, toTransitionError } from "../transitions/transition-error.ts";
-import { withTrace } from "../transitions/traced-step.ts";
-import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { transitionCommand } from "../transitions/commands.ts";
-import { ServiceError, invalidArgument } from "../../store/base/error.ts";
-import { parseJson } from "../../store/base/parse-json.ts";
-import { checkSize, checkText, readRegister } from "../../store/kv/kv.ts";
-import { sampleTimeAndSeed } from "../../store/base/cluster-time.ts";
-import { keyBytesMax } from "../../store/base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import { unlessAlarmDue } from "../transitions/due-alarm.ts";
+import type { TransitionSite } from "../transitions/failure-log.ts";
+import { type HostedMachine, withTrace } from "../transitions/hosted-machine.ts";
+import { describeInvalidCall } from "../transitions/internal-call.ts";
+import { type Step, stepOf } from "../transitions/job.ts";
+import { isStateless, parseMachineVersion, unlessStateless } from "../transitions/tag.ts";
+import { runnerBusyError, toTransitionError } from "../transitions/transition-error.ts";
+import { outdatedRejection } from "../transitions/transition-result.ts";
 
 const nameBytesMax = 512;
 
@@ -168,4 +168,31 @@ export function requireMachine(node: Omit<MachineContext, "caller">, name: strin
 export function registerOfInstance(machine: HostedMachine, id: string): string {
   checkText("id", id, keyBytesMax);
   return instanceRegister(machine.name, id);
+}
+
+export interface StateEntry {
+  readonly id: string;
+  readonly state: unknown;
+  readonly revision: string;
+  readonly version: number;
+  readonly tag: string | undefined;
+}
+
+/** Lists the instances of a machine that hold a state. */
+export function listStates(
+  node: MachineContext,
+  { machine: name, ...query }: PageQuery & { readonly machine: string },
+  deadline: number,
+): Promise<Page<StateEntry>> {
+  const machine = requireMachine(node, name);
+  const namespace = instancePrefix(name);
+  const toStateEntry = async ({ key, current }: ListedEntry): Promise<StateEntry> => {
+    const id = key.slice(namespace.length);
+    const { revision, version, tag } = current;
+    const state = decodeState(machine, await migratedPayload(node, machine, id, current));
+    return { id, state, revision, version, tag };
+  };
+  return listPage(node, { ...query, keysOnly: false, namespace }, deadline, (entries) =>
+    Promise.all(entries.filter(({ current }) => !isStateless(current)).map(toStateEntry)),
+  );
 }

@@ -5,8 +5,7 @@ import { farDeadline } from "../../testing/memory-cluster.test-support.ts";
 import { beginWatch } from "../../api/watch.ts";
 import { executeTransition, removeState } from "./write.ts";
 import { type ActorNode, createActorNode, executeStep, messageTo } from "./actor.test-support.ts";
-import { readState } from "./execute.ts";
-import { listStates } from "./list-states.ts";
+import { listStates, readState } from "./execute.ts";
 
 const instance = { machine: "actor", id: "a" };
 const register = "machine/actor/a";

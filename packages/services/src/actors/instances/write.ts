@@ -1,5 +1,5 @@
 import { type WriteOptions, runAsTransaction } from "../../store/idempotency/idempotency.ts";
-import type { TxnContext } from "../../store/txn/context.ts";
+import type { TxnContext } from "../../store/txn/planning.ts";
 import { toDeleteCondition } from "../../store/writes/write.ts";
 import type { EffectContext } from "../effects/context.ts";
 import { deleteState } from "./delete-state.ts";

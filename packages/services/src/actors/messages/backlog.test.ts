@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { localIndex } from "../../store/base/local-index.ts";
+import { localIndex } from "../../store/base/context.ts";
 import { ActorCluster, type Script, sandboxedActor } from "./cluster.test-support.ts";
 
 const names = ["a", "b", "c"] as const;

@@ -1,23 +1,20 @@
 import { MultiMap, backoffMs } from "@quorate/primitives";
 import { type Clock, type Current, placementTuning } from "@quorate/replica";
 import { smallBytes } from "../../store/base/byte-budget.ts";
-import { phaseLatencyMs } from "../../store/base/deadline.ts";
-import { localIndex } from "../../store/base/local-index.ts";
-import { peerProtocol } from "../../store/base/peer-protocols.ts";
+import { localIndex, phaseLatencyMs } from "../../store/base/context.ts";
+import { peerProtocol } from "../../store/base/commands.ts";
 import { registerBytes } from "../../store/base/register-budget.ts";
 import { Scheduler } from "../../store/base/scheduler.ts";
 import { TaskErrors } from "../../store/base/task-errors.ts";
 import { recordFailure } from "../failures/record.ts";
 import type { MachineContext } from "../transitions/context.ts";
-import { outdatedRetryMs } from "../transitions/retry-delays.ts";
+import { outdatedRetryMs } from "../transitions/transition-result.ts";
 import { parseActiveWork } from "../transitions/tag.ts";
 import { BatchDelivery, type Outcome } from "./deliver.ts";
-import { Handovers, handoverResponse } from "./handover.ts";
-import { Inquiries, serveInquiry } from "./inquiry.ts";
-import { countMessages } from "./message-entries.ts";
+import { Handovers, Inquiries, handoverResponse, serveInquiry } from "./handover.ts";
 import { type Batch, ReadyQueue } from "./ready-queue.ts";
 import { RouteEviction } from "./route-eviction.ts";
-import { RouteLoader } from "./route-loader.ts";
+import { RouteLoader, countMessages } from "./route-loader.ts";
 import { type Route, Routes, isDeadlocked } from "./routes.ts";
 
 /** No further batch starts while this many routes (sender and receiver pairs) are in running transactions. */

@@ -1,9 +1,9 @@
 import { BoundedMap, Timer, WeightedMap, getOrInsert } from "@quorate/primitives";
-import type { Clock, IndexEntry, IndexQuery, LocalIndex } from "@quorate/replica";
+import type { Clock, IndexEntry, IndexItem, IndexQuery, LocalIndex } from "@quorate/replica";
 import { registerBytes } from "../../store/base/register-budget.ts";
 import type { TaskErrors } from "../../store/base/task-errors.ts";
-import { type PendingMessage, parseActiveWork } from "../transitions/tag.ts";
-import { type Route, type Routes, routeName, routeQueueOf, routeQueuePrefix } from "./routes.ts";
+import { type PendingMessage, type Tag, activeWorkOf, parseActiveWork } from "../transitions/tag.ts";
+import { type Route, type Routes, receiverOf, routeName, routeQueueOf, routeQueuePrefix } from "./routes.ts";
 
 /** A position that rotates through a queue of the index. */
 interface Cursor {
@@ -198,4 +198,21 @@ export class RouteLoader {
       }
     }
   }
+}
+
+// The entries of messages in the index of pending work (R48). A change here needs a new version of the indexer. Pure.
+
+/** Returns one entry for each route of an instance. Its group is the receiver, and its data the first message's key. */
+export function messageEntries(tag: Tag): IndexItem[] {
+  const { outbox = [] } = activeWorkOf(tag);
+  if (outbox.length === 0) return [];
+  return Array.from(Map.groupBy(outbox, receiverOf), ([group, messages]) => {
+    const first = messages[0] as PendingMessage;
+    return { queue: routeQueueOf(first), group, data: first.key, weight: messages.length };
+  });
+}
+
+/** The number of undelivered messages in the local store, except those that a pause holds. */
+export function countMessages(index: LocalIndex): number {
+  return index.queues(routeQueuePrefix).reduce((sum, queue) => sum + index.count(queue), 0);
 }

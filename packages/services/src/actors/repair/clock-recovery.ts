@@ -1,7 +1,7 @@
 import type { Schedule } from "@quorate/machine";
 import { Timer } from "@quorate/primitives";
 import { type Change, type Current, PendingDecision } from "@quorate/replica";
-import { requestDeadline } from "../../store/base/deadline.ts";
+import { requestDeadline } from "../../store/base/context.ts";
 import { IndexSweep } from "../../store/base/index-sweep.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
 import type { TaskErrors } from "../../store/base/task-errors.ts";

@@ -1,7 +1,7 @@
 import { mapConcurrently } from "@quorate/primitives";
 import { invalidArgument } from "../../store/base/error.ts";
 import { instanceOf, instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
-import { awaitLocalRead, localIndex } from "../../store/base/local-index.ts";
+import { awaitLocalRead, localIndex } from "../../store/base/context.ts";
 import { checkText, quoteForMessage, readRegister } from "../../store/kv/kv.ts";
 import { rootCauseOf } from "../effects/stacks.ts";
 import { type Page, checkPageLimit } from "../../store/kv/list.ts";

@@ -1,4 +1,4 @@
-import { deadlineExceededError, phaseLatencyMs } from "../../store/base/deadline.ts";
+import { deadlineExceededError, phaseLatencyMs } from "../../store/base/context.ts";
 import { instanceRegister } from "../../store/base/instance-register.ts";
 import { keyPrefix } from "../../store/kv/list.ts";
 import { delayLimitMs } from "../../store/txn/priorities.ts";

@@ -1,4 +1,4 @@
-import { administrator, anyUser } from "../../store/auth/required-permissions.ts";
+import { administrator, anyUser } from "../../store/auth/context.ts";
 import type { SettingsChange } from "../../cluster/autopilot/settings.ts";
 import type { AutopilotStatus } from "../../cluster/autopilot/status.ts";
 import type { Operation, Service } from "../operation.ts";

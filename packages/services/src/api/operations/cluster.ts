@@ -6,12 +6,18 @@ import type {
   MemberReceived,
 } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { administrator, anyUser } from "../../store/auth/required-permissions.ts";
-import { deadlineOf } from "../../store/base/deadline.ts";
+import { administrator, anyUser } from "../../store/auth/context.ts";
+import { deadlineOf } from "../../store/base/context.ts";
 import { invalidArgument } from "../../store/base/error.ts";
-import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
+import {
+  type MembershipChange,
+  changeMembers,
+  listWireStandbys,
+  rejectForbiddenPromotion,
+  runningChange,
+  unregisterStandby,
+} from "../../cluster/membership.ts";
 import { type WireMember, headerOf, toWireMembers, describeMembers, membershipOf } from "../../cluster/header.ts";
-import { rejectForbiddenPromotion, unregisterStandby, listWireStandbys } from "../../cluster/standbys.ts";
 import { previewChange } from "../../cluster/change-preview.ts";
 import { currentHealth } from "../../cluster/health/checks.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";

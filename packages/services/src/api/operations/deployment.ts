@@ -1,7 +1,7 @@
 import { stageMsMax } from "../../actors/transitions/machine-code.ts";
 import { type MachineVersion, versionsOf } from "../../cluster/health/condition.ts";
 import type { RequestContext } from "../../assembly/services.ts";
-import { administrator, anyUser, everything } from "../../store/auth/required-permissions.ts";
+import { administrator, anyUser, everything } from "../../store/auth/context.ts";
 import { deploy, rollBack, type DeployResult } from "../../actors/deployment/deploy.ts";
 import { type Deployments, hashOfBundle, readStored } from "../../actors/deployment/store.ts";
 import { checkText } from "../../store/kv/kv.ts";

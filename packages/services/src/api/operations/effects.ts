@@ -1,7 +1,7 @@
 import type { Json } from "@quorate/machine";
 import { cutText } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { machinePermission } from "../../store/auth/required-permissions.ts";
+import { machinePermission } from "../../store/auth/context.ts";
 import { invalidArgument } from "../../store/base/error.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
 import { parseOutput } from "../../actors/effects/output.ts";

@@ -1,4 +1,4 @@
-import { anyUser, machinePermission } from "../../store/auth/required-permissions.ts";
+import { anyUser, machinePermission } from "../../store/auth/context.ts";
 import type { Right } from "../../store/auth/rights.ts";
 import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
 import type { WorkKind } from "../../actors/transitions/work-counters.ts";

@@ -2,7 +2,7 @@ import { type InstanceDescription, describeInstance, readHistory } from "../../a
 import { type InstanceQuery, type ListedInstance, listInstances } from "../../actors/repair/list-instances.ts";
 import * as repairs from "../../actors/repair/repair.ts";
 import type { RequestContext } from "../../assembly/services.ts";
-import { machinePermission } from "../../store/auth/required-permissions.ts";
+import { machinePermission } from "../../store/auth/context.ts";
 import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type WireWork, toWireWork } from "./machines.ts";

@@ -1,12 +1,12 @@
 import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import type { RequestContext } from "../../assembly/services.ts";
-import { anyUser, keyPermission, machinePermission, rangePermission } from "../../store/auth/required-permissions.ts";
+import { anyUser, keyPermission, machinePermission, rangePermission } from "../../store/auth/context.ts";
 import type { RequiredPermission } from "../../store/auth/rights.ts";
 import { type WriteResult, getKey, registerOfKey } from "../../store/kv/kv.ts";
 import { listKeys } from "../../store/kv/list.ts";
-import { listKeysWithTtl } from "../../store/leases/list-with-ttl.ts";
-import { readKeys } from "../../store/txn/read-keys.ts";
+import { listKeysWithTtl } from "../../store/leases/lease.ts";
+import { readKeys } from "../../store/txn/txn.ts";
 import * as writes from "../../store/writes/write.ts";
 import type { Call, Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";

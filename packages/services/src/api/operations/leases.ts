@@ -1,5 +1,5 @@
 import type { LeasePutRequestReceived } from "@quorate/protos/codecs";
-import { administrator, anyUser, anyWriter } from "../../store/auth/required-permissions.ts";
+import { administrator, anyUser, anyWriter } from "../../store/auth/context.ts";
 import {
   type LeaseStatus,
   grantLease,

@@ -1,7 +1,6 @@
 import type { RequestContext, Services } from "../../assembly/services.ts";
-import { requirePermission } from "../../store/auth/context.ts";
-import { keyPermission } from "../../store/auth/required-permissions.ts";
-import { requestDeadline } from "../../store/base/deadline.ts";
+import { keyPermission, requirePermission } from "../../store/auth/context.ts";
+import { requestDeadline } from "../../store/base/context.ts";
 import { grantLease, revokeLease } from "../../store/leases/lease.ts";
 import {
   type Holder,

@@ -1,8 +1,8 @@
 import { replacementsOf } from "../../actors/transitions/replacement.ts";
 import { type NamedAlarm, parseTag } from "../../actors/transitions/tag.ts";
-import { machinePermission, rangePermission } from "../../store/auth/required-permissions.ts";
+import { machinePermission, rangePermission } from "../../store/auth/context.ts";
 import * as machines from "../../actors/instances/execute.ts";
-import { type StateEntry, listStates as listInstances } from "../../actors/instances/list-states.ts";
+import { type StateEntry, listStates as listInstances } from "../../actors/instances/execute.ts";
 import { readPendingWork, type PendingWork } from "../../actors/instances/pending-work.ts";
 import { executeTransition, removeState } from "../../actors/instances/write.ts";
 import { instanceRegister } from "../../store/base/instance-register.ts";

@@ -1,6 +1,6 @@
 import { withTimeout } from "@quorate/primitives";
 import { OperationError } from "@quorate/replica";
-import { administrator, anyUser, keyPermission, machinePermission } from "../../store/auth/required-permissions.ts";
+import { administrator, anyUser, keyPermission, machinePermission } from "../../store/auth/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import { checkHealth } from "../../cluster/health/checks.ts";
 import { readyMsMax } from "../../cluster/health/readiness.ts";

@@ -2,7 +2,7 @@ import { messageOf } from "@quorate/primitives";
 import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Credentials } from "../../store/auth/caller.ts";
 import type { CallEvents, ClientCall, Ending, NodeConnection } from "../../cluster/standby/port.ts";
-import { toWireError } from "../failure.ts";
+import { toWireError } from "../operation.ts";
 import type { Method, RpcCall, RpcServer } from "./server.ts";
 
 /** Has the shape of `Connection` in `@quorate/client/local`. */

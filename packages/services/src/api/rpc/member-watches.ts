@@ -1,8 +1,7 @@
 import type { services as definitions } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../../assembly/services.ts";
 import { currentMembership, describeMembers, headerOf, requireMembership } from "../../cluster/header.ts";
-import { requirePermission } from "../../store/auth/context.ts";
-import { anyUser } from "../../store/auth/required-permissions.ts";
+import { anyUser, requirePermission } from "../../store/auth/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import type { ResponseOf, Stream, StreamOperation } from "../operation.ts";
 import { headerIfReady } from "./header.ts";

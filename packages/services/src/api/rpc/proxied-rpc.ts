@@ -4,8 +4,7 @@ import { smallBytes } from "../../store/base/byte-budget.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import type { ProxiedRequest } from "../../cluster/standby/voter-proxy.ts";
 import type { Downstream } from "../../cluster/standby/stream.ts";
-import { malformedError } from "../failure.ts";
-import type { AccessRule, Operation, Stream } from "../operation.ts";
+import { type AccessRule, type Operation, type Stream, malformedError } from "../operation.ts";
 import type { ReceivedOperation } from "../proxied.ts";
 
 // Proxies gRPC calls to a voter. A call is sent as its own protobuf message (G2).

@@ -8,13 +8,18 @@ import {
 } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../../assembly/services.ts";
 import type { Credentials } from "../../store/auth/caller.ts";
-import { withCaller } from "../../store/auth/context.ts";
-import { anyUser } from "../../store/auth/required-permissions.ts";
-import { deadlineOf } from "../../store/base/deadline.ts";
+import { anyUser, withCaller } from "../../store/auth/context.ts";
+import { deadlineOf } from "../../store/base/context.ts";
 import { headerOf } from "../../cluster/header.ts";
 import { requireCluster } from "../expected-cluster.ts";
-import { malformedError } from "../failure.ts";
-import type { AccessRule, Call, Operation, Stream, StreamOperation } from "../operation.ts";
+import {
+  type AccessRule,
+  type Call,
+  type Operation,
+  type Stream,
+  type StreamOperation,
+  malformedError,
+} from "../operation.ts";
 import { Auth } from "../operations/auth.ts";
 import { Autopilot } from "../operations/autopilot.ts";
 import { Cluster } from "../operations/cluster.ts";

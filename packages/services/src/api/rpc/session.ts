@@ -6,11 +6,10 @@ import {
   splitRequests,
 } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { timeoutOf } from "../../store/base/deadline.ts";
+import { timeoutOf } from "../../store/base/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import { isPriorityCall } from "../../store/base/priority.ts";
-import { malformedError, toWireError } from "../failure.ts";
-import type { Stream } from "../operation.ts";
+import { type Stream, malformedError, toWireError } from "../operation.ts";
 import { operationFor, requestSizeOf } from "../operations/session.ts";
 import { type PendingCall, type Pipeline, invalidRequestOperation } from "../pipeline.ts";
 import { SessionResponses } from "./session-responses.ts";

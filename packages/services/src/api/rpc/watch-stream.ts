@@ -11,8 +11,7 @@ import { smallBytes } from "../../store/base/byte-budget.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { startAuthorizedWatch } from "../watch.ts";
 import type { Subscription, WatchNotification } from "../../store/watch/watch.ts";
-import { toWireError, malformedError } from "../failure.ts";
-import type { Stream } from "../operation.ts";
+import { type Stream, malformedError, toWireError } from "../operation.ts";
 import { headerIfReady } from "./header.ts";
 
 /** A message is sent once it reaches about this size, so it exceeds it by at most one large value. */

@@ -2,8 +2,7 @@ import { type Candidate, type Member, type SurveyReport, membersOf } from "@quor
 import { withTimeout } from "@quorate/primitives";
 import { defaultReplicaLimits } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { decodeJson, encodeJson, encodeTagged } from "../../store/base/commands.ts";
-import { peerProtocol } from "../../store/base/peer-protocols.ts";
+import { decodeJson, encodeJson, encodeTagged, peerProtocol } from "../../store/base/commands.ts";
 import { type ConditionContext, type NodeCondition, conditionOf } from "./condition.ts";
 import { type RequiredMachine, canRun } from "./required-machines.ts";
 

@@ -1,5 +1,5 @@
 import type { BaseContext } from "../base/context.ts";
-import { askOtherVoters, peerProtocol } from "../base/peer-protocols.ts";
+import { askOtherVoters, peerProtocol } from "../base/commands.ts";
 import type { AuthContext } from "./context.ts";
 
 const usersChanged = Uint8Array.of(peerProtocol.usersChanged);

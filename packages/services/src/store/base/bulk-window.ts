@@ -1,6 +1,6 @@
 import type { Clock } from "@quorate/replica";
 import { ByteBudget, smallBytes } from "./byte-budget.ts";
-import { deadlineExceededError } from "./deadline.ts";
+import { deadlineExceededError } from "./context.ts";
 import { ServiceError } from "./error.ts";
 
 const mebibyte = 1024 * 1024;

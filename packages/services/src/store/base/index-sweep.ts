@@ -1,7 +1,6 @@
 import { Timer, backoffMs } from "@quorate/primitives";
 import type { IndexEntry } from "@quorate/replica";
-import type { BaseContext } from "./context.ts";
-import { localIndex, pageEntriesMax } from "./local-index.ts";
+import { type BaseContext, localIndex, pageEntriesMax } from "./context.ts";
 import { Scheduler, failureRetryMs } from "./scheduler.ts";
 import type { TaskErrors } from "./task-errors.ts";
 

@@ -9,11 +9,10 @@ import {
   type Replica,
   type WriteSubscription,
 } from "@quorate/replica";
-import type { CommandHandlers } from "./commands.ts";
+import type { CommandHandlers, PeerProtocol } from "./commands.ts";
 import type { BaseContext, Logger } from "./context.ts";
 import { DeadlineTimer } from "./deadline-timer.ts";
 import { ServiceError } from "./error.ts";
-import type { PeerProtocol } from "./peer-protocols.ts";
 
 /**
  * What the store, the cluster and the actors each contribute to a node. `Context` is what the layer needs from the

@@ -1,9 +1,7 @@
 import { Semaphore } from "@quorate/primitives";
 import type { Current } from "@quorate/replica";
 import { ByteBudget, smallBytes } from "./byte-budget.ts";
-import type { BaseContext } from "./context.ts";
-import { requestDeadline } from "./deadline.ts";
-import { awaitLocalRead, localIndex } from "./local-index.ts";
+import { type BaseContext, awaitLocalRead, localIndex, requestDeadline } from "./context.ts";
 
 /** The replica would reject further operations anyway. */
 const waitingMax = 10_000;

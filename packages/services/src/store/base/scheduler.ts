@@ -214,8 +214,7 @@ export class Scheduler {
   }
 
   #takeoverQueueFor(rank: number): Queue {
-    const queue = getOrInsert(this.#awaitingTakeover, rank, () => new Heap());
-    return queue;
+    return getOrInsert(this.#awaitingTakeover, rank, () => new Heap());
   }
 
   /** Takes over the tasks that the `rank` members before this one have not completed in time. Returns when to continue. */

@@ -1,16 +1,17 @@
+import { createHash } from "node:crypto";
 import { type Change, type Current, withPrefix } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
-import { requestDeadline } from "../base/deadline.ts";
-import { ttlTag } from "../kv/ttl.ts";
 import {
   type StoreCluster,
   type StoreNode,
   startRoutedStoreCluster,
   startStoreCluster,
 } from "../../testing/store-nodes.test-support.ts";
+import { requestDeadline } from "../base/context.ts";
+import { ttlTag } from "../kv/ttl.ts";
 import { put } from "../writes/write.ts";
 import { type Lease, encodeContent, leasePrefix, parseLease } from "./content.ts";
-import { createExpiredDeleter } from "./delete-expired.ts";
+import { createExpiredDeleter, createExpiryRanker } from "./delete-expired.ts";
 import { grantLease, renewLease } from "./lease.ts";
 
 const names = ["n1", "n2", "n3"] as const;
@@ -138,4 +139,16 @@ describe("R24: registers that expire together", () => {
     expect(transact.mock.settledResults[0]).toMatchObject({ type: "rejected", value: { reason: "OVERLOADED" } });
     expect(await registersOf(expiring, recordPrefix)).toEqual([]);
   });
+});
+
+it("voters expire a lease in the order of the SHA-256 of its register and their store id", async () => {
+  const { nodes } = await startRoutedStoreCluster();
+  for (let index = 0; index < 20; index++) {
+    const register = leasePrefix + index;
+    const hashes = nodes.map((node) =>
+      createHash("sha256").update(`${register} ${node.replica().status().store}`).digest("hex"),
+    );
+    const expected = hashes.map((hash) => hashes.toSorted().indexOf(hash));
+    expect(nodes.map((node) => createExpiryRanker(node)(register))).toEqual(expected);
+  }
 });

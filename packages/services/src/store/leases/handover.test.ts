@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { silentLog } from "../../testing/platform.test-support.ts";
 import { type StoreCluster, startStoreCluster } from "../../testing/store-nodes.test-support.ts";
-import { localIndex } from "../base/local-index.ts";
+import { localIndex } from "../base/context.ts";
 import { deadlineOf, expectExpiry, write } from "./keys.test-support.ts";
 import { grantLease } from "./lease.ts";
 

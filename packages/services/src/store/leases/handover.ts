@@ -2,11 +2,9 @@ import { type ProposedChange, findMember, storesIn, votersIn } from "@quorate/me
 import { messageOf } from "@quorate/primitives";
 import type { IndexEntry, IndexQuery } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { decodeJson, encodeJson, encodeTagged } from "../base/commands.ts";
-import { requestDeadline } from "../base/deadline.ts";
+import { decodeJson, encodeJson, encodeTagged, peerProtocol } from "../base/commands.ts";
+import { awaitLocalRead, localIndex, requestDeadline } from "../base/context.ts";
 import { startupEntry } from "../base/layer.ts";
-import { awaitLocalRead, localIndex } from "../base/local-index.ts";
-import { peerProtocol } from "../base/peer-protocols.ts";
 import { isTrackedInMemory } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
 import { ttlQueue } from "./ttl-expiry.ts";

@@ -7,8 +7,7 @@ import { type StoreNode, startStoreCluster } from "../../testing/store-nodes.tes
 import { type Put, remove, runTxn } from "../writes/write.ts";
 import { leasePrefix } from "./content.ts";
 import { deadlineOf, expectExpiry, read, write } from "./keys.test-support.ts";
-import { grantLease, revokeLease } from "./lease.ts";
-import { listKeysWithTtl } from "./list-with-ttl.ts";
+import { grantLease, listKeysWithTtl, revokeLease } from "./lease.ts";
 
 const names = ["n1", "n2", "n3"] as const;
 const ttlMs = 5_000;

@@ -1,5 +1,4 @@
-import { keyPermission } from "../auth/required-permissions.ts";
-import { requirePermission, type AuthContext } from "../auth/context.ts";
+import { type AuthContext, keyPermission, requirePermission } from "../auth/context.ts";
 import { ForwardedCaller } from "../auth/forwarded-caller.ts";
 import { type Rights, type Span, coversPrefix, covers } from "../auth/rights.ts";
 import { ServiceError } from "../base/error.ts";

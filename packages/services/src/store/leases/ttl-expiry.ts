@@ -1,8 +1,6 @@
 import type { IndexEntry, IndexItem, Indexer, LocalIndex } from "@quorate/replica";
-import type { BaseContext } from "../base/context.ts";
-import { requestDeadline } from "../base/deadline.ts";
+import { type BaseContext, type IndexSource, requestDeadline } from "../base/context.ts";
 import { DueQueue } from "../base/due-queue.ts";
-import type { IndexSource } from "../base/local-index.ts";
 import { failureRetryMs } from "../base/scheduler.ts";
 import type { Countdown } from "./countdown.ts";
 import type { LeaseExpiry, LeaseExpiryOptions } from "./expiry.ts";

@@ -3,7 +3,7 @@ import { noCredentials, toStoredToken } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { withCaller } from "../auth/context.ts";
 import { updateUsers } from "../auth/update-users.ts";
-import { requestDeadline } from "../base/deadline.ts";
+import { requestDeadline } from "../base/context.ts";
 import { lockPrefix } from "../leases/content.ts";
 import { grantLease, readLeaseStatus, renewLease, revokeLease } from "../leases/lease.ts";
 import { type StoreNode, startRoutedStoreCluster } from "../../testing/store-nodes.test-support.ts";

@@ -1,5 +1,5 @@
 import { type Contents, OperationError, type Resolution } from "@quorate/replica";
-import { requestDeadline } from "../base/deadline.ts";
+import { requestDeadline } from "../base/context.ts";
 import { type Lease, parseLease } from "../leases/content.ts";
 import { registerOfLease } from "../leases/lease.ts";
 import type { LeaseContext } from "../leases/permissions.ts";

@@ -1,4 +1,4 @@
-import { requestDeadline } from "../base/deadline.ts";
+import { requestDeadline } from "../base/context.ts";
 import { type Lease, type Lock, type QueueEntry, belongsToGrant, parseLock } from "../leases/content.ts";
 import { readTokenFloor } from "./fencing-tokens.ts";
 import { readLease, shortId } from "../leases/lease.ts";

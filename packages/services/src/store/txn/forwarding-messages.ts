@@ -9,8 +9,7 @@ import {
   writeResponse,
 } from "@quorate/protos/codecs";
 import type { KeySharing } from "@quorate/replica";
-import { decodeJson, encodeJson } from "../base/commands.ts";
-import { peerProtocol } from "../base/peer-protocols.ts";
+import { decodeJson, encodeJson, peerProtocol } from "../base/commands.ts";
 import { keepsExpiry } from "./plan.ts";
 import type { Slot } from "./forwarding-session.ts";
 

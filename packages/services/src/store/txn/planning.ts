@@ -2,15 +2,17 @@ import { getOrInsert } from "@quorate/primitives";
 import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
-import { invalidArgument } from "../base/error.ts";
 import { clusterSupports } from "../base/context.ts";
+import { invalidArgument } from "../base/error.ts";
+import type { Tracing } from "../base/tracing.ts";
+import { checkText, registerOfKey, validateAndCopyValue } from "../kv/kv.ts";
 import { keptTagOf } from "../kv/ttl.ts";
-import { checkText, validateAndCopyValue, registerOfKey } from "../kv/kv.ts";
-import { type Expiry, pruneLease, resolveExpiry, leaseFullError } from "../leases/attach.ts";
-import type { TxnContext } from "./context.ts";
+import { type Expiry, leaseFullError, pruneLease, resolveExpiry } from "../leases/attach.ts";
+import type { LeaseContext } from "../leases/permissions.ts";
 import {
   type Comparison,
   type InstanceStep,
+  type InstanceSteps,
   type Operation,
   type Plan,
   type StepOutcome,
@@ -18,6 +20,16 @@ import {
   keepsExpiry,
   revisionAndVersionOf,
 } from "./plan.ts";
+import type { RetryPriorities } from "./priorities.ts";
+import type { Router } from "./router.ts";
+
+/** The dependencies of transactions. */
+export interface TxnContext extends LeaseContext {
+  readonly router: Router;
+  readonly priorities: RetryPriorities;
+  readonly instanceSteps: InstanceSteps;
+  readonly tracing?: Tracing | undefined;
+}
 
 /** The maximum number of comparisons, and of operations in each list. */
 const partsMax = 128;

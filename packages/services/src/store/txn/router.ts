@@ -2,8 +2,7 @@ import { unknownOutcomeAdvice } from "@quorate/primitives";
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { OperationError, placementTuning } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import type { BaseContext } from "../base/context.ts";
-import { phaseLatencyMs } from "../base/deadline.ts";
+import { type BaseContext, phaseLatencyMs } from "../base/context.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import {

@@ -1,7 +1,7 @@
 import { hangMs } from "@quorate/harness/wait";
 import { type Txn, type TxnStep, readTxnDocument } from "@quorate/protos/codecs";
 import { getKey, putKey } from "../kv/kv.ts";
-import type { TxnContext } from "./context.ts";
+import type { TxnContext } from "./planning.ts";
 import { transact } from "./txn.ts";
 
 /** Returns functions that run transaction documents on a node, and that write and read keys as text. */

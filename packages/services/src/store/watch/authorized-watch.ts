@@ -1,6 +1,6 @@
 import { instancePrefix } from "../base/instance-register.ts";
 import { hashOf, system } from "../auth/caller.ts";
-import { keyPermission, machinePermission, rangePermission } from "../auth/required-permissions.ts";
+import { keyPermission, machinePermission, rangePermission } from "../auth/context.ts";
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
 import type { BeginWatch, Subscription, WatchContext, WatchNotification, WatchRequest } from "./watch.ts";
 

@@ -13,7 +13,7 @@ import { type Expiry, type NoExpiry, isNoExpiry } from "../leases/attach.ts";
 import { checkTtl } from "../leases/lease.ts";
 import { isRestricted } from "../leases/permissions.ts";
 import { type PendingPut, type PutBatch, putWithLease } from "../leases/put.ts";
-import type { TxnContext } from "../txn/context.ts";
+import type { TxnContext } from "../txn/planning.ts";
 import { type TxnResult, transact } from "../txn/txn.ts";
 
 // The entry points of writes to keys. Each accepts any combination of options and picks the cheapest way to apply them.

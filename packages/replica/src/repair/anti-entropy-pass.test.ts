@@ -2,7 +2,7 @@ import { type Register, zeroBallot } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { ballotOf } from "../test-support/acceptor.test-support.ts";
 import { emptyEnvelope, encodeEnvelope } from "../encoding/envelope.ts";
-import { findMissingRegisters } from "./difference.ts";
+import { findMissingRegisters } from "./anti-entropy-pass.ts";
 
 const live = Uint8Array.of(1);
 const tombstone = encodeEnvelope({ ...emptyEnvelope, ballot: ballotOf(9) });

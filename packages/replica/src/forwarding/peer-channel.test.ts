@@ -1,7 +1,7 @@
 import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it, vi } from "vitest";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { PeerChannelSender, type PeerChannelSenderOptions } from "./peer-channel-sender.ts";
+import { PeerChannelSender, type PeerChannelSenderOptions } from "./peer-channel.ts";
 import { Peers } from "../peers/peers.ts";
 
 type StoreId = PeerChannelSenderOptions["self"];
