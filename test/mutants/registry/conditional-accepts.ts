@@ -190,7 +190,7 @@ export const conditionalAccepts: readonly Mutant[] = [
     rewrites: [
       {
         file: `${replica}/peers/phases.ts`,
-        from: "now - (this.#peers.lastFrameAtMs(store) ?? 0) < roundMs",
+        from: "now - (this.#options.peers.lastFrameAtMs(store) ?? 0) < roundMs",
         to: "true",
       },
     ],
