@@ -9,7 +9,7 @@ import {
   prepareVerdict,
   zeroBallot,
 } from "@quorate/synod";
-import { type MultiKeyCore, productionCore } from "./system.ts";
+import { type MultiKeyCore, productionCore } from "./core.ts";
 import { type Store, backUpFrom, isResident, repairKey, restartStore, stepStore, withoutConditions } from "./store.ts";
 
 // Each of these implementations breaks one rule, so model checking must find a violation.

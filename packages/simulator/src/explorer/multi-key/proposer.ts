@@ -25,7 +25,7 @@ import {
   prepareAllVerdict,
   zeroBallot,
 } from "@quorate/synod";
-import type { MultiKeyCore } from "./system.ts";
+import type { MultiKeyCore } from "./core.ts";
 import { type Outcome, appendEntry, logOf } from "./history.ts";
 import { type Request, epoch, quorum } from "./store.ts";
 

@@ -1,7 +1,7 @@
 import { getOrInsert } from "@quorate/primitives";
 import type { ResponseBody } from "@quorate/replica/steps";
 import { type Answer, type StoreId, isQuorum } from "@quorate/synod";
-import type { MultiKeyCore } from "./system.ts";
+import type { MultiKeyCore } from "./core.ts";
 import { type History, type Logs, type Outcome, commitLogs, logOf, observeLogs, reportOutcome } from "./history.ts";
 import { type Proposer, type ProposerStep, handleReplies, normalize, startTask, timeOut } from "./proposer.ts";
 import { type Part, Shapes, memoize } from "./shapes.ts";

@@ -2,10 +2,11 @@ import { describe, expect, it } from "vitest";
 import { directed } from "../system.ts";
 import { explore } from "../explore.ts";
 import { multiKeyScopes } from "../scopes/multi-key.ts";
+import type { MultiKeyCore } from "./core.ts";
 import * as faulty from "./faulty-cores.test-support.ts";
 import { idsOf } from "./history.ts";
 import type { MultiKeyState } from "./state.ts";
-import { type MultiKeyCore, multiKeySystem } from "./system.ts";
+import { multiKeySystem } from "./system.ts";
 
 const bounds = { statesMax: 100_000, depthMax: 1_000 };
 

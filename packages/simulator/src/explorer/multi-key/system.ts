@@ -1,6 +1,6 @@
-import { applyOperations, checkProposal } from "@quorate/replica/steps";
-import { commitVerdict, majority, planRecovery, prepareVerdict, unreachable } from "@quorate/synod";
+import { majority, unreachable } from "@quorate/synod";
 import type { Emit, Label, System } from "../system.ts";
+import { type MultiKeyCore, productionCore } from "./core.ts";
 import { idsOf, logOf } from "./history.ts";
 import { type Operation, type Proposer, needOf, normalize } from "./proposer.ts";
 import type { Part } from "./shapes.ts";
@@ -14,17 +14,7 @@ import {
   newCounters,
 } from "./state.ts";
 import { type Checked, type InternedStep, type Steps, createSteps, hasQuorum, isAccept } from "./steps.ts";
-import {
-  type Request,
-  type Store,
-  backUpFrom,
-  createStore,
-  repairKey,
-  restartStore,
-  stepStore,
-  storeIds,
-  withoutConditions,
-} from "./store.ts";
+import { type Request, type Store, createStore, stepStore, storeIds, withoutConditions } from "./store.ts";
 
 /** The proposers and faults to explore, on three stores. */
 export interface MultiKeyScope {
@@ -321,28 +311,3 @@ function describeRequest(request: Request): string {
 function describeValue(key: string, value: Uint8Array | undefined): string {
   return `${key}=[${idsOf(logOf(value)).join()}]`;
 }
-
-/** The functions that tests replace with faulty versions, to verify that a scope detects them. */
-export interface MultiKeyCore {
-  readonly stepStore: typeof stepStore;
-  readonly restartStore: typeof restartStore;
-  readonly repairKey: typeof repairKey;
-  readonly backUpFrom: typeof backUpFrom;
-  readonly prepareVerdict: typeof prepareVerdict;
-  readonly commitVerdict: typeof commitVerdict;
-  readonly planRecovery: typeof planRecovery;
-  readonly checkProposal: typeof checkProposal;
-  readonly applyOperations: typeof applyOperations;
-}
-
-export const productionCore: MultiKeyCore = {
-  stepStore,
-  restartStore,
-  repairKey,
-  backUpFrom,
-  prepareVerdict,
-  commitVerdict,
-  planRecovery,
-  checkProposal,
-  applyOperations,
-};
