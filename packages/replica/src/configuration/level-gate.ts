@@ -63,7 +63,7 @@ export class LevelGate {
       configuration?.kind === "joint"
         ? "when its membership change has ended, which needs a majority of the members"
         : "when a majority of the members is reachable and has disk space";
-    const detail = `writes require format level ${oldestServedLevel}, but the cluster has level ${level}; it raises the level by itself ${when}`;
+    const detail = `writes and transactions require format level ${oldestServedLevel}, but the cluster has level ${level}; it raises the level by itself ${when}`;
     return notAppliedError("NO_QUORUM", detail);
   }
 }

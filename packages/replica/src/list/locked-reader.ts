@@ -1,5 +1,5 @@
 import type { Current } from "../api/change.ts";
-import type { Contents, Transform } from "../api/transaction.ts";
+import type { Contents, TransactOptions, Transform } from "../api/transaction.ts";
 
 export interface LockedReaderOptions {
   readonly transactions: {
@@ -7,8 +7,7 @@ export interface LockedReaderOptions {
       keys: readonly string[],
       transform: Transform<Contents>,
       deadline: number,
-      onKey: undefined,
-      shouldYield?: () => boolean,
+      options: Pick<TransactOptions, "shouldYield">,
     ): Promise<Contents>;
   };
   readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
@@ -23,6 +22,6 @@ export function createLockedReader({
     const [firstKey, ...others] = keys;
     if (firstKey !== undefined && others.length === 0)
       return new Map([[firstKey, await reader.read(firstKey, deadline)]]);
-    return await transactions.run(keys, (output) => ({ writes: new Map(), output }), deadline, undefined, shouldYield);
+    return await transactions.run(keys, (output) => ({ writes: new Map(), output }), deadline, { shouldYield });
   };
 }

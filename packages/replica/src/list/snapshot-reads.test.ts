@@ -21,7 +21,7 @@ interface Row {
  * Creates a fake replica in which each list returns the next state, repeating the last one. A transaction reads
  * `locked`.
  */
-function createFixture(states: readonly (readonly Row[])[], locked?: readonly Row[]) {
+function createFixture(states: readonly (readonly Row[])[], locked: readonly Row[] = []) {
   const times = { deletions: 0, epoch: 1, role: "voter" as string | undefined };
   const between: (() => void)[] = [];
   const queries: ListQuery[] = [];
@@ -50,7 +50,6 @@ function createFixture(states: readonly (readonly Row[])[], locked?: readonly Ro
   };
   const locks: (readonly string[])[] = [];
   const readLocked = async (keys: readonly string[]) => {
-    if (locked === undefined) return undefined;
     locks.push(keys);
     return new Map(locked.filter(({ key }) => keys.includes(key)).map((row) => [row.key, toListedKey(row).current]));
   };
@@ -81,23 +80,25 @@ const ab = [
   { key: "b", revision: 1 },
 ];
 
+/** More keys than a transaction locks, so that a range in which they change is read in two passes. */
+const manyKeys = (row: Omit<Row, "key">): Row[] =>
+  Array.from({ length: 129 }, (_, n) => ({ ...row, key: `c${100 + n}` }));
+const wideQuery = { ...query, entriesMax: 1_000 };
+
 describe("snapshot read of a range (R21)", () => {
   it("retries until two consecutive scans agree", async () => {
-    const moved = [
-      { key: "a", revision: 2 },
-      { key: "b", revision: 1 },
-    ];
-    const { snapshots, queries } = createFixture([ab, moved, moved, moved]);
-    const { entries, next } = await snapshots.list(query, 9);
-    expect([entries.map(({ key, current }) => `${key} ${current.revision}`), next]).toEqual([
-      ["a r2", "b r1"],
-      undefined,
-    ]);
+    const moved = manyKeys({ revision: 2 });
+    const { snapshots, queries } = createFixture([manyKeys({ revision: 1 }), moved, moved, moved]);
+    const { entries, next } = await snapshots.list(wideQuery, 9);
+    expect([entries.map(({ current }) => current.revision), next]).toEqual([moved.map(() => "r2"), undefined]);
     expect(queries).toHaveLength(4);
   });
 
   it("retries if a tombstone's revision changed or is unknown", async () => {
-    const withTombstone = (revision?: number) => [...ab, { key: "c", isDeleted: true, ...(revision && { revision }) }];
+    const withTombstone = (revision?: number) => [
+      ...ab,
+      ...manyKeys({ isDeleted: true, ...(revision && { revision }) }),
+    ];
     const { snapshots, queries } = createFixture([
       withTombstone(3),
       withTombstone(5),
@@ -106,7 +107,7 @@ describe("snapshot read of a range (R21)", () => {
       withTombstone(5),
       withTombstone(5),
     ]);
-    await snapshots.list(query, 9);
+    await snapshots.list(wideQuery, 9);
     expect(queries).toHaveLength(6);
   });
 
@@ -131,13 +132,10 @@ describe("snapshot read of a range (R21)", () => {
   });
 
   it("fails with RANGE_CHANGED if the keys keep changing", async () => {
-    const states = Array.from({ length: 50 }, (_, revision) => [{ key: "a", revision }]);
-    await expect(createFixture(states).snapshots.list(query, 9)).rejects.toMatchObject({
+    const states = Array.from({ length: 50 }, (_, revision) => manyKeys({ revision }));
+    await expect(createFixture(states).snapshots.list(wideQuery, 9)).rejects.toMatchObject({
       reason: "RANGE_CHANGED",
       outcome: "not-applied",
-    });
-    await expect(createFixture(states).snapshots.readKeys(["a"], 1e6, 9)).rejects.toMatchObject({
-      reason: "RANGE_CHANGED",
     });
   });
 
