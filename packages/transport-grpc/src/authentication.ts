@@ -15,8 +15,11 @@ export interface PeerCaller {
 
 /** Authenticates peer streams. The transport does not interpret credentials itself. */
 export interface PeerAuthentication {
-  /** Returns the credential to send with each outgoing stream. It must be printable ASCII. */
-  credential(): string | undefined;
+  /**
+   * Returns the credential to send with a stream to `address`, or without an address the current one. It must be
+   * printable ASCII.
+   */
+  credential(address?: string): string | undefined;
   /**
    * Returns the reason to reject a caller, or undefined to accept it. Called when a stream opens, and again by
    * `reauthenticate`.

@@ -56,7 +56,7 @@ export class PeerStream implements FrameSink {
     this.#credentials = new PeerCredentials(placeOf(address), encrypt);
     this.#client = new Client(targetOf(address), this.#credentials, channelOptions(limits));
     const { path, requestSerialize, responseDeserialize } = exchangeMethod;
-    const hello = withCredential(handshakeMetadataOf(identity()), authentication?.credential());
+    const hello = withCredential(handshakeMetadataOf(identity()), authentication?.credential(address));
     const stream = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, hello);
     this.#stream = stream;
     this.#cancelHandshake = clock.after(timeoutMs, () => {

@@ -133,6 +133,22 @@ it("PeerAuthenticator lets only a member's stream outlast a key, and none outlas
   expect(authenticator.isTrustedAt("http://elsewhere", store)).toBe(false);
 });
 
+it("PeerAuthenticator withholds a new key from a removed node that its configuration still lists", () => {
+  const { access, status, authenticator } = createAuthenticator("member", "ours");
+  const members = ["n2", "n3"].map((node) => ({ node, store: node as StoreId, address: `http://${node}` }));
+  const holders = { epoch: 5, directoryVersion: 0, stores: ["n2"] };
+  const peerKeys = { cluster: "ours", current: "b", previous: ["a"], holders };
+  access.heardOf({ payload: encodeUsers({ ...enabled, peerKeys }), version: 1 }, 0);
+  const credentialsAt = (epoch: number) => {
+    Object.assign(status, { configuration: { kind: "stable", epoch, members } });
+    return members.map(({ address }) => authenticator.credential(address));
+  };
+  expect(credentialsAt(3)).toEqual(["b,a", undefined]);
+  expect(authenticator.isTrustedAt("http://n3", "n3" as StoreId)).toBe(false);
+  // A member that joined after the holders were recorded needs the key.
+  expect(credentialsAt(6)).toEqual(["b,a", "b,a"]);
+});
+
 it("a joining node adopts a received peer key only for the sender's cluster, and a voter adopts none", () => {
   const joining = createAuthenticator("blank", undefined);
   const { access, status, authenticator, accepts: isAccepted, offer: offerKeys } = joining;

@@ -50,9 +50,10 @@ export class PeerAuthenticator implements PeerAuthentication {
     });
   }
 
-  credential(): string | undefined {
+  credential(address?: string): string | undefined {
     const keys = this.#ownKeys;
-    return keys && encodePeerKeys(keys);
+    const isRemoved = this.#members.some((member) => member.address === address && this.#hasLeft(member));
+    return keys === undefined || isRemoved ? undefined : encodePeerKeys(keys);
   }
 
   refusalOf(caller: PeerCaller): string | undefined {
@@ -89,12 +90,21 @@ export class PeerAuthenticator implements PeerAuthentication {
   mayRenew({ credential }: PeerCaller, store: StoreId): boolean {
     const current = this.#ownKeys?.current;
     if (current === undefined || presentsKey(credential, current)) return false;
-    const isMember = this.#members.some((member) => member.store === store);
+    const isMember = this.#members.some((member) => member.store === store && !this.#hasLeft(member));
     return isMember && this.#replacedKeys.some((key) => presentsKey(credential, key));
   }
 
   isTrustedAt(address: string, store: StoreId): boolean {
-    return this.#members.some((member) => member.store === store && member.address === address);
+    return this.#members.some(
+      (member) => member.store === store && member.address === address && !this.#hasLeft(member),
+    );
+  }
+
+  /** A node that was cut off can learn a new key before it learns of the removal that caused it. */
+  #hasLeft({ store }: Member): boolean {
+    const holders = this.#options.access.userIndex.users.peerKeys?.holders;
+    const epoch = this.#options.status()?.configuration?.epoch ?? 0;
+    return holders !== undefined && holders.epoch > epoch && !holders.stores.includes(store);
   }
 
   get #members(): readonly Member[] {
