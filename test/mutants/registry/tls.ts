@@ -99,6 +99,13 @@ export const tls: readonly Mutant[] = [
     killer: byTest(peerRules, "lets only a member's stream outlast a key"),
   },
   {
+    name: "new-key-sent-to-removed-node",
+    rule: "R27",
+    breaks: "a member with an old configuration sends the new peer key to a removed node",
+    rewrites: [{ file: "apps/node/src/start/security/peer-authenticator.ts", from: " || isRemoved ?", to: " ?" }],
+    killer: byTest(peerRules, "withholds a new key from a removed node"),
+  },
+  {
     name: "unchosen-peer-key-required",
     rule: "R27",
     breaks: "a member requires a peer key that only its own store has accepted, and is locked out",

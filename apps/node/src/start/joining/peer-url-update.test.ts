@@ -32,6 +32,7 @@ async function requestedChanges(first: Addresses, ...later: Addresses[]): Promis
       ];
       return { store: "s1", configuration: { kind: "stable", members } };
     },
+    probe: async () => undefined,
     async reconfigure({ target }: { readonly target: readonly { readonly address: string }[] }) {
       changes.push(target.map(({ address }) => address));
     },
