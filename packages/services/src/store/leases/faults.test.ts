@@ -50,7 +50,8 @@ async function runWorker(scenario: Scenario, name: string): Promise<void> {
   const { environment, holders, checked, unchecked } = scenario;
   const { now, sleep, stream, requestAnyNode, accuse } = environment;
   const rate = 1 + stream.between(-10, 10) / 1_000;
-  for (let turn = 0; !environment.isCalm(); turn++) {
+  // The faults of some seeds leave little time with a quorum.
+  for (let turn = 0; !environment.isCalm() || scenario.turns < 10; turn++) {
     const ttlMs = 1_000 * stream.between(1, 3);
     const party = { lease: `${name}-${turn}`, by: name };
     let sentAt = now();
@@ -129,7 +130,7 @@ describe("R73: a lock under node crashes, pauses, clock drift and paused holders
       expect(length).toBe(4);
     });
     expect(violation).toBeUndefined();
-    expect(scenario?.turns).toBeGreaterThan(4);
+    expect(scenario?.turns).toBeGreaterThan(9);
     expect(scenario?.checked.lost).toBe(0);
     lost += scenario?.unchecked.lost ?? 0;
   });
