@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Summary, allSituations, emptySummary } from "@quorate/simulator";
+import { type Summary, allSituations } from "@quorate/simulator";
+import { emptySummary } from "@quorate/simulator/internal";
 import { afterAll, describe, expect, it } from "vitest";
 import { FileError, UsageError } from "./arguments.ts";
 import { readArguments } from "./simulate/arguments.ts";

@@ -2,7 +2,7 @@ import { connect } from "@quorate/client";
 import type { Cluster } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
 import { openLevelStore } from "@quorate/store-level";
-import { decodeEnvelope } from "@quorate/replica/steps";
+import { decodeEnvelope } from "@quorate/replica/internal";
 import { mapConcurrently } from "@quorate/primitives";
 import { expect, it } from "vitest";
 import { withCluster } from "./support/cluster-fixture.ts";

@@ -4,7 +4,8 @@ import { connect } from "@quorate/client";
 import { type Cluster, quorate } from "@quorate/harness";
 import { freePort } from "@quorate/harness/ports";
 import { hangMs } from "@quorate/harness/wait";
-import { setAsideStore, openLevelStore } from "@quorate/store-level";
+import { openLevelStore } from "@quorate/store-level";
+import { setAsideStore } from "@quorate/store-level/internal";
 import { expect, it } from "vitest";
 import { withEmptyCluster } from "./support/cluster-fixture.ts";
 

@@ -15,7 +15,8 @@ async function simulate({ by, seed, plan }: SeedCheck): Promise<Pick<SeedResult,
 }
 
 async function exploreScope(name: string, statesMax: number) {
-  const { explore, multiKeyScopes, multiKeySystem, scopes, shippedCore } = await import("@quorate/simulator/explorer");
+  const { explore } = await import("@quorate/simulator/explorer");
+  const { multiKeyScopes, multiKeySystem, scopes, shippedCore } = await import("@quorate/simulator/internal");
   const bounds = { statesMax, depthMax };
   const register = scopes.find((each) => each.name === name);
   if (register !== undefined) return explore(register.system(shippedCore), bounds);

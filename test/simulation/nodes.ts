@@ -1,7 +1,8 @@
 import { inspect } from "node:util";
 import type { Call, CallEvents } from "@quorate/client/local";
 import type { AnyMachine } from "@quorate/machine";
-import { type PeerChannelHandler, type Replica, defaultReplicaLimits, withPrefix } from "@quorate/replica";
+import { type PeerChannelHandler, type Replica, defaultReplicaLimits } from "@quorate/replica";
+import { withPrefix } from "@quorate/replica/internal";
 import { type Services, createServices, inlineMachines, withCaller } from "@quorate/services";
 import {
   RpcServer,

@@ -1,5 +1,5 @@
 import { createLogRepair } from "@quorate/log/internal";
-import { type BackupEntry, type SurvivingStore, compareKeys, surveyStores } from "@quorate/replica";
+import { type BackupEntry, type SurvivingStore, compareKeys, surveyStores } from "@quorate/replica/internal";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { type RestoreSource, rescueRegisters, restoreFrom } from "@quorate/services/internal";
 import { type Simulation, type Stream, streamOf } from "@quorate/simulator/services";

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type IndexRecord, type Register, type StoreHead, type StorePage, compareKeys } from "@quorate/replica";
+import type { IndexRecord, Register, StoreHead, StorePage } from "@quorate/replica";
+import { compareKeys } from "@quorate/replica/internal";
 import type { State } from "./model.ts";
 import { Violation } from "./violation.ts";
 

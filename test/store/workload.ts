@@ -1,4 +1,5 @@
-import { type ProposerId, type Register, compareKeys } from "@quorate/replica";
+import type { ProposerId, Register } from "@quorate/replica";
+import { compareKeys } from "@quorate/replica/internal";
 import { type Random, createSeededRandom } from "../chaos/random.ts";
 import type { PageRequest, RangeRequest } from "./compare.ts";
 import type { Changes } from "./model.ts";

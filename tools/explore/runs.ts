@@ -1,12 +1,10 @@
+import { type Exploration, engineSystem, explore } from "@quorate/simulator/explorer";
 import {
-  type Exploration,
   type Scope,
   copyScopes,
   copySystem,
   snapshotScopes,
   snapshotSystem,
-  engineSystem,
-  explore,
   exploreTickets,
   groupReadSystem,
   groupScopes,
@@ -21,7 +19,7 @@ import {
   ticketScopes,
   transactionScopes,
   transactionSystem,
-} from "@quorate/simulator/explorer";
+} from "@quorate/simulator/internal";
 
 /** One model-checking run of the command. */
 export interface ExploreRun {

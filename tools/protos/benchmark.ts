@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
-import { type Message, type ProposerId, copyShortLived } from "../../packages/replica/src/index.ts";
+import type { Message, ProposerId } from "../../packages/replica/src/index.ts";
+import { copyShortLived } from "../../packages/replica/src/internal.ts";
 import { frameWith, sampleMessages } from "../../packages/replica/src/testing/index.ts";
 import { decodeFrame } from "../../packages/transport-grpc/src/codec/decode.ts";
 import { encodeFrame } from "../../packages/transport-grpc/src/codec/encode.ts";

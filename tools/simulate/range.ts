@@ -1,4 +1,5 @@
-import { type Summary, runSeed, runTwice, sameTrace, shrink } from "@quorate/simulator";
+import { type Summary, runSeed, runTwice, shrink } from "@quorate/simulator";
+import { sameTrace } from "@quorate/simulator/internal";
 import { FileError } from "../arguments.ts";
 import type { SimulateArguments } from "./arguments.ts";
 import {

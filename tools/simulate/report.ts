@@ -1,4 +1,5 @@
-import { type SeedResult, type Summary, allSituations, differenceOf, planOfSeed, sumOf } from "@quorate/simulator";
+import { type SeedResult, type Summary, allSituations, planOfSeed } from "@quorate/simulator";
+import { differenceOf, sumOf } from "@quorate/simulator/internal";
 
 /**
  * A run of this many seeds must reach every situation that the simulator tracks for coverage. Otherwise the simulator

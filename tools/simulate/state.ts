@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { type Summary, emptySummary, mergeSummaries } from "@quorate/simulator";
+import type { Summary } from "@quorate/simulator";
+import { emptySummary, mergeSummaries } from "@quorate/simulator/internal";
 import { messageOf } from "@quorate/primitives";
 import { FileError } from "../arguments.ts";
 

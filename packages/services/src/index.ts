@@ -5,5 +5,4 @@ export type { Logger } from "./store/base/context.ts";
 export { type ErrorReason, ServiceError } from "./store/base/error.ts";
 export type { HostedMachine, Machines } from "./actors/transitions/hosted-machine.ts";
 export { inlineMachines } from "./actors/transitions/inline.ts";
-export { type Put, type WriteOptions, put, remove, runTxn } from "./store/writes/write.ts";
-export { executeTransition, removeState } from "./actors/instances/write.ts";
+export { type Put, type WriteOptions, put, remove } from "./store/writes/write.ts";

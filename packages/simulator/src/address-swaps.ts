@@ -1,5 +1,6 @@
-import { type Configuration, findMember } from "@quorate/membership";
-import { locateMembers, planAddressUpdate } from "@quorate/replica/steps";
+import type { Configuration } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
+import { locateMembers, planAddressUpdate } from "@quorate/replica/internal";
 import { type ActorOptions, describeFailure, reconfigure } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 

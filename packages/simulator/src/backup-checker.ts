@@ -1,4 +1,5 @@
-import { type BackupSnapshot, type BackupSnapshotEntry, BackupResolver, OperationError } from "@quorate/replica";
+import { type BackupSnapshot, type BackupSnapshotEntry, OperationError } from "@quorate/replica";
+import { BackupResolver } from "@quorate/replica/internal";
 import { zeroBallot } from "@quorate/synod";
 import type { Bank } from "./bank.ts";
 import { findMissingWrite, findWrongTotal } from "./watching/backup-transactions.ts";

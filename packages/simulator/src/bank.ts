@@ -1,5 +1,6 @@
 import type { Operation } from "@quorate/linearizability";
-import { type Contents, type Current, type Replica, type Resolution, withPrefix } from "@quorate/replica";
+import type { Contents, Current, Replica, Resolution } from "@quorate/replica";
+import { withPrefix } from "@quorate/replica/internal";
 import { type ActorOptions, outcomeOf } from "./cluster.ts";
 import type { Stream } from "./random.ts";
 import { bytesOf, textOf } from "./text.ts";

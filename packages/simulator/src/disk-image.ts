@@ -1,5 +1,5 @@
 import type { Configuration, Member } from "@quorate/membership";
-import { type Envelope, emptyEnvelope, encodeEnvelope } from "@quorate/replica/steps";
+import { type Envelope, emptyEnvelope, encodeEnvelope } from "@quorate/replica/internal";
 import { type Ballot, type Register, zeroBallot } from "@quorate/synod";
 import { type Bank, accounts } from "./bank.ts";
 import type { ActorOptions } from "./cluster.ts";

@@ -1,4 +1,5 @@
-import { type Member, canFailOver, membersOf } from "@quorate/membership";
+import { type Member, membersOf } from "@quorate/membership";
+import { canFailOver } from "@quorate/membership/internal";
 import type { ActorOptions } from "./cluster.ts";
 import { waitForQuietCluster, waitForStableCluster } from "./liveness.ts";
 import type { Workload } from "./workload.ts";

@@ -1,6 +1,6 @@
 import { votersOf } from "@quorate/membership";
-import { type Frame, type Message, isReserved } from "@quorate/replica";
-import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
+import type { Frame, Message } from "@quorate/replica";
+import { isReserved, decodeEnvelope, isTombstone } from "@quorate/replica/internal";
 import { type Ballot, sameBallot, zeroBallot } from "@quorate/synod";
 import { withoutConditions } from "./invariants/proposed-values.ts";
 import type { ActorOptions } from "./cluster.ts";

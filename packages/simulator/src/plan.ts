@@ -1,4 +1,5 @@
-import { defaultRetainedEntries, featureLevels } from "@quorate/membership";
+import { featureLevels } from "@quorate/membership";
+import { defaultRetainedEntries } from "@quorate/membership/internal";
 import { type Stream, streamOf } from "./random.ts";
 
 /** Relative frequencies of the operations that simulated clients send. */

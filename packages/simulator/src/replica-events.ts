@@ -1,4 +1,5 @@
-import { type StepName, stepNames, upgradeStepNames } from "@quorate/membership";
+import { type StepName, stepNames } from "@quorate/membership";
+import { upgradeStepNames } from "@quorate/membership/internal";
 import type { ReplicaEvent } from "@quorate/replica";
 import type { Situation } from "./watching/situations.ts";
 import type { Trace } from "./trace.ts";

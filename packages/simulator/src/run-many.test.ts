@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { planOfSeed, planWith, runMany, runSeed, runTwice, sameTrace } from "./index.ts";
+import { planOfSeed, planWith, runMany, runSeed, runTwice } from "./index.ts";
+import { sameTrace } from "./run-many.ts";
 
 const small = planWith(planOfSeed(1), { operations: 0, changes: 0 });
 let runs = 0;

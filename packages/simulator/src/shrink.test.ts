@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Plan, type SeedResult, differenceOf, planOfSeed, planWith, runSeed, shrink } from "./index.ts";
+import { type Plan, type SeedResult, planOfSeed, planWith, runSeed } from "./index.ts";
+import { differenceOf, shrink } from "./shrink.ts";
 
 /** A fake run that fails exactly if the plan has message loss and at least two operations. */
 async function runFailingOnLoss(plan: Plan): Promise<SeedResult> {

@@ -1,5 +1,5 @@
 import { OperationError, type Replica } from "@quorate/replica";
-import { decodeEnvelope } from "@quorate/replica/steps";
+import { decodeEnvelope } from "@quorate/replica/internal";
 import { type Ballot, type ProposerId, formatBallot, sameBallot } from "@quorate/synod";
 import { type Transaction, originalBallotOf } from "./invariants/transaction-ledger.ts";
 import type { KeyState } from "./operations.ts";

@@ -7,8 +7,8 @@ import {
   type Outcome,
   type Replica,
   type SnapshotQuery,
-  compareKeys,
 } from "@quorate/replica";
+import { compareKeys } from "@quorate/replica/internal";
 import { type OperationResult, type KeyState, runOperation } from "./operations.ts";
 import { type ActorOptions, outcomeOf } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";

@@ -1,4 +1,4 @@
-import { brandError } from "@quorate/replica";
+import { brandError } from "@quorate/replica/internal";
 
 /**
  * The stable code of a {@link StoreError}.

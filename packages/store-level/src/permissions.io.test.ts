@@ -1,7 +1,7 @@
 import { chmod, mkdir, readdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { setAsideStore } from "./index.ts";
+import { setAsideStore } from "./set-aside.ts";
 import { createTestStore, scratchDirectory, storeErrorOf } from "./level-store.test-support.ts";
 
 async function modeOf(...path: readonly string[]): Promise<string> {

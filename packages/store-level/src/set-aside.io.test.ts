@@ -1,7 +1,8 @@
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { openLevelStore, setAsideStore } from "./index.ts";
+import { openLevelStore } from "./index.ts";
+import { setAsideStore } from "./set-aside.ts";
 import { batchOf, registerAt, scratchDirectory, storeErrorOf, createTestStore } from "./level-store.test-support.ts";
 
 describe("setAsideStore", () => {

@@ -1,6 +1,6 @@
 import { QuorateError } from "@quorate/client";
 import { messageOf } from "@quorate/primitives";
-import { brandError } from "@quorate/replica";
+import { brandError } from "@quorate/replica/internal";
 import { type TestCluster, startCluster } from "./cluster.ts";
 import { type Fault, FaultInjector, type InjectedFault, allFaults, defaultFaults } from "./faults.ts";
 import { type ClusterOptions, checkOption, resolveClusterOptions, isSeed } from "./options.ts";

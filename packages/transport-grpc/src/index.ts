@@ -1,7 +1,7 @@
 export type { PeerAuthentication, PeerCaller } from "./authentication.ts";
 export { decodeFrame } from "./codec/decode.ts";
 export { encodeFrame } from "./codec/encode.ts";
-export { type Hello, type PeerIdentity, outdatedPeerAdvice, restoredRejection } from "./hello.ts";
+export type { Hello, PeerIdentity } from "./hello.ts";
 export {
   type Direction,
   type GrpcTransportOptions,
@@ -10,10 +10,8 @@ export {
   defaultTransportLimits,
   peerServerOptions,
 } from "./options.ts";
-export { checkServerUsage } from "./peer-certificate.ts";
-export { type Encrypt, PeerCredentials } from "./peer-credentials.ts";
-export { widenServerWindows } from "./server-window.ts";
-export { type Place, placeOf, targetOf } from "./target.ts";
+export type { Encrypt } from "./peer-credentials.ts";
+export type { Place } from "./target.ts";
 export { type GrpcTransport, type PeerService, createGrpcTransport } from "./transport.ts";
 export { type PeerTls, type ServeReplicaOptions, type ServedReplica, serveReplica } from "./serve-replica.ts";
 export { deadlineIn, systemClock, systemRandom } from "./system.ts";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Register } from "@quorate/replica";
-import { decodeEnvelope } from "@quorate/replica/steps";
+import { decodeEnvelope } from "@quorate/replica/internal";
 import { openLevelStore } from "@quorate/store-level";
 import { type Checksum, checksumOf } from "../load/write-log.ts";
 

@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import { type SurvivingStore, surveyStores } from "@quorate/replica";
+import { type SurvivingStore, surveyStores } from "@quorate/replica/internal";
 import { StoreError } from "@quorate/store-level";
 import { listDamagedStores } from "../base/damaged-stores.ts";
 

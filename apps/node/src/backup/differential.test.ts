@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { compareKeys } from "@quorate/replica";
+import { compareKeys } from "@quorate/replica/internal";
 import { expect, it } from "vitest";
 import { computeDifferential, applyDifferential } from "./differential.ts";
 import type { Entry } from "./format/block.ts";

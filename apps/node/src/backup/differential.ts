@@ -1,4 +1,4 @@
-import { compareKeys } from "@quorate/replica";
+import { compareKeys } from "@quorate/replica/internal";
 import type { Entry } from "./format/block.ts";
 
 type Pages = AsyncIterable<readonly Entry[]>;

@@ -1,7 +1,8 @@
 import { join, resolve } from "node:path";
 import { type NodeId, levelOf } from "@quorate/membership";
 import { messageOf } from "@quorate/primitives";
-import { type BackupEntry, type Survey, BackupResolver, OperationError } from "@quorate/replica";
+import { OperationError } from "@quorate/replica";
+import { type BackupEntry, type Survey, BackupResolver } from "@quorate/replica/internal";
 import { StoreError, openLevelStore } from "@quorate/store-level";
 import { abridgeForRepair, rescueRegisters, restoreFrom } from "@quorate/services/internal";
 import { systemRandom } from "@quorate/transport-grpc/system";

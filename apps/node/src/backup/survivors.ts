@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { hasWitness } from "@quorate/membership";
-import { type Survey, findUndecidedTransactions, surveyStores } from "@quorate/replica";
+import { type Survey, findUndecidedTransactions, surveyStores } from "@quorate/replica/internal";
 import { type StoreCopy, StoreError, openStoreCopy } from "@quorate/store-level";
 import { describeHealedRecords } from "../base/healed-records.ts";
 import { listDamagedStores } from "../base/damaged-stores.ts";

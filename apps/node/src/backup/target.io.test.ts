@@ -2,7 +2,7 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { syncDirectory } from "@quorate/store-level";
+import { syncDirectory } from "@quorate/store-level/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { explainError } from "../cli/failure.ts";
 import { openTarget } from "./target.ts";

@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import { asidePrefix } from "@quorate/store-level";
+import { asidePrefix } from "@quorate/store-level/internal";
 import { tryOrUndefined } from "./try.ts";
 
 /** The subdirectories that contain damaged stores. */

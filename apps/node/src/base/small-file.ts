@@ -1,6 +1,6 @@
 import { open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { syncDirectory } from "@quorate/store-level";
+import { syncDirectory } from "@quorate/store-level/internal";
 
 /**
  * Writes a file atomically and durably: after a power failure it has the old or the new content. The next write

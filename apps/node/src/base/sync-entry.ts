@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { syncDirectory } from "@quorate/store-level";
+import { syncDirectory } from "@quorate/store-level/internal";
 
 /** Some file systems, such as CIFS, cannot sync a directory, and a write-only directory cannot be opened for it. */
 const unsupportedCodes: ReadonlySet<unknown> = new Set(["EINVAL", "ENOTSUP", "ENOSYS", "EBADF", "EACCES"]);

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { Listener, resolveAddresses } from "@quorate/client/listen";
 import type { TlsOptions } from "@quorate/client";
-import { refuseLeftovers } from "@quorate/store-level";
+import { refuseLeftovers } from "@quorate/store-level/internal";
 import { withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { explainListenError } from "../net/listen-error.ts";

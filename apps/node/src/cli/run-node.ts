@@ -1,6 +1,7 @@
 import { escapeLines } from "@quorate/primitives";
-import { stepNames, upgradeStepNames } from "@quorate/membership";
-import { repairFailpoint, transactionFailpoints } from "@quorate/replica";
+import { stepNames } from "@quorate/membership";
+import { upgradeStepNames } from "@quorate/membership/internal";
+import { repairFailpoint, transactionFailpoints } from "@quorate/replica/internal";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
 import { resolveToken } from "./token.ts";

@@ -1,5 +1,6 @@
 import type { AutopilotStatus, Examined, Member, NodeMachines, NodeStatus } from "@quorate/client";
-import { isOutdated, oldestServedLevel } from "@quorate/membership";
+import { oldestServedLevel } from "@quorate/membership";
+import { isOutdated } from "@quorate/membership/internal";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { type Finding, Findings, diagnoseCertificates, diagnoseHost } from "./finding.ts";
 import { diagnoseHealth, diagnoseStandbyCode } from "./health-findings.ts";

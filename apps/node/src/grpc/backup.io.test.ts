@@ -1,12 +1,7 @@
 import { type Client } from "@quorate/client";
 import { eventually, hangMs, settledValue } from "@quorate/harness/wait";
-import {
-  type BackupSnapshot,
-  type BackupSnapshotEntry,
-  type BackupEntry,
-  OperationError,
-  restoreCluster,
-} from "@quorate/replica";
+import { type BackupSnapshot, type BackupSnapshotEntry, OperationError } from "@quorate/replica";
+import { type BackupEntry, restoreCluster } from "@quorate/replica/internal";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { beforeEach, expect, it, vi, onTestFinished } from "vitest";
 import { MemoryReplica, memoryNode, memberNamed } from "@quorate/services/testing/memory-node.test-support";

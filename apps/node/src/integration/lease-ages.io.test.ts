@@ -2,7 +2,7 @@ import { mkdtemp, readFile, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "@quorate/harness/wait";
-import { refuseLeftovers } from "@quorate/store-level";
+import { refuseLeftovers } from "@quorate/store-level/internal";
 import { pino } from "pino";
 import { expect, it, onTestFinished } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";

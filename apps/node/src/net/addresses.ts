@@ -2,7 +2,7 @@ import dns from "node:dns";
 import type { LookupFunction } from "node:net";
 import { promisify } from "node:util";
 import { BoundedMap, withTimeout } from "@quorate/primitives";
-import { placeOf } from "@quorate/transport-grpc";
+import { placeOf } from "@quorate/transport-grpc/internal";
 import { systemClock } from "@quorate/transport-grpc/system";
 
 // One DNS name can stand for all hosts of a cluster. The resolver often sorts the local address first, so a node that

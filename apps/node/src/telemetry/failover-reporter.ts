@@ -1,4 +1,5 @@
-import { type Configuration, type Member, findMember, suspendedIn, votersOf } from "@quorate/membership";
+import { type Configuration, type Member, votersOf } from "@quorate/membership";
+import { findMember, suspendedIn } from "@quorate/membership/internal";
 import type { Logger } from "../base/log.ts";
 
 /** Counts and logs failovers, and logs when a voter that was failed over is no longer suspended. */

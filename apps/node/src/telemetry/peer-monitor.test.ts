@@ -1,4 +1,5 @@
-import { type TransportEvent, outdatedPeerAdvice } from "@quorate/transport-grpc";
+import type { TransportEvent } from "@quorate/transport-grpc";
+import { outdatedPeerAdvice } from "@quorate/transport-grpc/internal";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { MemoryReplica, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";

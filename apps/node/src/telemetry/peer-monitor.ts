@@ -1,7 +1,8 @@
 import { type Member, membersOf } from "@quorate/membership";
 import { BoundedMap } from "@quorate/primitives";
 import type { ReplicaStatus } from "@quorate/replica";
-import { type Hello, type TransportEvent, outdatedPeerAdvice, restoredRejection } from "@quorate/transport-grpc";
+import type { Hello, TransportEvent } from "@quorate/transport-grpc";
+import { outdatedPeerAdvice, restoredRejection } from "@quorate/transport-grpc/internal";
 import type { Logger } from "../base/log.ts";
 import { ForeignCallers } from "./foreign-callers.ts";
 

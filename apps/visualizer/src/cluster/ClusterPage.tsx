@@ -1,5 +1,5 @@
 import type { StageOptions } from "@quorate/simulator/stage";
-import { stageLimits } from "@quorate/simulator/stage";
+import { stageLimits } from "@quorate/simulator/internal";
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Button, Panel, Select, SubmitButton } from "../ui/controls.tsx";

@@ -1,4 +1,5 @@
-import { type Command, type NodeView, type StageView, stageLimits } from "@quorate/simulator/stage";
+import type { Command, NodeView, StageView } from "@quorate/simulator/stage";
+import { stageLimits } from "@quorate/simulator/internal";
 
 /** An available command, or the reason why it is unavailable. */
 export type ProposedCommand =

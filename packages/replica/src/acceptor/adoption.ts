@@ -2,15 +2,14 @@ import {
   type ConfigurationHistory,
   type ConfigurationEntry,
   decidersOf,
-  defaultRetainedEntries,
   extendConfigurationHistory,
   levelOf,
   membersOf,
-  findMember,
   newestLevel,
   rejoinedAfter,
   truncateHistory,
 } from "@quorate/membership";
+import { defaultRetainedEntries, findMember } from "@quorate/membership/internal";
 import {
   type DurableState,
   type Retirement,

@@ -1,11 +1,5 @@
-import {
-  type ConfigurationId,
-  type Member,
-  type NodeId,
-  type Stable,
-  initialConfiguration,
-  withSnapshot,
-} from "@quorate/membership";
+import { type ConfigurationId, type Member, type NodeId, type Stable, initialConfiguration } from "@quorate/membership";
+import { withSnapshot } from "@quorate/membership/internal";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { ResponseBody } from "../api/frame.ts";

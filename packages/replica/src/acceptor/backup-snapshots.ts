@@ -1,4 +1,5 @@
-import { type Configuration, snapshotStoresOf } from "@quorate/membership";
+import type { Configuration } from "@quorate/membership";
+import { snapshotStoresOf } from "@quorate/membership/internal";
 import type { StoreId, TransactionRecord } from "@quorate/synod";
 import type { ResponseBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { AcceptorStore, Clock, StorePage, StoreSnapshot } from "../api/ports.ts";

@@ -3,10 +3,10 @@ import {
   type ConfigurationEntry,
   type Member,
   entriesFrom,
-  findMember,
   newestLevel,
   type NodeId,
 } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { type DurableState, adoptedConfiguration, stageOf } from "../encoding/durable-state.ts";
 import type { ResponseBody, ControlBody, FencedBody, FrameHeader, Rejection } from "../api/frame.ts";
 import { configurationKey } from "../encoding/keys.ts";

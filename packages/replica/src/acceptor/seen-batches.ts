@@ -1,4 +1,5 @@
-import { type Configuration, findMember } from "@quorate/membership";
+import type { Configuration } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import type { StoreId } from "@quorate/synod";
 import { type MetaEntry, encodeSeenBatches } from "../encoding/durable-state.ts";
 import type { Sighting } from "../api/frame.ts";

@@ -8,10 +8,8 @@ import {
   enterJoint,
   initialConfiguration,
   leaveJoint,
-  findMember,
-  membersUnchangedSince,
-  withSnapshot,
 } from "@quorate/membership";
+import { findMember, membersUnchangedSince, withSnapshot } from "@quorate/membership/internal";
 import { type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { surveyStores } from "../restore/survey.ts";

@@ -1,4 +1,5 @@
-import { type Configuration, type ConfigurationId, initialConfiguration, withSnapshot } from "@quorate/membership";
+import { type Configuration, type ConfigurationId, initialConfiguration } from "@quorate/membership";
+import { withSnapshot } from "@quorate/membership/internal";
 import type { NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { expect, it } from "vitest";

@@ -1,4 +1,5 @@
-import { type ConfigurationEntry, votersOf, withSnapshot, type Stable } from "@quorate/membership";
+import { type ConfigurationEntry, votersOf, type Stable } from "@quorate/membership";
+import { withSnapshot } from "@quorate/membership/internal";
 import type { Exchange } from "../peers/exchange.ts";
 import { adoptOnAllMembers } from "../membership/requests.ts";
 import type { ConfigurationRegister } from "../membership/register.ts";

@@ -4,17 +4,19 @@ import {
   type Member,
   type Role,
   dataQuorum,
-  findMember,
   decidersOf,
   roleIn,
-  sameMembers,
-  suspendedIn,
   votersOf,
   registerQuorum,
+} from "@quorate/membership";
+import {
+  findMember,
+  sameMembers,
+  suspendedIn,
   snapshotStoresOf,
   firstTrustedEpoch,
   membersUnchangedSince,
-} from "@quorate/membership";
+} from "@quorate/membership/internal";
 import { type StoreId, assert, unanimityOf } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Context, Exchange } from "../peers/exchange.ts";

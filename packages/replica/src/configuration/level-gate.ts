@@ -1,4 +1,5 @@
-import { isOutdated, levelOf, oldestServedLevel } from "@quorate/membership";
+import { levelOf, oldestServedLevel } from "@quorate/membership";
+import { isOutdated } from "@quorate/membership/internal";
 import { waitForCallback } from "@quorate/primitives";
 import { type OperationError, notAppliedError } from "../api/error.ts";
 import type { Clock } from "../api/ports.ts";

@@ -1,11 +1,10 @@
 import {
   type Configuration,
-  type Lineage,
   type ConfigurationEntry,
   type Member,
   assertValidConfiguration,
-  levelFields,
 } from "@quorate/membership";
+import { type Lineage, levelFields } from "@quorate/membership/internal";
 import { type Ballot, type StoreId, assert, isBallot } from "@quorate/synod";
 import { decodeText, encodeText } from "./text.ts";
 

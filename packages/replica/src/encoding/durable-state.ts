@@ -3,9 +3,9 @@ import {
   type Configuration,
   type ConfigurationEntry,
   type Member,
-  findMember,
   newestLevel,
 } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { type Ballot, type StoreId, assert, isBallot, zeroBallot } from "@quorate/synod";
 import { decodeHistoryEntry, encodeHistoryEntry } from "./configuration-codec.ts";
 import { formatVersion } from "./envelope.ts";

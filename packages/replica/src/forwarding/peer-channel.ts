@@ -1,4 +1,5 @@
-import { type Member, findMember, roleIn } from "@quorate/membership";
+import { type Member, roleIn } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { BoundedMap, Timer, waitForCallback } from "@quorate/primitives";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import type { ChangeAssessor } from "../api/change-assessor.ts";

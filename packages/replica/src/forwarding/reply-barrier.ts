@@ -1,4 +1,4 @@
-import { findMember } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { waitForCallback } from "@quorate/primitives";
 import { type Ballot, sameBallot } from "@quorate/synod";
 import { forwardTimeoutsFor } from "./timeouts.ts";

@@ -1,4 +1,5 @@
-import { type NodeId, suspendedIn } from "@quorate/membership";
+import type { NodeId } from "@quorate/membership";
+import { suspendedIn } from "@quorate/membership/internal";
 import type { StoreId } from "@quorate/synod";
 import { TombstoneCollector, type TombstoneCollectorOptions } from "./collector.ts";
 import type { IndexWindow, LocalIndex } from "../api/local-index.ts";

@@ -10,12 +10,12 @@ import {
   awaitsHandover,
   failOver,
   hasWitness,
-  heartbeatMs,
   initialFailoverState,
   membersOf,
   stepFailover,
   unreachableMembersOf,
 } from "@quorate/membership";
+import { heartbeatMs } from "@quorate/membership/internal";
 import { sleep } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import { configurationKey } from "../encoding/keys.ts";

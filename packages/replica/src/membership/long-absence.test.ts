@@ -1,4 +1,5 @@
-import { defaultRetainedEntries, newestLevel } from "@quorate/membership";
+import { newestLevel } from "@quorate/membership";
+import { defaultRetainedEntries } from "@quorate/membership/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import type { AcceptorStore } from "../api/ports.ts";
 import {

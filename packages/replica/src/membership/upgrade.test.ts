@@ -1,4 +1,5 @@
-import { levelOf, newestLevel, upgradeStepNames } from "@quorate/membership";
+import { levelOf, newestLevel } from "@quorate/membership";
+import { upgradeStepNames } from "@quorate/membership/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { type TestNode, reconfigure, toTargets } from "../test-support/cluster.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";

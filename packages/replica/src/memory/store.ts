@@ -1,4 +1,4 @@
-import { levelFields } from "@quorate/membership";
+import { levelFields } from "@quorate/membership/internal";
 import type { Register } from "@quorate/synod";
 // The main entry point exports its class as a CommonJS `default`, which Node.js and bundlers import differently.
 import { BTreeEx } from "sorted-btree/extended/index.js";

@@ -1,4 +1,5 @@
-import { type Configuration, snapshotStoresOf, mayStartRounds } from "@quorate/membership";
+import type { Configuration } from "@quorate/membership";
+import { snapshotStoresOf, mayStartRounds } from "@quorate/membership/internal";
 import { waitForCallback } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import type { Gate } from "./phase.ts";

@@ -1,4 +1,5 @@
-import { type Configuration, type Member, dataQuorum, findMember, membersOf, rejoinedAfter } from "@quorate/membership";
+import { type Configuration, type Member, dataQuorum, membersOf, rejoinedAfter } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { isQuorum } from "@quorate/synod";
 import { StartHistory } from "../acceptor/start-history.ts";
 import type { StoreHead, StorePage } from "../api/ports.ts";

@@ -10,8 +10,8 @@ import {
   failOver,
   initialConfiguration,
   leaveJoint,
-  withSnapshot,
 } from "@quorate/membership";
+import { withSnapshot } from "@quorate/membership/internal";
 import {
   type Ballot,
   type ProposerId,

@@ -1,4 +1,5 @@
-import { type Member, storesIn } from "@quorate/membership";
+import type { Member } from "@quorate/membership";
+import { storesIn } from "@quorate/membership/internal";
 import { Timer } from "@quorate/primitives";
 import { type Ballot, type StoreId, isQuorum } from "@quorate/synod";
 import type { ResponseBody } from "../api/frame.ts";

@@ -1,4 +1,4 @@
-import { ChurnMap } from "@quorate/replica";
+import { ChurnMap } from "@quorate/replica/internal";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import { anyUser, withCaller } from "../store/auth/context.ts";
 import { type Credentials, system } from "../store/auth/caller.ts";

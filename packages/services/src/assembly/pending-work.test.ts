@@ -1,4 +1,4 @@
-import type { BackupEntry } from "@quorate/replica";
+import type { BackupEntry } from "@quorate/replica/internal";
 import { describe, expect, it, vi } from "vitest";
 import { createTestClient, job } from "../actors/failures/failures.test-support.ts";
 import { findByCondition } from "../actors/repair/condition-index.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "@quorate/membership";
-import { type BackupEntry, compareKeys } from "@quorate/replica";
+import { type BackupEntry, compareKeys } from "@quorate/replica/internal";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { expect } from "vitest";
 import type { KeyRepair } from "../store/restore/key-repair.ts";

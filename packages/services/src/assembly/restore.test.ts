@@ -1,4 +1,4 @@
-import type { BackupEntry } from "@quorate/replica";
+import type { BackupEntry } from "@quorate/replica/internal";
 import { expect, it } from "vitest";
 import { freePermits, limiterRegister, parseLimiter } from "../actors/effects/limiter.ts";
 import { encodeJson } from "../store/base/commands.ts";

@@ -7,7 +7,7 @@ import {
   type SurvivingStore,
   mergeStoreRegisters,
   restoreCluster,
-} from "@quorate/replica";
+} from "@quorate/replica/internal";
 import { withoutPeerKeys } from "../store/auth/peer-keys.ts";
 import { machinePrefix } from "../store/base/instance-register.ts";
 import { keyPrefix } from "../store/kv/list.ts";

@@ -14,8 +14,8 @@ import {
   type WatchQuery,
   defaultReplicaLimits,
   openReplica,
-  placementTuning,
 } from "@quorate/replica";
+import { placementTuning } from "@quorate/replica/internal";
 import { type MemoryDisk, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
 import { onTestFinished } from "vitest";
 import { actorIndexer } from "../actors/create-actors.ts";

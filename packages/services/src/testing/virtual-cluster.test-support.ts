@@ -1,13 +1,12 @@
 import {
   type Clock,
-  type BackupEntry,
   type NodeId,
   type ReconfigureRequest,
   type FreeSpace,
   type Transport,
   defaultReplicaLimits,
-  restoreCluster,
 } from "@quorate/replica";
+import { type BackupEntry, restoreCluster } from "@quorate/replica/internal";
 import { type MemoryDisk, type MemoryNetwork, createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import {
   type VirtualCluster as ReplicaCluster,

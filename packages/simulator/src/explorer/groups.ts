@@ -1,5 +1,8 @@
-import type { Envelope, SecondaryUpdate, TransactionStep, Locked } from "@quorate/replica/steps";
 import {
+  type Envelope,
+  type SecondaryUpdate,
+  type TransactionStep,
+  type Locked,
   Draft,
   applyOperations,
   commitStep,
@@ -8,7 +11,7 @@ import {
   abortUnlessCommitted,
   unlockStep,
   lockStep,
-} from "@quorate/replica/steps";
+} from "@quorate/replica/internal";
 import type { ProposerId } from "@quorate/synod";
 import { bytesOf, textOf } from "../text.ts";
 import type { Emit, System } from "./system.ts";

@@ -4,12 +4,9 @@ import {
   type Member,
   type NodeId,
   type Stable,
-  isValidSnapshot,
-  snapshotStoresOf,
-  mayStartRounds,
-  withSnapshot,
   featureLevels,
 } from "@quorate/membership";
+import { isValidSnapshot, snapshotStoresOf, mayStartRounds, withSnapshot } from "@quorate/membership/internal";
 import { type StoreId, majority } from "@quorate/synod";
 import type { Emit, System } from "./system.ts";
 

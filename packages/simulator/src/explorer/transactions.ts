@@ -1,12 +1,16 @@
-import type { Envelope, SecondaryUpdate, Lock, TransactionStep, TransactionState } from "@quorate/replica/steps";
 import {
+  type Envelope,
+  type SecondaryUpdate,
+  type Lock,
+  type TransactionStep,
+  type TransactionState,
   commitStep,
   removeCommitRecord,
   emptyEnvelope,
   abortUnlessCommitted,
   unlockStep,
   lockStep,
-} from "@quorate/replica/steps";
+} from "@quorate/replica/internal";
 import { bytesOf, textOf } from "../text.ts";
 import type { Emit, System } from "./system.ts";
 import { committedUpdateOf } from "../watching/snapshot-check.ts";

@@ -1,5 +1,5 @@
 import { getOrInsert } from "@quorate/primitives";
-import { isReserved } from "@quorate/replica";
+import { isReserved } from "@quorate/replica/internal";
 import {
   type Ballot,
   type StoreId,

@@ -1,5 +1,5 @@
 import { type Configuration, type Joint, type Member, supports } from "@quorate/membership";
-import { isTombstone } from "@quorate/replica/steps";
+import { isTombstone } from "@quorate/replica/internal";
 import {
   type Ballot,
   compareBallots,

@@ -1,4 +1,4 @@
-import { type Envelope, emptyEnvelope, encodeEnvelope } from "@quorate/replica/steps";
+import { type Envelope, emptyEnvelope, encodeEnvelope } from "@quorate/replica/internal";
 import type { Ballot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";

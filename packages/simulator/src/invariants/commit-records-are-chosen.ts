@@ -1,5 +1,4 @@
-import { isReserved } from "@quorate/replica";
-import { decodeEnvelope, hasTransactionState } from "@quorate/replica/steps";
+import { isReserved, decodeEnvelope, hasTransactionState } from "@quorate/replica/internal";
 import { type Ballot, type StoreId, formatBallot } from "@quorate/synod";
 import type { Invariant } from "./invariant.ts";
 import { choosesData } from "./layout.ts";

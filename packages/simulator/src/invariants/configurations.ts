@@ -1,4 +1,5 @@
-import { type ConfigurationEntry, isValidSuccessor, storesIn } from "@quorate/membership";
+import { type ConfigurationEntry, isValidSuccessor } from "@quorate/membership";
+import { storesIn } from "@quorate/membership/internal";
 import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@quorate/synod";
 import { firstProblem } from "../collections.ts";
 import { type ClusterObserver, configurationKey, hasReachedEpoch } from "./cluster-observer.ts";

@@ -1,4 +1,4 @@
-import { findIndexMismatch } from "@quorate/replica/steps";
+import { findIndexMismatch } from "@quorate/replica/internal";
 import type { Invariant } from "./invariant.ts";
 
 /** A check reads the whole store, so a larger one is checked less often. */

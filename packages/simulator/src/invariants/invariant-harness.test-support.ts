@@ -10,7 +10,7 @@ import {
   leaveJoint,
 } from "@quorate/membership";
 import type { ResponseBody, Frame, Message, RequestBody, Register } from "@quorate/replica";
-import { type Envelope, encodeEnvelope, encodeRecord, recordName } from "@quorate/replica/steps";
+import { type Envelope, encodeEnvelope, encodeRecord, recordName } from "@quorate/replica/internal";
 import { type Ballot, type ProposerId, type StoreId, type TransactionRecord, zeroBallot } from "@quorate/synod";
 import { Disk, type DurableBatch } from "../world/disk.ts";
 import { bytesOf } from "../text.ts";

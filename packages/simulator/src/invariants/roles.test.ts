@@ -1,5 +1,5 @@
 import { type ConfigurationEntry, membersOf } from "@quorate/membership";
-import { encodeConfiguration } from "@quorate/replica/steps";
+import { encodeConfiguration } from "@quorate/replica/internal";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { onlyReplicatedTombstonesAreCollected } from "./catch-up.ts";

@@ -1,5 +1,5 @@
 import type { Copies, Message } from "@quorate/replica";
-import { decodeEnvelope } from "@quorate/replica/steps";
+import { decodeEnvelope } from "@quorate/replica/internal";
 import { type Ballot, compareBallots, formatBallot, sameBallot, zeroBallot } from "@quorate/synod";
 import { firstProblem } from "../collections.ts";
 import type { ClusterObserver, DurableStep, RecordChange } from "./cluster-observer.ts";

@@ -1,6 +1,5 @@
 import type { Configuration } from "@quorate/membership";
-import { isReserved } from "@quorate/replica";
-import { decodeEnvelope } from "@quorate/replica/steps";
+import { isReserved, decodeEnvelope } from "@quorate/replica/internal";
 import { type Ballot, type ProposerId, formatBallot, isZeroBallot } from "@quorate/synod";
 import { firstProblem } from "../collections.ts";
 import { textOf } from "../text.ts";

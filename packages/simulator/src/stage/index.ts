@@ -7,9 +7,7 @@ export {
   type Run,
   type StageOperation,
   type StageOptions,
-  checkCommand,
   readRun,
-  stageLimits,
 } from "./command.ts";
 export type { Wall } from "./network.ts";
 export { type Advance, type Branch, Playback } from "./playback.ts";

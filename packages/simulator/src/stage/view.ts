@@ -1,5 +1,11 @@
-import { type Configuration, type Member, type Message, type Progress, isReserved } from "@quorate/replica";
-import { configurationKey, decodeConfiguration, decodeEnvelope, readRecords } from "@quorate/replica/steps";
+import type { Configuration, Member, Message, Progress } from "@quorate/replica";
+import {
+  isReserved,
+  configurationKey,
+  decodeConfiguration,
+  decodeEnvelope,
+  readRecords,
+} from "@quorate/replica/internal";
 import { type Ballot, type Register, type TransactionRecord, compareBallots, isZeroBallot } from "@quorate/synod";
 import type { SimNode } from "../world/node.ts";
 import { textOf } from "../text.ts";

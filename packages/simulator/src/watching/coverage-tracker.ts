@@ -1,16 +1,8 @@
-import {
-  type Configuration,
-  type Joint,
-  type Member,
-  isAbort,
-  isFailover,
-  membersOf,
-  storesIn,
-  suspendedIn,
-} from "@quorate/membership";
+import { type Configuration, type Joint, type Member, isAbort, isFailover, membersOf } from "@quorate/membership";
+import { storesIn, suspendedIn } from "@quorate/membership/internal";
 import { MultiMap } from "@quorate/primitives";
-import { type Frame, type PeerResponse, type RequestBody, type ResponseBody, isReserved } from "@quorate/replica";
-import { decodeEnvelope, hasTransactionState, isTombstone } from "@quorate/replica/steps";
+import type { Frame, PeerResponse, RequestBody, ResponseBody } from "@quorate/replica";
+import { isReserved, decodeEnvelope, hasTransactionState, isTombstone } from "@quorate/replica/internal";
 import {
   type Ballot,
   type Register,

@@ -1,5 +1,5 @@
 import { type StepName, stepNames } from "@quorate/membership";
-import { levelFailpoints, snapshotFailpoints, transactionFailpoints } from "@quorate/replica";
+import { levelFailpoints, snapshotFailpoints, transactionFailpoints } from "@quorate/replica/internal";
 
 const situations = [
   "a prepare met a higher promise",

@@ -1,4 +1,4 @@
-import { type Envelope, encodeEnvelope } from "@quorate/replica/steps";
+import { type Envelope, encodeEnvelope } from "@quorate/replica/internal";
 import { type Ballot, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { ballot } from "../invariants/invariant-harness.test-support.ts";

@@ -1,5 +1,5 @@
 import type { Operation } from "@quorate/linearizability";
-import { type Envelope, type SecondaryUpdate, decodeEnvelope } from "@quorate/replica/steps";
+import { type Envelope, type SecondaryUpdate, decodeEnvelope } from "@quorate/replica/internal";
 import type { BackupSnapshotEntry } from "@quorate/replica";
 import { isZeroBallot } from "@quorate/synod";
 import { compareRevisions } from "../invariants/revisions-increase.ts";

@@ -1,15 +1,14 @@
-import {
-  type AcceptorStore,
-  type FreeSpace,
-  type Indexer,
-  type Register,
-  type StoreBatch,
-  type StoreHead,
-  type StorePage,
-  type StoreSnapshot,
-  compareKeys,
+import type {
+  AcceptorStore,
+  FreeSpace,
+  Indexer,
+  Register,
+  StoreBatch,
+  StoreHead,
+  StorePage,
+  StoreSnapshot,
 } from "@quorate/replica";
-import { MemoryIndexRecords } from "@quorate/replica/steps";
+import { compareKeys, MemoryIndexRecords } from "@quorate/replica/internal";
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
 import { bytesOf, textOf } from "../text.ts";

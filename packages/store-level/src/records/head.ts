@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { type StoreHead, levelFields, type Register } from "@quorate/replica";
+import type { StoreHead, Register } from "@quorate/replica";
+import { levelFields } from "@quorate/replica/internal";
 import type { Database } from "../leveldb/database.ts";
 import { readEntries, readKeys } from "../leveldb/scan.ts";
 import { DecodeError } from "./bytes.ts";

@@ -1,4 +1,4 @@
-import { levelFields } from "@quorate/replica";
+import { levelFields } from "@quorate/replica/internal";
 import { StoreError } from "../error.ts";
 import type { Database } from "../leveldb/database.ts";
 import { readEntries } from "../leveldb/scan.ts";

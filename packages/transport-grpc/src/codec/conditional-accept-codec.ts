@@ -1,5 +1,6 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import { type Ballot, copyOf } from "@quorate/replica";
+import type { Ballot } from "@quorate/replica";
+import { copyOf } from "@quorate/replica/internal";
 import { type BodyCodecs, type BodyOf, type Processes, type ProcessTable, retainValue } from "./body-codec.ts";
 import { checkLength } from "./copies-codec.ts";
 import { proposalCodecs } from "./proposal-codec.ts";

@@ -1,5 +1,6 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import { type Ballot, type ProposerId, copyShortLived, isBallot } from "@quorate/replica";
+import { type Ballot, type ProposerId, isBallot } from "@quorate/replica";
+import { copyShortLived } from "@quorate/replica/internal";
 import type { ProcessTable, Processes } from "./body-codec.ts";
 
 // `Copies` carries up to a thousand registers. Like a run, it is encoded row by row, whereas a generated codec would

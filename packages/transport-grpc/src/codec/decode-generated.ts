@@ -1,6 +1,7 @@
 import { type WireReader, WireWriter, services } from "@quorate/protos/contract";
 import type * as wire from "@quorate/protos/contract";
-import { checkedConfiguration, isBallot } from "@quorate/replica";
+import { isBallot } from "@quorate/replica";
+import { assertValidConfiguration } from "@quorate/replica/internal";
 import type {
   ResponseBody,
   Ballot,
@@ -181,7 +182,9 @@ function decodeRejection({ why, links, epoch, detail }: wire.RefusedReceived, pr
 }
 
 function decodeEntry(link: wire.ConfigurationLinkReceived, processes: Processes): ConfigurationLink {
-  const configuration = checkedConfiguration(decodeConfiguration(requireField(link.configuration, "configuration")));
+  const configuration = assertValidConfiguration(
+    decodeConfiguration(requireField(link.configuration, "configuration")),
+  );
   return { configuration, ballot: decodeBallot(link.ballot, processes) };
 }
 

@@ -1,13 +1,6 @@
 import { DecodeError, WireReader } from "@quorate/protos/contract";
-import {
-  type Frame,
-  type Message,
-  type ProposerId,
-  type RequestBody,
-  type ResponseBody,
-  type StoreId,
-  isRequestBody,
-} from "@quorate/replica";
+import type { Frame, Message, ProposerId, RequestBody, ResponseBody, StoreId } from "@quorate/replica";
+import { isRequestBody } from "@quorate/replica/internal";
 import { codecForField } from "./codecs.ts";
 import { checkUint, readGeneratedBody } from "./decode-generated.ts";
 import { type Processes, processAt } from "./body-codec.ts";

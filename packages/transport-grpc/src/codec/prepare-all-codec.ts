@@ -1,5 +1,6 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import { type Ballot, type RecordSummary, type Report, copyShortLived } from "@quorate/replica";
+import type { Ballot, RecordSummary, Report } from "@quorate/replica";
+import { copyShortLived } from "@quorate/replica/internal";
 import {
   type BodyCodecs,
   type BodyOf,

@@ -1,5 +1,6 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import { type Ballot, type ProposerId, type TransactionRecord, copyOf, copyShortLived } from "@quorate/replica";
+import type { Ballot, ProposerId, TransactionRecord } from "@quorate/replica";
+import { copyOf, copyShortLived } from "@quorate/replica/internal";
 import {
   type BodyCodecs,
   type BodyOf,

@@ -1,5 +1,6 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import { type RecordSummary, isReserved } from "@quorate/replica";
+import type { RecordSummary } from "@quorate/replica";
+import { isReserved } from "@quorate/replica/internal";
 
 /** Writes a record summary as field `field`. */
 export function writeRecordSummary(writer: WireWriter, field: number, { id, keys, isCommitted }: RecordSummary): void {

@@ -1,5 +1,6 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import { type Ballot, type RecordSummary, copyShortLived, isBallot } from "@quorate/replica";
+import { type Ballot, type RecordSummary, isBallot } from "@quorate/replica";
+import { copyShortLived } from "@quorate/replica/internal";
 import {
   type BodyCodecs,
   type BodyOf,

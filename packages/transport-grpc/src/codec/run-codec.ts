@@ -1,12 +1,6 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import {
-  type ResponseBody,
-  type Ballot,
-  type Message,
-  type RequestBody,
-  copyShortLived,
-  copyOf,
-} from "@quorate/replica";
+import type { ResponseBody, Ballot, Message, RequestBody } from "@quorate/replica";
+import { copyShortLived, copyOf } from "@quorate/replica/internal";
 import { type Processes, type ProcessTable, processAt, retainValue } from "./body-codec.ts";
 import { checkBallot, isZeroBallot, checkEncodable } from "./round-codec.ts";
 

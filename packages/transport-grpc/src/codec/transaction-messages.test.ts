@@ -1,5 +1,6 @@
 import { type PeerMessage, services } from "@quorate/protos/contract";
-import { type Ballot, type Message, type ProposerId, isRequestBody } from "@quorate/replica";
+import type { Ballot, Message, ProposerId } from "@quorate/replica";
+import { isRequestBody } from "@quorate/replica/internal";
 import { frameWith, weightOf } from "@quorate/replica/testing";
 import { describe, expect, it } from "vitest";
 import { decodeFrame } from "./decode.ts";

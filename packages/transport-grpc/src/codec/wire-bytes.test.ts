@@ -1,4 +1,5 @@
-import { type Ballot, type Frame, type Message, type ProposerId, type StoreId, isRequestBody } from "@quorate/replica";
+import type { Ballot, Frame, Message, ProposerId, StoreId } from "@quorate/replica";
+import { isRequestBody } from "@quorate/replica/internal";
 import { describe, expect, it } from "vitest";
 import { decodeFrame } from "./decode.ts";
 import { encodeFrame } from "./encode.ts";

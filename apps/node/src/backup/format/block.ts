@@ -1,4 +1,5 @@
-import { type BackupEntry, readVarint, varintLength, writeVarint } from "@quorate/replica";
+import { readVarint, varintLength, writeVarint } from "@quorate/replica";
+import type { BackupEntry } from "@quorate/replica/internal";
 import { corruptBackupError } from "./backup-error.ts";
 
 /** A register in a backup. An entry without a payload was deleted after the full backup. */

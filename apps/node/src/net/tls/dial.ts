@@ -1,6 +1,7 @@
 import type { TLSSocket } from "node:tls";
 import { type Encryption, secure } from "@quorate/client/tls";
-import { type Encrypt, placeOf } from "@quorate/transport-grpc";
+import type { Encrypt } from "@quorate/transport-grpc";
+import { placeOf } from "@quorate/transport-grpc/internal";
 import type { Certificates } from "./certificates.ts";
 import { peerServerName } from "./names.ts";
 import { hasCertificate } from "./settings.ts";

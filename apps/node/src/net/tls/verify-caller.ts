@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import type { Server, TLSSocket } from "node:tls";
 import { commonNamesOf, named, refusal } from "@quorate/client/tls";
-import { checkServerUsage } from "@quorate/transport-grpc";
+import { checkServerUsage } from "@quorate/transport-grpc/internal";
 import type { Logger } from "../../base/log.ts";
 import { isolateErrors } from "../isolate.ts";
 import type { Identity } from "./identities.ts";

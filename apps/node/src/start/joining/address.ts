@@ -1,4 +1,4 @@
-import { findMember } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import type { ReplicaStatus } from "@quorate/replica";
 import { formatUrl, isWildcard } from "@quorate/services/values";
 import type { StartOptions } from "../settings/options.ts";

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Member, type Stable, findMember, membersOf } from "@quorate/membership";
+import { type Member, type Stable, membersOf } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { OperationError, type Replica } from "@quorate/replica";
-import { type Occupants, locateMembers, planAddressUpdate } from "@quorate/replica/steps";
+import { type Occupants, locateMembers, planAddressUpdate } from "@quorate/replica/internal";
 import { formatUrl, isSameUrl } from "@quorate/services/values";
 import { readMemberToken } from "../security/member-token.ts";
 import { listingStatusOf } from "./identity.ts";

@@ -1,7 +1,8 @@
 import { mkdir, mkdtemp, readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type AcceptorStore, BackupResolver, mergeStoreRegisters } from "@quorate/replica";
+import type { AcceptorStore } from "@quorate/replica";
+import { BackupResolver, mergeStoreRegisters } from "@quorate/replica/internal";
 import { openLevelStore, openStoreCopy } from "@quorate/store-level";
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";

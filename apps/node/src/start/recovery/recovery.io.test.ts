@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LostDataError } from "@quorate/replica";
+import { LostDataError } from "@quorate/replica/internal";
 import { openLevelStore, StoreError } from "@quorate/store-level";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Membership, damageFile, memberFile } from "../metadata-files.ts";

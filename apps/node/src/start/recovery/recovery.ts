@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
-import { isReplaceable, findMember, membersOf } from "@quorate/membership";
-import { LostDataError, type ReplicaStatus } from "@quorate/replica";
-import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
+import { isReplaceable, membersOf } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
+import type { ReplicaStatus } from "@quorate/replica";
+import { LostDataError } from "@quorate/replica/internal";
+import { StoreError } from "@quorate/store-level";
+import { asidePrefix, setAsideStore } from "@quorate/store-level/internal";
 import type { Damage, Membership, NodeStore } from "../metadata-files.ts";
 import { damageFile, memberFile, removedFile, standbyFile } from "../metadata-files.ts";
 import { listDamagedStores } from "../../base/damaged-stores.ts";

@@ -1,6 +1,6 @@
 import { open, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { syncDirectory } from "@quorate/store-level";
+import { syncDirectory } from "@quorate/store-level/internal";
 import { removeSmallFile } from "../../base/small-file.ts";
 import type { UsersChange } from "@quorate/services/internal";
 

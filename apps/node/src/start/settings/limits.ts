@@ -1,4 +1,4 @@
-import { failoverLimits } from "@quorate/membership";
+import { failoverLimits } from "@quorate/membership/internal";
 import { type ReplicaLimits, defaultReplicaLimits } from "@quorate/replica";
 import type { ServicesOptions } from "@quorate/services/internal";
 import { isPriorityRegister, payloadLimits } from "@quorate/services/values";

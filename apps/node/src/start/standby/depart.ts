@@ -1,4 +1,5 @@
-import { findMember, membersOf } from "@quorate/membership";
+import { membersOf } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { OperationError, type ReplicaStatus, removeMember } from "@quorate/replica";
 import type { Services } from "@quorate/services/internal";
 import { messageOf, sleep, withJitter, withTimeout } from "@quorate/primitives";

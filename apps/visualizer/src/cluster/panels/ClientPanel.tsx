@@ -1,4 +1,5 @@
-import { type OperationView, type StageOperation, stageLimits } from "@quorate/simulator/stage";
+import type { OperationView, StageOperation } from "@quorate/simulator/stage";
+import { stageLimits } from "@quorate/simulator/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Panel, Select, SubmitButton } from "../../ui/controls.tsx";

@@ -1,4 +1,4 @@
-import { placementTuning } from "@quorate/replica";
+import { placementTuning } from "@quorate/replica/internal";
 import { askOtherVoters, decodeJson, encodeJson, encodeTagged, peerProtocol } from "../../store/base/commands.ts";
 import { phaseLatencyMs } from "../../store/base/context.ts";
 import type { EffectContext } from "./context.ts";

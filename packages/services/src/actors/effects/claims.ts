@@ -1,4 +1,4 @@
-import { placementTuning } from "@quorate/replica";
+import { placementTuning } from "@quorate/replica/internal";
 import { clusterTime } from "../../store/base/cluster-time.ts";
 import { phaseLatencyMs, requestDeadline } from "../../store/base/context.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";

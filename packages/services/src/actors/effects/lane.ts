@@ -1,4 +1,5 @@
-import { type IndexEntry, compareKeys } from "@quorate/replica";
+import type { IndexEntry } from "@quorate/replica";
+import { compareKeys } from "@quorate/replica/internal";
 import { Heap, type HeapItem } from "../../store/base/heap.ts";
 import type { WaitingEffect } from "./effect-entries.ts";
 

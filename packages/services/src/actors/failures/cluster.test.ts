@@ -1,4 +1,4 @@
-import { withPrefix } from "@quorate/replica";
+import { withPrefix } from "@quorate/replica/internal";
 import { describe, expect, it, vi } from "vitest";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
 import { inlineMachines } from "../transitions/inline.ts";

@@ -1,4 +1,4 @@
-import { compareKeys, keyAfter, withPrefix } from "@quorate/replica";
+import { compareKeys, keyAfter, withPrefix } from "@quorate/replica/internal";
 import type { Rights } from "../../store/auth/rights.ts";
 import { keyBytesMax } from "../../store/base/context.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";

@@ -1,5 +1,6 @@
 import { MultiMap, backoffMs } from "@quorate/primitives";
-import { type Clock, type Current, placementTuning } from "@quorate/replica";
+import type { Clock, Current } from "@quorate/replica";
+import { placementTuning } from "@quorate/replica/internal";
 import { smallBytes } from "../../store/base/byte-budget.ts";
 import { localIndex, phaseLatencyMs } from "../../store/base/context.ts";
 import { peerProtocol } from "../../store/base/commands.ts";

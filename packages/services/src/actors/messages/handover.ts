@@ -1,5 +1,5 @@
 import { BoundedMap } from "@quorate/primitives";
-import { placementTuning } from "@quorate/replica";
+import { placementTuning } from "@quorate/replica/internal";
 import { askOtherVoters, decodeJson, encodeCommand, encodeTagged, peerProtocol } from "../../store/base/commands.ts";
 import { type BaseContext, phaseLatencyMs } from "../../store/base/context.ts";
 import type { Route, Routes } from "./routes.ts";

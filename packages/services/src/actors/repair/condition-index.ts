@@ -1,4 +1,5 @@
-import { type IndexItem, type LocalIndex, compareKeys } from "@quorate/replica";
+import type { IndexItem, LocalIndex } from "@quorate/replica";
+import { compareKeys } from "@quorate/replica/internal";
 import { type Span, covers } from "../../store/auth/rights.ts";
 import { type PendingEffect, type Tag, heldSince } from "../transitions/tag.ts";
 

@@ -1,4 +1,4 @@
-import type { StagedRegisters } from "@quorate/replica";
+import type { StagedRegisters } from "@quorate/replica/internal";
 import { encodeJson } from "../../store/base/commands.ts";
 import { bundleRegister, decodeDeployments, deploymentsRegister, shortHash } from "../deployment/store.ts";
 import type { RepairReport } from "../../store/restore/report.ts";

@@ -1,4 +1,4 @@
-import type { BackupEntry, StagedRegisters } from "@quorate/replica";
+import type { BackupEntry, StagedRegisters } from "@quorate/replica/internal";
 import { type Limiter, freePermits, limiterRegister, parseLimiter } from "../effects/limiter.ts";
 import {
   type FailedWork,

@@ -1,6 +1,7 @@
 import { sleep } from "@quorate/primitives";
 import type { BackupPart } from "@quorate/protos/codecs";
-import { type BackupSnapshotEntry, BackupResolver } from "@quorate/replica";
+import type { BackupSnapshotEntry } from "@quorate/replica";
+import { BackupResolver } from "@quorate/replica/internal";
 import type { RequestContext } from "../../assembly/services.ts";
 import { backupPermission, requirePermission } from "../../store/auth/context.ts";
 import { withoutPeerKeys } from "../../store/auth/peer-keys.ts";

@@ -1,6 +1,6 @@
 import { defineMachine } from "@quorate/machine";
 import { services } from "@quorate/protos/codecs";
-import { withPrefix } from "@quorate/replica";
+import { withPrefix } from "@quorate/replica/internal";
 import { describe, expect, it } from "vitest";
 import { requireMachine } from "../../actors/instances/execute.ts";
 import { inlineMachines } from "../../actors/transitions/inline.ts";

@@ -1,4 +1,5 @@
-import { type NodeId, decidersOf, suspendedIn } from "@quorate/membership";
+import { type NodeId, decidersOf } from "@quorate/membership";
+import { suspendedIn } from "@quorate/membership/internal";
 import { describe, expect, it, vi } from "vitest";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
 import type { SettingsChange } from "./settings.ts";

@@ -1,24 +1,19 @@
+import { type Configuration, type NodeId, decidersOf, membersOf, roleIn, votersOf } from "@quorate/membership";
 import {
   type AutopilotAction,
   type AutopilotDecision,
   type AutopilotView,
   type Candidate,
-  type Configuration,
-  type NodeId,
   type Observation,
   autopilotRequestOf,
   decideAutopilot,
-  decidersOf,
   hasReached,
   findMember,
   nodeHealthOf,
-  membersOf,
   findPromotionObstacle,
   recordSurvey,
-  roleIn,
   surveyIntervalMs,
-  votersOf,
-} from "@quorate/membership";
+} from "@quorate/membership/internal";
 import { BoundedMap, sleep } from "@quorate/primitives";
 import { type Current, OperationError } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";

@@ -1,14 +1,14 @@
+import type { Configuration } from "@quorate/membership";
 import {
   type AutopilotAction,
   type AutopilotAttempt,
   type AutopilotSettings,
   type AutopilotView,
-  type Configuration,
   attemptOutcomeOf,
   findMember,
   nodeHealthOf,
   voterCountOf,
-} from "@quorate/membership";
+} from "@quorate/membership/internal";
 import type { StoreId } from "@quorate/synod";
 import { decodeJson } from "../../store/base/commands.ts";
 

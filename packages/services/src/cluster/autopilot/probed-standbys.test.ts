@@ -1,4 +1,4 @@
-import type { Candidate } from "@quorate/membership";
+import type { Candidate } from "@quorate/membership/internal";
 import { expect, it } from "vitest";
 import { selectStandbysToProbe } from "./probed-standbys.ts";
 

@@ -1,4 +1,4 @@
-import type { Candidate } from "@quorate/membership";
+import type { Candidate } from "@quorate/membership/internal";
 import type { StoreId } from "@quorate/synod";
 
 /** A survey probes at most this many standbys, which bounds its cost and the connections of each member. */

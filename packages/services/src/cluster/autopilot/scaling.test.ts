@@ -1,6 +1,6 @@
 import { services } from "@quorate/protos/codecs";
 import { membersOf } from "@quorate/membership";
-import { withPrefix } from "@quorate/replica";
+import { withPrefix } from "@quorate/replica/internal";
 import { type Stream, streamOf } from "@quorate/simulator/services";
 import { expect, it } from "vitest";
 import { ServiceError } from "../../store/base/error.ts";

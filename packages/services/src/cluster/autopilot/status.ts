@@ -1,17 +1,14 @@
+import { decidersOf, hasWitness, roleOf, type Role } from "@quorate/membership";
 import {
   type AutopilotAction,
   type AutopilotDecision,
   type AutopilotView,
   type Obstacle,
-  decidersOf,
-  hasWitness,
   nodeHealthOf,
   findPromotionObstacle,
-  roleOf,
   suspendedIn,
   voterCountOf,
-  type Role,
-} from "@quorate/membership";
+} from "@quorate/membership/internal";
 import type { StoreId } from "@quorate/synod";
 import { formatDurationMs } from "../../store/base/units.ts";
 import type { AutopilotState } from "./content.ts";

@@ -1,4 +1,5 @@
-import { type Configuration, type Member, findMember, membersOf } from "@quorate/membership";
+import { type Configuration, type Member, membersOf } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { ServiceError } from "../../store/base/error.ts";
 
 // The stored form of the directory, and its changes (G1). All entries share one register, so each change is one

@@ -1,10 +1,5 @@
-import {
-  type ChangeAssessment,
-  type Member,
-  type ProposedChange,
-  type Stable,
-  joiningMembersOf,
-} from "@quorate/membership";
+import type { ChangeAssessment, Member, ProposedChange, Stable } from "@quorate/membership";
+import { joiningMembersOf } from "@quorate/membership/internal";
 import { defaultReplicaLimits } from "@quorate/replica";
 import { type StoreId, majority } from "@quorate/synod";
 import { type HealthProblem, type MemberState, type MembersHealth, assessMembers } from "./model.ts";

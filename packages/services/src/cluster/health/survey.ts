@@ -1,4 +1,5 @@
-import { type Candidate, type Member, type SurveyReport, membersOf } from "@quorate/membership";
+import { type Member, membersOf } from "@quorate/membership";
+import type { Candidate, SurveyReport } from "@quorate/membership/internal";
 import { withTimeout } from "@quorate/primitives";
 import { defaultReplicaLimits } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";

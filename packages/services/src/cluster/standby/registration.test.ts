@@ -1,4 +1,5 @@
-import { type NodeId, findMember } from "@quorate/membership";
+import type { NodeId } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { services } from "@quorate/protos/codecs";
 import { describe, expect, it } from "vitest";
 import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";

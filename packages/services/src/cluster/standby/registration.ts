@@ -1,4 +1,4 @@
-import { findMember } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import { backoffMs } from "@quorate/primitives";
 import { type RegisterRequest, services } from "@quorate/protos/codecs";
 import { hashOf } from "../../store/auth/caller.ts";

@@ -1,4 +1,5 @@
-import { type Configuration, type Member, type Role, levelOf, roleFields, roleOf } from "@quorate/membership";
+import { type Configuration, type Member, type Role, levelOf, roleOf } from "@quorate/membership";
+import { roleFields } from "@quorate/membership/internal";
 import type { ClusterView as WireView, ClusterViewReceived, MemberReceived } from "@quorate/protos/codecs";
 import type { ClusterView } from "../directory/local-role.ts";
 

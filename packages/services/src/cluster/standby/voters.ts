@@ -1,4 +1,4 @@
-import { votersIn } from "@quorate/membership";
+import { votersIn } from "@quorate/membership/internal";
 import { waitForCallback } from "@quorate/primitives";
 import { type HeartbeatRequest, type HeartbeatResponseReceived, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";

@@ -1,5 +1,6 @@
 import type { ListPart } from "@quorate/protos/codecs";
-import { type KeyRange, type ListedEntry, type Listing, compareKeys, keyAfter, withPrefix } from "@quorate/replica";
+import type { KeyRange, ListedEntry, Listing } from "@quorate/replica";
+import { compareKeys, keyAfter, withPrefix } from "@quorate/replica/internal";
 import { ServiceError } from "../base/error.ts";
 import type { Caller } from "./caller.ts";
 import { type Rights, type Span, coversPrefix } from "./rights.ts";

@@ -1,4 +1,4 @@
-import { compareKeys, findFirstIndex } from "@quorate/replica";
+import { compareKeys, findFirstIndex } from "@quorate/replica/internal";
 
 // The permissions of a user, and whether they allow a request (R27). Pure, and shared by all interfaces.
 

@@ -1,6 +1,7 @@
 import { escapeLines } from "@quorate/primitives";
 import type { SessionFailure } from "@quorate/protos/codecs";
-import { OperationError, type Outcome, type Random, type Reason, brandError, type Change } from "@quorate/replica";
+import { OperationError, type Outcome, type Random, type Reason, type Change } from "@quorate/replica";
+import { brandError } from "@quorate/replica/internal";
 import { randomUuid } from "./random.ts";
 
 /** Every error reason that a node returns: those of the replica and those of the services. */

@@ -1,5 +1,6 @@
 import { type Expected, compareAndSetChange, deleteChange, putChange } from "@quorate/machine";
-import { type Applied, type Change, type Current, copyShortLived } from "@quorate/replica";
+import type { Applied, Change, Current } from "@quorate/replica";
+import { copyShortLived } from "@quorate/replica/internal";
 import { cutText } from "@quorate/protos/codecs";
 import type { BulkWindows } from "../base/bulk-window.ts";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";

@@ -1,5 +1,6 @@
 import type { ListPart, ListedKey } from "@quorate/protos/codecs";
-import { type KeyRange, type ListedEntry, compareKeys, keyAfter, withPrefix } from "@quorate/replica";
+import type { KeyRange, ListedEntry } from "@quorate/replica";
+import { compareKeys, keyAfter, withPrefix } from "@quorate/replica/internal";
 import { type RangePart, listReadable, type MarkedListing } from "../auth/readable-ranges.ts";
 import { invalidArgument } from "../base/error.ts";
 import { checkText, type KvContext } from "./kv.ts";

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { type Change, type Current, withPrefix } from "@quorate/replica";
+import type { Change, Current } from "@quorate/replica";
+import { withPrefix } from "@quorate/replica/internal";
 import { describe, expect, it, vi } from "vitest";
 import {
   type StoreCluster,

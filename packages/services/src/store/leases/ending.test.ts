@@ -1,4 +1,4 @@
-import { withPrefix } from "@quorate/replica";
+import { withPrefix } from "@quorate/replica/internal";
 import { describe, expect, it } from "vitest";
 import {
   type StoreNode,

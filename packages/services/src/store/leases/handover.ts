@@ -1,4 +1,5 @@
-import { type ProposedChange, findMember, storesIn, votersIn } from "@quorate/membership";
+import type { ProposedChange } from "@quorate/membership";
+import { findMember, storesIn, votersIn } from "@quorate/membership/internal";
 import { messageOf } from "@quorate/primitives";
 import type { IndexEntry, IndexQuery } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";

@@ -1,6 +1,7 @@
 import { crc32 } from "node:zlib";
 import { readTxnDocument } from "@quorate/protos/calls";
-import { type BackupEntry, BackupResolver, type WatchEvent, withPrefix } from "@quorate/replica";
+import type { WatchEvent } from "@quorate/replica";
+import { type BackupEntry, BackupResolver, withPrefix } from "@quorate/replica/internal";
 import { describe, expect, it, vi } from "vitest";
 import { ttlTag } from "../kv/ttl.ts";
 import { type StoreNode, startStoreCluster } from "../../testing/store-nodes.test-support.ts";

@@ -1,4 +1,5 @@
-import type { Change, BackupEntry, Replica } from "@quorate/replica";
+import type { Change, Replica } from "@quorate/replica";
+import type { BackupEntry } from "@quorate/replica/internal";
 import { decodeJson, encodeJson } from "../base/commands.ts";
 import { type Lock, encodeContent, parseLock, lockPrefix, timePrefix } from "../leases/content.ts";
 

@@ -1,4 +1,5 @@
-import { type Listing, keyAfter } from "@quorate/replica";
+import type { Listing } from "@quorate/replica";
+import { keyAfter } from "@quorate/replica/internal";
 import { endOf } from "../auth/readable-ranges.ts";
 import type { Span } from "../auth/rights.ts";
 import { keyPrefix } from "../kv/list.ts";

@@ -1,4 +1,4 @@
-import type { BackupEntry, StagedRegisters } from "@quorate/replica";
+import type { BackupEntry, StagedRegisters } from "@quorate/replica/internal";
 import { keyPrefix } from "../kv/list.ts";
 import type { RepairReport } from "./report.ts";
 

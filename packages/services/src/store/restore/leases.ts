@@ -1,4 +1,4 @@
-import type { StagedRegisters } from "@quorate/replica";
+import type { StagedRegisters } from "@quorate/replica/internal";
 import { decodeJson } from "../base/commands.ts";
 import { parseTtlTag } from "../kv/ttl-tag.ts";
 import {

@@ -1,4 +1,4 @@
-import type { BackupEntry } from "@quorate/replica";
+import type { BackupEntry } from "@quorate/replica/internal";
 import { clusterTime } from "../base/cluster-time.ts";
 import { backupTtlPrefix, parseTtlTag, ttlLeftInBackup } from "../kv/ttl-tag.ts";
 import { ttlRenewalOf, ttlTag } from "../kv/ttl.ts";

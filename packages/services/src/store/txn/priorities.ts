@@ -1,6 +1,7 @@
 import { waitForCallback } from "@quorate/primitives";
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
-import { type Clock, type Intent, type Intents, placementTuning } from "@quorate/replica";
+import type { Clock, Intent, Intents } from "@quorate/replica";
+import { placementTuning } from "@quorate/replica/internal";
 
 /** Identifies the attempts of one read-modify-write. */
 export type Retry = NonNullable<Txn<TxnStep>["retry"]>;

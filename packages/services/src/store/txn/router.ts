@@ -1,6 +1,7 @@
 import { unknownOutcomeAdvice } from "@quorate/primitives";
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
-import { OperationError, placementTuning } from "@quorate/replica";
+import { OperationError } from "@quorate/replica";
+import { placementTuning } from "@quorate/replica/internal";
 import type { StoreId } from "@quorate/synod";
 import { type BaseContext, phaseLatencyMs } from "../base/context.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";

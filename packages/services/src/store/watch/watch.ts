@@ -1,12 +1,5 @@
-import {
-  type KeyRange,
-  type Watch,
-  type WatchEvent,
-  type WatchFilter,
-  type WatchQuery,
-  keyAfter,
-  withPrefix,
-} from "@quorate/replica";
+import type { KeyRange, Watch, WatchEvent, WatchFilter, WatchQuery } from "@quorate/replica";
+import { keyAfter, withPrefix } from "@quorate/replica/internal";
 import { unreachable } from "@quorate/synod";
 import type { AuthContext } from "../auth/context.ts";
 import { type BaseContext, keyBytesMax } from "../base/context.ts";

@@ -1,4 +1,4 @@
-import { isScanComplete, mayCopy } from "@quorate/membership";
+import { isScanComplete, mayCopy } from "@quorate/membership/internal";
 import { describe, expect, it } from "vitest";
 import { directed } from "../system.ts";
 import { explore } from "../explore.ts";

@@ -3,19 +3,21 @@ import {
   type ConfigurationId,
   type Joint,
   abortJoint,
-  canFailOver,
   dataQuorum,
   enterJoint,
   failOver,
   featureLevels,
+  leaveJoint,
+  votersOf,
+} from "@quorate/membership";
+import {
+  canFailOver,
   findMember,
   isScanComplete,
-  leaveJoint,
   majorityOfVoters,
   mayCopy,
   votersIn,
-  votersOf,
-} from "@quorate/membership";
+} from "@quorate/membership/internal";
 import { isQuorum } from "@quorate/synod";
 import { currentConfiguration } from "../model/agent.ts";
 import { initialHistory, membersNamed } from "../model/build.ts";

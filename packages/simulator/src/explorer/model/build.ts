@@ -5,10 +5,10 @@ import {
   type NodeId,
   type Stable,
   featureLevels,
-  roleFields,
   roleIn,
 } from "@quorate/membership";
-import { type Change, applyOperations, encodeEnvelope } from "@quorate/replica/steps";
+import { roleFields } from "@quorate/membership/internal";
+import { type Change, applyOperations, encodeEnvelope } from "@quorate/replica/internal";
 import { type Ballot, type ProposerId, type Register, type StoreId, zeroBallot } from "@quorate/synod";
 import { bytesOf } from "../../text.ts";
 import { currentConfiguration } from "./agent.ts";

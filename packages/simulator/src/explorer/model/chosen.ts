@@ -1,5 +1,5 @@
 import { type Configuration, dataQuorum } from "@quorate/membership";
-import { configurationKey, decodeConfiguration } from "@quorate/replica/steps";
+import { configurationKey, decodeConfiguration } from "@quorate/replica/internal";
 import { type Ballot, compareBallots, isQuorum, isZeroBallot, sameBallot, type StoreId } from "@quorate/synod";
 import type { ReadResult } from "./agent.ts";
 import type { Core } from "./core.ts";

@@ -1,5 +1,6 @@
-import { type ConfigurationHistory, suspendedIn } from "@quorate/membership";
-import { decodeEnvelope, encodeEnvelope, isTombstone } from "@quorate/replica/steps";
+import type { ConfigurationHistory } from "@quorate/membership";
+import { suspendedIn } from "@quorate/membership/internal";
+import { decodeEnvelope, encodeEnvelope, isTombstone } from "@quorate/replica/internal";
 import type { Ballot, ProposerId, Quorum } from "@quorate/synod";
 import {
   type AgentStep,

@@ -1,5 +1,5 @@
-import { storesIn, votersIn } from "@quorate/membership";
-import { decodeEnvelope, encodeEnvelope } from "@quorate/replica/steps";
+import { storesIn, votersIn } from "@quorate/membership/internal";
+import { decodeEnvelope, encodeEnvelope } from "@quorate/replica/internal";
 import { isQuorum, quorumOf } from "@quorate/synod";
 import {
   type AgentStep,

@@ -1,4 +1,4 @@
-import { configurationKey, decodeConfiguration, encodeConfiguration } from "@quorate/replica/steps";
+import { configurationKey, decodeConfiguration, encodeConfiguration } from "@quorate/replica/internal";
 import { type Quorum, isQuorum } from "@quorate/synod";
 import {
   type AgentStep,

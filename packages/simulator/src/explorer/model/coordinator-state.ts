@@ -7,8 +7,8 @@ import {
   extendConfigurationHistory,
   membersOf,
   stepName,
-  storesIn,
 } from "@quorate/membership";
+import { storesIn } from "@quorate/membership/internal";
 import {
   type Ballot,
   type Register,

@@ -3,19 +3,17 @@ import {
   type ConfigurationHistory,
   type NodeId,
   beginChange,
-  canFailOver,
   dataQuorum,
   failOver,
   levelOf,
-  majorityOfVoters,
   membersOf,
   registerQuorum,
   resumeChange,
   roleIn,
   stepChange,
   stepName,
-  votersIn,
 } from "@quorate/membership";
+import { canFailOver, majorityOfVoters, votersIn } from "@quorate/membership/internal";
 import { type StoreId, quorumOf } from "@quorate/synod";
 import { type AgentStep, type View, adoptionSteps, noCounter, possibleResponseSets, stepsToSend } from "./agent.ts";
 import { dataCopySteps } from "./coordinator-copy.ts";

@@ -6,7 +6,7 @@ import {
   registerQuorum,
   stepChange,
 } from "@quorate/membership";
-import { type OperationsInput, type QueuedOperation, applyOperations } from "@quorate/replica/steps";
+import { type OperationsInput, type QueuedOperation, applyOperations } from "@quorate/replica/internal";
 import { acceptVerdict, prepareVerdict, readVerdict, unanimityOf } from "@quorate/synod";
 import { stepStore } from "./store.ts";
 

@@ -1,5 +1,11 @@
 import type { ConfigurationHistory } from "@quorate/membership";
-import { type Change, type InDoubtState, type Envelope, decodeEnvelope, encodeEnvelope } from "@quorate/replica/steps";
+import {
+  type Change,
+  type InDoubtState,
+  type Envelope,
+  decodeEnvelope,
+  encodeEnvelope,
+} from "@quorate/replica/internal";
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import {
   type AgentStep,

@@ -1,4 +1,5 @@
-import { type ConfigurationHistory, membersUnchangedSince } from "@quorate/membership";
+import type { ConfigurationHistory } from "@quorate/membership";
+import { membersUnchangedSince } from "@quorate/membership/internal";
 import type { Ballot } from "@quorate/synod";
 import {
   type AgentStep,

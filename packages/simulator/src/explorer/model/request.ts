@@ -1,5 +1,5 @@
 import type { Configuration, ConfigurationEntry } from "@quorate/membership";
-import type { ResponseBody, ControlBody, FencedBody } from "@quorate/replica/steps";
+import type { ResponseBody, ControlBody, FencedBody } from "@quorate/replica/internal";
 import type { Ballot, Register } from "@quorate/synod";
 import { describeConfiguration, ballotLabel, keyOfBytes } from "./text.ts";
 

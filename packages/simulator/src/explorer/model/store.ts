@@ -1,4 +1,5 @@
-import { type ConfigurationHistory, type Member, findMember } from "@quorate/membership";
+import type { ConfigurationHistory, Member } from "@quorate/membership";
+import { findMember } from "@quorate/membership/internal";
 import type { Observer } from "@quorate/replica";
 import {
   type ResponseBody,
@@ -10,7 +11,7 @@ import {
   adopt,
   configurationKey,
   vote,
-} from "@quorate/replica/steps";
+} from "@quorate/replica/internal";
 import { type ProposerId, type Register, dropPromise, zeroBallot } from "@quorate/synod";
 import { type ModelResponse, type ModelRequest, dataKey } from "./request.ts";
 import { ballotLabel, keyOfHistory, keyOfRegister } from "./text.ts";

@@ -1,4 +1,4 @@
-import { applyOperations, checkProposal } from "@quorate/replica/steps";
+import { applyOperations, checkProposal } from "@quorate/replica/internal";
 import { commitVerdict, planRecovery, prepareVerdict } from "@quorate/synod";
 import { backUpFrom, repairKey, restartStore, stepStore } from "./store.ts";
 

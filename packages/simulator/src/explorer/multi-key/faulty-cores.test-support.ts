@@ -1,4 +1,4 @@
-import { emptyEnvelope, encodeEnvelope } from "@quorate/replica/steps";
+import { emptyEnvelope, encodeEnvelope } from "@quorate/replica/internal";
 import {
   type Found,
   type ProposerId,

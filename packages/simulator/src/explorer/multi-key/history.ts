@@ -1,4 +1,4 @@
-import { decodeEnvelope } from "@quorate/replica/steps";
+import { decodeEnvelope } from "@quorate/replica/internal";
 import { bytesOf, textOf } from "../../text.ts";
 
 // The sequential specification. Every write appends an entry to the payload of its keys, so a payload is a log. An

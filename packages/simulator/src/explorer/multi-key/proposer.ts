@@ -6,7 +6,7 @@ import {
   emptyEnvelope,
   encodeEnvelope,
   proposeValue,
-} from "@quorate/replica/steps";
+} from "@quorate/replica/internal";
 import {
   type Accepted,
   type Answer,

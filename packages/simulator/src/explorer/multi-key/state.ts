@@ -1,4 +1,4 @@
-import type { ResponseBody } from "@quorate/replica/steps";
+import type { ResponseBody } from "@quorate/replica/internal";
 import { type Ballot, assert, zeroBallot } from "@quorate/synod";
 import type { History } from "./history.ts";
 import type { Proposer } from "./proposer.ts";

@@ -1,5 +1,5 @@
 import { getOrInsert } from "@quorate/primitives";
-import type { ResponseBody } from "@quorate/replica/steps";
+import type { ResponseBody } from "@quorate/replica/internal";
 import { type Answer, type StoreId, isQuorum } from "@quorate/synod";
 import type { MultiKeyCore } from "./core.ts";
 import { type History, type Logs, type Outcome, commitLogs, logOf, observeLogs, reportOutcome } from "./history.ts";

@@ -11,7 +11,7 @@ import {
   checkConditionalAccept,
   vote,
   voteOnTransaction,
-} from "@quorate/replica/steps";
+} from "@quorate/replica/internal";
 import {
   type Ballot,
   type Register,

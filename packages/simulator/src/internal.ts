@@ -1,0 +1,22 @@
+// What the other packages of quorate need beyond the public entry points. It may change in any release.
+export { copySystem } from "./explorer/copies/system.ts";
+export { groupReadSystem } from "./explorer/group-reads.ts";
+export { groupSystem } from "./explorer/groups.ts";
+export { shippedCore } from "./explorer/model/core.ts";
+export { multiKeySystem } from "./explorer/multi-key/system.ts";
+export { copyScopes } from "./explorer/scopes/copies.ts";
+export { groupScopes } from "./explorer/scopes/groups.ts";
+export { scopes } from "./explorer/scopes/index.ts";
+export { multiKeyScopes } from "./explorer/scopes/multi-key.ts";
+export type { Scope } from "./explorer/scopes/scope.ts";
+export { snapshotScopes } from "./explorer/scopes/snapshots.ts";
+export { ticketScopes } from "./explorer/scopes/tickets.ts";
+export { transactionScopes } from "./explorer/scopes/transactions.ts";
+export { snapshotSystem } from "./explorer/snapshots.ts";
+export { repairedTeachingEngine, teachingEngine, teachingScope } from "./explorer/teaching-engine.ts";
+export { exploreTickets } from "./explorer/tickets/system.ts";
+export { transactionSystem } from "./explorer/transactions.ts";
+export { sameTrace } from "./run-many.ts";
+export { differenceOf } from "./shrink.ts";
+export { stageLimits } from "./stage/command.ts";
+export { emptySummary, mergeSummaries, sumOf } from "./summary.ts";

@@ -1,0 +1,6 @@
+// What the other packages of quorate need beyond the public entry points. It may change in any release.
+export { outdatedPeerAdvice, restoredRejection } from "./hello.ts";
+export { checkServerUsage } from "./peer-certificate.ts";
+export { PeerCredentials } from "./peer-credentials.ts";
+export { widenServerWindows } from "./server-window.ts";
+export { placeOf, targetOf } from "./target.ts";
