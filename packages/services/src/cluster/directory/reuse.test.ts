@@ -87,7 +87,7 @@ it("a standby can change its advertised URL while it still responds at the old o
   const cluster = await VirtualCluster.of(["n1"]);
   const { directory, replica } = cluster.node("n1");
   const store = await register(cluster, "s", "s");
-  const probe = replica().probe!.bind(replica());
+  const probe = replica().probe.bind(replica());
   replica().probe = (_, deadline) => probe("s", deadline);
   await directory.register({ name: "s", url: "alias", store }, Infinity);
   expect(directory.standbys()).toMatchObject([{ url: "alias" }]);

@@ -95,7 +95,7 @@ describe("a membership change", () => {
     vi.spyOn(cluster.node("a").replica().relay, "phaseMs", "get").mockReturnValue(300);
     for (const name of "abc") {
       const { replica, clock } = cluster.node(name);
-      const probe = replica().probe!.bind(replica());
+      const probe = replica().probe.bind(replica());
       replica().probe = async (address, deadline) => {
         await cluster.sleep(1_200);
         return clock.now() < deadline ? await probe(address, deadline) : undefined;
@@ -169,7 +169,7 @@ describe("a membership change", () => {
   it("judges nodes that decline surveys by the reports of the others", async () => {
     const cluster = await setUp("abc", "d");
     const relay = cluster.node("a").replica().relay;
-    const askNode = relay.askNode!.bind(relay);
+    const askNode = relay.askNode.bind(relay);
     relay.askNode = async (member, ...rest) => (member.node === "b" ? askNode(member, ...rest) : "declined");
     inject(cluster, "b-c");
     await expect(change(cluster, "bc")).rejects.toThrow("c cannot reach b");

@@ -18,7 +18,7 @@ it.each(["", "g"])(
       await cluster.sleep(430);
     }
     const replica = cluster.node("a").replica();
-    const [probe, probed] = [replica.probe!.bind(replica), [] as string[]];
+    const [probe, probed] = [replica.probe.bind(replica), [] as string[]];
     replica.probe = (address, deadline) => {
       probed.push(address);
       return probe(address, deadline);
