@@ -20,10 +20,11 @@ function passphraseOf(backup: BackupFiles): Promise<Uint8Array | undefined> {
  */
 export async function verifyBackupFiles(backup: BackupFiles): Promise<void> {
   const [{ files }, passphrase] = [backup, await passphraseOf(backup)];
-  const found: BackupMetadata[] = [];
+  const found: NamedBackup[] = [];
   for (const file of files)
-    if (await isRereadable(pathOf(file))) found.push(await verifyBackup(readChunks(file), passphrase));
-  if (found.length === files.length) orderBackups(found, files);
+    if (await isRereadable(pathOf(file)))
+      found.push({ file, metadata: await verifyBackup(readChunks(file), passphrase) });
+  if (found.length === files.length) orderBackups(found);
 }
 
 /** The combined contents of a full backup and its differential backup. */
@@ -36,13 +37,9 @@ export interface MergedBackup {
 /** Opens the files, given in any order, as one backup. Rejects with a BackupError if they do not belong together. */
 export async function openMergedBackup(backup: BackupFiles): Promise<MergedBackup> {
   const [{ files }, passphrase] = [backup, await passphraseOf(backup)];
-  const opened: OpenBackup[] = [];
-  for (const file of files) opened.push(await openBackup(readChunks(file), passphrase));
-  const [full, differential] = orderBackups(
-    opened.map(({ metadata }) => metadata),
-    files,
-  ).map((index) => opened[index]);
-  if (full === undefined) throw new TypeError("internal error: no backup file was given to open");
+  const opened: (NamedBackup & OpenBackup)[] = [];
+  for (const file of files) opened.push({ file, ...(await openBackup(readChunks(file), passphrase)) });
+  const [full, differential] = orderBackups(opened);
   if (differential === undefined) return { metadata: full.metadata, entries: full.entries };
   return { metadata: differential.metadata, entries: applyDifferential(full.entries, differential.entries) };
 }
@@ -63,17 +60,16 @@ export async function diffAgainstFullBackup(
   return { since: { id: metadata.id, takenAt: metadata.takenAt }, entries: computeDifferential(entries, present) };
 }
 
-/**
- * Returns the index of the full backup, then that of the differential backup. Throws if they do not belong together.
- */
-function orderBackups(found: readonly BackupMetadata[], files: readonly string[]): readonly number[] {
-  const indexes = [...found.keys()];
-  const [full, ...otherFull] = indexes.filter((index) => found[index]?.since === undefined);
-  const [differential, ...otherDifferential] = indexes.filter((index) => found[index]?.since !== undefined);
-  const since = found[differential ?? -1]?.since;
+type NamedBackup = { readonly file: string; readonly metadata: BackupMetadata };
+
+/** Returns the full backup, then the differential backup. Throws if they do not belong together. */
+function orderBackups<Backup extends NamedBackup>(found: readonly Backup[]): readonly [Backup, Backup?] {
+  const [full, ...otherFull] = found.filter(({ metadata }) => metadata.since === undefined);
+  const [differential, ...otherDifferential] = found.filter(({ metadata }) => metadata.since !== undefined);
+  const since = differential?.metadata.since;
   const from = since && `backup ${since.id} taken at ${since.takenAt}`;
   if (full === undefined) {
-    const what = `${files[differential ?? 0]} is a differential backup and requires ${from}`;
+    const what = `${differential?.file} is a differential backup and requires ${from}`;
     throw mismatchError(what, "pass the full and the differential backup as FULL,DIFFERENTIAL");
   }
   const next = "pass one full backup and, optionally, one differential backup based on it";
@@ -81,8 +77,8 @@ function orderBackups(found: readonly BackupMetadata[], files: readonly string[]
     throw mismatchError("the files must be one full backup and at most one differential backup", next);
   }
   if (differential === undefined) return [full];
-  if (found[full]?.id === since?.id) return [full, differential];
-  throw mismatchError(`${files[differential]} is based on ${from}, but ${files[full]} is a different backup`, next);
+  if (full.metadata.id === since?.id) return [full, differential];
+  throw mismatchError(`${differential.file} is based on ${from}, but ${full.file} is a different backup`, next);
 }
 
 function mismatchError(what: string, next: string): BackupError {

@@ -1,11 +1,10 @@
 import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { join, basename } from "node:path";
 import { hasWitness } from "@quorate/membership";
 import { type Survey, findUndecidedTransactions, surveyStores } from "@quorate/replica/internal";
 import { type StoreCopy, StoreError, openStoreCopy } from "@quorate/store-level";
 import { describeHealedRecords } from "../base/healed-records.ts";
 import { listDamagedStores } from "../base/damaged-stores.ts";
-import { addAsideStores } from "./aside-stores.ts";
 import { BackupError } from "./format/backup-error.ts";
 
 /** A surviving store and the time of its last write. */
@@ -109,4 +108,32 @@ async function lastWriteTime(directory: string): Promise<Date> {
   const logs = names.filter((name) => /\.(log|ldb)$/.test(name));
   const times = await Promise.all(logs.map(async (name) => (await stat(join(directory, name))).mtimeMs));
   return new Date(Math.max(0, ...times));
+}
+
+/** The codes of a folder that has nothing to read, or that the caller has opened already. */
+const unusableCodes: ReadonlySet<string> = new Set(["CORRUPT", "INCOMPLETE", "FOREIGN", "LOCKED"]);
+
+/**
+ * Adds to `stores` the stores that nodes have moved aside in these directories, if they still belong to members. That is
+ * so until a replacement is complete.
+ */
+async function addAsideStores(
+  stores: SurvivingStore[],
+  directories: readonly string[],
+  open: (directory: string) => Promise<SurvivingStore>,
+): Promise<void> {
+  const folders = directories.flatMap((directory) => listDamagedStores(directory).map((name) => join(directory, name)));
+  // The newest comes first, because an old one may even belong to an earlier cluster.
+  for (const folder of folders.toSorted((a, b) => (basename(a) < basename(b) ? 1 : -1))) {
+    const before = surveyStores(stores);
+    if (typeof before !== "string" && before.missing.length === 0) return;
+    const store = await open(folder).catch((error: unknown) => {
+      if (error instanceof StoreError && unusableCodes.has(error.code)) return undefined;
+      throw error;
+    });
+    if (store === undefined) continue;
+    const after = surveyStores([...stores, store]);
+    if (typeof after !== "string" && !after.strangers.includes(store)) stores.push(store);
+    else await store.close();
+  }
 }

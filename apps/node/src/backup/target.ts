@@ -1,4 +1,4 @@
-import { type FileHandle, link, open, readlink, realpath, rename, rm, stat } from "node:fs/promises";
+import { link, open, readlink, realpath, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { promisify } from "node:util";
 import { openPipeForWriting } from "../base/pipes.ts";
@@ -39,9 +39,9 @@ export async function openTarget(file: string, { overwrite, stdout }: TargetOpti
   if (existing !== undefined && !overwrite) throw fileExistsError(file);
   const destination = await followLinks(file);
   const path = `${destination}.${process.pid}.part`;
-  const handle = await openForWriting(path, file);
+  const handle = await open(path, "w", mode).catch(rethrowFor(file));
   return {
-    write: (bytes) => writeAll(handle, bytes, file),
+    write: (bytes) => handle.appendFile(bytes).catch(rethrowFor(file)),
     finish: async () => {
       try {
         await handle.sync();
@@ -63,9 +63,7 @@ export async function openTarget(file: string, { overwrite, stdout }: TargetOpti
 }
 
 function stdoutTarget({ write, sync }: TargetOptions["stdout"]): BackupTarget {
-  const fail = (error: unknown): never => {
-    throw toBackupError("write", stdioFileName, error);
-  };
+  const fail = rethrowFor(stdioFileName);
   return {
     write: (bytes) => write(bytes).catch(fail),
     finish: () => Promise.resolve().then(sync).catch(fail),
@@ -82,9 +80,7 @@ async function followLinks(path: string): Promise<string> {
 }
 
 async function openPipeTarget(file: string): Promise<BackupTarget> {
-  const fail = (error: unknown): never => {
-    throw toBackupError("write", file, error);
-  };
+  const fail = rethrowFor(file);
   const pipe = await openPipeForWriting(file).catch(fail);
   const write = promisify<Uint8Array, void>((bytes, done) => void pipe.write(bytes, done));
   const close = async (): Promise<void> => void pipe.destroy();
@@ -92,25 +88,15 @@ async function openPipeTarget(file: string): Promise<BackupTarget> {
 }
 
 async function openStreamTarget(file: string): Promise<BackupTarget> {
-  const handle = await openForWriting(file, file);
+  const handle = await open(file, "w", mode).catch(rethrowFor(file));
   const close = (): Promise<void> => handle.close().catch(() => undefined);
-  return { write: (bytes) => writeAll(handle, bytes, file), finish: close, abandon: close };
+  return { write: (bytes) => handle.appendFile(bytes).catch(rethrowFor(file)), finish: close, abandon: close };
 }
 
-async function openForWriting(path: string, file: string): Promise<FileHandle> {
-  try {
-    return await open(path, "w", mode);
-  } catch (error) {
+function rethrowFor(file: string): (error: unknown) => never {
+  return (error) => {
     throw toBackupError("write", file, error);
-  }
-}
-
-async function writeAll(handle: FileHandle, bytes: Uint8Array, file: string): Promise<void> {
-  try {
-    for (let at = 0; at < bytes.length; ) at += (await handle.write(bytes, at)).bytesWritten;
-  } catch (error) {
-    throw toBackupError("write", file, error);
-  }
+  };
 }
 
 /** Uses a hard link, so that a file created meanwhile is not overwritten. */

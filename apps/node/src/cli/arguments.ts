@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import { UnitError, UrlError, parseDurationMs, parsePeerUrl, parseTtlMs } from "@quorate/services/values";
 
 /** The output format. */
@@ -90,4 +90,17 @@ function parseArgument<Value>(parse: (text: string) => Value, text: string): Val
 /** Collects the values of a repeatable option. */
 export function collectRepeated(text: string, before: readonly string[] | undefined): readonly string[] {
   return [...(before ?? []), text];
+}
+
+/** The parsed `--idempotency-key` flag. */
+export interface IdempotencyFlag {
+  readonly idempotencyKey?: string;
+}
+
+/** The flag of every command whose write can be made idempotent. */
+export function idempotencyOption(): Option {
+  return new Option(
+    "--idempotency-key <key>",
+    "apply the write at most once: for ten minutes, a retry with the same key returns the first result; no revision is printed",
+  );
 }

@@ -155,16 +155,10 @@ export async function runWithClient(
   let client: Client | undefined;
   try {
     checkEncoding(shell.argv);
-    const { endpoints, clusterId, tls } = options;
+    const { endpoints, discovery, clusterId, tls } = options;
     const token = await resolveToken((name) => findOptionValue(command, name), shell);
-    client = await connectClient(shell, {
-      endpoints,
-      timeoutMs: Math.min(connectMs, REQUEST_MS_MAX),
-      ...(options.discovery ? {} : { discovery: false }),
-      ...(clusterId === undefined ? {} : { clusterId }),
-      ...(tls === undefined ? {} : { tls }),
-      ...(token === undefined ? {} : { token }),
-    });
+    const timeoutMs = Math.min(connectMs, REQUEST_MS_MAX);
+    client = await connectClient(shell, { endpoints, timeoutMs, discovery, clusterId, tls, token });
     await action({ ...options, client, token, shell });
   } catch (error) {
     reportFailure(shell, options.writeOut, error, { ...kind, ...options, command: commandName(command), subject });
@@ -252,4 +246,21 @@ export function addJsonOption(command: Command): Command {
       if (json === true && writeOut !== "json")
         failUsage(command, `--json cannot be used with --write-out ${writeOut}`);
     });
+}
+
+/** Runs a command that contacts no node. A failure is printed and sets the exit code. */
+export async function runOffline(
+  command: Command,
+  shell: Shell,
+  subject: string,
+  action: (writeOut: WriteOut | undefined) => Promise<void>,
+): Promise<void> {
+  const { writeOut, timeoutMs } = resolveCommonOptions(command, shell, READ);
+  try {
+    checkEncoding(shell.argv);
+    await action(writeOut);
+  } catch (error) {
+    const context = { ...READ, command: commandName(command), subject, endpoints: [], timeoutMs };
+    reportFailure(shell, writeOut, error, context);
+  }
 }

@@ -36,27 +36,34 @@ export interface Explanation {
   readonly refusal?: MachineRefusal;
 }
 
-/** Input that the CLI rejects before sending anything. The exit code is 3. */
-export class InvalidInput extends Error {
-  override readonly name = "InvalidInput";
-  readonly next: string;
+type ErrorDetails = Pick<Explanation, "exitCode" | "reason" | "outcome" | "next" | "metadata">;
 
-  constructor(message: string, next: string) {
+/** A failure for which the command chooses the exit code and the advice for the user. By default, nothing was applied. */
+export class CommandError extends Error {
+  override readonly name: string = "CommandError";
+  readonly details: ErrorDetails;
+
+  constructor(message: string, details: Pick<ErrorDetails, "exitCode" | "reason" | "next"> & Partial<ErrorDetails>) {
     super(message);
-    this.next = next;
+    this.details = { outcome: "not-applied", metadata: {}, ...details };
   }
 }
 
-type ErrorDetails = Pick<Explanation, "exitCode" | "reason" | "outcome" | "next" | "metadata">;
+/** Input that the CLI rejects before sending anything. The exit code is 3. */
+export class InvalidInput extends CommandError {
+  override readonly name = "InvalidInput";
 
-/** A failure for which the command chooses the exit code and the advice for the user. */
-export class CommandError extends Error {
-  override readonly name = "CommandError";
-  readonly details: ErrorDetails;
+  constructor(message: string, next: string) {
+    super(message, { exitCode: ExitCode.invalidInput, reason: "INVALID_ARGUMENT", next });
+  }
+}
 
-  constructor(message: string, details: ErrorDetails) {
-    super(message);
-    this.details = details;
+/** Runs `parse`, and reports its error as {@link InvalidInput}, after `problem`. */
+export function parseInput<Value>(problem: string, next: string, parse: () => Value): Value {
+  try {
+    return parse();
+  } catch (error) {
+    throw new InvalidInput(`${problem}: ${messageOf(error)}`, next);
   }
 }
 
@@ -136,7 +143,10 @@ function isBackupError(error: unknown): error is BackupError {
 /** Converts any error thrown by a command to its printable form. */
 export function explainError(error: unknown, context: CommandContext): Explanation {
   const to = [context.subject, context.endpoints.join(", ")].filter((part) => part !== "").join(", via ");
-  if (error instanceof CommandError) return { ...error.details, message: error.message, to };
+  if (error instanceof CommandError) {
+    const { exitCode, reason, outcome, next, metadata } = error.details;
+    return { exitCode, reason, outcome, message: error.message, to, next, metadata };
+  }
   if (isBackupError(error)) {
     const { reason, message, next } = error;
     const exitCode = EXIT_OF_BACKUPS[reason] ?? ExitCode.invalidInput;
@@ -151,16 +161,9 @@ export function explainError(error: unknown, context: CommandContext): Explanati
     const explanation = { exitCode, reason, outcome, message: withoutAdvice, to, next, metadata };
     return refusal === undefined ? explanation : { ...explanation, refusal };
   }
-  const invalid = error instanceof InvalidInput;
-  return {
-    exitCode: invalid ? ExitCode.invalidInput : ExitCode.error,
-    reason: invalid ? "INVALID_ARGUMENT" : "INTERNAL",
-    outcome: invalid ? "not-applied" : "unknown",
-    message: messageOf(error),
-    to,
-    next: invalid ? error.next : "this is a bug; please report it with the command that you ran",
-    metadata: {},
-  };
+  const next = "this is a bug; please report it with the command that you ran";
+  const message = messageOf(error);
+  return { exitCode: ExitCode.error, reason: "INTERNAL", outcome: "unknown", message, to, next, metadata: {} };
 }
 
 /** Prints the error of a command and sets the exit code. */

@@ -1,7 +1,6 @@
 import { inexactNumber } from "@quorate/machine";
 import { findLossyJson } from "@quorate/services/values";
-import { messageOf } from "@quorate/primitives";
-import { InvalidInput } from "./failure.ts";
+import { InvalidInput, parseInput } from "./failure.ts";
 
 /** Parses the input of a transition. */
 export function readInput(json: string): unknown {
@@ -13,12 +12,7 @@ export function readInput(json: string): unknown {
  * node could no longer detect.
  */
 export function readJson(what: string, json: string, advice: string): unknown {
-  let value: unknown;
-  try {
-    value = JSON.parse(json);
-  } catch (error) {
-    throw new InvalidInput(`${what} is not valid JSON: ${messageOf(error)}`, advice);
-  }
+  const value = parseInput<unknown>(`${what} is not valid JSON`, advice, () => JSON.parse(json));
   const lossy = findLossyJson(json);
   if (lossy !== undefined)
     throw new InvalidInput(

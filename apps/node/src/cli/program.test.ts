@@ -8,14 +8,20 @@ describe("the CLI's common options", () => {
     const env = { QUORATE_ENDPOINTS: "http://env:1", QUORATE_TIMEOUT: "3s" };
     const answers = { get: FOUND };
     const getConnectOptions = async (argv: readonly string[]) => (await runCli(argv, { env, answers })).connected[0];
-    expect(await getConnectOptions(["get", "k"])).toEqual({ endpoints: ["http://env:1"], timeoutMs: 3_000 });
+    expect(await getConnectOptions(["get", "k"])).toEqual({
+      endpoints: ["http://env:1"],
+      discovery: true,
+      timeoutMs: 3_000,
+    });
     const before = ["--endpoints", "http://before:1", "--timeout", "2s"];
     expect(await getConnectOptions([...before, "get", "k"])).toEqual({
       endpoints: ["http://before:1"],
+      discovery: true,
       timeoutMs: 2_000,
     });
     expect(await getConnectOptions([...before, "get", "k", "--endpoints", "after:1,b:2"])).toEqual({
       endpoints: ["http://after:1", "http://b:2"],
+      discovery: true,
       timeoutMs: 2_000,
     });
   });
@@ -29,7 +35,7 @@ describe("the CLI's common options", () => {
 
   it("default to the local node and five seconds", async () => {
     const { connected } = await runCli(["get", "k"], { answers: { get: FOUND } });
-    expect(connected).toEqual([{ endpoints: ["http://127.0.0.1:4270"], timeoutMs: 5_000 }]);
+    expect(connected).toEqual([{ endpoints: ["http://127.0.0.1:4270"], discovery: true, timeoutMs: 5_000 }]);
   });
 });
 

@@ -1,7 +1,7 @@
 import type { Progress } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import { formatSize } from "../base/text.ts";
-import { type Sink, replaceLine } from "./shell.ts";
+import { type Sink, replaceLine, type Shell } from "./shell.ts";
 
 /** Shows the progress of one membership change or format level upgrade. */
 export interface ProgressLine {
@@ -59,4 +59,34 @@ export function describeProgress(
       ? ""
       : `, about ${formatDurationMs(Math.max(1, Math.round(remainingMs / 1_000)) * 1_000)} left`;
   return `[epoch ${epoch}] ${phase}: ${descriptions[phase] ?? DESCRIPTIONS[phase] ?? phase.toLowerCase()}${keys}${bytes}${rate}${left}`;
+}
+
+/** The interval between progress updates on a terminal, and between progress lines on any other output. */
+const terminalIntervalMs = 100;
+const plainIntervalMs = 10_000;
+
+/** Reports progress on standard error. */
+export interface CountLine {
+  readonly show: (count: number, total?: number) => void;
+  /** Erases the progress line from a terminal. */
+  finish(): void;
+}
+
+export function createCountLine({ stderr, now }: Shell, what: string, unit = "registers"): CountLine {
+  const isTerminal = stderr.isTTY === true;
+  let printedAt = now();
+  let isShown = false;
+  return {
+    show(count, total) {
+      if (now() - printedAt < (isTerminal ? terminalIntervalMs : plainIntervalMs)) return;
+      printedAt = now();
+      isShown = true;
+      const words = `${what}: ${count}${total === undefined ? "" : ` of about ${Math.max(count, total)}`} ${unit}`;
+      if (isTerminal) replaceLine(stderr, words);
+      else stderr.write(`${words}\n`);
+    },
+    finish() {
+      if (isTerminal && isShown) replaceLine(stderr, "");
+    },
+  };
 }

@@ -3,8 +3,7 @@ import { decodeText, messageOf } from "@quorate/primitives";
 import { Option } from "commander";
 import { expandHome } from "../base/home.ts";
 import { InvalidInput } from "./failure.ts";
-import { readAll } from "./read-all.ts";
-import type { Shell } from "./shell.ts";
+import { readAll, type Shell } from "./shell.ts";
 
 const fileBytesMax = 4_096;
 

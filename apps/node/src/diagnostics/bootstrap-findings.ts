@@ -21,11 +21,6 @@ export function diagnoseBootstrap(statuses: readonly NodeStatus[]): readonly Fin
     "its log says what it is waiting for: start all initial members, correct the initial member list and restart it, " +
     "or add it to a running cluster";
   const found = "the node has not joined a cluster yet";
-  return [...byStore.values()].map(({ member }) => ({
-    urgency: "must",
-    about: member,
-    check: "bootstrap",
-    found,
-    todo,
-  }));
+  const names = [...byStore.values()].map(({ member }) => member);
+  return names.map((about) => ({ urgency: "must", about, check: "bootstrap", found, todo }));
 }

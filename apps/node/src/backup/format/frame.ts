@@ -129,12 +129,9 @@ class ChunkReader {
   }
 
   async #loadNextChunk(): Promise<boolean> {
-    for (;;) {
-      const { done, value } = await this.#chunks.next();
-      if (done === true) return false;
-      if (value.length === 0) continue;
-      this.#remaining = Buffer.from(value.buffer, value.byteOffset, value.length);
-      return true;
-    }
+    const { done, value } = await this.#chunks.next();
+    if (done === true) return false;
+    this.#remaining = Buffer.from(value.buffer, value.byteOffset, value.length);
+    return true;
   }
 }

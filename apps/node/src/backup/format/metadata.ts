@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { tryOrUndefined } from "../../base/try.ts";
-import type { BackupDeployment } from "./deployed-code.ts";
+import type { Entry } from "./block.ts";
 
 /** The newest backup format. This release reads it and every earlier one. */
 export const newestFormat = 6;
@@ -116,4 +116,22 @@ export function parseMetadata(json: string): BackupMetadata | undefined {
 
 export function parseTrailer(json: string): BackupTrailer | undefined {
   return tryOrUndefined(() => v.parse(trailerSchema, JSON.parse(json)));
+}
+
+/** A deployment of state machine code in a backup. */
+export interface BackupDeployment {
+  readonly hash: string;
+  readonly machines: readonly { readonly name: string; readonly version: number }[];
+}
+
+const deploymentsSchema = v.array(
+  v.object({ hash: text, machines: v.array(v.object({ name: text, version: count })) }),
+);
+
+/** Parses the list of deployments, of which the first is selected (R42). Returns undefined for any other entry. */
+export function parseDeployments({ key, payload }: Entry): readonly BackupDeployment[] | undefined {
+  if (key !== "code/deployments") return undefined;
+  return payload === undefined
+    ? []
+    : tryOrUndefined(() => v.parse(deploymentsSchema, JSON.parse(Buffer.from(payload).toString())));
 }

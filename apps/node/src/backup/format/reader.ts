@@ -1,12 +1,11 @@
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { zstdDecompress } from "node:zlib";
-import { type BackupMetadata, type BackupTotals, parseMetadata, parseTrailer } from "./metadata.ts";
+import { type BackupMetadata, type BackupTotals, parseMetadata, parseTrailer, parseDeployments } from "./metadata.ts";
 import { type Entry, decodeBlock } from "./block.ts";
 import { type Frame, readFrames, frameKinds } from "./frame.ts";
 import { BackupError, truncatedBackupError, corruptBackupError } from "./backup-error.ts";
 import { BackupCipher } from "./cipher.ts";
-import { parseDeployments } from "./deployed-code.ts";
 
 const decompress = promisify(zstdDecompress);
 /** This limit exceeds any valid block and protects against decompression bombs. */

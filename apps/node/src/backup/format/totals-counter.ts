@@ -1,6 +1,5 @@
-import type { GroupTotals, BackupTotals } from "./metadata.ts";
+import { type GroupTotals, type BackupTotals, parseDeployments } from "./metadata.ts";
 import type { Entry } from "./block.ts";
-import { parseDeployments } from "./deployed-code.ts";
 
 /** The number of groups that are reported by name; smaller groups are summed. */
 const groupsMax = 20;
@@ -47,51 +46,45 @@ class GroupCounter {
 export class TotalsCounter {
   readonly #prefixes = new GroupCounter();
   readonly #instances = new GroupCounter();
-  readonly #countsByKind = { keys: 0, machines: 0, leases: 0, locks: 0, failures: 0 };
-  #count = 0;
-  #bytes = 0;
-  #deleted = 0;
+  readonly #sums = { count: 0, bytes: 0, deleted: 0, keys: 0, machines: 0, leases: 0, locks: 0, failures: 0 };
   #deployments: BackupTotals["deployments"];
 
   add(entry: Entry): void {
     const { key, payload } = entry;
     this.#deployments ??= parseDeployments(entry);
     if (payload === undefined) {
-      this.#deleted++;
+      this.#sums.deleted++;
       return;
     }
     // Count the name that users see, without the internal prefix.
     const name = key.replace(/^(kv|machine\/[^/]*|time\/lease|time\/lock)\//, "");
     const bytes = Buffer.byteLength(name) + payload.length;
-    this.#count++;
-    this.#bytes += bytes;
+    this.#sums.count++;
+    this.#sums.bytes += bytes;
     if (key.startsWith("kv/")) {
-      this.#countsByKind.keys++;
+      this.#sums.keys++;
       this.#prefixes.add(key.slice("kv/".length, key.indexOf("/", "kv/".length) + 1), bytes);
     } else if (key.startsWith("machine/")) {
       // An empty entry only holds the undelivered messages of a deleted instance.
       if (payload.length === 0) return;
-      this.#countsByKind.machines++;
+      this.#sums.machines++;
       this.#instances.add(key.slice("machine/".length, key.indexOf("/", "machine/".length)), bytes);
     } else if (key.startsWith("time/lease/")) {
-      this.#countsByKind.leases++;
+      this.#sums.leases++;
     } else if (key.startsWith("time/lock/")) {
-      this.#countsByKind.locks++;
+      this.#sums.locks++;
     } else if (key.startsWith("failure/")) {
-      this.#countsByKind.failures++;
+      this.#sums.failures++;
     }
   }
 
   get count(): number {
-    return this.#count;
+    return this.#sums.count;
   }
 
   get totals(): BackupTotals {
     return {
-      count: this.#count,
-      bytes: this.#bytes,
-      deleted: this.#deleted,
-      ...this.#countsByKind,
+      ...this.#sums,
       prefixes: this.#prefixes.largest,
       instances: this.#instances.largest,
       ...(this.#deployments && { deployments: this.#deployments }),

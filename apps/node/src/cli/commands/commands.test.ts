@@ -54,7 +54,7 @@ describe("quorate put, del and cas", () => {
   it("put prints OK and the revision on one line", async () => {
     const { code, stdout, calls } = await runCli(["put", "k", "v"], { answers: { put: WRITTEN } });
     expect([code, stdout]).toEqual([0, "OK 7.b.0\n"]);
-    expect(calls).toEqual([{ method: "put", args: ["k", new TextEncoder().encode("v")] }]);
+    expect(calls).toEqual([{ method: "put", args: ["k", new TextEncoder().encode("v"), {}] }]);
   });
 
   it("put reads its value from standard input, byte for byte, if the argument is -", async () => {
@@ -116,7 +116,7 @@ describe("quorate execute", () => {
     const answers = { execute: { output: { launched: true }, revision: "r", version: 2 } };
     const { code, stdout, calls } = await runCli(["execute", "icbm", "l1", "sign", '{"general":"Lee"}'], { answers });
     expect([code, stdout]).toEqual([0, '{"launched":true}\n']);
-    expect(calls[0]?.args).toEqual(["icbm", "l1", "sign", { general: "Lee" }]);
+    expect(calls[0]?.args).toEqual(["icbm", "l1", "sign", { general: "Lee" }, {}]);
   });
 
   it("rejects an input that is not JSON with exit code 3 and sends no request", async () => {

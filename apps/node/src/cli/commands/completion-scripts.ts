@@ -22,7 +22,6 @@ export interface CommandCompletions {
 
 /** A script for bash 3.2 and later. */
 export function generateBashScript(commands: readonly CommandCompletions[]): string {
-  const { valued, subcommands } = buildCasePatterns(commands);
   const values = distinctFlags(commands).map(({ names, values }) => {
     if (values === "none" || values === "any") return [];
     const found =
@@ -48,10 +47,10 @@ _quorate() {
     if [[ -n $flag ]]; then [[ $word == = ]] || flag=''; continue; fi
     case "$word" in
     --) _quorate_files; return ;;
-    ${valued}) flag="$word"; continue ;;
+    ${valuedFlags(commands).join("|")}) flag="$word"; continue ;;
     esac
     case "$path $word" in
-    ${subcommands}) path="$path $word" ;;
+    ${quotedPaths(commands).join("|")}) path="$path $word" ;;
     esac
   done
   if [[ $current == = ]]; then current=''; fi
@@ -72,7 +71,6 @@ complete -F _quorate quorate
 
 /** A script for zsh, to be sourced or placed in a directory in `fpath`. */
 export function generateZshScript(commands: readonly CommandCompletions[]): string {
-  const { valued, subcommands } = buildCasePatterns(commands);
   const values = distinctFlags(commands).flatMap(({ names, values }) => {
     if (values === "none" || values === "any") return [];
     const found =
@@ -98,10 +96,10 @@ _quorate() {
     if [[ -n $flag ]]; then flag=''; continue; fi
     case "$word" in
     (--) words=("\${(@)words[i+1,-1]}"); ((CURRENT -= i)); _normal; return ;;
-    (${valued}) flag="$word"; continue ;;
+    (${valuedFlags(commands).join("|")}) flag="$word"; continue ;;
     esac
     case "$at $word" in
-    (${subcommands}) at="$at $word" ;;
+    (${quotedPaths(commands).join("|")}) at="$at $word" ;;
     esac
   done
   if [[ -z $flag && $PREFIX == --*=* ]]; then flag="\${PREFIX%%=*}"; compset -P '*='; fi
@@ -122,7 +120,6 @@ if [[ $funcstack[1] == _quorate ]]; then _quorate "$@"; else compdef _quorate qu
 
 /** A script for fish. */
 export function generateFishScript(commands: readonly CommandCompletions[]): string {
-  const flags = distinctFlags(commands).filter(({ values }) => values !== "none");
   const lines = commands.flatMap(({ path, words, flags, takesFiles }) => {
     const here = `complete -c quorate -n ${shellQuote(`__quorate_at "${path}"`)}`;
     return [
@@ -144,9 +141,9 @@ function __quorate_at
       set flag ''
     else if test "$word" = --
       return 1
-    else if contains -- "$word" ${flags.flatMap(({ names }) => names).join(" ")}
+    else if contains -- "$word" ${valuedFlags(commands).join(" ")}
       set flag "$word"
-    else if contains -- "$at $word" ${commandPaths(commands).map(shellQuote).join(" ")}
+    else if contains -- "$at $word" ${quotedPaths(commands).join(" ")}
       set at "$at $word"
     end
   end
@@ -164,20 +161,13 @@ function formatFishValues(values: FlagValues): string {
   return values === "folders" ? " -x -a '(__fish_complete_directories)'" : ` -x -a ${shellQuote(values.join(" "))}`;
 }
 
-/** Builds `case` patterns for the flags that take a value, and for the command paths. */
-function buildCasePatterns(commands: readonly CommandCompletions[]): {
-  readonly valued: string;
-  readonly subcommands: string;
-} {
-  const valued = distinctFlags(commands).filter(({ values }) => values !== "none");
-  return {
-    valued: valued.flatMap(({ names }) => names).join("|"),
-    subcommands: commandPaths(commands).map(shellQuote).join("|"),
-  };
+/** The names of the flags that take a value. */
+function valuedFlags(commands: readonly CommandCompletions[]): readonly string[] {
+  return distinctFlags(commands).flatMap(({ names, values }) => (values === "none" ? [] : names));
 }
 
-function commandPaths(commands: readonly CommandCompletions[]): readonly string[] {
-  return commands.map(({ path }) => path).filter((path) => path !== "");
+function quotedPaths(commands: readonly CommandCompletions[]): readonly string[] {
+  return commands.flatMap(({ path }) => (path === "" ? [] : shellQuote(path)));
 }
 
 /** Merges flags by name. A flag that takes a file in one command and a directory in another completes both. */

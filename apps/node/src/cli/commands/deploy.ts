@@ -127,7 +127,6 @@ async function select(
     reason: "INVALID_MACHINES",
     outcome: "applied",
     next: `check \`quorate machines status\`; ${remedy}`,
-    metadata: {},
   });
 }
 

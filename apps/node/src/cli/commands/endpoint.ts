@@ -1,4 +1,4 @@
-import type { MemberStanding, NodeStatus } from "@quorate/client";
+import type { NodeStatus } from "@quorate/client";
 import type { Command } from "commander";
 import { reportFailure } from "../failure.ts";
 import { writeRows } from "../output.ts";
@@ -6,26 +6,33 @@ import type { Shell } from "../shell.ts";
 import { READ, type Session, defineCommand, setReadAction } from "../command.ts";
 import { healthCommand } from "./endpoint-health.ts";
 
-const STATUS_COLUMNS = [
-  "ENDPOINT",
-  "NAME",
-  "VERSION",
-  "STAGE",
-  "EPOCH",
-  "JOINT",
-  "MEMBERS",
-  "REGISTERS",
-  "DELETED",
-  "BLOCKED BY",
-  "PENDING",
-  "INSECURE",
-  "STORE ID",
-  "BEHIND",
-  "LEVEL",
-] as const;
+/** The heading and the cell of each column. */
+type Columns = Readonly<Record<string, (status: NodeStatus & { endpoint: string }) => string | number | boolean>>;
+
+const STATUS_COLUMNS: Columns = {
+  ENDPOINT: ({ endpoint }) => endpoint,
+  NAME: ({ member }) => member,
+  VERSION: ({ version }) => version,
+  STAGE: ({ stage }) => stage,
+  EPOCH: ({ epoch }) => epoch,
+  JOINT: ({ joint }) => joint,
+  MEMBERS: ({ members }) => members,
+  REGISTERS: ({ registers }) => registers,
+  DELETED: ({ collection }) => collection.waiting,
+  "BLOCKED BY": ({ collection }) => collection.blockedBy.join(" ") || "-",
+  PENDING: ({ pendingOperations }) => pendingOperations,
+  INSECURE: ({ insecure }) => insecure,
+  "STORE ID": ({ storeId }) => storeId,
+  BEHIND: formatMembersBehind,
+  LEVEL: formatLevel,
+};
 
 /** Only tables have these columns, because scripts parse the fields of the simple format. */
-const ROLE_COLUMNS = ["ROLE", "ZONE", "FAILURES TOLERATED"] as const;
+const ROLE_COLUMNS: Columns = {
+  ROLE: ({ role = "-" }) => role,
+  ZONE: ({ zone = "-" }) => zone,
+  "FAILURES TOLERATED": ({ failuresTolerated }) => failuresTolerated ?? "-",
+};
 
 /** `quorate endpoint health|status`: queries each endpoint individually. */
 export function endpointCommand(shell: Shell): Command {
@@ -45,29 +52,9 @@ function statusCommand(shell: Shell): Command {
     const responses = await Promise.all(session.endpoints.map((endpoint) => fetchEndpointStatus(session, endpoint)));
     const found = responses.filter((response) => response !== undefined);
     const isTable = session.writeOut === undefined ? shell.stdout.isTTY === true : session.writeOut === "table";
-    const rows = found.map(({ endpoint, status }) => [
-      endpoint,
-      status.member,
-      status.version,
-      status.stage,
-      String(status.epoch),
-      String(status.joint),
-      String(status.members),
-      String(status.registers),
-      String(status.collection.waiting),
-      status.collection.blockedBy.join(" ") || "-",
-      String(status.pendingOperations),
-      String(status.insecure),
-      status.storeId,
-      status.standings
-        .filter(isBehind)
-        .map(({ name, missing }) => `${name}:${missing}`)
-        .join(" ") || "-",
-      formatLevel(status),
-      ...(isTable ? [status.role ?? "-", status.zone ?? "-", String(status.failuresTolerated ?? "-")] : []),
-    ]);
-    const documents = found.map(({ endpoint, status }) => ({ endpoint, ...status }));
-    writeRows(shell.stdout, session.writeOut, { columns: [...STATUS_COLUMNS, ...ROLE_COLUMNS], rows }, documents);
+    const columns = { ...STATUS_COLUMNS, ...(isTable && ROLE_COLUMNS) };
+    const rows = found.map((status) => Object.values(columns).map((cellOf) => String(cellOf(status))));
+    writeRows(shell.stdout, session.writeOut, { columns: Object.keys(columns), rows }, found);
   });
 }
 
@@ -81,13 +68,14 @@ function formatLevel({ level, storeLevel }: NodeStatus): string {
   return storeLevel > level ? `${level} (store ${storeLevel})` : String(level);
 }
 
-function isBehind({ state }: MemberStanding): boolean {
-  return state === "catching up";
+function formatMembersBehind({ standings }: NodeStatus): string {
+  const behind = standings.filter(({ state }) => state === "catching up");
+  return behind.map(({ name, missing }) => `${name}:${missing}`).join(" ") || "-";
 }
 
 async function fetchEndpointStatus(session: Session, endpoint: string) {
   try {
-    return { endpoint, status: await session.client.status(endpoint) };
+    return { endpoint, ...(await session.client.status(endpoint)) };
   } catch (error) {
     const { shell, timeoutMs, writeOut } = session;
     const attempt = { ...READ, command: "endpoint status", subject: "", endpoints: [endpoint], timeoutMs };

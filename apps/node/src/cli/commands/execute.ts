@@ -1,10 +1,10 @@
 import type { Command } from "commander";
-import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
+import { runWithClient, defineCommand, WRITE } from "../command.ts";
 import { readInput } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { formatOperands } from "../shell-words.ts";
 import type { Shell } from "../shell.ts";
-import { runWithClient, defineCommand, WRITE } from "../command.ts";
+import { type IdempotencyFlag, idempotencyOption } from "../arguments.ts";
 
 interface ExecuteFlags extends IdempotencyFlag {
   readonly ifRevision?: string;
@@ -32,8 +32,8 @@ export function executeCommand(shell: Shell): Command {
       const stateCommand = `state ${formatOperands(machine, id)}`;
       await runWithClient(command, shell, { ...WRITE, stateCommand }, subject, async ({ client, writeOut }) => {
         const input = json === undefined ? undefined : readInput(json);
-        const options = optionsIfAnySet({ ifRevision: flags.ifRevision, idempotencyKey: flags.idempotencyKey });
-        const { output, revision, version } = await client.machine(machine, id).execute(transition, input, ...options);
+        const options = { ifRevision: flags.ifRevision, idempotencyKey: flags.idempotencyKey };
+        const { output, revision, version } = await client.machine(machine, id).execute(transition, input, options);
         if (writeOut === "json") return writeJson(shell.stdout, { output, revision, version });
         if (writeOut !== "table") return writeJson(shell.stdout, output);
         const row = [JSON.stringify(output), revision, String(version)];

@@ -50,7 +50,7 @@ async function printExplanation(
   subject: string,
   withValue: boolean,
 ): Promise<void> {
-  const { answers, silent, newest } = await surveyCluster(
+  const survey = await surveyCluster(
     endpoints,
     restrictToPermittedUrls(endpoints, discovery, (endpoint) =>
       client.inspect(endpoint, what, { withValue, timeoutMs }),
@@ -58,10 +58,11 @@ async function printExplanation(
   );
   // Imported lazily, because no other command needs the Paxos code.
   const { explainRegister, formatRegisterName } = await import("../../diagnostics/explanation.ts");
+  const { answers, newest } = survey;
   const { epoch, joint, members, joining } = newest;
   const responses = buildMemberRows(members, joining, joint).map(({ status, ...member }): MemberObservation => {
     const answer = answers.find(({ answer: { storeId } }) => storeId === member.storeId)?.answer;
-    const error = answer === undefined ? describeMissingResponse(member, answers, silent) : undefined;
+    const error = answer === undefined ? describeMissingResponse(member, survey) : undefined;
     return { member, status, answer, error };
   });
   const explained = explainRegister(newest, responses);
@@ -82,7 +83,9 @@ async function printExplanation(
   writeRows(shell.stdout, writeOut, buildMemberTable(observations, ballot, withValue));
   const { chosen, newest: register, next } = explained;
   const lines = [
-    ...describeUnresponsiveMembers(observations),
+    ...responses.flatMap(({ member, error }) =>
+      error === undefined ? [] : `${member.name} did not respond: ${error}`,
+    ),
     ...(chosen === undefined
       ? []
       : [`accepted by a quorum: ${ballot(chosen.ballot)}, by ${chosen.members.join(", ")}`]),
@@ -98,11 +101,7 @@ interface MemberObservation extends MemberResponse {
 
 type ClassifiedObservation = MemberObservation & { readonly standing: CopyStatus };
 
-function describeMissingResponse(
-  { name, storeId, peerUrl }: Member,
-  answers: Survey<Inspected>["answers"],
-  silent: Survey<Inspected>["silent"],
-): string {
+function describeMissingResponse({ name, storeId, peerUrl }: Member, { answers, silent }: Survey<Inspected>): string {
   const other = answers.find(({ endpoint }) => endpoint === peerUrl)?.answer;
   if (other !== undefined)
     return `expected store ${storeId} of ${name} at ${peerUrl}, found store ${other.storeId} of ${other.member}`;
@@ -149,12 +148,6 @@ function formatValueCell(value: Uint8Array): string {
   return text.length <= valueCharsMax
     ? text
     : `${text.slice(0, valueCharsMax).toWellFormed()}… (${value.length} bytes)`;
-}
-
-function describeUnresponsiveMembers(observations: readonly ClassifiedObservation[]): readonly string[] {
-  return observations.flatMap(({ member: { name }, error }) =>
-    error === undefined ? [] : [`${name} did not respond: ${error}`],
-  );
 }
 
 /** Describes a register's metadata: lease, transaction state, alarms and garbage collection. */

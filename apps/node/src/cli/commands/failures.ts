@@ -211,6 +211,5 @@ function reportResults(
     reason: first.reason,
     outcome: done === 0 ? "not-applied" : "applied",
     next: "`quorate failures list` shows the remaining failures; discard those that are obsolete",
-    metadata: {},
   });
 }

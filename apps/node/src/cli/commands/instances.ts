@@ -1,15 +1,14 @@
-import { decodeText, messageOf } from "@quorate/primitives";
+import { decodeText } from "@quorate/primitives";
 import type { Instances, ListInstancesOptions, ListedInstance, RepairResult } from "@quorate/client";
 import { Argument, type Command } from "commander";
 import { parseCountArgument } from "../arguments.ts";
 import { READ, WRITE, defineCommand, runWithClient, addJsonOption } from "../command.ts";
 import { meansStandardInput } from "../standard-input.ts";
-import { InvalidInput } from "../failure.ts";
+import { InvalidInput, parseInput } from "../failure.ts";
 import { readJson } from "../json-input.ts";
 import { writeReport, writeRows } from "../output.ts";
-import { readAll } from "../read-all.ts";
+import { readAll, type Shell } from "../shell.ts";
 import { formatOperands } from "../shell-words.ts";
-import type { Shell } from "../shell.ts";
 import { retryAllCommand } from "./retry-effects.ts";
 
 type Condition = ListInstancesOptions["condition"];
@@ -131,14 +130,8 @@ async function readStandardInput({ stdin }: Shell): Promise<string> {
   const bytes = await readAll(stdin, inputBytesMax);
   if (bytes === undefined)
     throw new InvalidInput(`standard input must be at most ${inputBytesMax} bytes`, "store a smaller state");
-  try {
-    return decodeText(bytes);
-  } catch (error) {
-    throw new InvalidInput(
-      `cannot read standard input: ${messageOf(error)}`,
-      "convert the JSON, and run the command again",
-    );
-  }
+  const next = "convert the JSON, and run the command again";
+  return parseInput("cannot read standard input", next, () => decodeText(bytes));
 }
 
 function repairCommand(

@@ -1,21 +1,26 @@
 import type { Written } from "@quorate/client";
 import { type Command, Option } from "commander";
-import { writeEntry } from "../entry.ts";
+import { writeEntry, valueAsJson, writeCount, writeJson, writeRows, writeReport } from "../output.ts";
 import { type EtcdKeysFlag, checkEtcdKey, checkEtcdPrefix, etcdKeysOption } from "../etcd-keys.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { parseCountArgument, parseOrderArgument, parseTtlArgument } from "../arguments.ts";
-import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
-import { valueAsJson, writeCount, writeJson, writeRows, writeReport } from "../output.ts";
-import { readAll } from "../read-all.ts";
-import type { Shell } from "../shell.ts";
-import { type ListFlags, deleteKeysWithPrefix, printKeysWithPrefix, printKeysAtomically, writeTable } from "./lists.ts";
+import {
+  parseCountArgument,
+  parseOrderArgument,
+  parseTtlArgument,
+  type IdempotencyFlag,
+  idempotencyOption,
+} from "../arguments.ts";
 import { READ, checkPrefix, runWithClient, type Session, defineCommand, WRITE, failUsage } from "../command.ts";
+import { readAll, type Shell } from "../shell.ts";
+import { type ListFlags, deleteKeysWithPrefix, printKeysWithPrefix, printKeysAtomically, writeTable } from "./lists.ts";
 import { meansStandardInput, reserveStandardInput } from "../standard-input.ts";
+import { toCamelCase } from "../../start/settings/flags.ts";
 
 /** The upper bound of --max-value-bytes. */
 const valueBytesMax = 2 * 1024 ** 2;
 
 const valueHelp = 'the value, or "-" to read it from standard input; after "--", every argument is text, including "-"';
+const stdinHelp = "read the value from standard input";
 
 /** `quorate get KEY...` and `quorate get --prefix PREFIX`. Values are printed as raw bytes. */
 export function getCommand(shell: Shell): Command {
@@ -49,7 +54,7 @@ export function getCommand(shell: Shell): Command {
     .action(async (keys: readonly string[], { prefix, ...flags }: ListFlags & { readonly prefix?: string }) => {
       const [key, ...others] = keys;
       checkPrefix(command, shell, prefix);
-      checkKeyOrPrefix(command, key, prefix, flags);
+      checkKeyOrPrefix(command, key, prefix);
       if (flags.snapshot === true && flags.limit !== undefined) {
         failUsage(command, "--snapshot cannot be used with --limit");
       }
@@ -79,22 +84,20 @@ export function putCommand(shell: Shell): Command {
       'put --stdin -- "$key" < motd.txt  # any key, with the value from standard input',
     ],
   );
-  return command
+  command
     .argument("<key>", "the key, 1 to 1024 bytes of UTF-8")
     .argument("[value]", valueHelp)
-    .addOption(stdinOption())
+    .option("--stdin", stdinHelp)
     .addOption(
       new Option(
         "--if-revision <revision>",
         "write only if the key has this revision; otherwise exit with code 4",
       ).conflicts("ifAbsent"),
     )
-    .option("--if-absent", "write only if the key does not exist; otherwise exit with code 4")
-    .addOption(ttlOption())
-    .addOption(leaseOption())
-    .addOption(idempotencyOption())
-    .addOption(etcdKeysOption())
-    .action((key: string, value: string | undefined, flags: PutFlags) => putKey(command, shell, key, value, flags));
+    .option("--if-absent", "write only if the key does not exist; otherwise exit with code 4");
+  return addWriteOptions(command).action((key: string, value: string | undefined, flags: PutFlags) =>
+    putKey(command, shell, key, value, flags),
+  );
 }
 
 /** `quorate del KEY` and `quorate del --prefix PREFIX`. */
@@ -118,7 +121,7 @@ export function delCommand(shell: Shell): Command {
     .action(async (key: string | undefined, flags: DeleteFlags) => {
       const { ifRevision, prefix, yes, idempotencyKey } = flags;
       checkPrefix(command, shell, prefix);
-      checkKeyOrPrefix(command, key, prefix, { ifRevision });
+      checkKeyOrPrefix(command, key, prefix);
       if (prefix === "" && yes !== true) {
         failUsage(command, "an empty prefix matches every key; add --yes to delete them all");
       }
@@ -143,21 +146,18 @@ export function casCommand(shell: Shell): Command {
     "compare and set: write a key only if it has the given revision; the same as put --if-revision",
     ["cas config/limit REVISION 11", "cas motd REVISION - < motd.txt    # reads the value from standard input"],
   );
-  return command
+  command
     .argument("<key>", "the key, 1 to 1024 bytes of UTF-8")
     .argument(
       "<revision>",
       "the expected revision, as printed by put, cas or get -w json; a mismatch exits with code 4",
     )
     .argument("[value]", valueHelp)
-    .addOption(stdinOption())
-    .addOption(ttlOption())
-    .addOption(leaseOption())
-    .addOption(idempotencyOption())
-    .addOption(etcdKeysOption())
-    .action((key: string, ifRevision: string, value: string | undefined, flags: PutFlags) =>
+    .option("--stdin", stdinHelp);
+  return addWriteOptions(command).action(
+    (key: string, ifRevision: string, value: string | undefined, flags: PutFlags) =>
       putKey(command, shell, key, value, { ...flags, ifRevision }),
-    );
+  );
 }
 
 async function putKey(
@@ -176,32 +176,24 @@ async function putKey(
     const { client } = session;
     checkEtcdKey(key, flags);
     const bytes = isPiped ? await readValue(shell) : new TextEncoder().encode(value);
-    const options = optionsIfAnySet({ ttlMs: ttl, lease, idempotencyKey });
+    const options = { ttlMs: ttl, lease, idempotencyKey };
     if (ifRevision === undefined && ifAbsent === undefined)
-      return writeOk(session, await client.put(key, bytes, ...options));
+      return writeOk(session, await client.put(key, bytes, options));
     const expected = ifRevision === undefined ? ({ absent: true } as const) : { revision: ifRevision };
-    writeOk(session, await client.compareAndSet(key, expected, bytes, ...options));
+    writeOk(session, await client.compareAndSet(key, expected, bytes, options));
   });
 }
 
-function stdinOption(): Option {
-  return new Option("--stdin", "read the value from standard input");
-}
-
-function ttlOption(): Option {
-  return new Option(
+function addWriteOptions(command: Command): Command {
+  const ttl = new Option(
     "--ttl <duration>",
     "delete the key after this TTL, between 1s and 24h, or never if it is none; by default --if-revision and cas keep the key's TTL or lease, and other puts remove it",
-  )
-    .argParser(parseTtlArgument)
-    .conflicts("lease");
-}
-
-function leaseOption(): Option {
-  return new Option(
-    "--lease <id>",
-    "attach the key to this lease; the key is deleted when the lease expires or is revoked",
   );
+  return command
+    .addOption(ttl.argParser(parseTtlArgument).conflicts("lease"))
+    .option("--lease <id>", "attach the key to this lease; the key is deleted when the lease expires or is revoked")
+    .addOption(idempotencyOption())
+    .addOption(etcdKeysOption());
 }
 
 interface PutFlags extends IdempotencyFlag, EtcdKeysFlag {
@@ -218,23 +210,16 @@ interface DeleteFlags extends IdempotencyFlag, EtcdKeysFlag {
   readonly yes?: true;
 }
 
-const prefixOnlyFlags: Readonly<Record<string, string>> = {
-  keysOnly: "--keys-only",
-  countOnly: "--count-only",
-  limit: "--limit",
-  order: "--order",
-  snapshot: "--snapshot",
-};
+const prefixOnlyFlags = ["keys-only", "count-only", "limit", "order", "snapshot"];
 
 /** Requires either a key or a prefix, and rejects flags that apply only to the other. */
-function checkKeyOrPrefix(command: Command, key: string | undefined, prefix: string | undefined, flags: object): void {
+function checkKeyOrPrefix(command: Command, key: string | undefined, prefix: string | undefined): void {
   if (key === undefined && prefix === undefined) failUsage(command, "missing required argument 'key', or --prefix");
   if (key !== undefined && prefix !== undefined) failUsage(command, "a key and --prefix cannot be used together");
-  const names = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));
-  const forLists = Object.entries(prefixOnlyFlags).find(([name]) => names.includes(name));
-  if (key !== undefined && forLists !== undefined) failUsage(command, `${forLists[1]} requires --prefix`);
-  if (key === undefined && names.includes("ifRevision"))
-    failUsage(command, "--if-revision cannot be used with --prefix");
+  const isSet = (name: string): boolean => command.getOptionValue(toCamelCase(name)) !== undefined;
+  const forLists = prefixOnlyFlags.find(isSet);
+  if (key !== undefined && forLists !== undefined) failUsage(command, `--${forLists} requires --prefix`);
+  if (key === undefined && isSet("if-revision")) failUsage(command, "--if-revision cannot be used with --prefix");
 }
 
 async function printKey({ client, shell, writeOut }: Session, key: string, valueOnly: boolean): Promise<void> {

@@ -1,9 +1,8 @@
 import type { ListOptions, ListedEntry, ListedState } from "@quorate/client";
 import { encodeValueForJson } from "../../base/json-value.ts";
-import { writeEntry, writeKey } from "../entry.ts";
+import { writeEntry, writeKey, escapeControls, valueAsJson, writeCount, writeJson, writeRows } from "../output.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { escapeControls, valueAsJson, writeCount, writeJson, writeRows } from "../output.ts";
 import type { Shell, Sink } from "../shell.ts";
 import type { Session } from "../command.ts";
 

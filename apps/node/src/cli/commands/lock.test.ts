@@ -126,6 +126,6 @@ it("put passes --ttl or --lease to the client, and rejects both together", async
   const value = new TextEncoder().encode("b");
   expect(await getPutArguments("--ttl", "30s")).toEqual(["a", value, { ttlMs: 30_000 }]);
   expect(await getPutArguments("--lease", "abc")).toEqual(["a", value, { lease: "abc" }]);
-  expect(await getPutArguments()).toEqual(["a", value]);
+  expect(await getPutArguments()).toEqual(["a", value, {}]);
   expect((await runCli(["put", "a", "b", "--ttl", "1s", "--lease", "l"])).code).toBe(64);
 });

@@ -148,7 +148,6 @@ async function check({ client, shell, writeOut }: Session, files: readonly strin
   throw new CommandError(`found ${pluralize(problems, "problem")}`, {
     exitCode: ExitCode.preconditionFailed,
     reason: "INVALID_MACHINES",
-    outcome: "not-applied",
     next: "correct version, migrate or migrateInput, and keep the transitions that pending work calls",
     metadata: { problems: String(problems) },
   });

@@ -87,7 +87,7 @@ function addCommand(shell: Shell): Command {
   return addChangeFlags(addNewNodeOptions(named, "voter")).action(async (name: string, flags: PeerUrlFlags) => {
     const change = { subject: `member "${name}" at ${flags.peerUrls}`, done: `member ${name} added` };
     await runChange(command, shell, flags, change, ({ client }, options) =>
-      client.addMember(name, flags.peerUrls, { ...options, ...pickRole(flags) }),
+      client.addMember(name, flags.peerUrls, { ...options, role: flags.role }),
     );
   });
 }
@@ -110,17 +110,17 @@ function promoteCommand(shell: Shell): Command {
 
 function findStandby(name: string, { members, standbys = [] }: Members): Member {
   const [member, standby] = [members, standbys].map((nodes) => nodes.find((node) => node.name === name));
-  const details = { exitCode: ExitCode.preconditionFailed, outcome: "not-applied", metadata: {} };
+  const exitCode = ExitCode.preconditionFailed;
   if (member !== undefined) {
     const next =
       standby === undefined
         ? "`quorate member list` shows the standbys"
         : `to promote the standby of that name in its place, run \`quorate member replace ${name} ${name} --peer-urls ${standby.peerUrl}\``;
-    throw new CommandError(`${name} is already a member`, { ...details, reason: "MEMBER_EXISTS", next });
+    throw new CommandError(`${name} is already a member`, { exitCode, reason: "MEMBER_EXISTS", next });
   }
   if (standby !== undefined) return standby;
   throw new CommandError(`standby "${name}" is not registered`, {
-    ...details,
+    exitCode,
     reason: "MEMBER_NOT_FOUND",
     next: `\`quorate member list\` shows the standbys; add a node that runs with --wait-to-join with \`quorate member add ${shellQuote(name)} --peer-urls URL\``,
   });
@@ -163,7 +163,7 @@ function replaceCommand(shell: Shell): Command {
         done: `member ${oldName} replaced by ${newName}`,
       };
       await runChange(command, shell, flags, change, ({ client }, options) =>
-        client.replaceMember(oldName, newName, flags.peerUrls, { ...options, ...pickRole(flags) }),
+        client.replaceMember(oldName, newName, flags.peerUrls, { ...options, role: flags.role }),
       );
     },
   );
@@ -174,8 +174,4 @@ function addNewNodeOptions(command: Command, defaultRole: string): Command {
   return command
     .requiredOption("--peer-urls <url>", "the URL at which the other members reach the new node", parseUrlArgument)
     .addOption(role.choices(["voter", "witness"]));
-}
-
-function pickRole({ role }: PeerUrlFlags): Pick<PeerUrlFlags, "role"> {
-  return role === undefined ? {} : { role };
 }

@@ -66,9 +66,9 @@ export async function runChange(
         phases.add(progress.phase);
         line.show(progress);
       },
-      ...(flags.expectedEpoch === undefined ? {} : { expectedEpoch: flags.expectedEpoch }),
-      ...(flags.dryRun === undefined ? {} : { dryRun: true }),
-      ...(flags.allowDegraded === undefined ? {} : { allowDegraded: true }),
+      expectedEpoch: flags.expectedEpoch,
+      dryRun: flags.dryRun,
+      allowDegraded: flags.allowDegraded,
     };
     const last = await action(session, options)
       .catch((error: unknown) => {
@@ -94,7 +94,7 @@ function interruptedError(signal: AbortSignal, outcome: string): CommandError {
           "follow it with `quorate reconfig status`, or stop a membership change with `quorate reconfig abort`",
         ];
   const exitCode = exitCodeOfSignal(signal.reason) as ExitCode;
-  return new CommandError(message, { exitCode, reason: "CANCELLED", outcome, next, metadata: {} });
+  return new CommandError(message, { exitCode, reason: "CANCELLED", outcome, next });
 }
 
 function writeResult({ shell, writeOut }: Session, dryRun: boolean, done: string, last: Progress): void {

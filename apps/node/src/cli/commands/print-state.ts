@@ -46,7 +46,6 @@ function migrationFailure(message: string, { state, revision }: InstanceDescript
   return new CommandError(message, {
     exitCode: ExitCode.error,
     reason: "TRANSITION_FAILED",
-    outcome: "not-applied",
     next: `fix the machine's \`migrate\` function and deploy it${repair}`,
     metadata: { ...(revision !== undefined && { revision }), storedState: JSON.stringify(state) },
   });

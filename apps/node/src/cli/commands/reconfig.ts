@@ -1,12 +1,11 @@
 import type { Command } from "commander";
-import type { Member } from "@quorate/client";
 import { parseMembersArgument, type NamedUrl } from "../arguments.ts";
 import { type ChangeFlags, runChange, addChangeFlags } from "./membership-change.ts";
 import { buildMemberRows, buildMemberTable } from "./member-list.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { describeProgress } from "../progress.ts";
 import type { Shell } from "../shell.ts";
-import { CHANGE, runWithClient, type Session, defineCommand, failUsage, setReadAction } from "../command.ts";
+import { CHANGE, runWithClient, defineCommand, failUsage, setReadAction } from "../command.ts";
 
 interface ReconfigFlags extends ChangeFlags {
   readonly members?: readonly NamedUrl[];
@@ -76,7 +75,8 @@ function statusCommand(shell: Shell): Command {
     shell.stdout.write(
       `a change is running: ${describeProgress(status.progress ?? { phase: "JOINT", epoch: status.epoch, keysDone: 0, keysTotal: 0, bytesDone: 0 })}\n`,
     );
-    return writeMembers(session, status.old, status.new, status);
+    const rows = buildMemberRows(status.old, status.new, true);
+    writeRows(shell.stdout, session.writeOut, buildMemberTable(rows, status.epoch));
   });
 }
 
@@ -89,16 +89,7 @@ function abortCommand(shell: Shell): Command {
       const { members, epoch } = await session.client.abortReconfiguration({ timeoutMs: session.timeoutMs });
       if (session.writeOut === "json") return writeJson(shell.stdout, { members });
       shell.stdout.write("the membership change was aborted; the current members are:\n");
-      return writeMembers(session, members, [], { epoch, inProgress: false });
+      writeRows(shell.stdout, session.writeOut, buildMemberTable(buildMemberRows(members, [], false), epoch));
     });
   });
-}
-
-function writeMembers(
-  { shell, writeOut }: Session,
-  members: readonly Member[],
-  joining: readonly Member[],
-  { epoch, inProgress }: { readonly epoch: number; readonly inProgress: boolean },
-): void {
-  writeRows(shell.stdout, writeOut, buildMemberTable(buildMemberRows(members, joining, inProgress), epoch));
 }

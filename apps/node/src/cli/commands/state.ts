@@ -1,9 +1,8 @@
 import type { Command } from "commander";
-import { parseCountArgument, parseOrderArgument } from "../arguments.ts";
+import { parseCountArgument, parseOrderArgument, type IdempotencyFlag, idempotencyOption } from "../arguments.ts";
 import { writeCount } from "../output.ts";
-import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
+import { READ, checkPrefix, runWithClient, defineCommand, WRITE, failUsage } from "../command.ts";
 import type { Shell } from "../shell.ts";
-import { READ, checkPrefix, runWithClient, type Session, defineCommand, WRITE, failUsage } from "../command.ts";
 import { type ListFlags, printStates } from "./lists.ts";
 import { printState } from "./print-state.ts";
 
@@ -41,11 +40,10 @@ export function stateCommand(shell: Shell): Command {
     )
     .addOption(idempotencyOption())
     .action(async (machine: string, id: string | undefined, options: StateOptions) => {
-      const { prefix, countOnly, limit, order, snapshot } = options;
+      const { prefix, countOnly, limit, order, snapshot, ifRevision, idempotencyKey } = options;
       checkPrefix(command, shell, prefix);
-      if (options.ifRevision !== undefined && options.delete !== true)
-        failUsage(command, "--if-revision requires --delete");
-      if (options.idempotencyKey !== undefined && options.delete !== true)
+      if (ifRevision !== undefined && options.delete !== true) failUsage(command, "--if-revision requires --delete");
+      if (idempotencyKey !== undefined && options.delete !== true)
         failUsage(command, "--idempotency-key requires --delete");
       if (id === undefined) {
         if (options.delete === true) failUsage(command, "--delete requires an instance ID");
@@ -62,19 +60,12 @@ export function stateCommand(shell: Shell): Command {
       }
       const subject = `machine "${machine}", id "${id}"`;
       if (options.delete === true) {
-        await runWithClient(command, shell, WRITE, subject, (session) => deleteState(session, machine, id, options));
+        await runWithClient(command, shell, WRITE, subject, async ({ client, writeOut }) => {
+          const { deleted } = await client.machine(machine, id).delete({ ifRevision, idempotencyKey });
+          writeCount(shell.stdout, writeOut, "deleted", deleted);
+        });
       } else {
         await runWithClient(command, shell, READ, subject, (session) => printState(session, machine, id));
       }
     });
-}
-
-async function deleteState(
-  { client, shell, writeOut }: Session,
-  machine: string,
-  id: string,
-  { ifRevision, idempotencyKey }: StateOptions,
-): Promise<void> {
-  const { deleted } = await client.machine(machine, id).delete({ ifRevision, idempotencyKey });
-  writeCount(shell.stdout, writeOut, "deleted", deleted);
 }

@@ -46,7 +46,7 @@ describe("quorate txn", () => {
       stdin: splitIntoChunks(`${lines}\nnot for the transaction\n`),
       answers: { txn: done },
     });
-    expect(calls).toMatchObject([{ method: "txn", args: [request] }]);
+    expect(calls).toMatchObject([{ method: "txn", args: [request, {}] }]);
     expect([code, stdout]).toEqual([0, 'SUCCESS\n\nOK\n\n1\n\n{"launched":false}\n']);
     expect(stderr.match(/^.*:$/gm)).toHaveLength(3);
   });
@@ -56,7 +56,7 @@ describe("quorate txn", () => {
       stdin: splitIntoChunks(lines),
       answers: { txn: other },
     });
-    expect(calls[0]?.args).toEqual([request]);
+    expect(calls[0]?.args).toEqual([request, {}]);
     expect([code, stderr]).toEqual([0, ""]);
     expect(bytes).toEqual(Buffer.concat([Buffer.from("FAILURE\n\na\n"), Buffer.from([0xff, 0x0a])]));
   });
@@ -67,7 +67,7 @@ describe("quorate txn", () => {
     const file = join(folder, "txn.json");
     writeFileSync(file, JSON.stringify(request));
     const { stdout, calls } = await runCli(["txn", file], { answers: { txn: other } });
-    expect(calls[0]?.args).toEqual([request]);
+    expect(calls[0]?.args).toEqual([request, {}]);
     expect(JSON.parse(stdout)).toEqual({
       succeeded: false,
       results: [{ key: "a", valueBase64: "/w==", revision: "r1", version: 2 }],

@@ -1,19 +1,17 @@
 import { createReadStream } from "node:fs";
-import type { TxnOperation, TxnRequest, TxnResponse, TxnResult } from "@quorate/client";
-import { createTextDecoder, decodeText, messageOf } from "@quorate/primitives";
+import type { TxnRequest, TxnResponse, TxnResult } from "@quorate/client";
+import { createTextDecoder, decodeText } from "@quorate/primitives";
 import type { Command } from "commander";
 import { txnResultToJson } from "../../base/json-value.ts";
-import { writeEntry } from "../entry.ts";
+import { writeEntry, writeJson, writeRows } from "../output.ts";
 import { type EtcdKeysFlag, checkEtcdKey, etcdKeysOption } from "../etcd-keys.ts";
-import { InvalidInput } from "../failure.ts";
-import { type IdempotencyFlag, idempotencyOption, optionsIfAnySet } from "../idempotency-flag.ts";
-import { readJson } from "../json-input.ts";
-import { writeJson, writeRows } from "../output.ts";
-import { readAll } from "../read-all.ts";
-import type { Shell, Sink } from "../shell.ts";
-import { type Part, TxnTextParser } from "../txn-text.ts";
+import { InvalidInput, parseInput } from "../failure.ts";
 import { type Session, WRITE, runWithClient, defineCommand, failUsage } from "../command.ts";
+import { readJson } from "../json-input.ts";
+import { readAll, type Shell, type Sink } from "../shell.ts";
+import { type Part, TxnTextParser } from "../txn-text.ts";
 import { reserveStandardInput } from "../standard-input.ts";
+import { type IdempotencyFlag, idempotencyOption } from "../arguments.ts";
 
 /** The maximum input size. It exceeds any valid transaction, even if every byte is escaped. */
 const bytesMax = 16 * 1024 ** 2;
@@ -64,7 +62,7 @@ export function txnCommand(shell: Shell): Command {
       await runWithClient(command, shell, WRITE, "transaction", async (session) => {
         const { request, isJson } = file === undefined ? await promptForTxn(shell) : await readTxn(shell, file);
         for (const key of changedKeysOf(request)) checkEtcdKey(key, flags);
-        const response = await session.client.txn(request, ...optionsIfAnySet({ idempotencyKey }));
+        const response = await session.client.txn(request, { idempotencyKey });
         printResponse(session, request, response, isJson);
       });
     });
@@ -117,14 +115,7 @@ async function readText(stream: AsyncIterable<string | Uint8Array>, file: string
 }
 
 function decodeInput(source: string, decode: () => string): string {
-  try {
-    return decode();
-  } catch (error) {
-    throw new InvalidInput(
-      `cannot read ${source}: ${messageOf(error)}`,
-      'for binary values, use JSON with "valueBase64"',
-    );
-  }
+  return parseInput(`cannot read ${source}`, 'for binary values, use JSON with "valueBase64"', decode);
 }
 
 /** An empty transaction is almost certainly a mistake. */
@@ -159,7 +150,7 @@ function printResponse(
   const done = (succeeded ? request.then : request.else) ?? [];
   if (shown === "table") {
     const rows = results.map((result, index) => [
-      operationNameOf(done[index]),
+      Object.keys(done[index] ?? {}).join(""),
       JSON.stringify(txnResultToJson(result)),
     ]);
     return writeRows(shell.stdout, shown, { columns: [succeeded ? "SUCCESS" : "FAILURE", "RESULT"], rows });
@@ -169,10 +160,6 @@ function printResponse(
     shell.stdout.write("\n");
     writeResult(shell.stdout, result);
   }
-}
-
-function operationNameOf(operation: TxnOperation | undefined): string {
-  return Object.keys(operation ?? {}).join("");
 }
 
 /** Prints a result in the format of the corresponding command. */

@@ -3,7 +3,7 @@ import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { saveNewToken } from "../../token.ts";
 import { READ, WRITE, runWithClient, defineCommand } from "../../command.ts";
-import { saveRecoveryRequest } from "./offline.ts";
+import { saveRecoveryRequest } from "./auth.ts";
 import { applyAuthChange } from "./role.ts";
 
 /** `quorate token add|list|revoke`. */

@@ -1,8 +1,7 @@
 import type { Command } from "commander";
 import { readChunks, readPassphrase } from "../../../backup/files.ts";
 import type { Shell } from "../../shell.ts";
-import { defineCommand } from "../../command.ts";
-import { runOffline } from "./offline.ts";
+import { defineCommand, runOffline } from "../../command.ts";
 import { writeBackupSummary } from "./summary.ts";
 
 /** The flag of commands that read or write an encrypted backup. */

@@ -4,13 +4,13 @@ import type { RescueResult } from "../../../backup/rescue.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
-import { defineCommand, failUsage } from "../../command.ts";
+import { defineCommand, failUsage, runOffline } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
-import { createCountLine } from "../../count-line.ts";
+import { createCountLine } from "../../progress.ts";
 import { addPassphraseOption } from "./inspect.ts";
-import { runOffline } from "./offline.ts";
 import { type OutputFlags, checkOutput, addOverwriteOption, writeOutput } from "./output-file.ts";
 import { writeBackupSummary } from "./summary.ts";
+import { readPassphrase } from "../../../backup/files.ts";
 
 interface RescueFlags extends OutputFlags {
   readonly out?: string;
@@ -42,16 +42,14 @@ export function rescueCommand(shell: Shell): Command {
     let { out } = flags;
     let codeFlag = "";
     await runOffline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
-      const [{ readPassphrase }, { rescueToBackup }, { StoreError }] = await Promise.all([
-        import("../../../backup/files.ts"),
+      const [{ rescueToBackup }, { StoreError }] = await Promise.all([
         import("../../../backup/rescue.ts"),
         import("@quorate/store-level"),
       ]);
       out = await checkOutput(shell, out, flags);
       const line = createCountLine(shell, "rescued");
-      const onProgress = (registers: number): void => line.show(registers, undefined);
       const passphrase = await readPassphrase(passphraseFile);
-      const rescueOptions = { directories: given, out, passphrase, writtenBy: packageVersion(), onProgress };
+      const rescueOptions = { directories: given, out, passphrase, writtenBy: packageVersion(), onProgress: line.show };
       const rescued = await writeOutput(shell, out, flags, (target) => rescueToBackup(rescueOptions, target))
         .catch((error: unknown) => {
           if (!(error instanceof StoreError)) throw error;

@@ -4,16 +4,14 @@ import { ttlLeftInBackup, ttlMsMax, ttlMsMin } from "@quorate/services/values";
 import { type Command, Option } from "commander";
 import type { Entry } from "../../../backup/format/block.ts";
 import { parseTtlArgument } from "../../arguments.ts";
-import { writeEntry } from "../../entry.ts";
+import { writeEntry, valueAsJson, writeJson, writeReport, escapeControls } from "../../output.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { type EtcdKeysFlag, checkEtcdKey, etcdKeysOption } from "../../etcd-keys.ts";
 import { InvalidInput } from "../../failure.ts";
-import { valueAsJson, writeJson, writeReport, escapeControls } from "../../output.ts";
 import { pluralize } from "../../../base/text.ts";
 import type { Shell } from "../../shell.ts";
-import { WRITE, runWithClient, defineCommand, failUsage } from "../../command.ts";
+import { WRITE, runWithClient, defineCommand, failUsage, runOffline } from "../../command.ts";
 import { type PassphraseFlags, addPassphraseOption } from "./inspect.ts";
-import { runOffline } from "./offline.ts";
 
 interface EntryFlags extends PassphraseFlags {
   readonly machine?: string;

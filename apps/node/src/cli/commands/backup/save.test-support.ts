@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Backup, Client } from "@quorate/client";
 import { Command } from "commander";
 import { execute, createInterruptSignal, runProcessGroup } from "../../execute.ts";
-import { handleWriteErrors } from "../../write-errors.ts";
+import { handleWriteErrors } from "../../main.ts";
 import { runProgram } from "../../program.ts";
 
 /** A backup of incompressible values. */

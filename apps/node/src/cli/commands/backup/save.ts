@@ -4,17 +4,16 @@ import type { Command } from "commander";
 import { readPassphrase } from "../../../backup/files.ts";
 import type { BackupMetadata } from "../../../backup/format/metadata.ts";
 import type { Entry } from "../../../backup/format/block.ts";
-import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell } from "../../shell.ts";
-import { type CommandKind, runWithClient, defineCommand } from "../../command.ts";
+import { type CommandKind, runWithClient, defineCommand, type Session } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { CommandError, backupAdvice } from "../../failure.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
-import { createCountLine } from "../../count-line.ts";
+import { createCountLine } from "../../progress.ts";
 import { addPassphraseOption } from "./inspect.ts";
 import { type OutputFlags, checkOutput, addOverwriteOption, writeOutput } from "./output-file.ts";
-import { writeBackupSummary, type BackupSummary } from "./summary.ts";
+import { writeBackupSummary } from "./summary.ts";
 
 /** The timeout covers only the start of the backup, because its duration depends on the amount of data. */
 const SAVE: CommandKind = { effect: "read", timeoutMs: 60_000 };
@@ -36,19 +35,43 @@ export function saveCommand(shell: Shell): Command {
   addOverwriteOption(addPassphraseOption(command))
     .argument("<file>", 'the file to write; "-" is standard output')
     .option("--since <file>", "save only the differences from this full backup; a restore then needs both files");
-  return command.action(async (file: string, flags: OutputFlags) => {
-    await runWithClient(command, shell, SAVE, `backup ${file}`, async ({ client, timeoutMs, writeOut }) => {
-      const passphrase = await readPassphrase(flags.passphraseFile);
-      const output = await checkOutput(shell, file, flags);
-      const line = createCountLine(shell, "saved");
-      const summary = await writeOutput(shell, output, flags, async (target, signal) => {
-        const backup = await startBackup(client, timeoutMs);
-        const onProgress = (count: number): void => line.show(count, backup.registers);
-        return await writeBackupFile(backup, { target, passphrase, since: flags.since, onProgress, signal });
-      }).finally(() => line.finish());
-      writeBackupSummary(output === "-" ? shell.stderr : shell.stdout, writeOut, file, summary);
-    });
-  });
+  return command.action((file: string, flags: OutputFlags) =>
+    runWithClient(command, shell, SAVE, `backup ${file}`, (session) => save(session, file, flags)),
+  );
+}
+
+async function save({ client, shell, timeoutMs, writeOut }: Session, file: string, flags: OutputFlags): Promise<void> {
+  const passphrase = await readPassphrase(flags.passphraseFile);
+  const output = await checkOutput(shell, file, flags);
+  const line = createCountLine(shell, "saved");
+  const summary = await writeOutput(shell, output, flags, async (target, signal) => {
+    const backup = await startBackup(client, timeoutMs);
+    const { BackupWriter } = await import("../../../backup/format/writer.ts");
+    const { diffAgainstFullBackup } = await import("../../../backup/backup-set.ts");
+    const { clusterId: cluster, takenAt, epoch, members } = backup;
+    const present = readEntryPages(backup);
+    const differential =
+      flags.since === undefined
+        ? undefined
+        : await diffAgainstFullBackup(flags.since, passphrase, { cluster, present }, signal);
+    const metadata: BackupMetadata = {
+      id: crypto.randomUUID(),
+      takenAt: takenAt.toISOString(),
+      cluster,
+      epoch,
+      members,
+      writtenBy: packageVersion(),
+      since: differential?.since,
+    };
+    const writer = await BackupWriter.begin(target, metadata, passphrase, backup.level);
+    for await (const page of differential?.entries ?? present) {
+      await writer.add(page);
+      line.show(writer.count, backup.registers);
+    }
+    const totals = await writer.end();
+    return { metadata, totals, isEncrypted: passphrase !== undefined, fileBytes: writer.bytes };
+  }).finally(() => line.finish());
+  writeBackupSummary(output === "-" ? shell.stderr : shell.stdout, writeOut, file, summary);
 }
 
 /** The client's timeout does not limit the wait for the snapshot once a node has accepted the request. */
@@ -62,51 +85,11 @@ async function startBackup(client: Client, timeoutMs: number): Promise<Backup> {
     throw new CommandError(`the members did not take a snapshot within ${formatDurationMs(timeoutMs)}`, {
       exitCode: ExitCode.timedOut,
       reason: "DEADLINE",
-      outcome: "not-applied",
       next: backupAdvice,
-      metadata: {},
     });
   } finally {
     clearTimeout(timer);
   }
-}
-
-interface WriteOptions {
-  readonly target: BackupTarget;
-  readonly passphrase: Uint8Array | undefined;
-  readonly since: string | undefined;
-  readonly onProgress: (count: number) => void;
-  readonly signal: AbortSignal;
-}
-
-async function writeBackupFile(
-  backup: Backup,
-  { target, passphrase, since, onProgress, signal }: WriteOptions,
-): Promise<BackupSummary> {
-  const [{ BackupWriter }, { diffAgainstFullBackup }] = await Promise.all([
-    import("../../../backup/format/writer.ts"),
-    import("../../../backup/backup-set.ts"),
-  ]);
-  const { clusterId: cluster, takenAt, epoch, members } = backup;
-  const present = readEntryPages(backup);
-  const differential =
-    since === undefined ? undefined : await diffAgainstFullBackup(since, passphrase, { cluster, present }, signal);
-  const metadata: BackupMetadata = {
-    id: crypto.randomUUID(),
-    takenAt: takenAt.toISOString(),
-    cluster,
-    epoch,
-    members,
-    writtenBy: packageVersion(),
-    since: differential?.since,
-  };
-  const writer = await BackupWriter.begin(target, metadata, passphrase, backup.level ?? 1);
-  for await (const page of differential?.entries ?? present) {
-    await writer.add(page);
-    onProgress(writer.count);
-  }
-  const totals = await writer.end();
-  return { metadata, totals, isEncrypted: passphrase !== undefined, fileBytes: writer.bytes };
 }
 
 async function* readEntryPages({ entries }: Backup): AsyncGenerator<readonly Entry[], void, void> {

@@ -6,7 +6,7 @@ import { type Session, type CommandKind, checkPrefix, runWithClient, defineComma
 import { CommandError, InvalidInput } from "../../failure.ts";
 import { writeCount } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { createCountLine } from "../../count-line.ts";
+import { createCountLine } from "../../progress.ts";
 import { isStandardOutput, writeOutput } from "../backup/output-file.ts";
 import { emptyExport, isPipe } from "./pipe.ts";
 import { pluralize } from "../../../base/text.ts";
@@ -90,7 +90,7 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
         await target.write(Buffer.from(batch.slice(0, -lineEnd.length)));
         batch = withheld = lineEnd;
         // Progress would garble lines that go to the same terminal.
-        if (output !== "-" || shell.stdout.isTTY !== true) line.show(count, undefined);
+        if (output !== "-" || shell.stdout.isTTY !== true) line.show(count);
       }
       await target.write(
         Buffer.from(count === 0 && output === "-" && isPipe(shell.stdout.raw ?? shell.stdout) ? emptyExport : batch),
@@ -118,9 +118,7 @@ async function* generateExportLines({ client, timeoutMs }: Session, flags: Expor
     throw new CommandError(`no read permission on all of prefix ${JSON.stringify(prefix)}, so keys could be missing`, {
       reason: "PERMISSION_DENIED",
       exitCode: ExitCode.invalidInput,
-      outcome: "not-applied",
       next: "pass a --prefix that `quorate whoami` lists, or --allow-partial to export the keys that you may read",
-      metadata: {},
     });
   }
   for await (const { key, value, ttlMs } of client.list({ prefix, snapshot, withTtl, timeoutMs })) {

@@ -2,7 +2,7 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import type { Session } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { CommandError, InvalidInput } from "../../failure.ts";
-import { createCountLine } from "../../count-line.ts";
+import { createCountLine } from "../../progress.ts";
 import { forEachConcurrently } from "./concurrently.ts";
 import type { Format } from "./formats.ts";
 import { type Input, openInput } from "./input.ts";
@@ -56,12 +56,12 @@ class Importer {
 
   async run(): Promise<ImportResult> {
     const { client, shell } = this.#session;
-    const { ifExists, dryRun = false } = this.#flags;
+    const { ifExists, prefix, dryRun = false } = this.#flags;
     try {
       const line = createCountLine(shell, "validated", "keys");
-      const onProgress = (count: number): void => line.show(count, undefined);
-      const plan = await validateInput(client, this.#input, this.#flags, onProgress).finally(() => line.finish());
-      for (const warning of plan.warnings) shell.stderr.write(`warning: ${warning}\n`);
+      const plan = await validateInput(client, this.#input, this.#flags, line.show).finally(() => line.finish());
+      const range = prefix ? ` with prefix ${quoteKey(prefix)}` : "";
+      if (plan.total === 0) shell.stderr.write(`warning: ${this.#input.name} has no keys to import${range}\n`);
       if (dryRun) await this.#runPass("compared", plan, (write) => this.#compareWithStored(write));
       else if (ifExists === "fail" && (await this.#mayConflict(plan))) await this.#checkConflicts(plan);
       if (!dryRun) {
@@ -198,17 +198,13 @@ class Importer {
     const progress = isPartial
       ? `keys written: ${written}${uncertain > 0 ? `, and possibly ${uncertain} more` : ""}`
       : "nothing was written";
-    const details = {
-      outcome: isPartial ? "unknown" : "not-applied",
-      metadata: isPartial ? { written: String(written), uncertain: String(uncertain) } : {},
+    const partial = {
+      exitCode: ExitCode.outcomeUnknown,
+      outcome: "unknown",
+      metadata: { written: String(written), uncertain: String(uncertain) },
     };
     const createError = (reason: string, exitCode: ExitCode, message: string, next: string): CommandError =>
-      new CommandError(`${message}; ${progress}`, {
-        ...details,
-        reason,
-        exitCode: isPartial ? ExitCode.outcomeUnknown : exitCode,
-        next,
-      });
+      new CommandError(`${message}; ${progress}`, { reason, exitCode, next, ...(isPartial && partial) });
     const resume = "run the same command again to finish the import";
     if (error instanceof BadRecord) {
       const reason = error instanceof RejectedRecord ? error.reason : "INVALID_ARGUMENT";
@@ -218,7 +214,7 @@ class Importer {
     }
     if (this.#interruption?.aborted === true) return createError("INTERRUPTED", ExitCode.error, "interrupted", resume);
     if (error instanceof InvalidInput) {
-      return createError("INVALID_ARGUMENT", ExitCode.invalidInput, error.message, error.next);
+      return createError("INVALID_ARGUMENT", ExitCode.invalidInput, error.message, error.details.next);
     }
     if (!isPartial || !isQuorateError(error)) return error;
     return createError(

@@ -1,7 +1,7 @@
 // Splits a JSON stream into its records without holding the whole text: `etcdctl get -w json` prints one line for all keys.
 
-import { createTextDecoder, messageOf } from "@quorate/primitives";
-import { InvalidInput } from "../../failure.ts";
+import { createTextDecoder } from "@quorate/primitives";
+import { parseInput } from "../../failure.ts";
 
 /** The longest record: a 2 MiB value in which every byte needs a six-character escape still fits. */
 const recordCharsMax = 16 * 1024 ** 2;
@@ -53,17 +53,12 @@ export function describePosition({ line, entry }: Position): string {
   return entry === undefined ? `line ${line}` : `line ${line}, entry ${entry}`;
 }
 
-/** Yields the records of a byte stream, one array per chunk. Throws {@link BadRecord} or {@link InvalidInput}. */
+/** Yields the records of a byte stream, one array per chunk. Throws {@link BadRecord} or `InvalidInput`. */
 export async function* readJsonRecords(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly JsonRecord[], void> {
   const [splitter, decode] = [new Splitter(), createTextDecoder()];
-  const toText = (bytes: Uint8Array, isLast: boolean): string => {
-    try {
-      return decode(bytes, isLast);
-    } catch (error) {
-      const next = "encode binary values as base64; for a compressed file, run `gunzip -c FILE | quorate import -`";
-      throw new InvalidInput(`cannot read the input: ${messageOf(error)}`, next);
-    }
-  };
+  const next = "encode binary values as base64; for a compressed file, run `gunzip -c FILE | quorate import -`";
+  const toText = (bytes: Uint8Array, isLast: boolean): string =>
+    parseInput("cannot read the input", next, () => decode(bytes, isLast));
   for await (const chunk of chunks) yield splitter.push(toText(chunk, false));
   toText(new Uint8Array(), true);
   splitter.end();

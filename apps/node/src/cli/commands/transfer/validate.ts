@@ -29,7 +29,6 @@ export interface Plan {
   readonly total: number;
   /** The longest prefix of all keys to write. */
   readonly commonPrefix: string;
-  readonly warnings: readonly string[];
   /** Reads the input again. */
   writes(onExcluded?: (excluded: Excluded) => void): AsyncIterable<Write>;
 }
@@ -72,10 +71,7 @@ export async function validateInput(
   // Strictly sorted keys need no duplicate check. If the node has a lower value size limit, the check still runs,
   // because rereading the input finds the first value that exceeds it.
   if (!stats.isSorted || limit !== undefined) await checkDistinctKeys(writes, count);
-  const warnings = [
-    count === 0 && `${input.name} has no keys to import${flags.prefix ? ` with prefix ${quoteKey(flags.prefix)}` : ""}`,
-  ].filter((warning) => warning !== false);
-  return { format: reader.format, total: count, commonPrefix, warnings, writes };
+  return { format: reader.format, total: count, commonPrefix, writes };
 }
 
 /**
