@@ -7,7 +7,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { explainError } from "../cli/failure.ts";
 import { openTarget } from "./target.ts";
 
-vi.mock("@quorate/store-level", () => ({ syncDirectory: vi.fn<() => Promise<void>>() }));
+vi.mock("@quorate/store-level/internal", () => ({ syncDirectory: vi.fn<() => Promise<void>>() }));
 
 /** Replaces a file in a directory whose sync fails with `code`. */
 async function replaceFile(code: string): Promise<{ readonly error: unknown; readonly content: string }> {
