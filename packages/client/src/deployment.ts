@@ -78,9 +78,8 @@ export function createDeploymentApi(runner: Runner, isEmbedded: boolean): Deploy
   return {
     async status(options = {}) {
       requireOptions(options);
-      return (await survey(runner, isEmbedded, { timeoutMs: options.timeoutMs, signal: options.signal })).map(
-        toNodeMachines,
-      );
+      const { timeoutMs, signal } = options;
+      return (await survey(runner, isEmbedded, { timeoutMs, signal })).map(toNodeMachines);
     },
     reload: async (options = {}) => (await reload(runner, isEmbedded, options)).map(toNodeMachines),
   };
@@ -173,14 +172,8 @@ async function call<Request>(
   options: CallOptions,
 ): Promise<Report> {
   try {
-    const { header, machines, reloadable, hash, problem } = await callNode(
-      runner,
-      "request",
-      target.url,
-      method,
-      request,
-      options,
-    );
+    const response = await callNode(runner, "request", target.url, method, request, options);
+    const { header, machines, reloadable, hash, problem } = response;
     if (header?.member !== target.node || ![target.clusterId, ""].includes(header.clusterId)) {
       throw createError(
         "UNREACHABLE",
@@ -234,8 +227,7 @@ function notReloadedError(error: QuorateError): QuorateError {
   const message = `no node was reloaded: ${error.message}`;
   // A node reports a load that outlasts its deadline as unknown, but staged code has no effect.
   if (error.reason === "OUTCOME_UNKNOWN") return createError("DEADLINE", message, { cause: error });
-  const { reason, retryable, code, metadata, cause } = error;
-  return new QuorateError(message, { reason, outcome: "not-applied", retryable, code, metadata, cause });
+  return withMessage(error, message, { outcome: "not-applied" });
 }
 
 function toNodeMachines({ node, role, machines, hash, problem, error }: Report): NodeMachines {

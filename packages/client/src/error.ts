@@ -80,10 +80,10 @@ export function isNotApplied(error: unknown): boolean {
   return error instanceof QuorateError && error.outcome === "not-applied";
 }
 
-/** Copies an error with another message. */
-export function withMessage(error: QuorateError, message: string): QuorateError {
+/** Copies an error with another message, and with the `changed` properties. */
+export function withMessage(error: QuorateError, message: string, changed?: Partial<ErrorFacts>): QuorateError {
   const { reason, outcome, retryable, code, metadata, cause } = error;
-  return new QuorateError(message, { reason, outcome, retryable, code, metadata, cause });
+  return new QuorateError(message, { reason, outcome, retryable, code, metadata, cause, ...changed });
 }
 
 /** The reasons that the client itself reports, with their status codes and whether a retry can succeed by default. */

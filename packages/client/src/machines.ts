@@ -94,13 +94,8 @@ export async function fetchAlarms(
   options: CallOptions = {},
 ): Promise<readonly PendingAlarm[]> {
   requireOptions(options);
-  const { alarms } = await runner.runUnary(
-    "alarms",
-    "read",
-    services.Machine.Alarms,
-    requireInstance(machine, id),
-    options,
-  );
+  const request = requireInstance(machine, id);
+  const { alarms } = await runner.runUnary("alarms", "read", services.Machine.Alarms, request, options);
   return alarms.map(decodeAlarm);
 }
 
@@ -144,8 +139,7 @@ export function createMachineHandle(
       const expected = parseIfRevision(options.ifRevision);
       const operation = {
         kind: "execute",
-        machine: requireText("machine name", name),
-        id: requireText("instance id", id),
+        ...requireInstance(name, id),
         transition: requireText("transition", transition),
         inputJson: encodeInput(input),
       } as const;
@@ -157,11 +151,7 @@ export function createMachineHandle(
     },
     async get(options = {}) {
       requireOptions(options);
-      const operation = {
-        kind: "readState",
-        machine: requireText("machine name", name),
-        id: requireText("instance id", id),
-      } as const;
+      const operation = { kind: "readState", ...requireInstance(name, id) } as const;
       return decodeState(await operator.operate("get", "read", operation, options));
     },
     async delete(options = {}) {

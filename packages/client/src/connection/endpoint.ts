@@ -1,5 +1,5 @@
 import { operatePath } from "@quorate/protos/calls";
-import type { SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
+import type { SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import type { OperationKind } from "../classify-failure.ts";
 import { avoidForeignMs, avoidMs, reconnectMs, pingTimeoutMs, livenessValidMs } from "../limits.ts";
@@ -9,7 +9,7 @@ import { waitWithTimeout } from "../wait.ts";
 import { type Call, type CallEvents, createFailure, nodeTimeoutMs } from "./call.ts";
 import { type ExpectedCluster, withClusterId } from "./expected-cluster.ts";
 import type { CallResult, Method } from "./method.ts";
-import { type CallFailure, SessionCall } from "./session-call.ts";
+import { type CallFailure, CallbackCall } from "./session-call.ts";
 import { Session, type SessionEvents } from "./session.ts";
 import { traceHeadersOf } from "./tracing.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
@@ -331,29 +331,16 @@ function runSessionCall(
   signal: AbortSignal,
 ): Promise<SessionCallResult> {
   return new Promise((resolve) => {
-    const call = new PromisedCall(operation, kind, (answer) => {
+    const finish = (result: SessionCallResult): void => {
       offAbort(signal, abort);
-      resolve(answer);
+      resolve(result);
+    };
+    const call = new CallbackCall(operation, kind, {
+      onResponse: (answer, header) => finish({ kind: "answered", response: { answer, header } }),
+      onFailure: finish,
     });
     const abort = (): void => session.stop(call);
     onAbort(signal, abort);
     session.send(call, limitMs);
   });
-}
-
-class PromisedCall extends SessionCall {
-  private readonly finish: (answer: SessionCallResult) => void;
-
-  constructor(operation: SessionOperation, kind: OperationKind, finish: (answer: SessionCallResult) => void) {
-    super(operation, kind);
-    this.finish = finish;
-  }
-
-  onResponse(answer: SessionAnswer, header: SessionHeader | null): void {
-    this.finish({ kind: "answered", response: { answer, header } });
-  }
-
-  onFailure(why: CallFailure): void {
-    this.finish(why);
-  }
 }

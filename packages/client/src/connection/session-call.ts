@@ -39,6 +39,18 @@ export abstract class SessionCall {
   abstract onFailure(why: CallFailure): void;
 }
 
+/** A session call that reports its result to callbacks. */
+export class CallbackCall extends SessionCall {
+  readonly onResponse: SessionCall["onResponse"];
+  readonly onFailure: SessionCall["onFailure"];
+
+  constructor(operation: SessionOperation, kind: OperationKind, to: Pick<CallbackCall, "onResponse" | "onFailure">) {
+    super(operation, kind);
+    this.onResponse = to.onResponse;
+    this.onFailure = to.onFailure;
+  }
+}
+
 /** Whether the operation is a write that is safe to retry. */
 export function isIdempotent(operation: SessionOperation): boolean {
   if (operation.kind === "completeEffect") return true;

@@ -14,7 +14,7 @@ import {
   sweepMs,
   timeoutMsMax,
 } from "../limits.ts";
-import { SessionCall } from "./session-call.ts";
+import { CallbackCall, type SessionCall } from "./session-call.ts";
 import { status } from "../status.ts";
 import { traceHeadersOf } from "./tracing.ts";
 
@@ -133,10 +133,14 @@ export class Session {
     const time = this.platform.now();
     for (const call of this.calls.values()) {
       if (call.kind !== "read" || call.deadline <= time) continue;
-      const onHedgeResponse = (answer: SessionAnswer, header: SessionHeader | null): void => {
+      const onResponse = (answer: SessionAnswer, header: SessionHeader | null): void => {
         if (this.removeCall(call)) call.onResponse(answer, header);
       };
-      other.send(new HedgedCall(call, onHedgeResponse), call.deadline - time);
+      // A failure of the duplicate is ignored, because the original call has its own timeout.
+      other.send(
+        new CallbackCall(call.operation, call.kind, { onResponse, onFailure: () => {} }),
+        call.deadline - time,
+      );
     }
   }
 
@@ -329,16 +333,4 @@ function tooLargeFailure(bytes: number, elements: number): SessionFailure {
   const message = `a request must have at most ${limit} ${unit}, got ${actual}`;
   const metadata = { limit: String(limit), actual: String(actual) };
   return { ...createFailure(status.INVALID_ARGUMENT, message), reason, outcome: "not-applied", metadata };
-}
-
-/** The duplicate of a pending read. Its failure is ignored, because the original call has its own timeout. */
-class HedgedCall extends SessionCall {
-  readonly onResponse: SessionCall["onResponse"];
-
-  constructor({ operation, kind }: SessionCall, onHedgeResponse: SessionCall["onResponse"]) {
-    super(operation, kind);
-    this.onResponse = onHedgeResponse;
-  }
-
-  onFailure(): void {}
 }

@@ -174,20 +174,11 @@ export class EffectRun {
     const { machine, version } = settings;
     if (outcome.kind === "done") {
       const { outputJson } = outcome;
-      await runner.operate(
-        name,
-        "write",
-        { kind: "completeEffect", machine, version, id, effectId, claim, outputJson },
-        { signal },
-      );
+      const operation = { kind: "completeEffect", machine, version, id, effectId, claim, outputJson } as const;
+      await runner.operate(name, "write", operation, { signal });
     } else {
-      await runner.runUnary(
-        name,
-        "idempotent",
-        services.Effect.Fail,
-        { ...outcome, machine, version, id, claim },
-        { signal },
-      );
+      const request = { ...outcome, machine, version, id, claim };
+      await runner.runUnary(name, "idempotent", services.Effect.Fail, request, { signal });
     }
   }
 

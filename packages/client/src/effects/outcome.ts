@@ -1,8 +1,7 @@
 import { formatStack, messageOf } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/calls";
-import { encodeInput } from "../input/json.ts";
+import { encodeInput, stringifyExactly } from "../input/json.ts";
 import { invalidArgument } from "../input/validate.ts";
-import { stringifyExactly } from "./exact-json.ts";
 
 // Converts the return value or error of an effect handler to the result that is reported to a node.
 

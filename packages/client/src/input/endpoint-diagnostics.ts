@@ -26,14 +26,12 @@ export async function diagnoseUrls(urls: readonly string[], encryption: Encrypti
 function getOrStartProbe(url: string, encryption: Encryption): Promise<string> {
   const hasTls = url.startsWith("https:");
   const scope = hasTls ? encryption : plaintextKey;
-  const own = getOrInsert(probesInFlight, scope, () => new Map());
-  const known = own.get(url);
-  if (known !== undefined) return known;
-  const probe = (hasTls ? probeTls(url, encryption) : probePlaintext(url))
-    .then((why) => (why === undefined ? "" : `; ${url} ${why}`))
-    .finally(() => own.delete(url));
-  own.set(url, probe);
-  return probe;
+  const own = getOrInsert(probesInFlight, scope, () => new Map<string, Promise<string>>());
+  return getOrInsert(own, url, () =>
+    (hasTls ? probeTls(url, encryption) : probePlaintext(url))
+      .then((why) => (why === undefined ? "" : `; ${url} ${why}`))
+      .finally(() => own.delete(url)),
+  );
 }
 
 function probePlaintext(url: string): Promise<string | undefined> {

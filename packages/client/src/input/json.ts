@@ -1,7 +1,7 @@
 import { messageOf } from "@quorate/primitives";
 import { cutText } from "@quorate/protos/calls";
 import { QuorateError, createError } from "../error.ts";
-import { invalidArgument, requireValidSize } from "./validate.ts";
+import { describeValue, invalidArgument, requireValidSize } from "./validate.ts";
 
 /**
  * Encodes a transition's input as JSON, or as an empty string if it is undefined. Rejects values that JSON would
@@ -58,7 +58,7 @@ function isLossy(given: unknown, value: unknown): boolean {
 }
 
 /** Checks the shape of the prototype chain, so that plain objects from another realm also count. */
-export function isPlainObject(value: object): boolean {
+function isPlainObject(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
@@ -75,4 +75,30 @@ function describeType(value: unknown): string {
   if (typeof value !== "object" || value === null) return typeof value;
   if (Object.prototype.toString.call(value) === "[object Date]") return "an invalid Date";
   return value.constructor?.name ?? "object";
+}
+
+/**
+ * Encodes a value that JSON preserves exactly, apart from undefined properties. Throws for anything else, which keeps
+ * the sockets and requests that an error refers to out of its reported data. `name` is the root of the property path in
+ * the error message.
+ */
+export function stringifyExactly(root: unknown, name: string): string {
+  const paths = new Map<unknown, string>();
+  return JSON.stringify(root, function (this: Readonly<Record<string, unknown>>, key: string) {
+    const [value, parent] = [this[key], paths.get(this)];
+    const path = parent === undefined ? name : `${parent}${Array.isArray(this) ? `[${key}]` : `.${key}`}`;
+    if (isContainer(value)) paths.set(value, path);
+    else if (!isScalar(value) && !(value === undefined && parent !== undefined && !Array.isArray(this))) {
+      throw invalidArgument(`${path} must be JSON, got ${describeValue(value)}`);
+    }
+    return value;
+  });
+}
+
+function isScalar(value: unknown): boolean {
+  return value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
+}
+
+function isContainer(value: unknown): boolean {
+  return typeof value === "object" && value !== null && (Array.isArray(value) || isPlainObject(value));
 }

@@ -1,4 +1,4 @@
-import { getOrInsert } from "@quorate/primitives";
+import { createDeferred, getOrInsert } from "@quorate/primitives";
 import { isTransient } from "../error.ts";
 import { timeoutMsMax } from "../limits.ts";
 import type { Platform } from "../platform.ts";
@@ -85,13 +85,11 @@ async function waitForAdmission(
   limitMs: number,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  let start = (): void => {};
-  const started = new Promise<void>((resolve) => {
-    start = () => {
-      if (joins.delayed.delete(start)) joins.active++;
-      resolve();
-    };
-  });
+  const { promise: started, resolve } = createDeferred<void>();
+  const start = (): void => {
+    if (joins.delayed.delete(start)) joins.active++;
+    resolve();
+  };
   joins.delayed.add(start);
   await waitWithTimeout(platform, started, Math.min(limitMs, timeoutMsMax), signal);
   start();

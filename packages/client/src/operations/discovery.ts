@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import { type MemberWatchResponseReceived, safeInteger, services } from "@quorate/protos/calls";
 import type { MemberReceived, SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
@@ -85,11 +86,9 @@ export class Discovery {
    * callers share one request.
    */
   checkLiveness(endpoint: Endpoint): Promise<LivenessResult> {
-    const check =
-      this.livenessChecks.get(endpoint) ??
-      this.sendLivenessCheck(endpoint).finally(() => this.livenessChecks.delete(endpoint));
-    this.livenessChecks.set(endpoint, check);
-    return check;
+    return getOrInsert(this.livenessChecks, endpoint, () =>
+      this.sendLivenessCheck(endpoint).finally(() => this.livenessChecks.delete(endpoint)),
+    );
   }
 
   /** Resolves when the pool has the members that an endpoint knows, or their discovery has failed. */

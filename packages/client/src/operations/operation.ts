@@ -184,13 +184,7 @@ function pickBestError(
  * The time before the deadline in which no write is sent. A write sent that late rarely succeeds, and would turn a
  * not-applied outcome into an unknown one.
  */
-export function deadlineMarginMs({
-  kind,
-  startMs,
-}: {
-  readonly kind: OperationKind;
-  readonly startMs: number;
-}): number {
+export function deadlineMarginMs({ kind, startMs }: Pick<RetriedOperation<unknown>, "kind" | "startMs">): number {
   return kind === "read" ? 0 : Math.min(writeReserveMs, startMs / 5);
 }
 

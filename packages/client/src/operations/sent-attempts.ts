@@ -1,5 +1,5 @@
 import type { CallResult } from "../connection/method.ts";
-import { QuorateError } from "../error.ts";
+import { QuorateError, withMessage } from "../error.ts";
 import { classifyFailure } from "../classify-failure.ts";
 import { status } from "../status.ts";
 
@@ -22,10 +22,8 @@ function wasSent(answer: CallResult<unknown>): boolean {
  */
 export function withUnknownOutcome(error: unknown, leftover: string): unknown {
   if (!(error instanceof QuorateError) || error.outcome !== "not-applied") return error;
-  const { reason, retryable, code, metadata, cause } = error;
   const failure = error.message.replace(/; nothing was applied| before anything was applied/, "");
-  const message = `${failure}; ${leftover}`;
-  return new QuorateError(message, { reason, outcome: "unknown", retryable, code, metadata, cause });
+  return withMessage(error, `${failure}; ${leftover}`, { outcome: "unknown" });
 }
 
 /**

@@ -115,8 +115,7 @@ function withFunctionAdvice(error: QuorateError): QuorateError {
 
 /** Keeps the reason code of an error, and takes the message and metadata of another. */
 function withCauseOf(error: QuorateError, { message, metadata }: QuorateError): QuorateError {
-  const { reason, outcome, retryable, code } = error;
-  return new QuorateError(message, { reason, outcome, retryable, code, metadata, cause: error });
+  return withMessage(error, message, { metadata, cause: error });
 }
 
 /**

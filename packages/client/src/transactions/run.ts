@@ -159,13 +159,7 @@ export class TransactionRun implements Transaction {
     return this.startOperation(undefined, [], async () => {
       rejectBareTtl(options);
       requireOnly(options, ["ttlMs", "lease"], significant.write);
-      const access = this.getKeyAccess(key);
-      const put = { key, value: requireValue(value) };
-      const expiry = parseExpiry(options ?? {});
-      this.bufferWrite(
-        access,
-        expiry === undefined ? { kind: "put", ...put } : { kind: "expiringPut", ...put, expiry },
-      );
+      this.bufferWrite(this.getKeyAccess(key), toPutStep(key, value, options ?? {}));
     });
   }
 
@@ -297,6 +291,12 @@ export class TransactionRun implements Transaction {
       throw error;
     }
   }
+}
+
+/** Validates a put, and converts it to an operation of a transaction. */
+export function toPutStep(key: string, value: string | Uint8Array, life: Life): TxnStep {
+  const [put, expiry] = [{ key, value: requireValue(value) }, parseExpiry(life)];
+  return expiry === undefined ? { kind: "put", ...put } : { kind: "expiringPut", ...put, expiry };
 }
 
 function cacheKeyOf({ key, machine, id }: RegisterAccess["name"]): string {

@@ -1,4 +1,5 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
+import { createDeferred } from "@quorate/primitives";
 import { type QuorateError, createError, invokeCallback } from "../error.ts";
 import type { Entry } from "../kv.ts";
 import type { ListedState } from "../lists.ts";
@@ -79,12 +80,8 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
     this.startedAt = startedAt;
     this.watching = watching;
     if (watching instanceof Watcher) watching.trackProgress();
-    let resolveReady = (): void => {};
-    let rejectReady: (error: QuorateError) => void = () => {};
-    this.ready = new Promise((resolve, reject) => {
-      resolveReady = resolve;
-      rejectReady = reject;
-    });
+    const { promise, resolve: resolveReady, reject: rejectReady } = createDeferred<void>();
+    this.ready = promise;
     // A caller that does not await `ready` gets the error from `closed`.
     this.ready.catch(() => undefined);
     this.closed = this.consumeEvents(resolveReady).then(
