@@ -10,11 +10,10 @@ const REPLACE_AFTER_MS = 2_000;
 const REPLACED_WITHIN_MS = 60_000;
 const POLL_MS = 100;
 
-/** The steps of an automatic replacement that the caller provides. */
+/** The parameters of an automatic replacement. */
 export interface VoterFailure {
   /** The name of the voter that fails. */
   readonly voter: string;
-  readonly kill: () => Promise<void>;
   readonly log: (line: string) => void;
   readonly stop: AbortSignal;
 }
@@ -25,13 +24,13 @@ export interface VoterFailure {
  */
 export async function awaitReplacement(
   cluster: Cluster,
-  { voter, kill, log, stop }: VoterFailure,
+  { voter, log, stop }: VoterFailure,
 ): Promise<readonly AutopilotAttempt[]> {
   const survivors = cluster.runningNodes().filter(({ name }) => name !== voter);
   const client = connect({ endpoints: survivors.map(({ info }) => info.grpcUrl), tls: cluster.tls });
   try {
     await client.autopilot.set({ replaceAfterMs: REPLACE_AFTER_MS });
-    await kill();
+    await cluster.node(voter).kill();
     const endMs = performance.now() + REPLACED_WITHIN_MS;
     for (let shown = ""; ; await sleep(POLL_MS, undefined, { signal: stop })) {
       const { state, reason, explanation, history } = await client.autopilot.status();

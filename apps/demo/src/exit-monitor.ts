@@ -1,17 +1,9 @@
 import { formatExit, formatLastLogLines, type NodeProcess } from "@quorate/harness";
 
 /** Detects nodes that exit unexpectedly. */
-export interface ExitMonitor {
-  /** Rejects with the last log lines of a node that exits unexpectedly; never resolves. */
-  readonly unexpectedExit: Promise<never>;
-  add(node: NodeProcess): void;
-  /** Allows this node to exit. */
-  allowExit(name: string): void;
-  /** Allows every node to exit. */
-  end(): void;
-}
+export type ExitMonitor = ReturnType<typeof createExitMonitor>;
 
-export function createExitMonitor(): ExitMonitor {
+export function createExitMonitor() {
   const released = new Set<string>();
   let ended = false;
   const { promise: unexpectedExit, reject } = Promise.withResolvers<never>();
@@ -22,9 +14,12 @@ export function createExitMonitor(): ExitMonitor {
     reject(new Error(`${node.name} exited unexpectedly (${formatExit(exit)})${formatLastLogLines(node.logs())}`));
   };
   return {
+    /** Rejects with the last log lines of a node that exits unexpectedly; never resolves. */
     unexpectedExit,
-    add: (node) => void watchForExit(node),
-    allowExit: (name) => void released.add(name),
+    add: (node: NodeProcess) => void watchForExit(node),
+    /** Allows this node to exit. */
+    allowExit: (name: string) => void released.add(name),
+    /** Allows every node to exit. */
     end() {
       ended = true;
     },

@@ -13,22 +13,12 @@ export interface LoadResult {
 }
 
 /** The clients that generate the load. Each prefers one node and fails over to the others. */
-export interface LoadClients {
-  /** Starts a client ("general") that signs off missile launches through this node. */
-  addGeneral(general: string, node: string): void;
-  /** Starts a client that increments the counters through this node until the load ends. */
-  addIncrements(node: string): void;
-  /** Rejects if a client throws an unexpected error; never resolves. */
-  readonly unexpectedError: Promise<never>;
-  /** Ends the load; resolves when every client has finished its last operation. */
-  finish(): Promise<LoadResult>;
-  /** Ends the load immediately after a failure, and discards the clients' results. */
-  abandon(): void;
-}
+export type LoadClients = ReturnType<typeof createLoadClients>;
 
 /** The last operation may take its full timeout. */
 const FINISH_WITHIN_MS = 20_000;
 const ERRORS_KEPT_MAX = 50;
+/** The timeout of an operation. */
 const CLIENT_TIMEOUT_MS = 5_000;
 
 export function createLoadClients(
@@ -36,7 +26,7 @@ export function createLoadClients(
   statistics: Statistics,
   now: () => number,
   counters: readonly string[],
-): LoadClients {
+) {
   const stop = new AbortController();
   const errors: string[] = [];
   const generals: Promise<readonly [string, readonly string[]]>[] = [];
@@ -66,15 +56,19 @@ export function createLoadClients(
     return work;
   };
   return {
-    addGeneral(general, node) {
+    /** Starts a client ("general") that signs off missile launches through this node. */
+    addGeneral(general: string, node: string) {
       const play = runSignOffClient(general, clientFor(node), options);
       generals.push(reportRejection(play.then((launched) => [general, launched] as const)));
     },
-    addIncrements(node) {
+    /** Starts a client that increments the counters through this node until the load ends. */
+    addIncrements(node: string) {
       incrementers.push(reportRejection(runIncrements(`via-${node}`, clientFor(node), counters, options)));
     },
+    /** Rejects if a client throws an unexpected error; never resolves. */
     unexpectedError,
-    async finish() {
+    /** Ends the load; resolves when every client has finished its last operation. */
+    async finish(): Promise<LoadResult> {
       stop.abort();
       try {
         const all = Promise.all([Promise.all(generals), Promise.all(incrementers)]);
@@ -84,6 +78,7 @@ export function createLoadClients(
         close();
       }
     },
+    /** Ends the load immediately after a failure, and discards the clients' results. */
     abandon() {
       stop.abort();
       close();

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
-import type { Statistics } from "./statistics.ts";
+import type { FailedOutcome, Statistics } from "./statistics.ts";
 import counter from "./machines/counter.ts";
 import icbm from "./machines/icbm.ts";
 
@@ -25,8 +25,6 @@ export interface LoadOptions {
   readonly onError: (client: string, error: QuorateError) => void;
 }
 
-/** The timeout of an operation. */
-const OPERATION_MS = 5_000;
 /**
  * The think time between the operations of a sign-off client. Without it there would be thousands of missile launches
  * per second.
@@ -50,7 +48,7 @@ export async function runSignOffClient(
     const id = launchId(launched.length + 1);
     const transition = turn % 2 === 0 ? "unsign" : "sign";
     const result = await tryOperation(general, options, () =>
-      client.machine(icbm, id).execute(transition, { general }, { timeoutMs: OPERATION_MS }),
+      client.machine(icbm, id).execute(transition, { general }),
     );
     if (result.kind === "acknowledged" && result.output.launched) {
       launched.push(id);
@@ -87,9 +85,7 @@ export async function runIncrements(
     let refused: boolean;
     do {
       const result = await tryOperation(name, options, () =>
-        client
-          .machine(counter, record.counter)
-          .execute("increment", { client: name, sequence }, { timeoutMs: OPERATION_MS }),
+        client.machine(counter, record.counter).execute("increment", { client: name, sequence }),
       );
       refused = result.kind === "not-applied";
       if (result.kind === "acknowledged") record.acknowledged.push(sequence);
@@ -103,8 +99,7 @@ export async function runIncrements(
 
 type OperationResult<Output> =
   | { readonly kind: "acknowledged"; readonly output: Output }
-  | { readonly kind: "not-applied" }
-  | { readonly kind: "unknown" };
+  | { readonly kind: FailedOutcome };
 
 async function tryOperation<Output>(
   client: string,

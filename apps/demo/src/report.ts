@@ -20,11 +20,7 @@ export function formatPhase(phase: Phase): string {
 }
 
 /** Aggregates all phases. */
-export function summarizePhases(phases: readonly Phase[]): {
-  readonly operations: number;
-  readonly longestPauseMs: number;
-  readonly longestPauseClient: string;
-} {
+export function summarizePhases(phases: readonly Phase[]) {
   const [slowest] = phases.toSorted((one, other) => other.longestPauseMs - one.longestPauseMs);
   return {
     operations: phases.reduce((sum, { operations }) => sum + operations, 0),

@@ -142,8 +142,7 @@ async function runPhases(
     exitMonitor.add(await cluster.start("n7", ["--join", cluster.endpoints().join(","), "--role", "standby"]));
     loadClients.addIncrements("n7");
     exitMonitor.allowExit("n3");
-    const kill = async (): Promise<void> => void (await cluster.node("n3").kill());
-    return await awaitReplacement(cluster, { ...context, voter: "n3", kill });
+    return await awaitReplacement(cluster, { ...context, voter: "n3" });
   });
   await phase("four members (n4 to n7), steady load", STEADY_MS, async () => undefined);
   return { removed, autopilotHistory };

@@ -18,24 +18,12 @@ export interface Phase {
 }
 
 /** Records the statistics of a run. The caller supplies all times, as monotonic milliseconds since the start. */
-export interface Statistics {
-  beginPhase(name: string, atMs: number): void;
-  /** Registers a client, and starts timing the wait for its first acknowledgement. */
-  addClient(client: string, atMs: number): void;
-  /** Records an acknowledged operation. */
-  acknowledge(client: string, atMs: number): void;
-  recordFailure(outcome: FailedOutcome): void;
-  /** Unregisters a client, and records the time since its last acknowledgement as a pause. */
-  removeClient(client: string, atMs: number): void;
-  /** Ends the last phase. */
-  endPhase(atMs: number): void;
-  phases(): readonly Phase[];
-}
+export type Statistics = ReturnType<typeof createStatistics>;
 
 type Entry = { -readonly [Key in keyof Phase]: Phase[Key] } & { operationsByClient: Record<string, number> };
 
 /** Call `beginPhase` before recording any operation. */
-export function createStatistics(): Statistics {
+export function createStatistics() {
   const entries: Entry[] = [];
   const lastSeen = new Map<string, number>();
 
@@ -60,26 +48,30 @@ export function createStatistics(): Statistics {
   };
 
   return {
-    beginPhase(name, atMs) {
+    beginPhase(name: string, atMs: number) {
       endPhase(atMs);
       entries.push(emptyPhase(name, atMs));
     },
-    addClient: (client, atMs) => void lastSeen.set(client, atMs),
-    acknowledge(client, atMs) {
+    /** Registers a client, and starts timing the wait for its first acknowledgement. */
+    addClient: (client: string, atMs: number) => void lastSeen.set(client, atMs),
+    /** Records an acknowledged operation. */
+    acknowledge(client: string, atMs: number) {
       const entry = currentPhase();
       entry.operations += 1;
       entry.operationsByClient[client] = (entry.operationsByClient[client] ?? 0) + 1;
       recordPause(client, atMs);
     },
-    recordFailure(outcome) {
+    recordFailure(outcome: FailedOutcome) {
       currentPhase()[outcome === "unknown" ? "unknown" : "notApplied"] += 1;
     },
-    removeClient(client, atMs) {
+    /** Unregisters a client, and records the time since its last acknowledgement as a pause. */
+    removeClient(client: string, atMs: number) {
       recordPause(client, atMs);
       lastSeen.delete(client);
     },
+    /** Ends the last phase. */
     endPhase,
-    phases: () => entries,
+    phases: (): readonly Phase[] => entries,
   };
 }
 

@@ -2,8 +2,7 @@ import { importClient } from "../client-module.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import type { OnClose } from "../suite.ts";
 import type { System } from "../systems.ts";
-import { startHandlerProcess } from "./handler-process.ts";
-import { type ActorSystem, TIMEOUT_MS } from "./system.ts";
+import { type ActorSystem, startHandlerProcess, TIMEOUT_MS } from "./system.ts";
 
 type WorkflowState = Readonly<Record<"remaining" | "value", number>>;
 

@@ -3,9 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { withTimeout } from "@quorate/harness/wait";
 import type { OnClose } from "../suite.ts";
 import type { RestateInstallation } from "../systems.ts";
-import { startHandlerProcess } from "./handler-process.ts";
 import { spawnRestateNodes } from "./restate-nodes.ts";
-import { type ActorSystem, TIMEOUT_MS } from "./system.ts";
+import { type ActorSystem, startHandlerProcess, TIMEOUT_MS } from "./system.ts";
 
 const RETRY_MS = 200;
 /** Enough instances to reach each of the 24 partitions, which elect their leaders separately. */

@@ -1,4 +1,7 @@
+import { withTimeout } from "@quorate/harness/wait";
 import type { StoreCluster } from "../clusters/cluster.ts";
+import { forkModule, nextMessage } from "../fork.ts";
+import type { OnClose } from "../suite.ts";
 
 /** The application that every actor system implements. */
 export interface ActorDriver {
@@ -21,3 +24,15 @@ export interface ActorSystem extends ActorDriver {
 
 /** The time limit for starting a system, and for finishing the work of a slice. */
 export const TIMEOUT_MS = 60_000;
+
+/** Starts the process that runs an application's handlers, and waits for its first message. */
+export async function startHandlerProcess(
+  name: "quorate-worker" | "restate-service",
+  args: readonly string[],
+  onClose: OnClose,
+): Promise<{ readonly pid: number; readonly message: unknown }> {
+  // By default, Restate's SDK logs every invocation.
+  const child = forkModule(`actors/${name}`, args, { NODE_ENV: "production", RESTATE_LOGGING: "ERROR" });
+  onClose(async () => void (await child.kill()));
+  return { pid: child.pid ?? 0, message: await withTimeout(`${name} to start`, TIMEOUT_MS, nextMessage(child)) };
+}

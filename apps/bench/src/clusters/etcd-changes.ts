@@ -1,5 +1,6 @@
 import { eventually, hangMs } from "@quorate/harness/wait";
-import { type EtcdConnection, etcd } from "../etcd/api.ts";
+import { etcd } from "../etcd/api.ts";
+import type { GrpcConnection } from "../grpc.ts";
 import type { StoreNode } from "./cluster.ts";
 import { type EtcdCluster, fetchStatus } from "./etcd.ts";
 
@@ -9,7 +10,7 @@ import { type EtcdCluster, fetchStatus } from "./etcd.ts";
  */
 export async function addEtcdVoter(
   cluster: EtcdCluster,
-  leader: EtcdConnection,
+  leader: GrpcConnection,
   name: string,
   timeoutMs: number,
 ): Promise<void> {
@@ -26,7 +27,7 @@ export async function addEtcdVoter(
 }
 
 /** A removal is a log entry, so it times out until a majority has caught up. */
-export async function removeEtcdMember(leader: EtcdConnection, { name }: StoreNode, timeoutMs: number): Promise<void> {
+export async function removeEtcdMember(leader: GrpcConnection, { name }: StoreNode, timeoutMs: number): Promise<void> {
   const remove = async (): Promise<boolean> => {
     const member = (await leader.call(etcd.MemberList, {}, hangMs)).members.find((each) => each.name === name);
     if (member !== undefined) await leader.call(etcd.MemberRemove, { ID: member.ID }, hangMs);

@@ -10,7 +10,8 @@ import {
 } from "@quorate/harness";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import type { IStatusResponse } from "etcd3";
-import { connectEtcd, etcd } from "../etcd/api.ts";
+import { etcd } from "../etcd/api.ts";
+import { connectGrpc } from "../grpc.ts";
 import { type ClusterOptions, defaultMembers, type StoreCluster, type StoreNode, toStoreNode } from "./cluster.ts";
 
 const STATUS_MS = 1_000;
@@ -84,7 +85,7 @@ export async function startEtcd(
 async function transferLeadership(leader: StoreNode, target: StoreNode | undefined): Promise<void> {
   const targetID = target && (await fetchStatus(target))?.header.member_id;
   if (targetID === undefined) throw new Error(`cannot move etcd's leader to ${target?.name}: it does not respond`);
-  const connection = connectEtcd(leader.endpoint);
+  const connection = connectGrpc(leader.endpoint);
   await connection.call(etcd.MoveLeader, { targetID }, hangMs).finally(() => connection.close());
 }
 
@@ -98,7 +99,7 @@ async function findLeader(nodes: readonly StoreNode[]): Promise<StoreNode | unde
 
 /** Resolves with undefined if the node does not respond. */
 export async function fetchStatus({ endpoint }: StoreNode): Promise<IStatusResponse | undefined> {
-  const connection = connectEtcd(endpoint);
+  const connection = connectGrpc(endpoint);
   try {
     return await connection.call(etcd.Status, {}, STATUS_MS);
   } catch {

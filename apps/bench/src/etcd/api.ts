@@ -1,15 +1,8 @@
 import { createRequire } from "node:module";
-import {
-  Client,
-  type ClientDuplexStream,
-  type MethodDefinition,
-  type ServiceDefinition,
-  credentials,
-} from "@grpc/grpc-js";
+import type { ServiceDefinition } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 import type * as Rpc from "etcd3";
-
-type Method<Request, Response> = MethodDefinition<Request, Response>;
+import type { Method } from "../grpc.ts";
 
 /** The etcd RPCs that the benchmark uses, with their codecs. */
 export interface EtcdMethods {
@@ -35,51 +28,6 @@ export const etcd: EtcdMethods = {
   ...getServiceDefinition("etcdserverpb.Cluster"),
   ...getServiceDefinition("etcdserverpb.Maintenance"),
 } as unknown as EtcdMethods;
-
-/** A connection to one etcd node. */
-export interface EtcdConnection {
-  /** Rejects with a gRPC `ServiceError`. */
-  call<Request, Response>(method: Method<Request, Response>, request: Request, timeoutMs: number): Promise<Response>;
-  /** Opens a bidirectional stream, which lasts until the connection closes or an error occurs. */
-  stream<Request, Response>(method: Method<Request, Response>): ClientDuplexStream<Request, Response>;
-  close(): void;
-}
-
-/** Connects to an etcd node at `http://host:port`; the connection is made by the first call. */
-export function connectEtcd(endpoint: string): EtcdConnection {
-  const client = new Client(new URL(endpoint).host, credentials.createInsecure(), {
-    "grpc.use_local_subchannel_pool": 1,
-    "grpc.enable_channelz": 0,
-    // etcd returns a range in one message, regardless of its size.
-    "grpc.max_receive_message_length": -1,
-  });
-  const streams = new Set<{ cancel(): void }>();
-  return {
-    call: (method, request, timeoutMs) =>
-      new Promise((resolve, reject) => {
-        client.makeUnaryRequest(
-          method.path,
-          method.requestSerialize,
-          method.responseDeserialize,
-          request,
-          { deadline: Date.now() + timeoutMs },
-          (error, response) => {
-            if (error === null && response !== undefined) resolve(response);
-            else reject(error ?? new Error(`${method.path} returned no response`));
-          },
-        );
-      }),
-    stream({ path, requestSerialize, responseDeserialize }) {
-      const stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
-      streams.add(stream);
-      return stream;
-    },
-    close() {
-      for (const stream of streams) stream.cancel();
-      client.close();
-    },
-  };
-}
 
 function getServiceDefinition(name: string): ServiceDefinition {
   const found = loaded[name];

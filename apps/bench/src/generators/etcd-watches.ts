@@ -1,5 +1,6 @@
 import type { IWatchResponse } from "etcd3";
-import { type EtcdConnection, etcd } from "../etcd/api.ts";
+import { etcd } from "../etcd/api.ts";
+import type { GrpcConnection } from "../grpc.ts";
 import { prefixRange } from "../etcd/prefix.ts";
 import type { OnChange, WatchTarget } from "./driver.ts";
 
@@ -11,7 +12,7 @@ interface Watch {
 
 /** Multiplexes etcd watches on one stream, which is opened for the first watch. */
 export function createWatchMultiplexer(
-  connection: EtcdConnection,
+  connection: GrpcConnection,
 ): (what: WatchTarget, onChange: OnChange) => Promise<void> {
   const watches = new Map<string, Watch>();
   let stream: ReturnType<typeof openStream> | undefined;
@@ -19,24 +20,16 @@ export function createWatchMultiplexer(
 
   function openStream() {
     const opened = connection.stream(etcd.Watch);
-    opened.on("data", handleResponse);
+    opened.on("data", (response: IWatchResponse) => {
+      const watch = watches.get(response.watch_id);
+      if (response.created) watch?.resolve();
+      if (response.canceled) watch?.reject(new Error(`etcd cancelled a watch: ${response.cancel_reason}`));
+      for (const { type, kv } of response.events) if (type === "Put") watch?.onChange(kv.key.toString(), kv.value);
+    });
     opened.on("error", (error) => {
       for (const { reject } of watches.values()) reject(error);
     });
     return opened;
-  }
-
-  function handleResponse({
-    watch_id: watchId,
-    created,
-    canceled,
-    cancel_reason: cancelReason,
-    events,
-  }: IWatchResponse): void {
-    const watch = watches.get(watchId);
-    if (created) watch?.resolve();
-    if (canceled) watch?.reject(new Error(`etcd cancelled a watch: ${cancelReason}`));
-    for (const { type, kv } of events) if (type === "Put") watch?.onChange(kv.key.toString(), kv.value);
   }
 
   return (what, onChange) =>

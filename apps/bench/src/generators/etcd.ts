@@ -1,5 +1,6 @@
 import type { IRequestOp, ITxnRequest, ITxnResponse } from "etcd3";
-import { connectEtcd, etcd } from "../etcd/api.ts";
+import { etcd } from "../etcd/api.ts";
+import { connectGrpc } from "../grpc.ts";
 import { prefixRange } from "../etcd/prefix.ts";
 import { type Driver, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import { createWatchMultiplexer } from "./etcd-watches.ts";
@@ -7,7 +8,7 @@ import { type Account, type Ledger, transferWithRetry } from "./transfer.ts";
 
 /** etcd through grpc-js. A read-modify-write is a get followed by a compare-and-swap transaction. */
 export function createEtcdDriver(endpoint: string): Driver {
-  const connection = connectEtcd(endpoint);
+  const connection = connectGrpc(endpoint);
   const read = (key: string) => connection.call(etcd.Range, { key: Buffer.from(key) }, OPERATION_TIMEOUT_MS);
   const put = async (key: string, value: Buffer): Promise<void> => {
     await connection.call(etcd.Put, { key: Buffer.from(key), value }, OPERATION_TIMEOUT_MS);

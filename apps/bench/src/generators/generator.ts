@@ -4,19 +4,7 @@ import { type DriverOptions, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import type { Keys, Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";
 
 /** A process that runs loads, one at a time, over persistent connections. */
-export interface Generator extends AsyncDisposable {
-  /** Runs a load to completion. Returns one report per interval; see {@link startInterval}. */
-  run(load: Load): Promise<readonly [LoadReport, ...LoadReport[]]>;
-  /** Writes every key once, by default with a put. */
-  preload(keys: Keys, valueBytes: number, what?: Preload["what"]): Promise<void>;
-  /** Replaces the current watchers. While there are any, `run` appends a report of the events that they received. */
-  watch(watching: Watching): Promise<void>;
-  /** Starts a new measurement interval in the running load. */
-  startInterval(): void;
-  /** Ends the running load. */
-  stop(): void;
-  close(): Promise<void>;
-}
+export type Generator = Awaited<ReturnType<typeof startGenerator>>;
 
 const SLACK_MS = OPERATION_TIMEOUT_MS + 20_000;
 const PRELOAD_IN_FLIGHT_MAX = 512;
@@ -24,7 +12,7 @@ const PRELOAD_BYTES_IN_FLIGHT_MAX = 4 * 1024 ** 2;
 const PRELOAD_PER_SECOND_MIN = 500;
 
 /** Starts a generator process with these drivers. */
-export async function startGenerator(drivers: readonly DriverOptions[]): Promise<Generator> {
+export async function startGenerator(drivers: readonly DriverOptions[]) {
   const worker = forkModule("generators/worker");
   const close = async (): Promise<void> => void (await worker.kill());
   const sendRequest = async (what: string, withinMs: number, request: Request): Promise<readonly LoadReport[]> => {
@@ -41,23 +29,28 @@ export async function startGenerator(drivers: readonly DriverOptions[]): Promise
     throw error;
   }
   return {
-    async run(load) {
+    /** Runs a load to completion. Returns one report per interval; see {@link startInterval}. */
+    async run(load: Load): Promise<readonly [LoadReport, ...LoadReport[]]> {
       const { warmUpMs, measureMs, lastMs = 0 } = load;
       const withinMs = warmUpMs + measureMs + lastMs + SLACK_MS;
       const [first, ...rest] = await sendRequest("the load run", withinMs, { kind: "run", load });
       if (first === undefined) throw new Error("the load generator returned no result");
       return [first, ...rest];
     },
-    async preload(keys, valueBytes, what = "put") {
+    /** Writes every key once, by default with a put. */
+    async preload(keys: Keys, valueBytes: number, what: Preload["what"] = "put") {
       const inFlight = Math.min(PRELOAD_IN_FLIGHT_MAX, Math.ceil(PRELOAD_BYTES_IN_FLIGHT_MAX / valueBytes));
       const withinMs = 2 * hangMs + (1_000 * keys.count) / PRELOAD_PER_SECOND_MIN;
       const preload = { what, keys, valueBytes, inFlight, withinMs };
       await sendRequest("the key preload", withinMs + SLACK_MS, { kind: "fill", preload });
     },
-    async watch(watching) {
+    /** Replaces the current watchers. While there are any, `run` appends a report of the events that they received. */
+    async watch(watching: Watching) {
       await sendRequest("the watchers", watching.withinMs + SLACK_MS, { kind: "watch", watching });
     },
+    /** Starts a new measurement interval in the running load. */
     startInterval: () => void worker.child.send({ kind: "mark" } satisfies Request),
+    /** Ends the running load. */
     stop: () => void worker.child.send({ kind: "stop" } satisfies Request),
     close,
     [Symbol.asyncDispose]: close,

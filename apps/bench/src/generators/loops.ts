@@ -1,18 +1,13 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withTimeout } from "@quorate/harness/wait";
-import { messageOf } from "@quorate/primitives";
-import { unreachable } from "../unreachable.ts";
+import { createRandom, messageOf } from "@quorate/primitives";
 import { type Driver, OPERATION_TIMEOUT_MS } from "./driver.ts";
-import type { Preload, Keys, Load, LoadReport } from "./load.ts";
+import type { Preload, Keys, Load, LoadReport, Operation } from "./load.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 import { withTimestamp } from "./timestamps.ts";
 
-export interface RunningLoad {
-  readonly done: Promise<readonly LoadReport[]>;
-  startInterval(): void;
-  stop(): void;
-}
+export type RunningLoad = ReturnType<typeof runLoad>;
 
 /** The maximum number of operations in flight in a fixed-rate load. Further ones count as failed. */
 const PACED_IN_FLIGHT_MAX = 10_000;
@@ -25,7 +20,7 @@ const FAILURE_DELAY_MS = 10;
 const END_WITHIN_MS = OPERATION_TIMEOUT_MS + 5_000;
 
 /** Starts a load. Its loops are assigned to the drivers round-robin. */
-export function runLoad(drivers: readonly Driver[], load: Load): RunningLoad {
+export function runLoad(drivers: readonly Driver[], load: Load) {
   const state: State = {
     load,
     random: createRandom(load.seed),
@@ -73,14 +68,8 @@ interface State {
 
 async function runClosedLoop(state: State, driver: Driver, index: number): Promise<void> {
   while (!state.ended) {
-    const startedAt = performance.now();
-    try {
-      const retries = await performOperation(driver, state);
-      if (retries !== undefined) state.recorder?.recordSuccess(index, startedAt, performance.now(), retries);
-    } catch (error) {
-      state.recorder?.recordFailure(error);
-      await sleep(FAILURE_DELAY_MS);
-    }
+    const hasSucceeded = await performAndRecord(state, driver, index, performance.now());
+    if (!hasSucceeded) await sleep(FAILURE_DELAY_MS);
   }
 }
 
@@ -91,7 +80,7 @@ async function runOpenLoop(
   perSecond: number,
   startedAt: number,
 ): Promise<void> {
-  const running = new Set<Promise<void>>();
+  const running = new Set<Promise<unknown>>();
   for (let begun = 0; !state.ended; await sleep(TICK_MS)) {
     for (let due = dueAt(begun); due <= performance.now(); due = dueAt(++begun)) {
       if (running.size >= PACED_IN_FLIGHT_MAX) {
@@ -126,65 +115,72 @@ async function putInBackground(
   await Promise.all(puts);
 }
 
-async function performAndRecord(state: State, driver: Driver, loop: number, due: number): Promise<void> {
+/** Resolves with false if the operation failed. */
+async function performAndRecord(state: State, driver: Driver, loop: number, due: number): Promise<boolean> {
   try {
     const retries = await performOperation(driver, state);
     if (retries !== undefined) state.recorder?.recordSuccess(loop, due, performance.now(), retries);
+    return true;
   } catch (error) {
     state.recorder?.recordFailure(error);
+    return false;
   }
 }
+
+type PlainOperation = Exclude<Operation, "modify" | "hot" | "transfer">;
 
 async function performOperation(driver: Driver, state: State): Promise<number | undefined> {
   const { load, random, value } = state;
   const { operation, keys } = load;
   const key = formatKey(keys, operation === "hot" ? 0 : Math.floor(random() * keys.count));
   const isOver = (): boolean => state.ended;
+  if (operation === "modify" || operation === "hot") return await driver.modify(key, value, isOver);
+  if (operation === "transfer")
+    return await driver.transfer(pickDistinctKeys(keys, load.accounts ?? 2, random), isOver);
+  await sendOperation(driver, state, operation, key);
+  return 0;
+}
+
+/** Sends an operation that has no conflicts to retry. */
+function sendOperation(driver: Driver, state: State, operation: PlainOperation, key: string): Promise<void> {
+  const { random, value } = state;
+  const { keys } = state.load;
   switch (operation) {
     case "put":
-      return await reportZeroRetries(driver.put(key, value));
+      return driver.put(key, value);
     case "create":
-      return await reportZeroRetries(driver.put(formatKey(keys, "") + randomUUID(), value));
+      return driver.put(formatKey(keys, "") + randomUUID(), value);
     case "txn":
-      return await reportZeroRetries(
-        driver.putAll?.(pickDistinctKeys(keys, 2, random), value) ?? throwUnsupported(operation),
-      );
+      return driver.putAll?.(pickDistinctKeys(keys, 2, random), value) ?? throwUnsupported(operation);
     case "gets-and-puts":
-      return await reportZeroRetries(getAndPut(driver, pickDistinctKeys(keys, 2, random), value));
+      return getAndPut(driver, pickDistinctKeys(keys, 2, random), value);
     case "idempotent":
-      return await reportZeroRetries(driver.putOnce?.(key, value, randomUUID()) ?? throwUnsupported(operation));
+      return driver.putOnce?.(key, value, randomUUID()) ?? throwUnsupported(operation);
     case "expiring":
-      return await reportZeroRetries(driver.putWithTtl?.(key, value) ?? throwUnsupported(operation));
+      return driver.putWithTtl?.(key, value) ?? throwUnsupported(operation);
     case "leased": {
       const leases = driver.leases ?? throwUnsupported(operation);
-      return await reportZeroRetries(leases.put(key, value, await (state.lease ??= leases.grant())));
+      return (state.lease ??= leases.grant()).then((lease) => leases.put(key, value, lease));
     }
     case "lock":
-      return await reportZeroRetries(driver.lockAndUnlock?.(key) ?? throwUnsupported(operation));
+      return driver.lockAndUnlock?.(key) ?? throwUnsupported(operation);
     case "snapshot": {
       const all = Array.from({ length: keys.count }, (_, index) => formatKey(keys, index));
-      return await reportZeroRetries(driver.snapshot?.(all) ?? throwUnsupported(operation));
+      return driver.snapshot?.(all) ?? throwUnsupported(operation);
     }
     case "dated":
-      return await reportZeroRetries(driver.put(key, withTimestamp(value)));
+      return driver.put(key, withTimestamp(value));
     case "get":
-      return await reportZeroRetries(driver.get(key));
+      return driver.get(key);
     case "mixed":
-      return await reportZeroRetries(random() < 0.1 ? driver.put(key, value) : driver.get(key));
-    case "modify":
-    case "hot":
-      return await driver.modify(key, value, isOver);
+      return random() < 0.1 ? driver.put(key, value) : driver.get(key);
     case "list": {
       // Each leading digit is a prefix of 1 + 10 + … + 10^n keys, where n is the number of digits after it.
       const first = 1 + Math.floor(random() * Math.max(1, Math.min(9, Math.floor(keys.count / PAGE_KEYS) - 1)));
-      return await reportZeroRetries(listAndCheckCount(driver, formatKey(keys, first), PAGE_KEYS, PAGE_KEYS));
+      return listAndCheckCount(driver, formatKey(keys, first), PAGE_KEYS, PAGE_KEYS);
     }
     case "all":
-      return await reportZeroRetries(listAndCheckCount(driver, formatKey(keys, ""), keys.count));
-    case "transfer":
-      return await driver.transfer(pickDistinctKeys(keys, load.accounts ?? 2, random), isOver);
-    default:
-      return unreachable(operation);
+      return listAndCheckCount(driver, formatKey(keys, ""), keys.count);
   }
 }
 
@@ -200,11 +196,6 @@ function throwUnsupported(operation: string): never {
 async function listAndCheckCount(driver: Driver, prefix: string, count: number, limit?: number): Promise<void> {
   const { length } = await driver.list(prefix, limit);
   if (length !== count) throw new Error(`expected ${count} keys in the list, got ${length}`);
-}
-
-async function reportZeroRetries(operation: Promise<void>): Promise<0> {
-  await operation;
-  return 0;
 }
 
 /** Picks distinct random keys. */
@@ -275,14 +266,4 @@ export function randomValue(bytes: number): Buffer {
   const value = Buffer.alloc(bytes);
   for (let index = 0; index < bytes; index++) value[index] = Math.floor(random() * 256);
   return value;
-}
-
-/** A seeded multiplicative congruential generator of numbers in [0, 1). */
-function createRandom(seed: number): () => number {
-  const modulus = 2_147_483_647;
-  let state = (Math.abs(Math.trunc(seed)) % (modulus - 1)) + 1;
-  return () => {
-    state = (state * 48_271) % modulus;
-    return (state - 1) / (modulus - 1);
-  };
 }

@@ -6,17 +6,7 @@ import type { LoadReport } from "./load.ts";
 const MICROSECONDS = 1_000;
 
 /** Records the results of a load's loops. All times are in milliseconds, on one clock. */
-export interface Recorder {
-  /** Records an operation that started, or was due to start, at `startedAt`. */
-  recordSuccess(loop: number, startedAt: number, now: number, retries: number): void;
-  recordFailure(error: unknown): void;
-  /** Ends the current interval and starts the next. */
-  startInterval(now: number): void;
-  /** Ends the last interval. Later failures still count in it; later successes do not. */
-  end(now: number): void;
-  /** One report per interval. */
-  reports(): readonly [LoadReport, ...LoadReport[]];
-}
+export type Recorder = ReturnType<typeof createRecorder>;
 
 interface Interval {
   readonly startedAt: number;
@@ -33,7 +23,7 @@ interface Interval {
 }
 
 /** Creates a recorder whose first interval begins at `startedAt`. */
-export function createRecorder(loops: number, startedAt: number): Recorder {
+export function createRecorder(loops: number, startedAt: number) {
   const lastAt = Array.from<number>({ length: loops }).fill(startedAt);
   let anyAt = startedAt;
   let hasEnded = false;
@@ -51,7 +41,8 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
     interval.cpuSeconds = (user + system) / 1_000_000;
   };
   return {
-    recordSuccess(loop, startedAt, now, retries) {
+    /** Records an operation that started, or was due to start, at `startedAt`. */
+    recordSuccess(loop: number, startedAt: number, now: number, retries: number) {
       if (hasEnded) return;
       interval.operations += 1;
       interval.retries += retries;
@@ -60,21 +51,24 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
       lastAt[loop] = now;
       anyAt = now;
     },
-    recordFailure(error) {
+    recordFailure(error: unknown) {
       const label = errorLabel(error);
       interval.errors[label] = (interval.errors[label] ?? 0) + 1;
     },
-    startInterval(now) {
+    /** Ends the current interval and starts the next. */
+    startInterval(now: number) {
       if (hasEnded) return;
       closeInterval(now);
       interval = newInterval(now);
       intervals.push(interval);
     },
-    end(now) {
+    /** Ends the last interval. Later failures still count in it; later successes do not. */
+    end(now: number) {
       closeInterval(now);
       hasEnded = true;
     },
-    reports: () => [buildReport(intervals[0]), ...intervals.slice(1).map(buildReport)],
+    /** One report per interval. */
+    reports: () => [buildReport(intervals[0]), ...intervals.slice(1).map(buildReport)] as const,
   };
 }
 

@@ -1,5 +1,5 @@
-import { type ServiceError, credentials } from "@grpc/grpc-js";
-import { clients, type ListResponseReceived, type TxnRequest, type TxnResponseReceived } from "@quorate/protos";
+import { services, type TxnResponseReceived } from "@quorate/protos";
+import { connectGrpc, type Method } from "../grpc.ts";
 import { type Driver, type ListedEntry, OPERATION_TIMEOUT_MS } from "./driver.ts";
 import { type Account, type Ledger, transferWithRetry } from "./transfer.ts";
 
@@ -8,20 +8,18 @@ const PAGE = 10_000;
 
 /** quorate through a generic gRPC client: one unary call per operation. */
 export function createUnaryDriver(endpoint: string): Driver {
-  const { host } = new URL(endpoint);
-  const options = { "grpc.use_local_subchannel_pool": 1, "grpc.enable_channelz": 0 };
-  const kv = new clients.KV(host, credentials.createInsecure(), options);
-  const machine = new clients.Machine(host, credentials.createInsecure(), options);
+  const { KV, Machine } = services;
+  const connection = connectGrpc(endpoint);
+  const call = <Request, Response>(method: Method<Request, Response>, request: Request) =>
+    connection.call(method, request, OPERATION_TIMEOUT_MS);
   const execute = async (id: string, transition: string, input: object): Promise<void> => {
-    const request = { machine: "tally", id, transition, inputJson: JSON.stringify(input) };
-    await callUnary((done) => machine.Execute(request, callOptions(), done));
+    await call(Machine.Execute, { machine: "tally", id, transition, inputJson: JSON.stringify(input) });
   };
-  const txn = (request: TxnRequest) => callUnary<TxnResponseReceived>((done) => kv.Txn(request, callOptions(), done));
   const ledger: Ledger = {
-    read: async (names) => parseAccounts(names, await txn({ success: names.map(toGetOperation) })),
+    read: async (names) => parseAccounts(names, await call(KV.Txn, { success: names.map(toGetOperation) })),
     async swap(accounts) {
       const names = accounts.map(({ name }) => name);
-      const response = await txn({
+      const response = await call(KV.Txn, {
         compare: accounts.map(({ name, revision }) => ({ key: name, revision })),
         success: accounts.map(({ name, value }) => ({ put: { key: name, value } })),
         failure: names.map(toGetOperation),
@@ -31,11 +29,10 @@ export function createUnaryDriver(endpoint: string): Driver {
   };
   return {
     async put(key, value) {
-      await callUnary((done) => kv.Put({ key, value }, callOptions(), done));
+      await call(KV.Put, { key, value });
     },
     async get(key) {
-      const response = await callUnary<{ readonly version: string }>((done) => kv.Get({ key }, callOptions(), done));
-      if (response.version === "0") throw new Error("missing");
+      if ((await call(KV.Get, { key })).version === "0") throw new Error("missing");
     },
     async modify(key) {
       await execute(key, "add", { by: 1 });
@@ -46,34 +43,15 @@ export function createUnaryDriver(endpoint: string): Driver {
       const entries: ListedEntry[] = [];
       let after = "";
       do {
-        const request = { prefix, after, limit: Math.min(PAGE, maxEntries - entries.length) };
-        const page = await callUnary<ListResponseReceived>((done) => kv.List(request, callOptions(), done));
+        const page = await call(KV.List, { prefix, after, limit: Math.min(PAGE, maxEntries - entries.length) });
         entries.push(...page.entries);
         after = page.next;
       } while (after !== "" && entries.length < maxEntries);
       return entries;
     },
     transfer: (names, isOver) => transferWithRetry(ledger, names, isOver),
-    close() {
-      kv.close();
-      machine.close();
-    },
+    close: () => connection.close(),
   };
-}
-
-function callOptions(): { readonly deadline: number } {
-  return { deadline: Date.now() + OPERATION_TIMEOUT_MS };
-}
-
-function callUnary<Response>(
-  call: (done: (error: ServiceError | null, response?: Response) => void) => unknown,
-): Promise<Response> {
-  return new Promise((resolve, reject) => {
-    call((error, response) => {
-      if (error === null && response !== undefined) resolve(response);
-      else reject(error ?? new Error("empty"));
-    });
-  });
 }
 
 function toGetOperation(key: string): { readonly get: { readonly key: string } } {

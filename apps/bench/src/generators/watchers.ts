@@ -7,14 +7,7 @@ import { formatKey } from "./loops.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 
 /** A set of established watches. */
-export interface Watchers {
-  /**
-   * Records the events of a load of timestamped puts, from the end of its warm-up until every watcher has the final
-   * state of its keys. Latency is the time from sending a put to receiving its event.
-   */
-  record(warmUpMs: number, load: Promise<unknown>): Promise<LoadReport>;
-  close(): void;
-}
+export type Watchers = Awaited<ReturnType<typeof startWatchers>>;
 
 interface Watcher {
   /** The timestamp of the last value received, by key. */
@@ -31,7 +24,7 @@ export async function startWatchers(
   driver: Driver,
   { keys, watchers, withinMs }: Watching,
   lastWithinMs = LAST_WITHIN_MS,
-): Promise<Watchers> {
+) {
   const startedAt = performance.now();
   const all: Watcher[] = [];
   const byRange = new Map<string, Watcher[]>();
@@ -73,7 +66,11 @@ export async function startWatchers(
   const rangeLength = ranges[0]?.length ?? 0;
   await withTimeout(`${watchers} watches to start`, withinMs, Promise.all(ranges.map(startWatch)));
   return {
-    async record(warmUpMs, load) {
+    /**
+     * Records the events of a load of timestamped puts, from the end of its warm-up until every watcher has the final
+     * state of its keys. Latency is the time from sending a put to receiving its event.
+     */
+    async record(warmUpMs: number, load: Promise<unknown>): Promise<LoadReport> {
       await Promise.race([sleep(warmUpMs, undefined, { ref: false }), load]);
       const counting = createRecorder(1, performance.now());
       recorder = counting;

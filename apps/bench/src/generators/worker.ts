@@ -1,5 +1,4 @@
 import { stackOf } from "../stack.ts";
-import { unreachable } from "../unreachable.ts";
 import { createDriver } from "./create-driver.ts";
 import { type Driver, type DriverOptions } from "./driver.ts";
 import type { Load, LoadReport, Request, Response, Watching } from "./load.ts";
@@ -47,8 +46,6 @@ async function handleRequest(request: Request): Promise<Response | undefined> {
     case "stop":
       running?.stop();
       return undefined;
-    default:
-      return unreachable(request);
   }
 }
 

@@ -3,7 +3,7 @@ import type { QuorateError } from "@quorate/client";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { job } from "../machines/backlog.ts";
 import type { Metrics } from "../samples/sample.ts";
-import { runInParallel } from "../scenarios/clients.ts";
+import { runForEachIndex } from "../scenarios/clients.ts";
 import { type SizedCluster, voters } from "./sized-cluster.ts";
 
 /** One operation or background task, on a cluster that keeps the data of the earlier steps. */
@@ -98,11 +98,8 @@ function calls(title: string, divisor: number, call: (cluster: SizedCluster, at:
   };
 }
 
-async function repeat({ client }: SizedCluster, count: number, call: (at: number) => Promise<unknown>): Promise<void> {
-  let next = 0;
-  await runInParallel(callers, [client], async () => {
-    while (next < count) await call(next++);
-  });
+function repeat({ client }: SizedCluster, count: number, call: (at: number) => Promise<unknown>): Promise<void> {
+  return runForEachIndex(count, callers, [client], (_, at) => call(at));
 }
 
 async function expectCount<Item>(

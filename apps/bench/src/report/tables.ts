@@ -1,8 +1,6 @@
 import { contenderName, type Sample } from "../samples/sample.ts";
 import { divideSeries, median, medianOf, metricSeries, type Series, sumErrors } from "../samples/statistics.ts";
 import { type Figure, type Goal, goals, memberGoals } from "./goals.ts";
-import { formatMetric, formatNumber } from "./numbers.ts";
-import { formatTable } from "./table.ts";
 
 /** The samples of a run, by cell. */
 type Samples = ReadonlyMap<string, readonly Sample[]>;
@@ -110,4 +108,33 @@ function formatSpread(series: Series): string {
   const middle = median(values);
   if (middle === undefined) return "";
   return `${formatNumber(middle)} (${formatNumber(Math.min(...values))}-${formatNumber(Math.max(...values))})`;
+}
+
+/** Formats a table whose first row is the header. The first column is left-aligned, the others right-aligned. */
+function formatTable(rows: readonly (readonly string[])[]): string {
+  const [head, ...body] = rows;
+  if (head === undefined) return "";
+  const widths = head.map((_, column) => Math.max(...rows.map((row) => (row[column] ?? "").length)));
+  const formatRow = (row: readonly string[]): string =>
+    widths
+      .map((width, column) => (column === 0 ? (row[0] ?? "").padEnd(width) : (row[column] ?? "").padStart(width)))
+      .join("  ")
+      .trimEnd();
+  return [formatRow(head), widths.map((width) => "-".repeat(width)).join("  "), ...body.map(formatRow)].join("\n");
+}
+
+/** Formats a number with thousands separators, two decimals below 10, and one below 100. */
+function formatNumber(value: number): string {
+  const digits = Math.abs(value) < 10 ? 2 : Math.abs(value) < 100 ? 1 : 0;
+  return value.toLocaleString("en-US", {
+    minimumFractionDigits: digits,
+    maximumFractionDigits: digits,
+    signDisplay: "negative",
+  });
+}
+
+/** Formats a value with the unit that the metric's name ends in. Empty if it was not measured. */
+function formatMetric(name: string, value: number | undefined): string {
+  if (value === undefined) return "";
+  return formatNumber(value) + (name.endsWith("Ms") ? " ms" : name.endsWith("MiB") ? " MiB" : "");
 }

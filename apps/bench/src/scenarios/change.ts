@@ -40,12 +40,7 @@ export function changeSuite(count: number): Suite {
   };
 }
 
-async function addMemberUnderLoad(
-  generator: Generator,
-  client: Client,
-  newNode: StoreNode,
-  log: Log,
-): Promise<{ readonly copyMs: number; readonly totalMs: number }> {
+async function addMemberUnderLoad(generator: Generator, client: Client, newNode: StoreNode, log: Log) {
   await sleep(WARM_UP_MS + BASELINE_MS);
   generator.startInterval();
   const times = await addMember(client, newNode, log);
@@ -56,11 +51,7 @@ async function addMemberUnderLoad(
 }
 
 /** The copy time lasts from the first progress report of the catch-up phase to the first of the next phase. */
-async function addMember(
-  client: Client,
-  { name, endpoint }: StoreNode,
-  log: Log,
-): Promise<{ readonly copyMs: number; readonly totalMs: number }> {
+async function addMember(client: Client, { name, endpoint }: StoreNode, log: Log) {
   const startedAt = performance.now();
   const seenAt = new Map<Progress["phase"], number>();
   const onProgress = ({ phase, keysDone, keysTotal }: Progress): void => {

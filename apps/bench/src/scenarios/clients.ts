@@ -26,3 +26,16 @@ export async function runInParallel(
 ): Promise<void> {
   await Promise.all(Array.from({ length: count }, (_, index) => task(clients[index % clients.length] as Client)));
 }
+
+/** Runs a task for each index below `count`, with this many callers, spread evenly over the clients. */
+export async function runForEachIndex(
+  count: number,
+  callers: number,
+  clients: readonly Client[],
+  task: (client: Client, index: number) => Promise<unknown>,
+): Promise<void> {
+  let next = 0;
+  await runInParallel(callers, clients, async (client) => {
+    while (next < count) await task(client, next++);
+  });
+}

@@ -9,12 +9,19 @@ import type { Measurement } from "../samples/sample.ts";
 import { countErrors } from "../samples/statistics.ts";
 import type { Suite } from "../suite.ts";
 import type { System } from "../systems.ts";
-import { unreachable } from "../unreachable.ts";
+
+interface Fault {
+  readonly inject?: (victim: StoreNode, proxies: Network) => void | Promise<void>;
+  readonly heal?: (victim: StoreNode, proxies: Network) => void;
+}
 
 /** The faults injected into one node while clients use the others. `calm` is the fault-free baseline. */
-const faults = ["calm", "pause", "isolate", "kill"] as const;
-
-type Fault = (typeof faults)[number];
+const faults: Readonly<Record<string, Fault>> = {
+  calm: {},
+  pause: { inject: (victim) => victim.pause(), heal: (victim) => victim.resume() },
+  isolate: { inject: ({ name }, proxies) => proxies.isolate(name), heal: (_, proxies) => proxies.heal() },
+  kill: { inject: (victim) => victim.kill() },
+};
 
 /** Sequential clients at each live node. */
 const CLIENTS = 4;
@@ -41,11 +48,10 @@ async function measureFaults(system: System, repetition: number): Promise<Measur
   const metrics: Record<string, number> = {};
   const errors: Record<string, number> = {};
   await runLoadWithFault(system, cluster, await pickVictim(cluster, repetition), repetition, FIRST_LOAD_MS);
-  for (const fault of faults) {
+  for (const [fault, { inject, heal }] of Object.entries(faults)) {
     const victim = await pickVictim(cluster, repetition);
-    const report = await runLoadWithFault(system, cluster, victim, repetition, MEASURE_MS, () =>
-      injectFault(fault, victim, proxies),
-    );
+    const act = async (): Promise<void> => await inject?.(victim, proxies);
+    const report = await runLoadWithFault(system, cluster, victim, repetition, MEASURE_MS, act);
     metrics[`${fault}GapMs`] = report.longestGapMs;
     metrics[`${fault}SilenceMs`] = report.longestSilenceMs ?? Number.NaN;
     if (fault !== "calm")
@@ -53,7 +59,8 @@ async function measureFaults(system: System, repetition: number): Promise<Measur
     metrics[`${fault}PerSecond`] = report.operations / report.seconds;
     metrics[`${fault}Failed`] = countErrors(report.errors);
     for (const [label, count] of Object.entries(report.errors)) errors[`${fault}: ${label}`] = count;
-    await healFault(fault, victim, proxies);
+    heal?.(victim, proxies);
+    if (heal !== undefined) await sleep(HEAL_MS);
   }
   return { metrics, errors };
 }
@@ -86,25 +93,4 @@ async function runLoadWithFault(
   };
   const [[report]] = await Promise.all([generator.run(load), sleep(WARM_UP_MS + BEFORE_MS).then(act)]);
   return report;
-}
-
-async function injectFault(fault: Fault, victim: StoreNode, proxies: Network): Promise<void> {
-  switch (fault) {
-    case "calm":
-      return;
-    case "pause":
-      return victim.pause();
-    case "isolate":
-      return proxies.isolate(victim.name);
-    case "kill":
-      return await victim.kill();
-    default:
-      return unreachable(fault);
-  }
-}
-
-async function healFault(fault: Fault, victim: StoreNode, proxies: Network): Promise<void> {
-  if (fault === "pause") victim.resume();
-  if (fault === "isolate") proxies.heal();
-  if (fault === "pause" || fault === "isolate") await sleep(HEAL_MS);
 }

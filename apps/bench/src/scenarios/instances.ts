@@ -2,7 +2,7 @@ import type { Client } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { audited, invoice, plain } from "../machines/audited.ts";
 import type { Cell, Suite } from "../suite.ts";
-import { deployWithClients, runInParallel } from "./clients.ts";
+import { deployWithClients, runForEachIndex } from "./clients.ts";
 import { measureClosedLoop } from "./messages.ts";
 
 const callers = 64;
@@ -24,7 +24,7 @@ export function historySuite(instances: number): Suite<Cell & { readonly instanc
       const { cluster, clients } = await deployWithClients(context, { machine: "audited" });
       const { name } = context.variant === "history" ? audited : plain;
       const add = (client: Client, id: number) => client.machine(name, `${id}`).execute("add", { by: 1 });
-      await populate(clients, instances, async (client, id) => {
+      await runForEachIndex(instances, callers, clients, async (client, id) => {
         await client.machine(name, `${id}`).execute("fill", { bytes: 128 });
         await Promise.all(Array.from({ length: historyEntries }, () => add(client, id)));
       });
@@ -53,7 +53,7 @@ export function retryingSuite(instances: number): Suite {
       const { clients } = await deployWithClients(context, { machine: "audited" });
       const handlers = { charge: () => Promise.reject(new Error("the payment service is down")) };
       await using _ = clients[0].work(invoice, handlers, { onError: () => {} });
-      await populate(clients, instances, async (client, id) => {
+      await runForEachIndex(instances, callers, clients, async (client, id) => {
         const isStuck = id % (instances / retryingInstances) === 0;
         await client.machine(invoice, `${id}`).execute(isStuck ? "pay" : "open");
         if (isStuck)
@@ -76,15 +76,4 @@ async function measureListing(client: Client): Promise<number> {
   for await (const _ of client.instances.list({ condition: "retrying" })) count++;
   if (count !== retryingInstances) throw new Error(`expected ${retryingInstances} retrying instances, got ${count}`);
   return performance.now() - startedAt;
-}
-
-async function populate(
-  clients: readonly Client[],
-  count: number,
-  create: (client: Client, id: number) => Promise<void>,
-): Promise<void> {
-  let next = 0;
-  await runInParallel(callers, clients, async (client) => {
-    while (next < count) await create(client, next++);
-  });
 }

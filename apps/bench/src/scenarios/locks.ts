@@ -4,7 +4,7 @@ import { pidsOf, type StoreCluster } from "../clusters/cluster.ts";
 import { totalCpuSeconds } from "../clusters/process.ts";
 import type { Measurement } from "../samples/sample.ts";
 import type { Suite } from "../suite.ts";
-import { deployWithClients, runInParallel } from "./clients.ts";
+import { deployWithClients, runForEachIndex, runInParallel } from "./clients.ts";
 
 /** The number of lock handovers per measurement. They span ten pages of a long waiter queue. */
 const HANDOVERS = 320;
@@ -40,9 +40,8 @@ export function reclaimSuite(names: number): Suite {
         const { cluster, clients } = await deployWithClients(context);
         const baseline = await countRegisters(cluster, clients);
         const startedAt = performance.now();
-        let next = 0;
-        await runInParallel(NAMES_IN_FLIGHT, clients, async (client) => {
-          while (next < names) await (await client.lock(`name/${next++}`, { ttlMs: TTL_MS })).release();
+        await runForEachIndex(names, NAMES_IN_FLIGHT, clients, async (client, index) => {
+          await (await client.lock(`name/${index}`, { ttlMs: TTL_MS })).release();
         });
         const releasedAt = performance.now();
         let registers = await countRegisters(cluster, clients);

@@ -7,7 +7,7 @@ import { errorLabel } from "../generators/recorder.ts";
 import type { Measurement, Metrics } from "../samples/sample.ts";
 import { countErrors } from "../samples/statistics.ts";
 import type { Suite } from "../suite.ts";
-import { deployWithClients, runInParallel } from "./clients.ts";
+import { deployWithClients, runForEachIndex, runInParallel } from "./clients.ts";
 
 /** A workload in which each request makes one instance send a message to another. */
 interface MessageWorkload {
@@ -69,13 +69,10 @@ export function idleSuite(instances: number): Suite {
     timing: () => ({ repetitions: 1, jitWarmUpMs: 0, measureMs: 10_000 }),
     async deploy(context) {
       const { cluster, clients } = await deployWithClients(context, { machine: "mailbox" });
-      let next = 0;
-      await runInParallel(IN_FLIGHT, clients, async (client) => {
-        while (context.variant === "populated" && next < instances) {
-          const [from, to] = [`i${next++}`, `i${next++}`];
-          await client.machine("mailbox", from).execute("send", { to, wantsReply: true });
-        }
-      });
+      const pairs = context.variant === "populated" ? instances / 2 : 0;
+      await runForEachIndex(pairs, IN_FLIGHT, clients, (client, pair) =>
+        client.machine("mailbox", `i${2 * pair}`).execute("send", { to: `i${2 * pair + 1}`, wantsReply: true }),
+      );
       return {
         measure: async (_cell, run) => ({ metrics: await measureIdleUsage(cluster, run.measureMs), errors: {} }),
       };

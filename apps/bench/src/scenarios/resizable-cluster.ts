@@ -2,7 +2,8 @@ import type { Network } from "@quorate/harness/network";
 import { hangMs } from "@quorate/harness/wait";
 import { mapConcurrently } from "@quorate/primitives";
 import { importClient } from "../client-module.ts";
-import { connectEtcd, etcd } from "../etcd/api.ts";
+import { etcd } from "../etcd/api.ts";
+import { connectGrpc } from "../grpc.ts";
 import { driverOptions } from "../generators/driver.ts";
 import { startGenerator } from "../generators/generator.ts";
 import type { Keys } from "../generators/load.ts";
@@ -78,7 +79,7 @@ async function startResizableEtcd({ members, proxies, timeoutMs }: ResizableOpti
   // The check would delay a change until all voters have been connected for five seconds.
   const cluster = await startEtcd({ members, proxies }, ["--strict-reconfig-check=false"]);
   await cluster.moveLeader(0);
-  const leader = connectEtcd((await cluster.leader()).endpoint);
+  const leader = connectGrpc((await cluster.leader()).endpoint);
   const newName = `e${members + 1}`;
   return {
     nodes: cluster.nodes,

@@ -84,13 +84,9 @@ function defineSuite(environment: Environment, workloads: readonly Workload[]): 
   };
 }
 
-interface SlowBackup {
-  countPages(): number;
-  /** Rejects if the backup has failed. */
-  close(): Promise<void>;
-}
+type SlowBackup = Awaited<ReturnType<typeof startSlowBackup>>;
 
-async function startSlowBackup(system: System, { nodes }: StoreCluster): Promise<SlowBackup> {
+async function startSlowBackup(system: System, { nodes }: StoreCluster) {
   const { connect } = await importClient(system.clientModule);
   const client = connect({ endpoints: nodes.slice(0, 1).map(({ endpoint }) => endpoint), timeoutMs: hangMs });
   const { entries } = await client.backup();
@@ -106,6 +102,7 @@ async function startSlowBackup(system: System, { nodes }: StoreCluster): Promise
   reading.catch(() => undefined);
   return {
     countPages: () => pages,
+    /** Rejects if the backup has failed. */
     async close() {
       isClosed = true;
       await reading.finally(() => client.close());
