@@ -1,11 +1,11 @@
-import { createMetrics } from "../../apps/node/src/telemetry/metrics.ts";
+import { createIdleMetrics } from "../../apps/node/src/telemetry/metrics.test-support.ts";
 import { code, renderPage, escapeMarkdown, renderTable } from "./markdown.ts";
 
 /** The reference of metrics, from a scrape of a node that has not started. */
 export async function renderMetricsPage(): Promise<string> {
-  const metrics = createMetrics({ version: "", status: () => undefined, peers: () => [], isScraped: false });
+  const metrics = createIdleMetrics({ isScraped: false });
   const scrape = await metrics.text();
-  // A metric without samples shows no labels in a scrape, and the request histograms are not in the registry.
+  // A metric without samples shows no labels in a scrape, and the histograms declare none.
   const labelsOf = (name: string): readonly string[] => {
     const declared = metrics.registry.getSingleMetric(name) as { labelNames?: string[] } | undefined;
     const sample = new RegExp(`^${name}_count\\{(.*)\\}`, "m").exec(scrape)?.[1] ?? "";

@@ -1,6 +1,6 @@
 import { buildOpenApiDocument } from "../../apps/node/src/http/openapi.ts";
 import { allRoutes } from "../../apps/node/src/http/routes/all.ts";
-import { createMetrics } from "../../apps/node/src/telemetry/metrics.ts";
+import { createIdleMetrics } from "../../apps/node/src/telemetry/metrics.test-support.ts";
 import { code, escapeMarkdown, renderPage, renderTable } from "./markdown.ts";
 
 interface Body {
@@ -17,7 +17,7 @@ interface Operation {
 
 /** The reference of HTTP routes, from the OpenAPI document that a node serves. */
 export function renderRoutesPage(): string {
-  const metrics = createMetrics({ version: "", status: () => undefined, peers: () => [], isScraped: false });
+  const metrics = createIdleMetrics({ isScraped: false });
   const document = buildOpenApiDocument(allRoutes({ metrics, draining: () => false }), "");
   const { paths } = document as { paths: Record<string, Record<string, Operation>> };
   const rows = Object.entries(paths).flatMap(([path, operations]) =>

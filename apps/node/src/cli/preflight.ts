@@ -10,7 +10,7 @@ import { initialAddress } from "../start/joining/address.ts";
 import { hasUnexpandedHome, rejectRenamedHost } from "../start/other-directories.ts";
 import { createLogger } from "../base/log.ts";
 import { firstLineOf } from "../base/text.ts";
-import { openCertificates } from "../net/tls/open.ts";
+import { openCertificates } from "../net/tls/certificates.ts";
 import { effectivePeerSettings } from "../net/tls/settings.ts";
 import { requireAuthentication } from "../start/security/guard.ts";
 import type { StartOptions } from "../start/settings/options.ts";

@@ -1,16 +1,30 @@
-import type { LocalNode, WatchableNode } from "@quorate/client/local";
 import {
+  type LocalNode,
+  type LocalWatch,
+  type Target,
+  type Told as LocalEvent,
+  type Transport,
+  type WatchableNode,
+  http2Transport,
+} from "@quorate/client/local";
+import {
+  type RequestContext,
+  type Subscription,
+  type WatchNotification,
   ByteBudget,
   Pipeline,
-  type RequestContext,
+  RpcServer,
   ServiceError,
-  requestSizeOf,
   deadlineOf,
-  toWireError,
+  inProcessConnection,
   operationFor,
   operationsMax,
+  requestSizeOf,
+  startAuthorizedWatch,
+  toWireError,
 } from "@quorate/services/internal";
-import { openLocalWatch } from "./local-watch.ts";
+import { localClientEncryption } from "../net/tls/dial.ts";
+import type { NodeComponents } from "../start/compose.ts";
 
 const isClosed = (): boolean => false;
 
@@ -47,4 +61,63 @@ export function createLocalNode(context: RequestContext, url: string): LocalNode
       }
     },
   };
+}
+
+/** Serves calls to `ownUrls` in process. Only a call that names another node, such as `status(url)`, opens a socket. */
+export function createEmbeddedTransport(
+  { node, certificates, grpc }: NodeComponents,
+  ownUrls: readonly string[],
+): Transport {
+  const network = http2Transport(localClientEncryption(certificates, node));
+  const server = new RpcServer(node);
+  // The member token identifies the node in the audit log, and is valid on this node immediately.
+  const getAuthorization = (): string | undefined => node.access.pass && `Bearer ${node.access.pass}`;
+  return {
+    connect(url) {
+      if (!ownUrls.includes(url)) return network.connect(url);
+      const connection = inProcessConnection(server, {
+        authorization: getAuthorization,
+        isServing: () => grpc.isServing(),
+      });
+      return { ready: Promise.resolve(connection), cancel: () => {} };
+    },
+    diagnose: (urls) => network.diagnose(urls.filter((url) => !ownUrls.includes(url))),
+  };
+}
+
+const emptyEventFields = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
+const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;
+
+/** A watch for a client in the same process. It delivers the events of a watch stream without encoding them. */
+function openLocalWatch(node: RequestContext, target: Target, after: string): LocalWatch {
+  let subscription: Subscription | undefined;
+  return {
+    close: () => subscription?.close(),
+    progress: () => subscription?.progress(),
+    next: async () => {
+      try {
+        subscription ??= startAuthorizedWatch(node, { ...targetToQuery(target), keysOnly: false, after });
+        const events = await subscription.next();
+        return events?.map(toLocalEvent);
+      } catch (error) {
+        return toWireError(node, "watch", error);
+      }
+    },
+  };
+}
+
+function targetToQuery(target: Target) {
+  if ("key" in target) return { machine: undefined, name: target.key, prefix: "" };
+  if ("prefix" in target) return { machine: undefined, name: undefined, prefix: target.prefix };
+  const { name: machine, id: name, prefix = "", results } = target.machine;
+  return { machine, name, prefix, results };
+}
+
+function toLocalEvent(event: WatchNotification): LocalEvent {
+  const { kind, position } = event;
+  if (event.kind !== "put" && event.kind !== "delete") return { ...emptyEventFields, kind: kinds[kind], position };
+  const more = event.more && { more: true };
+  if (event.kind === "delete") return { ...emptyEventFields, kind: "DELETE", key: event.name, position, ...more };
+  const { name: key, value = emptyEventFields.value, revision, version, outputJson } = event;
+  return { kind: "PUT", key, value, revision, version, position, outputJson, ...more };
 }

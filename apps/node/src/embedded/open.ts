@@ -1,21 +1,20 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallOptions, Client, Health, NodeStatus } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
+import type { Clock } from "@quorate/replica";
 import type { Logger } from "../base/log.ts";
-import { createGuardedClock } from "../base/guarded-clock.ts";
 import { checkReady, readyMsMax, system, withCaller } from "@quorate/services/internal";
 import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/values";
 import type { NodeComponents } from "../start/compose.ts";
 import { runLifecycle } from "../start/lifecycle.ts";
 import { type RunningNode, assembleNode, openNode } from "../start/open.ts";
-import { EmbeddedHost } from "./embedded-host.ts";
-import { createLocalNode } from "./local-node.ts";
+import { createEmbeddedTransport, createLocalNode } from "./local-node.ts";
 import { createEmbeddedLogger } from "./log.ts";
 import { type OpenOptions, type OpenSettings, readOpenOptions } from "./options.ts";
 import { toLeaveError, toOpenError, toRunError } from "./open-error.ts";
-import { createEmbeddedTransport } from "./transport.ts";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { describeType } from "../base/text.ts";
+import type { Host } from "../start/host.ts";
 
 /** Why an embedded node stopped: it was closed, it was removed from its cluster, or it failed with `error`. */
 export type End = { readonly reason: "closed" | "removed" } | { readonly reason: "failed"; readonly error: unknown };
@@ -56,6 +55,27 @@ export interface EmbeddedNode extends Omit<Client, "status" | "health" | "close"
   close(options?: CloseOptions): Promise<void>;
 }
 
+/** The host of an embedded node. It reports how the node ended instead of exiting the process. */
+class EmbeddedHost implements Host {
+  readonly #end = Promise.withResolvers<{ readonly error: unknown } | undefined>();
+  /** Resolves when the node has released all resources, with its failure if it failed. */
+  readonly stopped: Promise<{ readonly error: unknown } | undefined> = this.#end.promise;
+  /** Set as soon as the node fails. */
+  failure: { readonly error: unknown } | undefined;
+  begun: Promise<void> | undefined;
+  /** Called as soon as the node fails. */
+  onFailure: (error: unknown) => void = () => {};
+
+  onFailed(error: unknown): void {
+    this.failure ??= { error };
+    this.onFailure(error);
+  }
+
+  onEnded(error?: unknown): void {
+    this.#end.resolve(this.failure ?? (error === undefined ? undefined : { error }));
+  }
+}
+
 /** How often `open()` checks for a quorum while it waits. */
 const pollMs = 50;
 
@@ -70,7 +90,7 @@ export async function open(options: OpenOptions = {}): Promise<EmbeddedNode> {
   const { startOptions, definitions, signal } = settings;
   const log = createEmbeddedLogger(startOptions.name, settings);
   const host = new EmbeddedHost();
-  const clock = createGuardedClock(systemClock, (error) => parts.exits.fail(error));
+  const clock = createGuardedClock((error) => parts.exits.fail(error));
   const parts: NodeComponents = await assembleNode(startOptions, { host, log, clock, definitions }).catch(
     (error: unknown) => {
       throw toOpenError(error);
@@ -109,14 +129,14 @@ async function waitUntilReady(node: RunningNode, parts: NodeComponents, log: Log
       resolve();
     };
     const onFailed = (error: Error): void => (isMember ? exits.fail(error) : reject(error));
-    runLifecycle(node, parts, log, onJoined).then(() => reject(node.stopping.reason as Error), onFailed);
+    runLifecycle(node, parts, log, onJoined).then(() => reject(exits.stopping.reason as Error), onFailed);
   });
   const isReady = (): Promise<boolean> =>
     checkReady(shared, shared.clock.now() + readyMsMax).then(
       () => !shared.code.isBrieflyWithheld,
       () => false,
     );
-  while (!(await isReady())) await sleep(pollMs, undefined, { signal: node.stopping });
+  while (!(await isReady())) await sleep(pollMs, undefined, { signal: exits.stopping });
 }
 
 function createEmbeddedClient(
@@ -184,4 +204,20 @@ function readLeaveOption(options: CloseOptions | undefined): boolean {
 function toConnectableUrl({ host, port }: NodeUrl): NodeUrl {
   if (!isWildcard({ host, port })) return { host, port };
   return { host: host === "0.0.0.0" ? "127.0.0.1" : "[::1]", port };
+}
+
+/** Wraps the system clock so that errors in its tasks go to `onError` instead of the embedding application. */
+function createGuardedClock(onError: (error: unknown) => void): Clock {
+  const catchErrors = (task: () => void) => (): void => {
+    try {
+      task();
+    } catch (error) {
+      onError(error);
+    }
+  };
+  return {
+    ...systemClock,
+    after: (delayMs, task) => systemClock.after(delayMs, catchErrors(task)),
+    defer: (task) => systemClock.defer(catchErrors(task)),
+  };
 }

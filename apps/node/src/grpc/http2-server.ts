@@ -1,11 +1,11 @@
-import type { Http2Server, ServerHttp2Session } from "node:http2";
+import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session } from "node:http2";
 import type { Server } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/calls";
 import type { Services } from "@quorate/services/internal";
+import { timerMsMax } from "@quorate/primitives";
 import { streamResetLimits } from "../net/stream-resets.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 import { renewStreamTables } from "./stream-tables.ts";
-import { dropDistantTimeout } from "./timeout-header.ts";
 
 /** grpc-js exposes neither its HTTP/2 servers nor their options. */
 interface Internals {
@@ -50,4 +50,16 @@ function skipUnanswerablePings(session: ServerHttp2Session): void {
     return true;
   };
   session.ping = pingIfAnswerable as typeof ping;
+}
+
+const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 };
+
+/**
+ * Removes a timeout of 24.8 days or more, so that the call has no deadline. Call it before grpc-js reads the headers:
+ * it truncates the milliseconds to 32 bits, which can end the call immediately.
+ */
+function dropDistantTimeout(headers: IncomingHttpHeaders): void {
+  const text = headers["grpc-timeout"];
+  if (typeof text !== "string") return;
+  if (Number(text.slice(0, -1)) * (unitsMs[text.slice(-1)] ?? 0) > timerMsMax) delete headers["grpc-timeout"];
 }

@@ -1,22 +1,26 @@
 import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { clusterIdKey } from "@quorate/protos/calls";
 import {
-  Pipeline,
+  type Access,
+  type Credentials,
   type RequestContext,
   type Services,
+  Pipeline,
   authorize,
   requireCluster,
   toClientError,
 } from "@quorate/services/internal";
-import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { connectionOf } from "./connection.ts";
-import { credentialsOf } from "./credentials.ts";
 import { checkDigest } from "./digest.ts";
 import { HttpError, sendHttpError, sendServiceError } from "./problem.ts";
 import { readQuery } from "./query.ts";
 import { isProxiable, encodeProxiedRequest } from "./proxied-requests.ts";
 import { type Decoded, type Route, methodsOf, accessRuleOf } from "./route.ts";
 import { decodeKeyFromPath } from "./target.ts";
+import { remoteAddressOf } from "../net/connection-limiter.ts";
+import { cachedCommonName } from "../net/tls/certified-name.ts";
 
 /** Registers the routes. Whatever a handler throws reaches the server's error handler. */
 export function addRoutes(server: FastifyInstance, services: Services, routes: readonly Route[]): void {
@@ -113,6 +117,17 @@ function decode(route: Route, request: FastifyRequest): Decoded<Record<string, u
   if (route.body !== undefined) checkDigest(headers, bytes);
   const query = route.query === undefined ? {} : readQuery(route.query, request);
   return { params: paramsOf(request), query, body: route.body?.read(bytes) as never, headers };
+}
+
+/** The credentials that an HTTP request and its connection present. */
+function credentialsOf({ headers, raw }: FastifyRequest, access: Access): Credentials {
+  const socket = raw.socket as TLSSocket;
+  return {
+    authorization: headers.authorization,
+    certified: () => cachedCommonName(socket, () => (socket.authorized ? socket.getPeerCertificate() : undefined)),
+    from: () => remoteAddressOf(socket),
+    uncertified: socket.authorized ? undefined : access.listeners.http,
+  };
 }
 
 function bodyOf({ body }: FastifyRequest): Uint8Array {

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { waitForCallback } from "@quorate/primitives";
+import { getOrInsert, waitForCallback } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
-import { HttpError } from "./problem.ts";
+import { type HttpError, invalidRequestError } from "./problem.ts";
 import { onceResponseClosed } from "../net/response-close.ts";
 import { splitTarget } from "./target.ts";
 import { tryOrUndefined } from "../base/try.ts";
@@ -92,7 +92,7 @@ export class Connection {
     if (this.#isLast(request) && this.#broken === undefined && this.#hasMore) await this.#waitForNextRequest();
     if (!this.#isLast(request)) return;
     if (this.#broken !== undefined) throw this.#broken;
-    if (this.#hasMore) throw new HttpError(400, "INVALID_ARGUMENT", excessBytesMessage);
+    if (this.#hasMore) throw invalidRequestError(400, excessBytesMessage);
   }
 
   #dropFinished(): void {
@@ -136,11 +136,7 @@ export class Connection {
 const connections = new WeakMap<Socket, Connection>();
 
 export function connectionOf(socket: Socket): Connection {
-  const known = connections.get(socket);
-  if (known !== undefined) return known;
-  const connection = new Connection(socket);
-  connections.set(socket, connection);
-  return connection;
+  return getOrInsert(connections, socket, () => new Connection(socket));
 }
 
 /** The unfinished request or response on a connection, if any. It emits `close` when it finishes. */
@@ -179,9 +175,8 @@ export async function waitForResponseSent(exchange: Exchange): Promise<void> {
   await exchange.closed;
   // A pipelined request must not run if the client cannot learn the result of the previous one.
   if (!response.writableFinished || request.socket.destroyed) {
-    throw new HttpError(
+    throw invalidRequestError(
       400,
-      "INVALID_ARGUMENT",
       "this pipelined request was not run, because the connection closed before the previous response was sent",
     );
   }

@@ -3,7 +3,7 @@ import { type Socket, connect } from "node:net";
 import { connect as connectSecurely } from "node:tls";
 import { eventually } from "@quorate/harness/wait";
 import { afterEach, expect, it } from "vitest";
-import { openCertificates } from "../net/tls/open.ts";
+import { openCertificates } from "../net/tls/certificates.ts";
 import { createRestFixture } from "./rest.test-support.ts";
 import { type HttpServer, createHttpServer } from "./server.ts";
 

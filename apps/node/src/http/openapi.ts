@@ -58,9 +58,7 @@ function describeOperation(route: Route, path: string): object {
       .map(([name, description]) => ({ name, in: "path", required: true, description, schema: string })),
     ...Object.entries(query).map(([name, { description, schema }]) => ({ name, in: "query", description, schema })),
     ...[...headers, ...(isIdempotent ? (["Idempotency-Key"] as const) : []), "Quorate-Cluster-Id" as const].map(
-      (name) => {
-        return { name, in: "header", description: requestHeaders[name], schema: string };
-      },
+      (name) => ({ name, in: "header", description: requestHeaders[name], schema: string }),
     ),
   ];
   const content = body?.json

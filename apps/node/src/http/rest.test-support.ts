@@ -5,7 +5,7 @@ import type { InjectOptions } from "fastify";
 import { hangMs } from "@quorate/harness/wait";
 import { expect } from "vitest";
 import { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { createMetrics } from "../telemetry/metrics.ts";
+import { createIdleMetrics } from "../telemetry/metrics.test-support.ts";
 import { MemoryReplica, type NodeChanges, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { createHttpServer, createRoutes } from "./server.ts";
 import type { OriginOptions } from "./origin-checks.ts";
@@ -32,7 +32,7 @@ export function createRestFixture(
 ) {
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[launch.name, launch]]), ...changes });
-  const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
+  const metrics = createIdleMetrics({ status: () => replica.status() });
   const limiter = new ConnectionLimiter({ clients: 100, spare: 10 }, node.log);
   const options = { metrics, draining: () => draining, pageFolder, limiter, ...originChecks };
   const server = createRoutes(node, options);

@@ -1,10 +1,10 @@
 import type { IncomingMessage } from "node:http";
 import type { Server } from "node:tls";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import { Listener, exclusiveListenOptions, listenOnAllAddresses } from "@quorate/client/listen";
-import type { ConnectionLimiter } from "../net/connection-limiter.ts";
-import { isolateRequestEvents, isolateServerEvents } from "../net/isolate.ts";
 import { type Services, smallBytes } from "@quorate/services/internal";
+import { type ConnectionLimiter, remoteAddressOf, tooManyConnectionsError } from "../net/connection-limiter.ts";
+import { isolateRequestEvents, isolateServerEvents } from "../net/isolate.ts";
 import type { NodeUrl } from "@quorate/services/values";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { createClientVerifier } from "../net/tls/client-verification.ts";
@@ -12,7 +12,6 @@ import { logTlsAttempts } from "../net/tls/first-byte.ts";
 import { addRoutes, sendErrorResponse } from "./adapter.ts";
 import { readBody } from "./body.ts";
 import { waitForResponseSent, connectionOf } from "./connection.ts";
-import { limitConnections } from "./connection-limits.ts";
 import { checkHeaders, handleExpectContinue, handleParserError } from "./framing.ts";
 import { type Route, methodsOf } from "./route.ts";
 import { allRoutes } from "./routes/all.ts";
@@ -75,6 +74,30 @@ export function createHttpServer(node: Services, options: HttpOptions): HttpServ
       cancel();
     },
   };
+}
+
+/** Health probes and metrics are also served on connections beyond the client limit. */
+const alwaysServedPaths: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);
+
+/** Responds with OVERLOADED on connections beyond the client limit, and closes idle connections to free slots. */
+function limitConnections(server: FastifyInstance, node: Services, limiter: ConnectionLimiter): void {
+  // Keyed by remote address, because with TLS a request's socket is not the accepted socket.
+  const spare = new Set<string>();
+  server.server.prependListener("connection", (socket: Socket) => {
+    const admission = limiter.admit(socket);
+    if (admission === "served") return;
+    server.server.closeIdleConnections();
+    if (admission === "none") return void socket.destroy();
+    const remote = remoteAddressOf(socket);
+    spare.add(remote);
+    socket.once("close", () => spare.delete(remote));
+  });
+  server.addHook("onRequest", async ({ raw }, reply) => {
+    if (spare.size === 0 || !spare.has(remoteAddressOf(raw.socket))) return;
+    reply.header("connection", "close");
+    if (alwaysServedPaths.has(raw.url ?? "")) return;
+    throw tooManyConnectionsError(node);
+  });
 }
 
 function throwSchemaUnsupported(): never {

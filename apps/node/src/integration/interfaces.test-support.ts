@@ -1,7 +1,7 @@
 import { hangMs } from "@quorate/harness/wait";
 import { onTestFinished } from "vitest";
 import { createRoutes } from "../http/server.ts";
-import { createMetrics } from "../telemetry/metrics.ts";
+import { createIdleMetrics } from "../telemetry/metrics.test-support.ts";
 import { MemoryReplica, type NodeChanges, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { hashOf } from "@quorate/services/store/auth/caller";
@@ -47,7 +47,7 @@ export async function startTestServers(
     await node.access.ask(node.clock.now() + hangMs);
   };
   const { limiter, port } = await startGrpcServer(node, certificates);
-  const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
+  const metrics = createIdleMetrics({ status: () => replica.status() });
   const http = createRoutes(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", limiter });
   onTestFinished(async () => {
     node.stop();

@@ -8,7 +8,7 @@ import { clients } from "@quorate/protos/contract";
 import { hangMs } from "@quorate/harness/wait";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { createHttpServer } from "../http/server.ts";
-import { createMetrics } from "../telemetry/metrics.ts";
+import { createIdleMetrics } from "../telemetry/metrics.test-support.ts";
 import { ByteBudget } from "@quorate/services/store/base/byte-budget";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { systemClock } from "@quorate/transport-grpc/system";
@@ -59,7 +59,7 @@ async function startNode(budgetClock = systemClock) {
   };
   const node = memoryNode(replica, changes);
   const { limiter, port } = await startGrpcServer(node);
-  const metrics = createMetrics({ version: "0.0.0", status: () => undefined, peers: () => [] });
+  const metrics = createIdleMetrics();
   const http = createHttpServer(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", limiter });
   const target = `127.0.0.1:${port}`;
   const url = `http://127.0.0.1:${await http.listenAt({ host: "127.0.0.1", port: 0 })}/v1/kv/`;

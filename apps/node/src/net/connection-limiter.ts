@@ -1,7 +1,10 @@
-import { once, setMaxListeners } from "node:events";
+import { once } from "node:events";
 import type { Socket } from "node:net";
 import { ServiceError } from "@quorate/services/internal";
+import { withTimeout } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
+import { LogThrottle } from "../base/log-throttle.ts";
 
 /** The connection limits of a node. */
 export interface ConnectionLimits {
@@ -16,8 +19,6 @@ export type ConnectionSlot = "served" | "spare" | "none";
 
 /** After this long, a connection that has sent nothing, or was rejected, may be closed to free its slot. */
 const evictAfterMs = 1_000;
-/** The minimum interval between warnings about rejected connections. */
-const warnIntervalMs = 60_000;
 
 /** Limits connections, so that file descriptors remain for the store and for peers. */
 export class ConnectionLimiter {
@@ -27,7 +28,7 @@ export class ConnectionLimiter {
   readonly #open: Map<Socket, number> = new Map();
   /** Rejected connections by remote address; they are closed when their slots are needed. */
   readonly #rejected: Map<string, Socket> = new Map();
-  #warnedAt = Number.NEGATIVE_INFINITY;
+  readonly #throttle = new LogThrottle();
 
   constructor(limits: ConnectionLimits, log: Logger) {
     this.#limits = limits;
@@ -57,12 +58,9 @@ export class ConnectionLimiter {
   async waitUntilClosed(timeoutMs: number): Promise<void> {
     // A connection that sent nothing has no response to lose.
     for (const socket of this.#open.keys()) if (socket.bytesRead === 0) socket.destroy();
-    const timeout = new AbortController();
-    setMaxListeners(0, timeout.signal);
+    const closed = Promise.allSettled([...this.#open.keys()].map((socket) => once(socket, "close")));
     // This timer keeps the event loop alive; an otherwise idle process would exit here.
-    const timer = setTimeout(() => timeout.abort(), timeoutMs);
-    await Promise.allSettled([...this.#open.keys()].map((socket) => once(socket, "close", { signal: timeout.signal })));
-    clearTimeout(timer);
+    await withTimeout(systemClock, timeoutMs, closed);
     this.destroyAll();
   }
 
@@ -88,13 +86,9 @@ export class ConnectionLimiter {
   }
 
   #warnOfOverload(): void {
-    const now = performance.now();
-    if (now - this.#warnedAt < warnIntervalMs) return;
-    this.#warnedAt = now;
-    this.#log.warn(
-      { connections: this.#open.size },
-      "too many connections; rejecting new clients. Raise the open file limit (ulimit -n) or the memory limit",
-    );
+    const message =
+      "too many connections; rejecting new clients. Raise the open file limit (ulimit -n) or the memory limit";
+    if (this.#throttle.shouldLog(message)) this.#log.warn({ connections: this.#open.size }, message);
   }
 }
 

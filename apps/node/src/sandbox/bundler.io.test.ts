@@ -5,9 +5,8 @@ import { dirname, join } from "node:path";
 import { FailureLog, type MachineSource } from "@quorate/services/internal";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { expect, it, onTestFinished } from "vitest";
-import { createBundleSource } from "./bundle-source.ts";
+import { MachineFiles, createBundleSource } from "./machine-files.ts";
 import { bundleMachines } from "./bundler.ts";
-import { MachineFiles } from "./machine-files.ts";
 
 type Project = Readonly<Record<string, string>>;
 

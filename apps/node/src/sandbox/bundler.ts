@@ -13,9 +13,8 @@ import {
 import { tryOrUndefined } from "../base/try.ts";
 import { type BundledModule, encodeBundle, urlInBundle } from "./bundle-format.ts";
 import { machinePackage } from "./module-hooks.ts";
-import { isTypeScriptFile, isUserFile } from "./module-record.ts";
+import { isTypeScriptFile, isUserFile, requireUtf8Source } from "./module-record.ts";
 import { resolveImport, resolveRequire } from "./resolver.ts";
-import { requireUtf8Source } from "./source-encoding.ts";
 import { compile, isPathSpecifier } from "./typescript.ts";
 
 // esbuild only finds the imports. The modules are stored separately, not merged. Merging renames variables, and the

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createHangDetector } from "./hang-detector.ts";
+import { createHangDetector } from "./machine-process.ts";
 
 it.each([
   ["a blocked process hangs", 0, true, 6],

@@ -1,4 +1,4 @@
-import { BoundedMap } from "@quorate/primitives";
+import { BoundedMap, getOrInsert } from "@quorate/primitives";
 import type { Job } from "@quorate/services/runner";
 
 /**
@@ -29,12 +29,7 @@ export class JobCosts {
   readonly #costs = new BoundedMap<string, JobCost>(transitionsMax);
 
   of({ kind, machine, steps }: Job): JobCost {
-    const key = `${kind} ${machine} ${steps[0]?.[0]}`;
-    const known = this.#costs.get(key);
-    if (known !== undefined) return known;
-    const cost = new JobCost();
-    this.#costs.set(key, cost);
-    return cost;
+    return getOrInsert(this.#costs, `${kind} ${machine} ${steps[0]?.[0]}`, () => new JobCost());
   }
 }
 

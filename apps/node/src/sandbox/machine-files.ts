@@ -1,12 +1,14 @@
 import { createHash } from "node:crypto";
 import type { MachineSource, Machines } from "@quorate/services/internal";
 import type { MachineFacts } from "@quorate/services/runner";
+import { messageOf } from "@quorate/primitives";
 import { ExitCode } from "../base/exit-code.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { createHostedMachine } from "./hosted-machines.ts";
 import type { LoadSupervisor } from "./machine-process.ts";
 import { loadMs } from "./messages.ts";
-import { Runner, type RunnerOptions } from "./runner.ts";
+import { type RunnerOptions, Runner } from "./runner.ts";
+import { decodeBundle } from "./bundle-format.ts";
 
 /** A reload is assumed to be in an endless loop once it has used this much CPU time. */
 const cpuMsMax = 5_000;
@@ -69,4 +71,22 @@ export class MachineFiles implements MachineSource {
     this.#runners.set(machines, runner);
     return machines;
   }
+}
+
+/** Returns a source that runs a deployed bundle in the sandbox, without writing it to disk. */
+export function createBundleSource(
+  bundle: Uint8Array,
+  hash: string,
+  options: Pick<RunnerOptions, "operationMs" | "log" | "failureLog">,
+): MachineSource {
+  let files: MachineFiles | undefined;
+  return {
+    async load(signal) {
+      files ??= new MachineFiles({ ...options, ...decodeBundle(bundle) }, hash);
+      return await files.load(signal).catch((cause: unknown) => {
+        throw new Error(messageOf(cause).replace(/^--machines:? /, ""), { cause });
+      });
+    },
+    release: (machines, isUnused) => files?.release(machines, isUnused),
+  };
 }

@@ -11,7 +11,6 @@ import { memoryLimitBytes } from "../base/memory-limit.ts";
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
 import type { CodeImage } from "./code-image.ts";
-import { createHangDetector } from "./hang-detector.ts";
 import { type LoadRequest, type Request, type Response, unpackResult } from "./messages.ts";
 import { inheritableFlags } from "./inheritable-flags.ts";
 import { spawnChild } from "../base/spawn.ts";
@@ -308,4 +307,24 @@ function startProcess(args: readonly string[]): ChildProcess {
   const child = spawnChild(process.execPath, args, { stdio: [...stdio], serialization: "json" });
   if (child.pid !== undefined) runningProcesses.add(child);
   return child.on("exit", () => runningProcesses.delete(child));
+}
+
+/**
+ * Returns a function that takes a sample of a starting process every `intervalMs`, and tells whether it hangs: after
+ * `hungMs`, it is blocked or has computed for half of that time. A process that only waits for a busy CPU does not hang,
+ * and replacing it would lose its progress.
+ */
+export function createHangDetector(
+  hungMs: number,
+  intervalMs: number,
+): (sample: Omit<Usage, "bytes"> | undefined) => boolean {
+  // Counting samples excludes the time in which the node itself was paused.
+  let elapsedMs = 0;
+  let previous: Omit<Usage, "bytes"> | undefined;
+  return (sample) => {
+    elapsedMs += intervalMs;
+    const isBlocked = sample?.isWaiting === true && sample.cpuMs === previous?.cpuMs;
+    previous = sample;
+    return elapsedMs >= hungMs && (sample === undefined || isBlocked || sample.cpuMs >= hungMs / 2);
+  };
 }

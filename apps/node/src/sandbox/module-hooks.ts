@@ -4,9 +4,8 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { tryOrUndefined } from "../base/try.ts";
 import { importKey } from "./code-image.ts";
 import { locateImport } from "./load-error.ts";
-import { type ModuleRecord, isUserFile } from "./module-record.ts";
+import { type ModuleRecord, isUserFile, requireUtf8Source } from "./module-record.ts";
 import { areHooksBypassed, resolveModule, withoutHooks } from "./resolver.ts";
-import { requireUtf8Source } from "./source-encoding.ts";
 import { compile } from "./typescript.ts";
 
 /** Resolves to the node's own copy, so a machine file needs no node_modules. It is part of the release, not of the image. */

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { isUtf8 } from "node:buffer";
 import { Sources } from "@quorate/services/runner";
 import { tryOrUndefined } from "../base/try.ts";
 import { type CodeImage, type Resolution, copyImage, emptyImage, extendImage } from "./code-image.ts";
@@ -101,4 +102,13 @@ export function isUserFile(url: string | undefined): url is string {
 
 export function isTypeScriptFile(path: string): boolean {
   return /\.[cm]?ts$/.test(path);
+}
+
+/**
+ * Throws unless a module of the user is UTF-8. Node.js would replace the other characters of its strings with U+FFFD.
+ * A dependency is loaded as it is, since the user cannot correct it.
+ */
+export function requireUtf8Source(url: string, source: Uint8Array): void {
+  if (!isUserFile(url) || url.endsWith(".wasm") || isUtf8(source)) return;
+  throw new Error(`${fileURLToPath(url)} is not UTF-8 text; save it as UTF-8`);
 }

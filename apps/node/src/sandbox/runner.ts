@@ -7,8 +7,7 @@ import { InputChecks } from "./input-checks.ts";
 import { Launcher, type LauncherOptions } from "./launcher.ts";
 import { type LoadSupervisor, type MachineProcess, type Loaded, memoryBytesMax } from "./machine-process.ts";
 import { JobQueue, type Stopped } from "./job-queue.ts";
-import { Quarantine, type TransitionAttempt } from "./quarantine.ts";
-import { RestartBudget } from "./restart-budget.ts";
+import { type TransitionAttempt, Quarantine, RestartBudget } from "./quarantine.ts";
 import type { JobFailure } from "./watchdog.ts";
 
 /** The instance whose transitions are run, and whether another node forwarded them. */

@@ -33,14 +33,13 @@ import type { ProcessLogger } from "../base/log.ts";
 import { type GrpcServer, createGrpcServer } from "../grpc/server.ts";
 import { packageVersion } from "../base/version.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { createPeerEncrypter, proxyEncryption } from "../net/tls/dial.ts";
+import { createPeerEncrypter, createStartupEncryption, proxyEncryption } from "../net/tls/dial.ts";
 import { peerVerificationMode } from "../net/tls/settings.ts";
 import { createRequestDecoder } from "../http/proxied-requests.ts";
 import { allRoutes } from "../http/routes/all.ts";
 import { announceDeparture } from "./standby/depart.ts";
 import { ShutdownController } from "./shutdown-controller.ts";
 import type { Host } from "./host.ts";
-import { listDamagedStores } from "../base/damaged-stores.ts";
 import {
   needsSandbox,
   nodeMemoryBudget,
@@ -51,6 +50,7 @@ import {
 } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { systemRandom } from "@quorate/transport-grpc/system";
+import type { Caller } from "./joining/peer-client.ts";
 
 /** The components of a node around its replica. They return NOT_READY until the replica is attached. */
 export interface NodeComponents {
@@ -62,6 +62,8 @@ export interface NodeComponents {
   readonly exits: ShutdownController;
   readonly certificates: Certificates;
   readonly peerSecurity: PeerSecurity;
+  /** For requests to other nodes during startup. They are cancelled when the node begins to stop. */
+  readonly caller: Caller;
   /** The dependencies that all services share. */
   readonly node: Services;
   /** Explains why a node's URL is unreachable; resolves with an empty string if the cause is unknown. */
@@ -151,7 +153,8 @@ export function composeNode(
   const slow = new SlowLog({ slowMs: options.slowMs, clock, log, status });
   const diagnose = (url: string): Promise<string> => network.diagnose([url]);
   const parts = { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node };
-  return { ...parts, diagnose, identifyAs, attachReplica };
+  const caller = { signal: exits.stopping, encryptionFor: createStartupEncryption(certificates) };
+  return { ...parts, caller, diagnose, identifyAs, attachReplica };
 }
 
 function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" | "log"> {
@@ -183,18 +186,12 @@ function createNodeMetrics(node: Services, options: StartOptions, sources: Diagn
   const onConfigAdopted = (): void => reporter.observe(status()?.configuration);
   // The first role change occurs when the store opens, and gives the failover reporter its initial configuration.
   node.role.onChange(onConfigAdopted);
-  return createMetrics({
-    work: node,
-    roles: { ...node, failovers: () => reporter.failovers, currentHealth: () => status() && currentHealth(node) },
-    onAdopted: onConfigAdopted,
-    version: node.version,
+  return createMetrics(node, {
     status,
+    failovers: () => reporter.failovers,
+    currentHealth: () => status() && currentHealth(node),
+    onAdopted: onConfigAdopted,
     peers: () => peers.peerStates(status()),
-    watchers: node.watchers,
-    inFlight: () => node.inFlight.count,
-    forwardedTransactions: () => node.router.forwarded,
-    probes: () => node.access.ownReads + node.deployment.ownReads,
-    damaged: () => listDamagedStores(options.dataDirectory).length,
     dataDirectory: options.dataDirectory,
     certificates,
     isScraped: options.listenHttp !== undefined,

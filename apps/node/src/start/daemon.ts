@@ -1,4 +1,6 @@
-import type { Clock } from "@quorate/replica";
+import type { AcceptorStore, Clock } from "@quorate/replica";
+import { withTimeout } from "@quorate/primitives";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
 import type { ProcessLogger } from "../base/log.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
@@ -6,8 +8,9 @@ import type { Services, Tracing } from "@quorate/services/internal";
 import type { ShutdownController } from "./shutdown-controller.ts";
 import { exitWithoutWaiting } from "./exit.ts";
 import type { Host } from "./host.ts";
-import { restartProcess } from "./recovery/start-again.ts";
 import { onReloadSignal, onStopSignal } from "./signals.ts";
+import { killMachineProcesses } from "../sandbox/machine-process.ts";
+import { canReplaceProcess, replaceProcess } from "./memory/replace-process.ts";
 
 /** `timeout` and terminals signal both the process and its group, so one stop request can arrive twice. */
 const duplicateSignalMs = 100;
@@ -62,4 +65,27 @@ export function reloadOnSignal({ code, log }: Pick<Services, "code" | "log">): v
         log.error(`cannot reload the state machines; the previous code keeps running: ${error.message}`);
     });
   });
+}
+
+/** How long to wait for the failed store to close, and then for child processes to exit. */
+const closeMs = 5_000;
+
+/**
+ * Re-executes this process with the same PID and arguments, so that no supervisor is needed. Where that is
+ * not possible, it exits and leaves the restart to a supervisor.
+ */
+export async function restartProcess(store: Pick<AcceptorStore, "close">, log: ProcessLogger): Promise<void> {
+  // The new process would inherit open files and child processes.
+  await withTimeout(systemClock, closeMs, store.close()).catch(() => undefined);
+  await withTimeout(systemClock, closeMs, killMachineProcesses()).catch(() => undefined);
+  if (canReplaceProcess()) {
+    log.warn("the node is restarting itself, with the same arguments, to recover from a storage failure");
+    try {
+      await replaceProcess([...process.execArgv, ...process.argv.slice(1)]);
+    } catch (error) {
+      log.warn({ err: error }, "failed to restart the process");
+    }
+  }
+  log.fatal("exiting; restart this node to continue its recovery");
+  process.exit(ExitCode.error);
 }

@@ -7,11 +7,10 @@ import { ExitCode } from "../base/exit-code.ts";
 import { persistLeaseAges } from "./lease-age-file.ts";
 import { createNameResolver } from "../telemetry/slow-log.ts";
 import { combineHooks } from "../telemetry/tracing.ts";
-import { logEvent, logDiskSpace, logHealedRecords } from "../telemetry/event-log.ts";
+import { logDiskSpace, logEvent } from "../telemetry/event-log.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { requireRestored, restoreIfRequested } from "./joining/restore.ts";
 import { type Founding, explainClaim, findOtherCluster } from "./joining/second-cluster.ts";
-import { createStartupEncryption } from "../net/tls/dial.ts";
 import type { NodeComponents } from "./compose.ts";
 import { nodeMemoryBudget, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
@@ -26,8 +25,9 @@ import {
   resumeRecovery,
 } from "./recovery/recovery.ts";
 import { awaitQuorumOfOthers } from "./joining/await-quorum.ts";
-import { PeerClient } from "./joining/peer-client.ts";
-import { rejectCopiedDirectory } from "./joining/copied-directory.ts";
+import { rejectCopiedDirectory } from "./joining/wrong-directory.ts";
+import { describeHealedRecords } from "../base/healed-records.ts";
+import type { Logger } from "../base/log.ts";
 
 /** How often a node with a full disk retries. */
 const fullDiskRetryMs = 1_000;
@@ -91,10 +91,7 @@ function restore({ node, transport }: NodeComponents, given: OpenStoreOptions): 
 }
 
 /** The data directory of a standby ignores the bootstrap flags, like that of a member. */
-async function applyStandbyRegistration(
-  options: StartOptions,
-  log: NodeComponents["node"]["log"],
-): Promise<StartOptions> {
+async function applyStandbyRegistration(options: StartOptions, log: Logger): Promise<StartOptions> {
   const registration = await standbyFile.read(options.dataDirectory);
   if (registration === undefined) return options;
   const { bootstrapMode: given, role, dataDirectory } = options;
@@ -111,9 +108,7 @@ async function applyStandbyRegistration(
 async function resumeRecoveryWithQuorum(parts: NodeComponents, options: StartOptions): Promise<Damage | undefined> {
   // A replacement is never the result of a restore, and the quorum that it waits for may be what the restore is for.
   if ((await damageFile.read(options.dataDirectory)) !== undefined) await requireRestored(options, undefined);
-  const caller = { signal: parts.exits.stopping, encryptionFor: createStartupEncryption(parts.certificates) };
-  const checkHealth = (url: string, token?: string) => new PeerClient(url, caller, token).checkHealth();
-  await awaitQuorumOfOthers(options, parts.node, { ...caller, checkHealth });
+  await awaitQuorumOfOthers(options, parts.node, parts.caller);
   return await resumeRecovery(options.dataDirectory);
 }
 
@@ -146,7 +141,7 @@ async function openWhenSpaceIsFree(parts: NodeComponents, given: OpenStoreOption
 }
 
 async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions): Promise<Replica> {
-  const { metrics, slow, exits, transport, certificates, node } = parts;
+  const { metrics, slow, exits, transport, node } = parts;
   const { options, failpoint } = given;
   const { clock, log, leaseExpiry } = node;
   const { dataDirectory, name } = options;
@@ -176,7 +171,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
       () => exits.restart(store, error),
       (why: unknown) => {
         log.error(`cannot replace the damaged store: ${messageOf(why)}`);
-        exits.observe(event);
+        exits.fail(error);
       },
     );
   };
@@ -186,7 +181,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
     writeBufferBytesMax: nodeMemoryBudget(options).writeBuffer,
     onFailure: (error) => onReplicaEvent({ kind: "fatal", error }),
     onRoom: (room) => logDiskSpace(room, log),
-    onHealed: (records) => logHealedRecords(records, log),
+    onHealed: (records) => log.warn({ records }, describeHealedRecords(records)),
   });
   const opening = openReplica({
     node: name,
@@ -207,7 +202,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
       slow.delays,
       node.tracing?.delays((store) => createNameResolver(node.replica().status(), name)(store)),
     ),
-    beforeVoting: () => rejectCopiedDirectory(options, createStartupEncryption(certificates)),
+    beforeVoting: () => rejectCopiedDirectory(options, parts.caller.encryptionFor),
   });
   const replica = await opening;
   const memberFileSaved = saveMemberFile();
@@ -220,7 +215,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
 function createMemberFileWriter(
   { name, dataDirectory }: StartOptions,
   opening: () => Promise<Replica>,
-  log: NodeComponents["node"]["log"],
+  log: Logger,
 ): () => Promise<void> {
   let saved: Promise<void> = Promise.resolve();
   return () =>

@@ -1,29 +1,26 @@
 import type { AnyMachine } from "@quorate/machine";
 import type { Clock, Failpoint, Replica } from "@quorate/replica";
-import { type Encryption, TlsError } from "@quorate/client/tls";
+import { TlsError } from "@quorate/client/tls";
 import { ExitCode } from "../base/exit-code.ts";
 import { FailureLog, type Tracing, inlineMachines } from "@quorate/services/internal";
 import { formatUrl, type NodeUrl } from "@quorate/services/values";
-import { createBundleSource } from "../sandbox/bundle-source.ts";
-import { MachineFiles } from "../sandbox/machine-files.ts";
+import { MachineFiles, createBundleSource } from "../sandbox/machine-files.ts";
 import { explainListenError } from "../net/listen-error.ts";
 import type { ProcessLogger } from "../base/log.ts";
-import { createStartupEncryption } from "../net/tls/dial.ts";
-import { openCertificates } from "../net/tls/open.ts";
+import { openCertificates } from "../net/tls/certificates.ts";
 import { findOwnCertificateProblems } from "../net/tls/own-certificate.ts";
 import { hasCertificate } from "../net/tls/settings.ts";
 import { advertisedAddressOf } from "./joining/address.ts";
 import { checkStoreState } from "./joining/bootstrap.ts";
-import { rejectIfFormedAlone } from "./joining/formed-alone.ts";
+import { rejectIfFormedAlone } from "./joining/wrong-directory.ts";
 import { requireRestored } from "./joining/restore.ts";
 import { type Founding, foundingWaitMsOf } from "./joining/second-cluster.ts";
 import { type NodeComponents, composeNode } from "./compose.ts";
 import type { Host } from "./host.ts";
-import { findExposingFlag } from "./settings/exposure.ts";
+import { findExposingFlag, requireAuthentication } from "./security/guard.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { openStore } from "./open-store.ts";
 import { describeUnexpandedHome, rejectRenamedHost } from "./other-directories.ts";
-import { requireAuthentication } from "./security/guard.ts";
 import { loadMemberToken } from "./security/member-token.ts";
 import { shouldReturnAsStandby } from "./standby/return-as-standby.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
@@ -49,10 +46,6 @@ export interface RunningNode {
   /** The advertised URL. */
   readonly address: string;
   readonly httpUrl: string | undefined;
-  /** Returns the TLS settings for requests to another node's URL. */
-  readonly encryptionFor: (url: string) => Encryption;
-  /** Aborted when the node begins to stop. */
-  readonly stopping: AbortSignal;
 }
 
 /** Loads the machines and assembles a node. Throws a {@link StartRefusal} if a file exports no machine. */
@@ -112,7 +105,6 @@ export async function openNode(
   const founding = { foundingWaitMs: foundingWaitMsOf(requested), ...overrides };
   const { replica, options, isRestored } = await openStore(parts, { options: listening, failpoint, founding });
   parts.identifyAs(replica);
-  const encryptionFor = createStartupEncryption(parts.certificates);
   try {
     await loadMemberToken(parts.node, options.dataDirectory);
     const { stage } = replica.status();
@@ -120,7 +112,7 @@ export async function openNode(
     if (!isRemoved || !(await shouldReturnAsStandby({ services: parts.node, replica, options })))
       checkStoreState({ replica, options });
     if (isRestored !== true) await requireRestored(options, replica.status().origin);
-    await rejectIfFormedAlone(replica, options, { signal: parts.exits.stopping, encryptionFor });
+    await rejectIfFormedAlone(replica, options, parts.caller);
   } catch (error) {
     await replica.close();
     throw error;
@@ -135,15 +127,7 @@ export async function openNode(
     logProblems();
     certificates.onRenewal(logProblems);
   }
-  const httpUrl = options.listenHttp && formatUrl(options.listenHttp);
-  return {
-    replica,
-    options,
-    address,
-    httpUrl,
-    encryptionFor,
-    stopping: parts.exits.stopping,
-  };
+  return { replica, options, address, httpUrl: options.listenHttp && formatUrl(options.listenHttp) };
 }
 
 /** Returns the options with the ports that were actually bound. */

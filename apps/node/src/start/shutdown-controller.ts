@@ -1,20 +1,43 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AcceptorStore, Replica, ReplicaEvent } from "@quorate/replica";
+import type { AcceptorStore, Clock, Replica } from "@quorate/replica";
+import { withTimeout } from "@quorate/primitives";
+import type { InFlight, Watchers } from "@quorate/services/internal";
 import { type ProcessLogger, flushLog } from "../base/log.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import type { Host } from "./host.ts";
-import { type Stoppable, stopImmediately, stopGracefully } from "./shutdown.ts";
+import type { HttpServer } from "../http/server.ts";
+import type { ConnectionLimiter } from "../net/connection-limiter.ts";
+import type { GrpcServer } from "../grpc/server.ts";
 
 /** How long a removed node keeps returning NOT_A_MEMBER, so that its clients can switch to other members. */
 const removalGraceMs = 1_500;
+/** Together with one second for the peer streams, these timeouts keep a shutdown within its ten-second limit. */
+const drainMs = 3_500;
+const serversMs = 5_000;
+/** How long clients may take to close their connections after the last response. */
+const closingMs = 500;
+/** A store that is still closing after this long is abandoned. Everything that it has acknowledged is durable. */
+const storeMs = 5_000;
 
-export interface ShutdownOptions extends Omit<Stoppable, "replica"> {
+/** The parts of a node, in the order they are stopped. */
+export interface ShutdownOptions {
   readonly name: string;
-  readonly replica: () => Replica | undefined;
   readonly log: ProcessLogger;
   readonly host: Host;
   /** Runs before a graceful shutdown, while the node still reaches its cluster. Resolves with the error if it cannot leave. */
   readonly depart?: (isLeaving: boolean) => Promise<Error | undefined>;
+  readonly health: { stop(): void };
+  /** Undefined if the store was never opened. */
+  readonly replica: () => Replica | undefined;
+  readonly inFlight: InFlight;
+  readonly watchers: Pick<Watchers, "drain">;
+  /** Stops the background work of the services. */
+  readonly stop: () => void;
+  readonly transport: { close(): Promise<void> };
+  readonly grpc: GrpcServer;
+  readonly http: HttpServer;
+  readonly limiter: Pick<ConnectionLimiter, "waitUntilClosed">;
+  readonly clock: Clock;
 }
 
 /** Stops a running node: on request, after its removal from the cluster, or after a fatal error. */
@@ -42,10 +65,6 @@ export class ShutdownController {
     if (!this.#isStopping) this.#isLeaving = isLeaving;
     this.#removalGrace.abort();
     this.#beginShutdown(0);
-  }
-
-  observe(event: ReplicaEvent): void {
-    if (event.kind === "fatal") this.fail(event.error);
   }
 
   /** Stops a node that was removed from its cluster `elapsedMs` ago. */
@@ -77,7 +96,7 @@ export class ShutdownController {
     this.#isStopping = true;
     this.#stopping.abort();
     this.#removalGrace.abort();
-    await stopImmediately({ ...this.#options, replica: this.#options.replica() });
+    await stopImmediately(this.#options, this.#options.replica());
   }
 
   async #haltAndReport(error: unknown): Promise<void> {
@@ -102,7 +121,7 @@ export class ShutdownController {
       }
       leaveError = await this.#options.depart?.(this.#isLeaving);
       if (leaveError !== undefined) log.error(leaveError.message);
-      await stopGracefully({ ...this.#options, replica: replica() });
+      await stopGracefully(this.#options, replica());
     } catch (error) {
       log.error({ err: error }, "graceful shutdown failed");
       await flushLog();
@@ -112,4 +131,47 @@ export class ShutdownController {
     await flushLog();
     host.onEnded(leaveError);
   }
+}
+
+/**
+ * Stops without losing responses: reports NOT_SERVING, rejects new requests, finishes pending ones, then closes the
+ * peer connections, the store and the servers. Operations that exceed the drain timeout fail with their outcome.
+ */
+async function stopGracefully(parts: ShutdownOptions, replica: Replica | undefined): Promise<void> {
+  const { host, health, inFlight, watchers, stop, transport, grpc, http, limiter, clock } = parts;
+  const drainedBy = clock.now() + drainMs;
+  health.stop();
+  if (host.begun !== undefined) await withTimeout(clock, drainMs, host.begun);
+  grpc.drain();
+  watchers.drain();
+  stop();
+  if (replica !== undefined) {
+    const drained = Promise.all([replica.drain(drainedBy), inFlight.idle()]);
+    await withTimeout(clock, drainedBy - clock.now(), drained);
+  }
+  const closed = transport.close().then(() => replica?.close());
+  await withTimeout(clock, drainedBy + storeMs - clock.now(), closed, async () => {
+    await Promise.all([grpc.stop(0), http.stop(0)]);
+    throw new Error("the store did not close in time; its disk may be hung");
+  });
+  await Promise.all([grpc.stop(serversMs), http.stop(serversMs)]);
+  // Exiting earlier would reset connections with unread input, and their last responses would be lost.
+  await limiter.waitUntilClosed(closingMs);
+}
+
+/**
+ * Releases all resources without waiting for requests. Errors are ignored, because the caller has a fatal one to
+ * report.
+ */
+async function stopImmediately(parts: ShutdownOptions, replica: Replica | undefined): Promise<void> {
+  const { stop, transport, grpc, http, limiter, clock } = parts;
+  stop();
+  // Close before any await, so that this node neither votes nor acknowledges again (R18).
+  const closed = replica?.close();
+  await withTimeout(
+    clock,
+    drainMs + storeMs,
+    Promise.allSettled([closed, transport.close(), grpc.stop(0), http.stop(0)]),
+  );
+  await limiter.waitUntilClosed(0);
 }

@@ -1,7 +1,7 @@
 /** One line of a histogram, in the form that prom-client collects. */
 export interface HistogramSample {
   readonly metricName: string;
-  readonly labels: { readonly le?: number | string };
+  readonly labels: Readonly<Record<string, number | string>>;
   readonly value: number;
 }
 
@@ -25,25 +25,13 @@ export class Distribution {
   }
 
   /** Returns the samples of a Prometheus histogram. */
-  toSamples(name: string): readonly HistogramSample[] {
+  toSamples(name: string, labels: Readonly<Record<string, string>>): readonly HistogramSample[] {
     let total = 0;
     const buckets = this.#counts.map((count, index) => {
       total += count;
-      return { metricName: `${name}_bucket`, labels: { le: this.#bounds[index] ?? "+Inf" }, value: total };
+      return { metricName: `${name}_bucket`, labels: { le: this.#bounds[index] ?? "+Inf", ...labels }, value: total };
     });
     const [sum, count] = [`${name}_sum`, `${name}_count`];
-    return [
-      ...buckets,
-      { metricName: sum, labels: {}, value: this.#sum },
-      { metricName: count, labels: {}, value: total },
-    ];
-  }
-
-  /** Formats the distribution as the lines of a Prometheus histogram. */
-  toPrometheusLines(name: string, label: string): readonly string[] {
-    return this.toSamples(name).map(
-      ({ metricName, labels: { le }, value }) =>
-        `${metricName}{${le === undefined ? "" : `le="${le}",`}${label}} ${value}`,
-    );
+    return [...buckets, { metricName: sum, labels, value: this.#sum }, { metricName: count, labels, value: total }];
   }
 }

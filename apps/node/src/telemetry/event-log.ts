@@ -1,6 +1,4 @@
 import type { ReplicaEvent, FreeSpace } from "@quorate/replica";
-import type { HealedRecord } from "@quorate/store-level";
-import { describeHealedRecords } from "../base/healed-records.ts";
 import type { Logger } from "../base/log.ts";
 
 /** Logs the replica events that matter to an operator; the rest only feed metrics. */
@@ -19,11 +17,6 @@ export function logEvent(event: ReplicaEvent, log: Logger): void {
   } else if (event.kind === "error") {
     log.error({ err: event.error }, "unexpected error in the replica");
   }
-}
-
-/** Logs the records that the store has rewritten while it opened. */
-export function logHealedRecords(records: readonly HealedRecord[], log: Logger): void {
-  log.warn({ records }, describeHealedRecords(records));
 }
 
 /** Logs changes in free disk space. */

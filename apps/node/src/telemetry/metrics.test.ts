@@ -7,8 +7,7 @@ import type { Health } from "@quorate/services/internal";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { MemoryReplica, stableConfigurationOf } from "@quorate/services/testing/memory-node.test-support";
-import { createMetrics } from "./metrics.ts";
-import type { RoleSources } from "./role-metrics.ts";
+import { createIdleMetrics } from "./metrics.test-support.ts";
 
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
@@ -16,13 +15,13 @@ const collectGarbage = runInNewContext("gc") as () => void;
 /** Creates and drops a node's metrics, and returns a function that only they reference. */
 function createAndDropMetrics(): () => undefined {
   const status = (): undefined => undefined;
-  createMetrics({ version: "1", status, peers: () => [] });
+  createIdleMetrics({ status });
   return status;
 }
 
 describe("node metrics", () => {
   it("count the replica's events", async () => {
-    const metrics = createMetrics({ version: "1.2.3", status: () => undefined, peers: () => [] });
+    const metrics = createIdleMetrics({}, { version: "1.2.3" });
     metrics.observe({ kind: "frame-sent", messages: 7 });
     metrics.observe({ kind: "batch-synced", operations: 64, durationMs: 2 });
     metrics.observe({ kind: "operation", operation: "change", outcome: "applied", rounds: 1, durationMs: 3 });
@@ -74,16 +73,15 @@ describe("node metrics", () => {
       nodes: [],
       history: [],
     } as const;
-    const roles: RoleSources = {
+    const roles = {
       role: { current: "voter", zone: "east", view: undefined },
       directory: { standbys: () => [] },
       autopilot: { latest, changes: new Map([["dead done", 2]]) },
       relay: { calls: 7 },
-      failovers: () => 1,
       health: { isServing: true },
-      currentHealth: () => ({ problems, failuresTolerated: 1 - problems.length, unreachable: [] }),
     };
-    const metrics = createMetrics({ version: "1", status: () => replica.status(), peers: () => [], roles });
+    const currentHealth = (): Health => ({ problems, failuresTolerated: 1 - problems.length, unreachable: [] });
+    const metrics = createIdleMetrics({ status: () => replica.status(), failovers: () => 1, currentHealth }, roles);
     expect((await metrics.text()).split("\n")).toEqual(
       expect.arrayContaining([
         'quorate_node_info{role="voter",zone="east"} 1',
@@ -106,8 +104,7 @@ describe("node metrics", () => {
   it("read the state of the replica at every scrape", async () => {
     const replica = new MemoryReplica();
     let open = false;
-    const metrics = createMetrics({
-      version: "1",
+    const metrics = createIdleMetrics({
       status: () => (open ? replica.status() : undefined),
       peers: () => [
         ["http://n2:1", true],

@@ -2,13 +2,14 @@ import { statfs } from "node:fs/promises";
 import { unreachable } from "@quorate/synod";
 import { type ReplicaEvent, type ReplicaStatus, levelOf } from "@quorate/replica";
 import { Registry, collectDefaultMetrics } from "prom-client";
-import { type Watchers, membershipOf } from "@quorate/services/internal";
+import { type Services, membershipOf } from "@quorate/services/internal";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { certificatesInUse } from "../net/tls/chain.ts";
 import { MetricRegistry, type Sample } from "./registry.ts";
-import { RequestMetrics } from "./request-metrics.ts";
+import { addRequestMetrics } from "./request-metrics.ts";
 import { type RoleSources, addRoleMetrics } from "./role-metrics.ts";
-import { type WorkSources, addWorkMetrics } from "./work-metrics.ts";
+import { addWorkMetrics } from "./work-metrics.ts";
+import { listDamagedStores } from "../base/damaged-stores.ts";
 
 /** A node's metrics in Prometheus format. */
 export interface Metrics {
@@ -16,31 +17,16 @@ export interface Metrics {
   readonly observe: (event: ReplicaEvent) => void;
   readonly text: () => Promise<string>;
   readonly contentType: string;
-  /** The node's own metrics, except the request histograms. */
+  /** The node's own metrics, without those of the process. */
   readonly registry: Registry;
 }
 
-/** The values that are read on each scrape. */
-export interface MetricsSources {
-  readonly version: string;
-  /** Returns the replica's status; undefined until the store is open. */
-  readonly status: () => ReplicaStatus | undefined;
+/** The values that are read on each scrape, besides those of the services. */
+export interface MetricsSources extends RoleSources {
   /** Whether the stream to each peer is up, by address. */
   readonly peers: () => Iterable<readonly [address: string, up: boolean]>;
-  /** The number of damaged stores kept in the data directory; zero by default. */
-  readonly damaged?: () => number;
   readonly dataDirectory?: string;
   readonly certificates?: Pick<Certificates, "now">;
-  /** Watch counters; zero by default. */
-  readonly watchers?: Pick<Watchers, "streams" | "watches" | "events" | "resyncs">;
-  /** The number of client requests in flight. */
-  readonly inFlight?: () => number;
-  /** The number of periodic reads that check readiness and the deployed code. */
-  readonly probes?: () => number;
-  /** The number of transactions that another node ran for this one. */
-  readonly forwardedTransactions?: () => number;
-  readonly roles?: RoleSources;
-  readonly work?: WorkSources;
   /** Called after the replica has adopted a configuration. */
   readonly onAdopted?: () => void;
   /** False if the node has no HTTP listener. Process metrics are then off, because sampling them costs CPU. */
@@ -66,30 +52,26 @@ function getProcessRegistry(): Registry {
 }
 
 /** Metrics of one node, in a registry of its own, and those of the process. */
-export function createMetrics(sources: MetricsSources): Metrics {
+export function createMetrics(node: Services, sources: MetricsSources): Metrics {
   const registry = new MetricRegistry();
   const measured = sources.isScraped === false ? undefined : getProcessRegistry();
-  addNodeMetrics(registry, sources);
+  addNodeMetrics(registry, node, sources);
   addMemberMetrics(registry, sources);
-  addRoleMetrics(registry, sources.status, sources.roles);
-  addWorkMetrics(registry, sources.work);
-  addWatchMetrics(registry, sources);
+  addRoleMetrics(registry, node, sources);
+  addWorkMetrics(registry, node);
+  addWatchMetrics(registry, node);
   addDiskMetrics(registry, sources);
   addCertificateMetrics(registry, sources);
-  const requests = new RequestMetrics(registry, durations);
   return {
-    observe: createEventObserver(registry, requests, sources),
-    text: async () => `${(await measured?.metrics()) ?? ""}${await registry.metrics()}\n${requests.formatHistograms()}`,
+    observe: createEventObserver(registry, sources),
+    text: async () => `${(await measured?.metrics()) ?? ""}${await registry.metrics()}`,
     contentType: registry.contentType,
     registry,
   };
 }
 
-function createEventObserver(
-  registry: MetricRegistry,
-  requests: RequestMetrics,
-  { onAdopted }: MetricsSources,
-): (event: ReplicaEvent) => void {
+function createEventObserver(registry: MetricRegistry, { onAdopted }: MetricsSources): (event: ReplicaEvent) => void {
+  const observeOperation = addRequestMetrics(registry, durations);
   const conflicts = registry.addCounter(
     "quorate_proposer_conflicts_total",
     "Paxos rounds that were rejected because of a higher ballot",
@@ -133,7 +115,7 @@ function createEventObserver(
         batchOperations.observe(event.operations);
         return batchSeconds.observe(event.durationMs / 1_000);
       case "operation":
-        return requests.observe(event);
+        return observeOperation(event);
       case "conflict":
         return conflicts.inc({ phase: event.phase });
       case "forwarded":
@@ -213,11 +195,8 @@ const statusGauges: readonly StatusGauge[] = [
   ],
 ];
 
-function addNodeMetrics(
-  registry: MetricRegistry,
-  { version, status, inFlight, damaged, probes, forwardedTransactions }: MetricsSources,
-): void {
-  const build = { version, node_version: process.versions.node };
+function addNodeMetrics(registry: MetricRegistry, node: Services, { status, dataDirectory }: MetricsSources): void {
+  const build = { version: node.version, node_version: process.versions.node };
   registry.addGauge(
     "quorate_build_info",
     "Always 1; the labels give the quorate and Node.js versions",
@@ -233,12 +212,12 @@ function addNodeMetrics(
   registry.addGauge(
     "quorate_requests_in_flight",
     "Client requests in flight, including lock waiters but not watches, backups or membership changes",
-    () => inFlight?.() ?? 0,
+    () => node.inFlight.count,
   );
   registry.addGauge(
     "quorate_store_damaged",
     "Corrupt stores that were replaced and remain in the data directory",
-    () => damaged?.() ?? 0,
+    () => (dataDirectory === undefined ? 0 : listDamagedStores(dataDirectory).length),
   );
   registry.addScrapedCounter(
     "quorate_gc_removed_total",
@@ -248,12 +227,12 @@ function addNodeMetrics(
   registry.addScrapedCounter(
     "quorate_proposer_probes_total",
     "Periodic reads that check readiness and the deployed code; included in quorate_proposer_requests_total",
-    () => probes?.() ?? 0,
+    () => node.access.ownReads + node.deployment.ownReads,
   );
   registry.addScrapedCounter(
     "quorate_transactions_forwarded_total",
     "Transactions and idempotent writes that another node ran for this one",
-    () => forwardedTransactions?.() ?? 0,
+    () => node.router.forwarded,
   );
 }
 
@@ -282,18 +261,18 @@ function addMemberMetrics(registry: MetricRegistry, { status, peers }: MetricsSo
   addLagGauge("quorate_repair_missing", "Registers that the member is known to lack", "missing");
 }
 
-function addWatchMetrics(registry: MetricRegistry, { watchers }: MetricsSources): void {
-  registry.addGauge("quorate_watch_streams", "Open watch streams", () => watchers?.streams ?? 0);
-  registry.addGauge("quorate_watch_watchers", "Active watches", () => watchers?.watches ?? 0);
+function addWatchMetrics(registry: MetricRegistry, { watchers }: Services): void {
+  registry.addGauge("quorate_watch_streams", "Open watch streams", () => watchers.streams);
+  registry.addGauge("quorate_watch_watchers", "Active watches", () => watchers.watches);
   registry.addScrapedCounter(
     "quorate_watch_events_total",
     "Put and delete events sent to watchers",
-    () => watchers?.events ?? 0,
+    () => watchers.events,
   );
   registry.addScrapedCounter(
     "quorate_watch_resyncs_total",
     "Watches that restarted with the full state",
-    () => watchers?.resyncs ?? 0,
+    () => watchers.resyncs,
   );
 }
 

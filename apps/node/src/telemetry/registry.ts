@@ -47,10 +47,15 @@ export class MetricRegistry extends Registry {
   /** Adds a histogram for frequent samples. That of prom-client looks up its labels for each. */
   addDistribution(name: string, help: string, bounds: readonly number[]): Distribution {
     const distribution = new Distribution(bounds);
-    const metric = { name, help, type: "histogram", aggregator: "sum" };
-    const get = () => Promise.resolve({ ...metric, values: distribution.toSamples(name) });
-    this.registerMetric({ ...metric, get, reset() {} } as unknown as Metric);
+    this.addHistogram(name, help, [[{}, distribution]]);
     return distribution;
+  }
+
+  /** Like {@link addDistribution}, with one distribution for each set of labels. */
+  addHistogram(name: string, help: string, series: readonly (readonly [labels: Sample[0], Distribution])[]): void {
+    const metric = { name, help, type: "histogram", aggregator: "sum" };
+    const get = async () => ({ ...metric, values: series.flatMap(([labels, each]) => each.toSamples(name, labels)) });
+    this.registerMetric({ ...metric, get, reset() {} } as unknown as Metric);
   }
 }
 

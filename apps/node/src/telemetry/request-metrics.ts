@@ -10,59 +10,46 @@ const prefix = "quorate_proposer";
 const rounds = [0, 1, 2, 3, 4, 6, 8, 12, 16, 32];
 
 /**
- * Per-operation metrics. They are plain counters, formatted on each scrape: the registry's label lookup per sample would
- * cost about 5% of a read.
+ * Adds the per-operation metrics, and returns the function that counts an operation. They are plain counters, read on
+ * each scrape: the registry's label lookup per sample would cost about 5% of a read.
  */
-export class RequestMetrics {
-  readonly #ended = { read: zeroOutcomeCounts(), change: zeroOutcomeCounts() };
-  readonly #seconds: Record<OperationEvent["operation"], Distribution>;
-  readonly #rounds = { read: new Distribution(rounds), change: new Distribution(rounds) };
-
-  constructor(registry: MetricRegistry, durations: readonly number[]) {
-    this.#seconds = { read: new Distribution(durations), change: new Distribution(durations) };
-    const ended = this.#ended;
-    const collectSamples = (): Sample[] =>
-      kinds.flatMap((op) => outcomes.map((outcome): Sample => [{ op, outcome }, ended[op][outcome]]));
-    registry.addScrapedCounter(
-      `${prefix}_requests_total`,
-      "Completed operations by outcome, including readiness probes",
-      collectSamples,
-      ["op", "outcome"],
-    );
-    const countUnknownOutcomes = (): number => ended.read.unknown + ended.change.unknown;
-    registry.addScrapedCounter(
-      `${prefix}_outcome_unknown_total`,
-      "Operations that ended with an unknown outcome",
-      countUnknownOutcomes,
-    );
-  }
-
-  observe({ operation, outcome, durationMs, rounds: count }: OperationEvent): void {
-    this.#ended[operation][outcome]++;
-    this.#seconds[operation].observe(durationMs / 1_000);
-    this.#rounds[operation].observe(count);
-  }
-
-  /** Formats the request histograms, which are not in the registry, as Prometheus text. */
-  formatHistograms(): string {
-    const formatHistogram = (
-      name: string,
-      help: string,
-      of: Record<OperationEvent["operation"], Distribution>,
-    ): string =>
-      [
-        `# HELP ${prefix}_${name} ${help}`,
-        `# TYPE ${prefix}_${name} histogram`,
-        ...kinds.flatMap((op) => of[op].toPrometheusLines(`${prefix}_${name}`, `op="${op}"`)),
-        "",
-      ].join("\n");
-    const seconds = formatHistogram(
-      "request_duration_seconds",
-      "Latency of operations, including readiness probes",
-      this.#seconds,
-    );
-    return `${seconds}\n${formatHistogram("rounds_per_request", "Paxos rounds per operation; more than 2 indicates that several nodes write the same keys", this.#rounds)}`;
-  }
+export function addRequestMetrics(
+  registry: MetricRegistry,
+  durations: readonly number[],
+): (event: OperationEvent) => void {
+  const ended = { read: zeroOutcomeCounts(), change: zeroOutcomeCounts() };
+  registry.addScrapedCounter(
+    `${prefix}_requests_total`,
+    "Completed operations by outcome, including readiness probes",
+    () => kinds.flatMap((op) => outcomes.map((outcome): Sample => [{ op, outcome }, ended[op][outcome]])),
+    ["op", "outcome"],
+  );
+  registry.addScrapedCounter(
+    `${prefix}_outcome_unknown_total`,
+    "Operations that ended with an unknown outcome",
+    () => ended.read.unknown + ended.change.unknown,
+  );
+  const addHistogram = (name: string, help: string, bounds: readonly number[]) => {
+    const byKind = { read: new Distribution(bounds), change: new Distribution(bounds) };
+    const series = kinds.map((op) => [{ op }, byKind[op]] as const);
+    registry.addHistogram(`${prefix}_${name}`, help, series);
+    return byKind;
+  };
+  const seconds = addHistogram(
+    "request_duration_seconds",
+    "Latency of operations, including readiness probes",
+    durations,
+  );
+  const roundCounts = addHistogram(
+    "rounds_per_request",
+    "Paxos rounds per operation; more than 2 indicates that several nodes write the same keys",
+    rounds,
+  );
+  return (event) => {
+    ended[event.operation][event.outcome]++;
+    seconds[event.operation].observe(event.durationMs / 1_000);
+    roundCounts[event.operation].observe(event.rounds);
+  };
 }
 
 function zeroOutcomeCounts(): Record<OperationEvent["outcome"], number> {

@@ -2,38 +2,29 @@ import type { ReplicaStatus } from "@quorate/replica";
 import { type Health, type Services, membershipOf, problemKinds } from "@quorate/services/internal";
 import type { MetricRegistry, Sample } from "./registry.ts";
 
-/** The sources of the metrics about roles. */
+/** The sources of the metrics about roles, besides the services. */
 export interface RoleSources {
-  readonly role: Pick<Services["role"], "current" | "zone" | "view">;
-  readonly directory: Pick<Services["directory"], "standbys">;
-  readonly autopilot: Pick<Services["autopilot"], "latest" | "changes">;
-  readonly relay: Pick<Services["relay"], "calls">;
-  readonly health: Pick<Services["health"], "isServing">;
+  /** Returns the replica's status; undefined until the store is open. */
+  readonly status: () => ReplicaStatus | undefined;
   readonly failovers: () => number;
   /** Returns undefined until the store is open. */
   readonly currentHealth: () => Health | undefined;
 }
 
-/** Adds the metrics about roles, fault tolerance and autopilot. Without sources, they have no samples. */
-export function addRoleMetrics(
-  registry: MetricRegistry,
-  status: () => ReplicaStatus | undefined,
-  sources: RoleSources | undefined,
-): void {
-  const fromSources = (read: (given: RoleSources) => number | readonly Sample[]) => () =>
-    sources === undefined ? [] : read(sources);
-  const memberCountOf = (wanted: "suspended" | undefined) =>
-    fromSources(({ role }) => countMembers(status(), role, wanted));
+/** Adds the metrics about roles, fault tolerance and autopilot. */
+export function addRoleMetrics(registry: MetricRegistry, node: Services, sources: RoleSources): void {
+  const { role, health, directory, relay, autopilot } = node;
+  const memberCountOf = (wanted: "suspended" | undefined) => () => countMembers(sources.status(), role, wanted);
   registry.addGauge(
     "quorate_node_info",
     "Always 1; the labels give this node's zone and its role: voter, suspended, witness, standby or none",
-    fromSources(({ role }) => [[{ role: role.current ?? "none", zone: role.zone ?? "" }, 1]]),
+    () => [[{ role: role.current ?? "none", zone: role.zone ?? "" }, 1]],
     ["role", "zone"],
   );
   registry.addGauge(
     "quorate_node_ready",
     "1 if this node can serve requests, itself or through a voter, otherwise 0",
-    fromSources(({ health }) => Number(health.isServing)),
+    () => Number(health.isServing),
   );
   registry.addGauge(
     "quorate_cluster_voters",
@@ -45,34 +36,30 @@ export function addRoleMetrics(
     "1 from a failover until the suspended voter has returned or is removed, otherwise 0",
     memberCountOf("suspended"),
   );
-  registry.addGauge(
-    "quorate_cluster_standbys",
-    "Registered standbys, as last known to this node",
-    fromSources(({ directory }) => directory.standbys().length),
+  registry.addGauge("quorate_cluster_standbys", "Registered standbys, as last known to this node", () =>
+    sources.status() === undefined ? [] : directory.standbys().length,
   );
-  addHealthMetrics(registry, () => sources?.currentHealth());
+  addHealthMetrics(registry, sources.currentHealth);
   registry.addScrapedCounter(
     "quorate_cluster_failovers_total",
     "Failovers to a single voter that this member has adopted",
-    fromSources(({ failovers }) => failovers()),
+    sources.failovers,
   );
   registry.addScrapedCounter(
     "quorate_relay_requests_total",
     "Client calls that this node relayed to a voter",
-    fromSources(({ relay }) => relay.calls),
+    () => relay.calls,
   );
   registry.addGauge(
     "quorate_autopilot_state",
     "1 on each voter while autopilot is on; the labels give its state and reason",
-    fromSources(({ autopilot: { latest } }) =>
-      latest === undefined ? [] : [[{ state: latest.state, reason: latest.reason }, 1]],
-    ),
+    () => (autopilot.latest ? [[{ state: autopilot.latest.state, reason: autopilot.latest.reason }, 1]] : []),
     ["state", "reason"],
   );
   registry.addScrapedCounter(
     "quorate_autopilot_changes_total",
     "Membership changes that autopilot coordinated on this node; the cause of a replacement after a failure is dead",
-    fromSources(({ autopilot }) => changeSamples(autopilot)),
+    () => changeSamples(autopilot),
     ["cause", "outcome"],
   );
 }
@@ -95,7 +82,7 @@ function addHealthMetrics(registry: MetricRegistry, currentHealth: RoleSources["
   );
 }
 
-function countMembers(status: ReplicaStatus | undefined, { view }: RoleSources["role"], wanted?: "suspended"): number {
+function countMembers(status: ReplicaStatus | undefined, { view }: Services["role"], wanted?: "suspended"): number {
   // A standby has no configuration of its own.
   const configuration = status?.configuration;
   const members = configuration === undefined ? (view?.members ?? []) : membershipOf(configuration).members;
@@ -103,7 +90,7 @@ function countMembers(status: ReplicaStatus | undefined, { view }: RoleSources["
 }
 
 /** While autopilot is on, every series starts at zero: `increase()` would otherwise miss the first change. */
-function changeSamples({ latest, changes }: RoleSources["autopilot"]): readonly Sample[] {
+function changeSamples({ latest, changes }: Services["autopilot"]): readonly Sample[] {
   if (latest === undefined && changes.size === 0) return [];
   return (["dead", "leaving", "grow", "shrink", "spread"] as const).flatMap((cause) =>
     (["done", "failed"] as const).map(

@@ -1,3 +1,5 @@
+import { timerMsMax } from "@quorate/primitives";
+
 // The OpenTelemetry SDK reads the variables of its exporter and resource itself, and leaves the others to the program.
 // Their specification: an empty value is unset, names are case-insensitive, an invalid value is logged and ignored.
 
@@ -57,7 +59,7 @@ export function traceSettingsOf(environment: Environment, warn: (message: string
     batching: {
       scheduledDelayMillis: variables.readInteger("OTEL_BSP_SCHEDULE_DELAY", 0) ?? 5_000,
       // A timeout of 0 means no limit.
-      exportTimeoutMillis: (variables.readInteger("OTEL_BSP_EXPORT_TIMEOUT", 0) ?? 30_000) || integerMax,
+      exportTimeoutMillis: (variables.readInteger("OTEL_BSP_EXPORT_TIMEOUT", 0) ?? 30_000) || timerMsMax,
       maxQueueSize: variables.readInteger("OTEL_BSP_MAX_QUEUE_SIZE", 1) ?? 2_048,
       maxExportBatchSize: variables.readInteger("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", 1) ?? 512,
     },
@@ -67,9 +69,6 @@ export function traceSettingsOf(environment: Environment, warn: (message: string
     },
   };
 }
-
-/** The longest delay that a timer accepts. */
-const integerMax = 2 ** 31 - 1;
 
 /** Each method returns undefined for a variable that is unset, empty or invalid. */
 class Variables {
@@ -97,8 +96,8 @@ class Variables {
   }
 
   readInteger(name: string, min: number): number | undefined {
-    const isValid = (value: number): boolean => Number.isInteger(value) && value >= min && value <= integerMax;
-    return this.#readNumber(name, isValid, `an integer between ${min} and ${integerMax}`);
+    const isValid = (value: number): boolean => Number.isInteger(value) && value >= min && value <= timerMsMax;
+    return this.#readNumber(name, isValid, `an integer between ${min} and ${timerMsMax}`);
   }
 
   readRatio(name: string): number | undefined {

@@ -91,9 +91,12 @@ export const instanceRoutes: readonly Route[] = [
     result: v.object({ instances: arrayOf(listedInstance), next }),
     errors: ["UNKNOWN_MACHINE"],
     operation: instanceOperations.list,
-    input: ({ query: { condition = "", machine = "", after = "", limit = 0 } }) => {
-      return { condition, machine, after, limit };
-    },
+    input: ({ query: { condition = "", machine = "", after = "", limit = 0 } }) => ({
+      condition,
+      machine,
+      after,
+      limit,
+    }),
     output: (page) => ({
       instances: page.instances.map(({ atMs, ...others }) => ({ ...others, at: formatOptionalTime(atMs) })),
       next: page.next || null,
@@ -146,7 +149,6 @@ export const instanceRoutes: readonly Route[] = [
     id: "pauseInstance",
     summary: "Hold the alarms, the outgoing messages and the waiting effects of an instance",
     path: "/v1/instances/:machine/:id/pause",
-    errors: repair.errors,
     operation: instanceOperations.pause,
     input: ({ params }) => params,
   }),

@@ -9,20 +9,42 @@ import {
   readAuthorities,
   readPem,
   untimely,
+  waitForPipes,
 } from "@quorate/client/tls";
 import type { Clock } from "@quorate/replica";
 import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../../base/log.ts";
 import { type CertificateInFile, certificatesInUse } from "./chain.ts";
-import type { Identities, Identity } from "./identities.ts";
+import {
+  type Identities,
+  type Identity,
+  type TlsRoleSettings,
+  type TlsSettings,
+  effectiveClientSettings,
+  effectivePeerSettings,
+} from "./settings.ts";
 import { PeerAdmission } from "./peer-admission.ts";
-import { type TlsRoleSettings, type TlsSettings, effectiveClientSettings, effectivePeerSettings } from "./settings.ts";
 import { authorityExpiresSoon, expiresSoon } from "./expiry.ts";
 
 const fileFlags = { certFile: "cert-file", keyFile: "key-file", trustedCaFile: "trusted-ca-file" } as const;
 
 /** How often the files are checked for changes. */
 const pollMs = 1_000;
+
+/** Loads the certificates, and generates one for `--auto-tls`. Rejects with a TlsError for invalid files. */
+export async function openCertificates(
+  { name, tls }: { readonly name: string; readonly tls: TlsSettings },
+  log: Logger,
+): Promise<Certificates> {
+  await waitForPipes([tls.clients, tls.peers].flatMap((side) => [side.certFile, side.keyFile, side.trustedCaFile]));
+  let made: Pair | undefined;
+  if (tls.clients.auto || tls.peers.auto) {
+    // Loaded lazily, because generating a certificate needs a large library.
+    const { createSelfSignedCertificate } = await import("./certificate-authority.ts");
+    made = await createSelfSignedCertificate(name);
+  }
+  return new Certificates(tls, made, log);
+}
 
 /** A node's current certificates, reloaded when their files change. */
 export class Certificates {

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { certificatesIn, lacksUsage, named } from "@quorate/client/tls";
-import type { Identities } from "./identities.ts";
+import type { Identities } from "./settings.ts";
 
 /** A certificate and the file that it was read from. */
 export interface CertificateInFile {

@@ -12,7 +12,7 @@ import { afterAll, beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { Certificates } from "./certificates.ts";
 import { createPeerEncrypter } from "./dial.ts";
-import { terminateTls } from "./http2-listener.ts";
+import { terminateTls } from "./client-verification.ts";
 import { writeCertificates } from "./issuing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-door-"));

@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
-import { type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
+import { type Server, type TLSSocket, type TlsOptions, createSecureContext, createServer } from "node:tls";
 import { trustIntermediates } from "@quorate/client/tls";
 import { messageOf } from "@quorate/primitives";
 import { isolateErrors } from "../isolate.ts";
@@ -17,7 +17,7 @@ import type { Certificates } from "./certificates.ts";
 import { explainHandshakeFailure } from "./handshake-failures.ts";
 import { dispatchByFirstByte, rejectWithHttp400 } from "./first-byte.ts";
 import { peerServerName } from "./names.ts";
-import { RejectionLog } from "./rejection-log.ts";
+import { type LogRejection, createRejectionLog } from "./rejection-log.ts";
 
 /** How long a handshake may take. */
 const handshakeMs = 10_000;
@@ -49,13 +49,13 @@ function verifyCaller(socket: TLSSocket, { now, settings }: Certificates): Rejec
 function admitCaller(
   socket: TLSSocket,
   { certificates, log }: ClientVerifierOptions,
-  rejections: RejectionLog,
+  logRejection: LogRejection,
   proceed: (socket: TLSSocket) => void,
 ): void {
   const from = socket.remoteAddress;
   const conclude = (rejection: Rejection): void => {
     if (rejection !== undefined) {
-      rejections.report(from, rejection);
+      logRejection(from, rejection);
       socket.destroy();
     } else if (!socket.destroyed) isolateErrors(log, proceed)(socket);
   };
@@ -72,7 +72,7 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
   const requiresCertificate = certificates.settings.clients.certAuth;
   const { clients: first, peers: firstPeers } = certificates.now;
   const requestsPeerCertificates = takesPeers && firstPeers.authorities !== undefined;
-  const rejections = new RejectionLog(log);
+  const logRejection = createRejectionLog(log);
   /**
    * Certificates are recorded during the handshake, because a rejected socket is closed before the error is reported.
    */
@@ -108,17 +108,14 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
       trustIntermediates(server, first.server);
       if (certificates.admission !== undefined) recordChains(server, log);
       const rejectPlaintext = (socket: Socket): void => {
-        rejections.report(
-          socket.remoteAddress,
-          "the client sent plaintext to a TLS port; use https:// instead of http://",
-        );
+        logRejection(socket.remoteAddress, "the client sent plaintext to a TLS port; use https:// instead of http://");
         rejectWithHttp400(socket);
       };
       interceptEvent<Socket>(server, "connection", log, (socket, proceed) =>
         dispatchByFirstByte(socket, log, { secure: proceed, plain: rejectPlaintext }),
       );
       interceptEvent<TLSSocket>(server, "secureConnection", log, (socket, proceed) =>
-        admitCaller(socket, given, rejections, proceed),
+        admitCaller(socket, given, logRejection, proceed),
       );
       // The HTTP server's own listener would send a response before the handshake has finished.
       server.removeAllListeners("tlsClientError");
@@ -128,7 +125,7 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
         const failed = { code: error.code, problem: authorizationError?.toString(), certificate };
         const { clients, peers: others } = certificates.now;
         const why = explainHandshakeFailure(failed, isPeer(socket) ? others : clients);
-        if (why !== undefined) rejections.report(from ?? socket.remoteAddress, why);
+        if (why !== undefined) logRejection(from ?? socket.remoteAddress, why);
       };
       server.on("tlsClientError", (error, socket) =>
         isolateErrors(log, () => logHandshakeError(error, socket))(socket),
@@ -140,6 +137,18 @@ export function createClientVerifier(given: ClientVerifierOptions): ClientVerifi
       });
     },
   };
+}
+
+/** Terminates TLS for HTTP/2, and passes verified connections on. */
+export function terminateTls(
+  certificates: Certificates,
+  log: Logger,
+  onVerified: (socket: TLSSocket, isNode: boolean) => void,
+): (socket: Socket) => void {
+  const verifier = createClientVerifier({ certificates, log, protocols: ["h2"], takesPeers: true });
+  const server = createServer(verifier.options, (socket) => onVerified(socket, isPeer(socket)));
+  verifier.guard(server);
+  return (socket) => void server.emit("connection", socket);
 }
 
 /** Whether the caller connected with the peer server name. */

@@ -8,7 +8,7 @@ import { createTestNodes } from "../../embedded/cluster.test-support.ts";
 import type { OpenTls } from "../../embedded/tls.ts";
 import { tlsSettingsFromFlags } from "../../start/settings/tls.ts";
 import { Certificates } from "./certificates.ts";
-import { terminateTls } from "./http2-listener.ts";
+import { terminateTls } from "./client-verification.ts";
 import { type TestCertificate, createTestPki } from "./pki.test-support.ts";
 import { connectClient } from "../../integration/client.test-support.ts";
 

@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { named, refusal } from "@quorate/client/tls";
-import type { Identity } from "./identities.ts";
+import type { Identity } from "./settings.ts";
 
 /** The details of a failed handshake. */
 export interface HandshakeFailure {

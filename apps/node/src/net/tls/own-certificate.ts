@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { checkServerIdentity } from "node:tls";
 import { hostsOf, named } from "@quorate/client/tls";
-import type { Identity } from "./identities.ts";
+import type { Identity } from "./settings.ts";
 import { findMissingUsage, isTrusted } from "./chain.ts";
 
 /**

@@ -10,7 +10,7 @@ import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Certificates } from "./certificates.ts";
 import { createPeerEncrypter, proxyEncryption } from "./dial.ts";
-import { terminateTls } from "./http2-listener.ts";
+import { terminateTls } from "./client-verification.ts";
 import { type CertificateRequest, createTestPki, revoke } from "./pki.test-support.ts";
 import type { PeerAdmissionSettings } from "./settings.ts";
 

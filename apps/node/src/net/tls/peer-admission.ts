@@ -7,11 +7,10 @@ import type { Logger } from "../../base/log.ts";
 import { tryOrUndefined } from "../../base/try.ts";
 import { AddressCheck } from "./address-check.ts";
 import { type AuthorityRelation, compareAuthorities, parseCertificates, withTrustedIssuers } from "./chain.ts";
-import type { Identity } from "./identities.ts";
+import type { Identity, PeerAdmissionSettings } from "./settings.ts";
 import { peerServerName } from "./names.ts";
 import { RevocationFile } from "./revocation-file.ts";
 import { revocationIdOf } from "./revocation-list.ts";
-import type { PeerAdmissionSettings } from "./settings.ts";
 import { type Rejection, presentedChainOf } from "./verify-caller.ts";
 
 const dialedPeersMax = 256;

@@ -6,21 +6,16 @@ const repeatIntervalMs = 60_000;
 /** The maximum number of (host, cause) pairs that are tracked. */
 const entriesMax = 1_000;
 
-/** Logs rejected connections, at most once a minute for each host and cause. */
-export class RejectionLog {
-  readonly #log: Logger;
-  readonly #loggedAt = new BoundedMap<string, number>(entriesMax);
+export type LogRejection = (from: string | undefined, why: string) => void;
 
-  constructor(log: Logger) {
-    this.#log = log;
-  }
-
-  report(from: string | undefined, why: string): void {
+/** Returns a function that logs rejected connections, at most once a minute for each host and cause. */
+export function createRejectionLog(log: Logger): LogRejection {
+  const loggedAt = new BoundedMap<string, number>(entriesMax);
+  return (from, why) => {
     const now = performance.now();
-    const host = from?.replace(/:\d+$/, "");
-    const key = `${host} ${why}`;
-    if (now - (this.#loggedAt.get(key) ?? Number.NEGATIVE_INFINITY) < repeatIntervalMs) return;
-    this.#loggedAt.set(key, now);
-    this.#log.warn({ from }, `rejected a connection: ${why}`);
-  }
+    const key = `${from?.replace(/:\d+$/, "")} ${why}`;
+    if (now - (loggedAt.get(key) ?? Number.NEGATIVE_INFINITY) < repeatIntervalMs) return;
+    loggedAt.set(key, now);
+    log.warn({ from }, `rejected a connection: ${why}`);
+  };
 }

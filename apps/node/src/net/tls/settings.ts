@@ -1,3 +1,6 @@
+import type { SecureContextOptions } from "node:tls";
+import type { Credentials, Pem } from "@quorate/client/tls";
+
 /** The TLS flags for one kind of caller: clients or peers. */
 export interface TlsRoleSettings {
   /** Paths of a certificate and its key. */
@@ -39,6 +42,21 @@ export interface PeerAdmissionSettings {
    * about a node that presents the certificate that this node has verified at a peer's URL.
    */
   readonly addressCheck?: "all" | "except-members" | "off" | undefined;
+}
+
+/** The TLS configuration for either clients or peers. */
+export interface Identity {
+  readonly credentials: Credentials;
+  /** The CAs that verify the callers' certificates; undefined if they are not verified. */
+  readonly authorities: Pem | undefined;
+  /** The certificate, key and CAs as options for a TLS server. */
+  readonly server: SecureContextOptions;
+}
+
+/** The node's TLS configuration for clients and for other nodes. */
+export interface Identities {
+  readonly clients: Identity;
+  readonly peers: Identity;
 }
 
 /** Whether there is a certificate to listen with. */

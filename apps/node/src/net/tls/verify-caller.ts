@@ -4,7 +4,7 @@ import { commonNamesOf, named, refusal } from "@quorate/client/tls";
 import { checkServerUsage } from "@quorate/transport-grpc/internal";
 import type { Logger } from "../../base/log.ts";
 import { isolateErrors } from "../isolate.ts";
-import type { Identity } from "./identities.ts";
+import type { Identity } from "./settings.ts";
 
 /** The reason why a caller is rejected after the TLS handshake, for the log; undefined if it is accepted. */
 export type Rejection = string | undefined;

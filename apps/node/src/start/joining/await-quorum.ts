@@ -1,22 +1,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { StatusResponseReceived } from "@quorate/protos/contract";
 import type { Services } from "@quorate/services/internal";
 import { damagedStoreMetadata } from "../../diagnostics/recovery-advice.ts";
 import { retryWithBackoff } from "./backoff.ts";
-import { PeerRequestError } from "./peer-client.ts";
+import { type Caller, PeerClient, PeerRequestError } from "./peer-client.ts";
 import { damageFile } from "../metadata-files.ts";
 import { readMemberToken } from "../security/member-token.ts";
 import type { StartOptions } from "../settings/options.ts";
 
 const retryMaxMs = 2_000;
-
-/** The requests to the other members. */
-interface Peers {
-  readonly signal: AbortSignal;
-  /** Makes a node read from a quorum, and returns its status with the result. */
-  readonly checkHealth: (url: string, token: string | undefined) => Promise<StatusResponseReceived>;
-}
 
 /**
  * If a damaged store is about to be moved aside, waits until the other members have a quorum without it (R29). Several
@@ -25,7 +17,7 @@ interface Peers {
 export async function awaitQuorumOfOthers(
   { dataDirectory, name, token: givenToken }: Pick<StartOptions, "dataDirectory" | "name" | "token">,
   node: Pick<Services, "log" | "explainNotReady">,
-  { signal, checkHealth }: Peers,
+  caller: Caller,
 ): Promise<void> {
   const damage = await damageFile.read(dataDirectory);
   // An interrupted move must finish, because neither part of the files is a store.
@@ -38,8 +30,8 @@ export async function awaitQuorumOfOthers(
   const token = (await readMemberToken(dataDirectory)) ?? givenToken;
   const logProblem = (problem: string): void =>
     node.log.warn({ problem }, `${waiting}. If they cannot get one, \`quorate doctor\` shows how to rescue the data`);
-  await retryWithBackoff(retryMaxMs, signal, logProblem, async (report) => {
-    const obstacles = await Promise.all(others.map((url) => findObstacle(checkHealth(url, token), cluster)));
+  await retryWithBackoff(retryMaxMs, caller.signal, logProblem, async (report) => {
+    const obstacles = await Promise.all(others.map((url) => findObstacle(new PeerClient(url, caller, token), cluster)));
     if (obstacles.includes(undefined)) return true;
     report(obstacles.join("; "));
     return false;
@@ -48,9 +40,9 @@ export async function awaitQuorumOfOthers(
 }
 
 /** Resolves with undefined if the peer has just read from a quorum of this cluster. */
-async function findObstacle(status: Promise<StatusResponseReceived>, cluster: string): Promise<string | undefined> {
+async function findObstacle(peer: PeerClient, cluster: string): Promise<string | undefined> {
   try {
-    const { header, health } = await status;
+    const { header, health } = await peer.checkHealth();
     if (health?.notReadyReason) return health.notReadyMessage;
     return header?.clusterId === cluster ? undefined : `a peer belongs to cluster ${header?.clusterId}, not ${cluster}`;
   } catch (error) {

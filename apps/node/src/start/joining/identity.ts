@@ -1,16 +1,36 @@
 import { shellQuote } from "@quorate/primitives";
 import type { MemberListResponseReceived, MemberReceived } from "@quorate/protos/contract";
+import type { Replica } from "@quorate/replica";
 import { ExitCode } from "../../base/exit-code.ts";
 import { formatSizeBytes, formatUrl } from "@quorate/services/values";
 import { type StartOptions, readOptions } from "../settings/options.ts";
 import { tlsArguments } from "../settings/tls.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
+import type { Logger } from "../../base/log.ts";
+import type { Caller } from "./peer-client.ts";
 
 /** The identity of this node in a cluster. */
 export interface NodeIdentity {
   readonly name: string;
   readonly store: string;
   readonly address: string;
+}
+
+/** The parts of the running node that bootstrap uses. */
+export interface Bootstrap extends Caller {
+  readonly replica: Replica;
+  /** The options, with the ports that were actually bound. */
+  readonly options: StartOptions;
+  /** The advertised URL of this node. */
+  readonly address: string;
+  /** Aborted when the node stops. */
+  readonly signal: AbortSignal;
+  readonly log: Logger;
+}
+
+/** The current identity of this node. Call it for each attempt: an aborted change gives the node a new store. */
+export function nodeIdentityOf({ replica, options, address }: Bootstrap): NodeIdentity {
+  return { name: options.name, store: replica.status().store, address };
 }
 
 /** This node's status in a member list. */

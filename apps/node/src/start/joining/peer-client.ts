@@ -65,17 +65,13 @@ export class PeerClient {
     return this.#callUnary(Cluster.MemberList);
   }
 
-  async identify(): Promise<{ storeId: string; member: string; level: number; stage: string }> {
-    const { storeId, header, level, stage } = await this.#callUnary(Maintenance.Status);
-    return { storeId, member: header?.member ?? "", level: Number(level), stage };
+  status(): Promise<StatusResponseReceived> {
+    return this.#callUnary(Maintenance.Status);
   }
 
   /** Makes the node read from a quorum, and returns its status with the result. */
-  async checkHealth(): Promise<StatusResponseReceived> {
-    let status: StatusResponseReceived | undefined;
-    await this.#call(Maintenance.Status, { checkHealth: true }, (received) => (status = received), 3 * timeoutMs);
-    if (status === undefined) throw new PeerRequestError(undefined, `${this.#url} returned no response`);
-    return status;
+  checkHealth(): Promise<StatusResponseReceived> {
+    return this.#callUnary(Maintenance.Status, { checkHealth: true }, 3 * timeoutMs);
   }
 
   addMember(name: string, peerUrl: string, onProgress: OnProgress, role?: "witness"): Promise<void> {
@@ -94,9 +90,13 @@ export class PeerClient {
     return this.#call(Cluster.Reconfigure, { members, options: { expectedEpoch } }, () => undefined);
   }
 
-  async #callUnary<Response>(method: Method<object, Response>): Promise<Response> {
+  async #callUnary<Response>(
+    method: Method<object, Response>,
+    request: object = {},
+    limitMs = timeoutMs,
+  ): Promise<Response> {
     let response: Response | undefined;
-    await this.#call(method, {}, (received) => (response = received), timeoutMs);
+    await this.#call(method, request, (received) => (response = received), limitMs);
     if (response === undefined) throw new PeerRequestError(undefined, `${this.#url} returned no response`);
     return response;
   }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it, vi } from "vitest";
 import { readOptions } from "../settings/options.ts";
-import type { Bootstrap } from "./context.ts";
+import type { Bootstrap } from "./identity.ts";
 import { maintainPeerUrl } from "./peer-url-update.ts";
 
 vi.mock("node:timers/promises", () => ({ setTimeout: vi.fn<typeof sleep>() }));

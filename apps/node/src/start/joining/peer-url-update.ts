@@ -5,13 +5,12 @@ import { OperationError, type Replica } from "@quorate/replica";
 import { type Occupants, locateMembers, planAddressUpdate } from "@quorate/replica/internal";
 import { formatUrl, isSameUrl } from "@quorate/services/values";
 import { readMemberToken } from "../security/member-token.ts";
-import { listingStatusOf } from "./identity.ts";
+import { type Bootstrap, listingStatusOf, nodeIdentityOf } from "./identity.ts";
 import { type ListedUrl, type Locator, followMovedMembers } from "./moved-members.ts";
 import { PeerRequestError, PeerClient, fetchMembers } from "./peer-client.ts";
 import { replicaLimits } from "../settings/limits.ts";
 import { type BootstrapMode, initialClusterUrlOf } from "../settings/bootstrap-mode.ts";
 import { retryWithBackoff } from "./backoff.ts";
-import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
 const retryMaxMs = 5_000;
 /** The timeout of the change in a single-member cluster, which waits for no peer. */

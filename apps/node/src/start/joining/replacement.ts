@@ -1,13 +1,12 @@
 import { ExitCode } from "../../base/exit-code.ts";
 import { readMemberToken } from "../security/member-token.ts";
-import { listingStatusOf, storeMismatchError } from "./identity.ts";
+import { type Bootstrap, listingStatusOf, nodeIdentityOf, storeMismatchError } from "./identity.ts";
 import { PeerRequestError, PeerClient, createProgressLogger } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Membership } from "../metadata-files.ts";
 import { recordReplacementId } from "../recovery/recovery.ts";
 import { retryWithBackoff } from "./backoff.ts";
-import { type Bootstrap, nodeIdentityOf } from "./context.ts";
 
 const retryMaxMs = 5_000;
 

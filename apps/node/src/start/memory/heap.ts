@@ -2,7 +2,6 @@ import { setFlagsFromString } from "node:v8";
 import { givenFlags } from "../../base/heap-limit.ts";
 import { computeMemoryBudget } from "../../base/memory-budget.ts";
 import { processMemoryBytes } from "../../base/memory-limit.ts";
-import { allocatorSettings } from "./allocator.ts";
 import { hasInheritedDescriptors } from "./inherited-descriptors.ts";
 import { canReplaceProcess, replaceProcess } from "./replace-process.ts";
 
@@ -16,6 +15,8 @@ const mediumMebibytes = 2048;
 const oldMebibytesMin = 96;
 /** With at least this much memory, V8's default limit for the old generation leaves enough memory outside the heap. */
 const largeMebibytes = 4096;
+/** With more memory than this, the memory that the allocator retains is harmless. */
+const untunedAllocatorMebibytes = 4096;
 
 const collectorFlags = [
   // After a burst, V8 would allocate short-lived objects in the old generation, where they keep their references alive.
@@ -105,4 +106,21 @@ export function heapFlags(memory: number, userFlags: string, profileOf: ProfileO
 function findMissingSettings(profileOf: ProfileOf) {
   const memory = processMemoryBytes();
   return { flags: heapFlags(memory, givenFlags(), profileOf), variables: allocatorSettings(memory, process.env) };
+}
+
+/**
+ * Environment variables that tune glibc's allocator when memory is small. After the first large block is freed, glibc
+ * serves such blocks from per-thread arenas that it rarely trims: a few hundred 900 KB values leave 230 MB unused. A
+ * fixed threshold returns each large block to the kernel when it is freed. Other C libraries do that anyway, and ignore
+ * these variables.
+ */
+function allocatorSettings(memory: number, environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
+  const tunables = environment["GLIBC_TUNABLES"] ?? "";
+  const isSetByUser = environment["MALLOC_MMAP_THRESHOLD_"] !== undefined || /malloc\.mmap_threshold/.test(tunables);
+  if (memory >= untunedAllocatorMebibytes * mebibyte || isSetByUser) return {};
+  return {
+    MALLOC_MMAP_THRESHOLD_: String(mebibyte / 8),
+    // Otherwise the heap would grow and shrink every few small allocations.
+    MALLOC_TRIM_THRESHOLD_: environment["MALLOC_TRIM_THRESHOLD_"] ?? String(4 * mebibyte),
+  };
 }

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { pino } from "pino";
 import { MachineProcess } from "../../sandbox/machine-process.ts";
 import { emptyImage } from "../../sandbox/code-image.ts";
-import { restartProcess } from "./start-again.ts";
+import { restartProcess } from "../daemon.ts";
 
 // This script starts two machine processes, re-executes itself, and prints the number of its child processes before and
 // after.

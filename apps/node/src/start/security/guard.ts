@@ -1,5 +1,5 @@
 import type { Access } from "@quorate/services/internal";
-import { type NodeUrl, formatUrl, isLoopback } from "@quorate/services/values";
+import { type NodeUrl, formatUrl, isLoopback, parseListenUrl } from "@quorate/services/values";
 import { hasPeerCa } from "../../net/tls/settings.ts";
 import { memberFile, standbyFile } from "../metadata-files.ts";
 import type { StartOptions } from "../settings/options.ts";
@@ -64,4 +64,14 @@ async function expectsAuthentication({ dataDirectory, bootstrapMode, token, rest
   if (((await memberFile.read(dataDirectory)) ?? (await standbyFile.read(dataDirectory))) !== undefined) return false;
   const { kind } = bootstrapMode;
   return restore !== undefined || kind === "wait-to-join" || (kind === "join" && token !== undefined);
+}
+
+/** Returns a flag that admits callers from other hosts, through a proxy, or from web sites; undefined if there is none. */
+export function findExposingFlag(options: StartOptions): string | undefined {
+  const { listen, listenHttp, advertiseUrl, allowedHosts, corsOrigins } = options;
+  if (!isLoopback(listen)) return "--listen-url";
+  if (listenHttp !== undefined && !isLoopback(listenHttp)) return "--listen-http-url";
+  if (advertiseUrl !== undefined && !isLoopback(parseListenUrl(advertiseUrl))) return "--advertise-url";
+  if (allowedHosts.length > 0) return "--allowed-hosts";
+  return corsOrigins.length > 0 ? "--cors" : undefined;
 }

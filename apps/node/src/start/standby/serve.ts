@@ -4,7 +4,7 @@ import type { ServiceError, Services } from "@quorate/services/internal";
 import { BoundedMap } from "@quorate/primitives";
 import { ExitCode } from "../../base/exit-code.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
-import type { Bootstrap } from "../joining/context.ts";
+import type { Bootstrap } from "../joining/identity.ts";
 import { type StandbyRegistration, standbyFile } from "../metadata-files.ts";
 import { saveMemberToken } from "../security/member-token.ts";
 
