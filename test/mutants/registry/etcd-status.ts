@@ -38,7 +38,7 @@ export const etcdStatus: readonly Mutant[] = [
     name: "etcd-member-list-cached",
     rule: "E12",
     breaks: "a linearizable member list comes from the cache",
-    rewrites: [{ file: `${source}/cluster.ts`, from: "isLinearizable ?", to: "false ?" }],
+    rewrites: [{ file: `${source}/cluster.ts`, from: "linearizable ?", to: "false ?" }],
     killer: byTest(quorumTests, "linearizable member list"),
   },
   {

@@ -28,38 +28,35 @@ const standaloneFlag = /^(endpoints|no-discovery|cacert|cert|key|token|insecure-
 
 /** The options that only a member has. */
 export function memberOptions(): readonly Option[] {
-  return [
-    new Option("--data-dir <directory>", "run a member that stores its data here (default: NAME.etcd)"),
-    new Option("--config-file <file>", "etcd's YAML configuration, which replaces flags and ETCD_* variables"),
-    new Option("--listen-peer-urls <url>", "URL for members and `quorate` (default: http://localhost:2380)").argParser(
-      parseUrls,
-    ),
-    new Option("--initial-advertise-peer-urls <url>", "URL at which the other members reach this one"),
-    new Option("--initial-cluster <members>", "NAME=URL,… of all members, for the first start (default: this member)"),
-    new Option("--initial-cluster-state <state>", "form a cluster, or join one (default: new)").choices([
-      "new",
-      "existing",
-    ]),
-    new Option("--force-new-cluster [bool]", "after the loss of a quorum, continue as the only member").argParser(
-      parseBoolean,
-    ),
-    new Option("--witness [bool]", "break ties between two members; store no data, serve no clients").argParser(
-      parseBoolean,
-    ),
-    new Option("--zone <name>", "failure domain of this member, which `quorate doctor` checks"),
-    new Option("--failover-timeout <duration>", "with a witness, when to fail over (default: 1s)").argParser(
-      parseFailoverTimeout,
-    ),
-    new Option("--listen-client-http-urls <urls>", "additional client URLs").argParser(parseUrls),
-    new Option("--peer-client-cert-auth [bool]", "implied by --peer-trusted-ca-file").argParser(parseBoolean),
-    new Option("--peer-cert-allowed-cn <names>", "common names that peer certificates may have").argParser(parseList),
-    new Option("--peer-crl-file <file>", "reject the peer certificates in this revocation list"),
-    new Option(
+  const { options } = new Command()
+    .option("--data-dir <directory>", "run a member that stores its data here (default: NAME.etcd)")
+    .option("--config-file <file>", "etcd's YAML configuration, which replaces flags and ETCD_* variables")
+    .option("--listen-peer-urls <url>", "URL for members and `quorate` (default: http://localhost:2380)", parseUrls)
+    .option("--initial-advertise-peer-urls <url>", "URL at which the other members reach this one")
+    .option("--initial-cluster <members>", "NAME=URL,… of all members, for the first start (default: this member)")
+    .addOption(
+      new Option("--initial-cluster-state <state>", "form a cluster, or join one (default: new)").choices([
+        "new",
+        "existing",
+      ]),
+    )
+    .option("--force-new-cluster [bool]", "after the loss of a quorum, continue as the only member", parseBoolean)
+    .option("--witness [bool]", "break ties between two members; store no data, serve no clients", parseBoolean)
+    .option("--zone <name>", "failure domain of this member, which `quorate doctor` checks")
+    .option("--failover-timeout <duration>", "with a witness, when to fail over (default: 1s)", parseFailoverTimeout)
+    .option("--listen-client-http-urls <urls>", "additional client URLs", parseUrls)
+    .option("--peer-client-cert-auth [bool]", "implied by --peer-trusted-ca-file", parseBoolean)
+    .option("--peer-cert-allowed-cn <names>", "common names that peer certificates may have", parseList)
+    .option("--peer-crl-file <file>", "reject the peer certificates in this revocation list")
+    .option(
       "--peer-skip-client-san-verification [bool]",
       "admit peers from addresses that their certificates lack",
-    ).argParser(parseBoolean),
-    new Option("--peer-auto-tls [bool]", "encrypt peer traffic without authentication").argParser(parseBoolean),
-  ].map((option) => option.helpGroup("A member, which also accepts etcd's other flags and ETCD_* variables:"));
+      parseBoolean,
+    )
+    .option("--peer-auto-tls [bool]", "encrypt peer traffic without authentication", parseBoolean);
+  return options.map((option) =>
+    option.helpGroup("A member, which also accepts etcd's other flags and ETCD_* variables:"),
+  );
 }
 
 /** Reads a member's configuration, with etcd's defaults. Throws a `UsageError`. */

@@ -112,11 +112,7 @@ function peerTlsOf(flags: MemberFlags, listenUrl: string): NodeSettings["tls"] {
 }
 
 function peerAdmissionOf(flags: MemberFlags): NonNullable<NodeSettings["tls"]>["peerAdmission"] {
-  const {
-    peerCrlFile: crlFile,
-    clientCrlFile,
-    trustedCaFile: clientCaFile,
-    peerSkipClientSanVerification: skips,
-  } = flags;
+  const { peerCrlFile: crlFile, clientCrlFile, trustedCaFile: clientCaFile } = flags;
+  const skips = flags.peerSkipClientSanVerification;
   return { crlFile, clientCrlFile, clientCaFile, ...(skips !== undefined && { addressCheck: skips ? "off" : "all" }) };
 }

@@ -1,9 +1,9 @@
 import { limitWorkerMemory, processMemoryBytes } from "@quorate/node/memory";
 import { shellQuote, toError } from "@quorate/primitives";
+import { requireStoreOfSnapshot } from "../member/data-directory.ts";
 import { NodeThread } from "../member/node-thread.ts";
 import type { NodeLog } from "../member/open-node.ts";
 import { type NodeSettings, StartRefusal } from "../member/settings.ts";
-import { requireStoreOfSnapshot } from "../member/staged-store.ts";
 import { discardStaged, readStagedSettings } from "../snapshot/staging.ts";
 import { rejectIf } from "./flag-values.ts";
 import { Lifetime } from "./lifetime.ts";

@@ -5,11 +5,12 @@ import { durationMs } from "@quorate/primitives";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Compaction, Loss } from "../gateway/api.ts";
 import type { CertificateFiles } from "../server/certificates.ts";
+import type { TlsPolicyFlags } from "../server/tls-policy.ts";
 import { type ClusterFlags, addClusterFlags } from "./cluster-flags.ts";
 import { UsageError, integerBetween, parseBoolean, parseList, parseUrls, rejectIf } from "./flag-values.ts";
 
 /** The flags of a gateway. */
-export interface ServeFlags extends ClusterFlags {
+export interface ServeFlags extends ClusterFlags, TlsPolicyFlags {
   readonly name: string;
   readonly listenClientUrls: readonly string[];
   readonly advertiseClientUrls?: readonly string[];
@@ -34,10 +35,6 @@ export interface ServeFlags extends ClusterFlags {
   readonly clientCertFile?: string;
   readonly clientKeyFile?: string;
   readonly clientCrlFile?: string;
-  readonly clientCertAllowedHostname?: readonly string[];
-  readonly cipherSuites?: readonly string[];
-  readonly tlsMinVersion?: string;
-  readonly tlsMaxVersion?: string;
   readonly authTokenTtl?: number;
   readonly logLevel: LogLevel | "panic";
 }

@@ -1,6 +1,7 @@
 import { MetricRegistry, encodeGatewayReport } from "@quorate/node/internal";
 import { waitForPipes } from "@quorate/client/tls";
 import { ampleMemoryBytes, checkHeapSettings, collectUnusedBuffers, processMemoryBytes } from "@quorate/node/memory";
+import { mapConcurrently } from "@quorate/primitives";
 import type { Logger } from "pino";
 import { collectDefaultMetrics } from "prom-client";
 import type { Gateway, GatewayOptions } from "../gateway/api.ts";
@@ -9,7 +10,6 @@ import { openGateway } from "../gateway/gateway.ts";
 import { RecoveryRefusal } from "../gateway/recovery.ts";
 import { StartRefusal } from "../member/settings.ts";
 import { loadCertificates } from "../server/certificates.ts";
-import type { Listener } from "../server/listener.ts";
 import { PeerTunnels } from "../server/peers.ts";
 import { Server } from "../server/server.ts";
 import { parseTlsPolicy } from "../server/tls-policy.ts";
@@ -63,11 +63,9 @@ export async function runGateway(
 ): Promise<void> {
   const { namespace, maxRequestBytes, maxTxnOps } = flags;
   const { log, signal } = lifetime;
-  const [settings, tlsPolicy, registry] = [
-    gatewaySettingsOf(flags, budget),
-    parseTlsPolicy(flags),
-    new MetricRegistry(),
-  ];
+  const settings = gatewaySettingsOf(flags, budget);
+  const tlsPolicy = parseTlsPolicy(flags);
+  const registry = new MetricRegistry();
   const failures = new TaskFailures(log, registry);
   watchMemory(budget, log);
   if (settings.quotaBytes !== undefined) checkQuota(budget, settings.quotaBytes, log);
@@ -82,8 +80,8 @@ export async function runGateway(
   const server = new Server({ ...tls, maxRequestBytes, maxTxnOps, registry, nodeMetrics, log, limits: budget });
   const peers = new PeerTunnels(loadCertificates(files.peer, log), plaintextUrl === undefined, tlsPolicy);
   try {
-    const urls = await listenInOrder(server.clients, flags.listenClientUrls);
-    const metricsUrls = await listenInOrder(server.monitoring, flags.listenMetricsUrls ?? []);
+    const urls = await mapConcurrently(flags.listenClientUrls, 1, (url) => server.clients.listen(url));
+    const metricsUrls = await mapConcurrently(flags.listenMetricsUrls ?? [], 1, (url) => server.monitoring.listen(url));
     const clientUrls = flags.advertiseClientUrls ?? urls;
     backend = await openBackend();
     log.info({ urls, metricsUrls, namespace }, "loading the namespace");
@@ -140,12 +138,6 @@ function gatewaySettingsOf(flags: ServeFlags, budget: MemoryBudget) {
     progressIntervalMs: flags.watchProgressNotifyInterval ?? flags.experimentalWatchProgressNotifyInterval,
     tokenTtlMs: authTokenTtl ? authTokenTtl * 1_000 : undefined,
   } satisfies Partial<GatewayOptions>;
-}
-
-async function listenInOrder(listener: Listener, urls: readonly string[]): Promise<readonly string[]> {
-  const bound: string[] = [];
-  for (const url of urls) bound.push(await listener.listen(url));
-  return bound;
 }
 
 /** Schedules garbage collection if memory is small, and warns if it is too small. */

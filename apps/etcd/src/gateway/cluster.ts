@@ -1,5 +1,5 @@
 import { EtcdError } from "../wire/errors.ts";
-import type { Member, MemberListRequest } from "../wire/messages.ts";
+import type { Member } from "../wire/messages.ts";
 import type { CallContext, Calls, Membership } from "./api.ts";
 import type { Access } from "./auth/access.ts";
 import type { Members } from "./members.ts";
@@ -24,10 +24,8 @@ export function clusterCalls(
   };
   return {
     // Patroni reads the list before it authenticates.
-    async memberList(request) {
-      const isLinearizable = (request as MemberListRequest | undefined)?.linearizable === true;
-      return respond(await (isLinearizable ? members.listLatest() : members.list()));
-    },
+    memberList: async ({ linearizable }) => respond(await (linearizable ? members.listLatest() : members.list())),
+
     async memberRemove({ id }, context) {
       await access.requireRoot(context);
       if (id === replica.memberId && members.membership === undefined)

@@ -1,5 +1,5 @@
 import { isEtcdError } from "../wire/errors.ts";
-import type { CompactionResponse } from "../wire/messages.ts";
+import type { Response } from "../wire/messages.ts";
 import type { Compaction } from "./api.ts";
 import type { Replica } from "./replica.ts";
 
@@ -14,7 +14,7 @@ const revisionIntervalMs = 300_000;
 const changesPerStep = 8_192;
 
 /** Compacts a long history with several commands, because every gateway applies a command without a pause. */
-export async function compactInSteps(replica: Replica, revision: number): Promise<CompactionResponse> {
+export async function compactInSteps(replica: Replica, revision: number): Promise<Response> {
   // A request for a future revision must change nothing.
   while (revision <= replica.store.revision) {
     const { store } = replica;

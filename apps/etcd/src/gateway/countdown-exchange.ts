@@ -1,10 +1,7 @@
 import { withTimeout } from "@quorate/primitives";
 import type { PeerTransport } from "../log/api.ts";
-import { isSameSecret } from "../log/secrets.ts";
 import { timers } from "../log/timing.ts";
-import type { Store } from "../store/store.ts";
-import { asBuffer, parseCodecs } from "../wire/codec.ts";
-import { sign } from "./auth/tokens.ts";
+import { parseCodecs } from "../wire/codec.ts";
 
 /** The time that one gateway has left for a lease since the renewal at a log position. */
 export interface Countdown {
@@ -20,17 +17,6 @@ message Countdowns { repeated Countdown countdowns = 1; }`)<{ countdowns: readon
 const timeoutMs = 1_000;
 /** Keeps a response within the size limit of a peer message. */
 const countdownsMax = 500_000;
-
-/** The peer request for the countdowns of a namespace. Clients cannot sign it (E8). */
-export function countdownsRequest(store: Store, namespace: string): Buffer {
-  const text = `countdowns ${store.clusterId} ${namespace}`;
-  return Buffer.from(store.auth.isEnabled ? `${text} ${sign(store, text)}` : text);
-}
-
-export function isCountdownsRequest(request: Uint8Array, store: Store, namespace: string): boolean {
-  const bytes = asBuffer(request);
-  return bytes.toString("latin1", 0, 10) === "countdowns" && isSameSecret(bytes, countdownsRequest(store, namespace));
-}
 
 export function encodeCountdowns(countdowns: readonly Countdown[]): Uint8Array {
   return codec.encode({ countdowns: countdowns.slice(0, countdownsMax) });

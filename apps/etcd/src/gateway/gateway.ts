@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { QuorateError } from "@quorate/client";
 import { LogError } from "../log/api.ts";
+import { noBytes } from "../wire/codec.ts";
 import { etcdError } from "../wire/errors.ts";
 import type {
   CallContext,
@@ -16,15 +17,16 @@ import type {
 import { Access } from "./auth/access.ts";
 import { authCalls } from "./auth/calls.ts";
 import { PortGuard } from "./auth/port-guard.ts";
-import { WatchAccess } from "./auth/watch-access.ts";
+import { isSignedRequest, signedRequest } from "./auth/tokens.ts";
+import { watchAccess } from "./auth/watch-access.ts";
 import { clusterCalls } from "./cluster.ts";
 import { Compactor } from "./compactor.ts";
-import { countdownsRequest, encodeCountdowns, fetchCountdowns, isCountdownsRequest } from "./countdown-exchange.ts";
+import { encodeCountdowns, fetchCountdowns } from "./countdown-exchange.ts";
 import { electionCalls } from "./election/calls.ts";
 import { observeLeader } from "./election/observe.ts";
 import { Health, checkIntervalMs } from "./health.ts";
 import { kvCalls } from "./kv.ts";
-import { LeaderTransfer } from "./leader-transfer.ts";
+import { moveLeaderCall, takeOver } from "./leader-transfer.ts";
 import { Leadership } from "./leadership.ts";
 import { LeaseExpiry, expiryIntervalMs } from "./lease-expiry.ts";
 import { leaseCalls } from "./leases.ts";
@@ -75,7 +77,6 @@ class Services implements Gateway {
   readonly #members: Members;
   readonly #expiry: LeaseExpiry;
   readonly #access: Access;
-  readonly #transfer: LeaderTransfer;
   readonly #leadership: Leadership;
   readonly #hub: WatchHub;
   readonly #compactor: Compactor;
@@ -94,12 +95,9 @@ class Services implements Gateway {
     const replica = (this.#replica = new Replica(log, options));
     const access = (this.#access = new Access(replica, options.tokenTtlMs));
     this.guard = new PortGuard(replica, options);
-    const askPeers = () =>
-      replica.store.leases.size === 0
-        ? []
-        : members.peerUrls.map((url) =>
-            fetchCountdowns(options.transport, url, countdownsRequest(replica.store, options.namespace)),
-          );
+    const ask = (url: string) =>
+      fetchCountdowns(options.transport, url, signedRequest("countdowns", replica.store, options.namespace));
+    const askPeers = () => (replica.store.leases.size === 0 ? [] : members.peerUrls.map(ask));
     const health = (this.#health = new Health(replica, options));
     const expiry = (this.#expiry = new LeaseExpiry(replica, askPeers));
     // Watches and reads have separate pacers, so that events do not wait behind large lists.
@@ -108,11 +106,10 @@ class Services implements Gateway {
     const parts = { replica, access, hub: this.#hub, closing: this.#closing.signal, onError: options.onError };
     const leases = leaseCalls(replica, access, expiry, health);
     const kv = kvCalls(replica, access, new Pacer(options.isCongested), options.maxTxnOps);
-    this.#transfer = new LeaderTransfer({ log, replica, access, members, options });
     const leadership = (this.#leadership = new Leadership({ log, replica, members, health }));
     const maintenance = { ...parts, members, health, leadership };
     this.calls = {
-      moveLeader: this.#transfer.moveLeader,
+      moveLeader: moveLeaderCall({ log, replica, access, members, options }),
       ...kv,
       ...leases,
       ...authCalls(replica, access, this.guard),
@@ -158,7 +155,7 @@ class Services implements Gateway {
     return {
       ...status,
       isLeader: this.#leadership.leaderId === memberId,
-      isLearner: this.#members.isLearner(memberId),
+      isLearner: this.isLearner,
       revision,
       compactRevision,
       sizeBytes,
@@ -173,7 +170,7 @@ class Services implements Gateway {
   }
 
   watch(sink: WatchSink, context?: CallContext): WatchStream {
-    const access = new WatchAccess(this.#replica, this.#access, context);
+    const access = watchAccess(this.#replica, this.#access, context);
     const stream: Stream = new Stream(this.#replica, this.#hub, access, sink, () => this.#streams.delete(stream));
     this.#streams.add(stream);
     return stream;
@@ -184,9 +181,11 @@ class Services implements Gateway {
   }
 
   servePeer(request: Uint8Array): Promise<Uint8Array> {
-    if (isCountdownsRequest(request, this.#replica.store, this.#options.namespace))
+    const [{ store }, { namespace }] = [this.#replica, this.#options];
+    if (isSignedRequest(request, "countdowns", store, namespace))
       return Promise.resolve(encodeCountdowns(this.#expiry.countdowns));
-    if (this.#transfer.isRequest(request)) return this.#transfer.takeOver();
+    if (isSignedRequest(request, "take over", store, namespace))
+      return takeOver(this.#log, this.#replica).then(() => noBytes);
     // The others would keep a leader that answers them, although it cannot write (E12).
     if (!this.hasLeader) return Promise.reject(new Error("it does not reach a quorum"));
     return servePeer(this.#log, request);

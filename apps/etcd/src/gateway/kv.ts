@@ -1,7 +1,7 @@
 import {
   isReadOnly,
   isSerializable,
-  validateDeleteRange,
+  validateKey,
   validatePut,
   validateRange,
   validateTxn,
@@ -45,7 +45,7 @@ export function kvCalls(
       return await access.write({ put }, context);
     },
     async deleteRange(deleteRange, context) {
-      validateDeleteRange(deleteRange);
+      validateKey(deleteRange);
       return await access.write({ deleteRange }, context);
     },
     async txn(txn, context) {

@@ -1,6 +1,6 @@
 import { BoundedMap } from "@quorate/primitives";
 import { type Health, checkIntervalMs } from "./health.ts";
-import { emptyCommand } from "./leader-transfer.ts";
+import { emptyCommand, takeOver } from "./leader-transfer.ts";
 import { type Members, registrationTtlMs } from "./members.ts";
 import type { Replica, StoreLog } from "./replica.ts";
 
@@ -63,11 +63,10 @@ export class Leadership {
     const { lastWriter, status } = log;
     // The voters replace a dead leader, but cannot know that a learner needs a new entry to find a live one.
     if (members.isLearner(replica.memberId) && lastWriter !== undefined) return;
-    const write = () => replica.write(emptyCommand);
     // A learner or a removed gateway would write a forwarded command itself.
-    if (lastWriter !== undefined && status.writerUrl !== undefined) return await log.withoutForwarding(write);
+    if (lastWriter !== undefined && status.writerUrl !== undefined) return await takeOver(log, replica);
     // The losers of a race forward to its winner, so the leader changes only once.
-    await write();
+    await replica.write(emptyCommand);
     if (lastWriter !== undefined) this.#replaced.set(lastWriter.id, true);
   }
 

@@ -1,5 +1,5 @@
 import { isEtcdError } from "../wire/errors.ts";
-import type { LeaseGrantResponse, LeaseKeepAliveResponse } from "../wire/messages.ts";
+import type { LeaseResponse } from "../wire/messages.ts";
 import type { CallContext, Calls } from "./api.ts";
 import type { Access } from "./auth/access.ts";
 import type { Health } from "./health.ts";
@@ -16,7 +16,7 @@ export function leaseCalls(
   expiry: LeaseExpiry,
   health: Health,
 ): Pick<Calls, keyof Calls & `lease${string}`> {
-  const acknowledge = async <Response extends LeaseKeepAliveResponse>(renew: () => Promise<Response>) => {
+  const acknowledge = async (renew: () => Promise<LeaseResponse>) => {
     const receivedAt = performance.now();
     const response = await renew();
     if (response.ttl > 0) expiry.noteAcknowledged(response.id, receivedAt);
@@ -33,13 +33,11 @@ export function leaseCalls(
   };
   return {
     leaseGrant: ({ id, ttl }, context) =>
-      acknowledge(() =>
-        access.write<LeaseGrantResponse>({ leaseGrant: { id: id === 0n ? randomLeaseId() : id, ttl } }, context),
-      ),
+      acknowledge(() => access.write({ leaseGrant: { id: id === 0n ? randomLeaseId() : id, ttl } }, context)),
     leaseRevoke: (leaseRevoke, context) => access.write({ leaseRevoke }, context),
     leaseKeepAlive: (leaseRenew, context) =>
       acknowledge(() =>
-        expiry.observe(access.write<LeaseKeepAliveResponse>({ leaseRenew }, context)).catch((error: Error) => {
+        expiry.observe(access.write<LeaseResponse>({ leaseRenew }, context)).catch((error: Error) => {
           if (!isEtcdError(error, "noSpace")) throw error;
           return renewWithoutLog(leaseRenew.id, context, error);
         }),

@@ -1,10 +1,11 @@
+import { createHash } from "node:crypto";
 import { withTimeout } from "@quorate/primitives";
 import { timers } from "../log/timing.ts";
-import { encodeSnapshot } from "../snapshot/encode.ts";
+import { encodeKeys, encodeSnapshot } from "../snapshot/encode.ts";
+import { etcdError } from "../wire/errors.ts";
 import { AlarmAction, type AlarmResponse, AlarmType } from "../wire/messages.ts";
 import { type CallContext, type Calls, type GatewayOptions, type StreamingCalls, etcdVersion } from "./api.ts";
 import type { Access } from "./auth/access.ts";
-import { hashKeys, hashStore } from "./hash.ts";
 import { type Health, statusTimeoutMs } from "./health.ts";
 import type { Leadership } from "./leadership.ts";
 import type { Members } from "./members.ts";
@@ -66,15 +67,20 @@ export function maintenanceCalls(
       await authorize(parts, context);
       return {};
     },
+    // Hashes the keys, leases, users and roles.
     async hash(_, context) {
       await authorize(parts, context);
-      return { header: replica.header(), hash: await hashStore(replica, context?.signal) };
+      return { header: replica.header(), hash: await digest(replica, encodeSnapshot(replica.store), context) };
     },
+    // Hashes the keys at a revision. Without their history, the result does not depend on compactions.
     async hashKv({ revision }, context) {
       await authorize(parts, context);
       const { store } = replica;
+      if (revision > store.revision) throw etcdError("futureRevision");
+      if (revision > 0 && revision < store.compactRevision) throw etcdError("compacted");
+      const keys = encodeKeys(store.keysAt(revision > 0 ? revision : store.revision));
       const response = { header: replica.header(), compactRevision: store.compactRevision };
-      return { ...response, hash: await hashKeys(replica, revision > 0 ? revision : store.revision, context?.signal) };
+      return { ...response, hash: await digest(replica, keys, context) };
     },
   };
 }
@@ -103,4 +109,18 @@ async function authorize(
   const isCurrent = await health.syncIfAvailable();
   access.permissions(context).requireRoot();
   return { isCurrent };
+}
+
+async function digest(
+  { scans }: Replica,
+  parts: ReturnType<typeof encodeKeys>,
+  context?: CallContext,
+): Promise<number> {
+  const hash = createHash("sha256");
+  for (const { blob } of scans.run(parts)) {
+    hash.update(blob);
+    await new Promise((resolve) => setImmediate(resolve));
+    context?.signal.throwIfAborted();
+  }
+  return hash.digest().readUInt32BE();
 }

@@ -32,13 +32,10 @@ interface Registration {
  */
 export class Members {
   readonly membership: Membership | undefined;
-  readonly #client: GatewayOptions["client"];
-  readonly #report: GatewayOptions["report"];
+  readonly #options: GatewayOptions;
   readonly #prefix: string;
   readonly #key: string;
   readonly #self: Member;
-  readonly #leavesOnStop: boolean;
-  readonly #timeoutMs: number;
   readonly #own: Registration & { readonly processHash: bigint };
   #registrations: readonly Registration[] = [];
   #others: readonly Member[] = [];
@@ -46,12 +43,9 @@ export class Members {
   #refreshing: Promise<void> | undefined;
 
   constructor(options: GatewayOptions, clusterId: string, processId: string) {
-    const { client, namespace, name, peerUrl, clientUrls, memberId, membership, leavesOnStop = false } = options;
-    this.#timeoutMs = options.timeoutMs ?? 7_000;
+    const { namespace, name, peerUrl, clientUrls, memberId, membership } = options;
+    this.#options = options;
     this.membership = membership;
-    this.#client = client;
-    this.#report = options.report;
-    this.#leavesOnStop = leavesOnStop;
     this.#self = { id: memberId ?? idOf(peerUrl), name, peerUrls: [peerUrl], clientUrls, isLearner: false };
     this.#own = { id: this.#self.id, url: peerUrl, processHash: idOf(processId) };
     this.#prefix = membersPrefix(namespace, clusterId);
@@ -92,12 +86,13 @@ export class Members {
 
   /** Writes even if the key exists, so that an idle gateway notices full disks. */
   async register(signal: AbortSignal | undefined): Promise<void> {
-    const options = { signal, ...(this.#leavesOnStop && { ttlMs: registrationTtlMs }) };
+    const { client, report, leavesOnStop } = this.#options;
+    const options = { signal, ...(leavesOnStop && { ttlMs: registrationTtlMs }) };
     const list = codec.encode({
       header: { revision: formatMax, memberId: this.#own.processHash },
       members: [this.#self],
     });
-    await this.#client.put(this.#key, this.#report ? Buffer.concat([await this.#report(), list]) : list, options);
+    await client.put(this.#key, report ? Buffer.concat([await report(), list]) : list, options);
     await this.#refresh(signal);
   }
 
@@ -107,7 +102,7 @@ export class Members {
   }
 
   /** Reflects every change that completed before the call (E12), and rejects without a quorum. */
-  async listLatest(timeoutMs: number = this.#timeoutMs): Promise<readonly Member[]> {
+  async listLatest(timeoutMs: number = this.#options.timeoutMs ?? 7_000): Promise<readonly Member[]> {
     await withTimeout(timers, timeoutMs, this.#refreshAgain().catch(throwUnavailable), () => {
       throw etcdError("timeout");
     });
@@ -118,7 +113,7 @@ export class Members {
   async remove(id: bigint): Promise<void> {
     if ((await this.membership?.listMembers())?.some((node) => node.id === id))
       return await this.membership?.removeMember(id);
-    const { deleted } = await this.#client.delete(this.#prefix + id.toString(16));
+    const { deleted } = await this.#options.client.delete(this.#prefix + id.toString(16));
     // A read that began earlier may still find the key.
     await this.#refreshing?.catch(() => undefined);
     this.#others = this.#others.filter((member) => member.id !== id);
@@ -128,8 +123,8 @@ export class Members {
 
   /** Leaves the list if so configured. If that fails, the key expires. */
   async close(): Promise<void> {
-    if (!this.#leavesOnStop) return;
-    await this.#client.delete(this.#key, { timeoutMs: leaveTimeoutMs }).catch(() => undefined);
+    if (!this.#options.leavesOnStop) return;
+    await this.#options.client.delete(this.#key, { timeoutMs: leaveTimeoutMs }).catch(() => undefined);
   }
 
   /** A read that began earlier may miss a change that has completed. */
@@ -145,7 +140,7 @@ export class Members {
   async #read(signal: AbortSignal | undefined): Promise<void> {
     const others: Member[] = [];
     const registrations: Registration[] = [];
-    for await (const { key, value, revision } of this.#client.list({ prefix: this.#prefix, signal })) {
+    for await (const { key, value, revision } of this.#options.client.list({ prefix: this.#prefix, signal })) {
       try {
         if (key === this.#key) continue;
         const { header, members } = codec.decode(value);
@@ -161,7 +156,7 @@ export class Members {
     this.#nodes = nodes ?? [];
     this.#others = others.filter((gateway) => !obsolete.includes(gateway));
     this.#registrations = registrations.filter(({ id }) => !obsolete.some((gateway) => gateway.id === id));
-    for (const { id } of obsolete) await this.#client.delete(this.#prefix + id.toString(16), { signal });
+    for (const { id } of obsolete) await this.#options.client.delete(this.#prefix + id.toString(16), { signal });
   }
 
   /** Whether a key was left by a removed member, or by a standalone gateway whose URL this member has taken over. */

@@ -5,10 +5,9 @@ import { openReplicatedLog } from "../log/replicated-log.ts";
 import { timers } from "../log/timing.ts";
 import { encodeCommand, isLeaseRenewal } from "../store/commands.ts";
 import { Store } from "../store/store.ts";
-import { type AdoptionMarker, writeMarker } from "./adoption-marker.ts";
 import type { GatewayOptions } from "./api.ts";
 import { logPrefix } from "./namespace.ts";
-import { recoverNamespace } from "./recovery.ts";
+import { type AdoptionMarker, recoverNamespace, writeMarker } from "./recovery.ts";
 import type { StoreLog } from "./replica.ts";
 import { restoredRevision } from "./restored-revision.ts";
 

@@ -7,9 +7,8 @@ import { Storage, defaultSizes } from "../log/storage.ts";
 import { decodeCommand } from "../store/commands.ts";
 import { recordCodec } from "../store/records.ts";
 import { Store } from "../store/store.ts";
-import { type AdoptionMarker, readMarker } from "./adoption-marker.ts";
 import type { GatewayOptions, Loss } from "./api.ts";
-import { logPrefix } from "./namespace.ts";
+import { logPrefix, shortRevisionsKey } from "./namespace.ts";
 
 type Options = Pick<GatewayOptions, "client" | "namespace" | "signal" | "sizes" | "acceptedLosses" | "onRecovery">;
 
@@ -29,6 +28,23 @@ export class RecoveryRefusal extends Error {
     );
     this.losses = losses;
   }
+}
+
+/** The cluster that last adopted a namespace, and a revision after that. An empty marker has neither. */
+export interface AdoptionMarker {
+  readonly clusterId: string;
+  readonly revision: number;
+}
+
+async function readMarker({ client, namespace, signal }: Options): Promise<AdoptionMarker | undefined> {
+  const entry = await client.get(shortRevisionsKey(namespace), { signal });
+  if (entry === undefined) return undefined;
+  const [clusterId = "", revision] = Buffer.from(entry.value).toString().split(" ");
+  return { clusterId, revision: Number(revision) || 0 };
+}
+
+export async function writeMarker({ client, namespace, signal }: Options, marker: AdoptionMarker): Promise<void> {
+  await client.put(shortRevisionsKey(namespace), `${marker.clusterId} ${marker.revision}`, { signal });
 }
 
 /** Repairs the log, unless this cluster has already adopted it (E10). Resolves with the marker that it found. */

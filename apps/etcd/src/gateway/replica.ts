@@ -1,5 +1,6 @@
 import { QuorateError } from "@quorate/client";
-import { LogError, type LogStatus, type ReplicatedLog } from "../log/api.ts";
+import { LogError, type LogStatus } from "../log/api.ts";
+import type { ReplicatedLog } from "../log/replicated-log.ts";
 import { type Command, defaultQuotaBytes, encodeCommand } from "../store/commands.ts";
 import type { Result, Store } from "../store/store.ts";
 import type { Sparse } from "../wire/codec.ts";

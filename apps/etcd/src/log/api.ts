@@ -89,31 +89,6 @@ export interface LogStatus {
   readonly writerChanges: number;
 }
 
-/** One gateway's replica of a state machine. Its operations reject with a {@link LogError}. */
-export interface ReplicatedLog<Machine, Result> {
-  /** The state after some committed entry. It never goes back, but the object is replaced after a long lag. */
-  readonly machine: Machine;
-  readonly status: LogStatus;
-  /** Identifies this process in the entries that it writes. Clients must not learn it (E8). */
-  readonly processId: string;
-  /** The process that wrote the entry at `status.position`. Undefined if that entry came from a checkpoint. */
-  readonly lastWriter: { readonly id: string; readonly url: string } | undefined;
-  /** Reads the last entry if `lastWriter` is undefined. That stays so if the entry has been discarded. */
-  loadLastWriter(): Promise<void>;
-  /** Commits a command at most once, and resolves with its result once `machine` has applied it. */
-  submit(command: Uint8Array): Promise<Result>;
-  /** While the task runs, this gateway writes its commands itself, which makes it the writer. */
-  withoutForwarding(task: () => Promise<unknown>): Promise<void>;
-  /** Resolves once `machine` has every command that was committed before the call. Concurrent calls share a read. */
-  sync(): Promise<void>;
-  /** Tells the log that `hasWatchers` has become true. */
-  wake(): void;
-  /** Answers a request from another gateway's {@link PeerTransport}. Rejects if it is malformed. */
-  serve(request: Uint8Array): Promise<Uint8Array>;
-  /** Rejects pending operations and stops background work. It does not close the client. */
-  close(): Promise<void>;
-}
-
 /**
  * A failed operation of the log. `storage` has the client's error as its cause. `format` means that the stored data is
  * corrupt, is from a newer release, or could not be applied.

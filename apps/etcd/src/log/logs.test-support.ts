@@ -1,8 +1,8 @@
 import { type Entry, QuorateError } from "@quorate/client";
 import { sleep } from "@quorate/primitives";
 import { vi } from "vitest";
-import type { LogSizes, Registers, ReplicatedLog, StateMachine } from "./api.ts";
-import { openReplicatedLog } from "./replicated-log.ts";
+import type { LogSizes, Registers, StateMachine } from "./api.ts";
+import { type ReplicatedLog, openReplicatedLog } from "./replicated-log.ts";
 import { timers } from "./timing.ts";
 
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();

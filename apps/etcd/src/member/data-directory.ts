@@ -1,5 +1,8 @@
 import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { chmod, readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { isHousekeepingEntry } from "@quorate/primitives";
+import { claimStaged } from "../snapshot/staging.ts";
 import { StartRefusal } from "./settings.ts";
 
 interface DataDirectory {
@@ -48,6 +51,33 @@ export function readPeerUrls(
 
 export function isLearnerDirectory(directory: string): boolean {
   return existsSync(join(directory, "quorate-standby.json"));
+}
+
+const ownEntry = /^(node|restore(\.\w+)?|before-.+|new-cluster[-.].+|force-new-cluster\.done)$/;
+
+/**
+ * Restricts an existing data directory to its owner. The member's data is in private subdirectories, so a directory that
+ * is shared with other files, or that the process does not own, can stay as it is.
+ */
+export async function restrictDataDirectory(dataDir: string): Promise<void> {
+  try {
+    if ((await readdir(dataDir)).every((name) => ownEntry.test(name) || isHousekeepingEntry(name)))
+      await chmod(dataDir, (await stat(dataDir)).mode & 0o7700);
+  } catch {
+    // It does not exist yet, or is another user's.
+  }
+}
+
+/**
+ * Call this before the node of a member with a staged snapshot starts. A store from before the snapshot is refused,
+ * even if it was once restored from the same file, because it would serve its own data.
+ */
+export async function requireStoreOfSnapshot(dataDir: string): Promise<void> {
+  if (await claimStaged(dataDir, inspectDataDirectory(dataDir).hasStore)) return;
+  throw new StartRefusal(
+    `cannot restore the snapshot, because ${dataDir} already has a store. Stop all members and restore each into a ` +
+      `new data directory, or remove ${join(dataDir, "restore")} to keep the store`,
+  );
 }
 
 function hasStore(directory: string): boolean {

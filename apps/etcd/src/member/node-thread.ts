@@ -37,6 +37,8 @@ export class NodeThread {
   /** The node's client bounds the number and the duration of the calls. */
   readonly #pending = new Map<number, PromiseWithResolvers<unknown> & { readonly method: string }>();
   readonly #ready = Promise.withResolvers<bigint | undefined>();
+  /** Resolves with the member's ID when the node reaches a quorum, or with undefined if it stops first. */
+  readonly ready: Promise<bigint | undefined> = this.#ready.promise;
   readonly #ended = Promise.withResolvers<Error | undefined>();
   #hasEnded = false;
   #isRemoved = false;
@@ -60,11 +62,6 @@ export class NodeThread {
     this.#worker.on("error", (cause) => this.#end(new Error(`the node failed: ${messageOf(cause)}`, { cause })));
     this.#worker.on("exit", (code) => this.#end(new Error(`the node's thread exited with code ${code}`)));
     void this.#ended.promise.then(onEnd);
-  }
-
-  /** Resolves with the member's ID when the node reaches a quorum, or with undefined if it stops first. */
-  get ready(): Promise<bigint | undefined> {
-    return this.#ready.promise;
   }
 
   /** The node's Prometheus metrics. */

@@ -27,12 +27,6 @@ function sendEntry(id: number, entry: Entry): void {
   port.postMessage({ kind: "result", id, value: { ...entry, value } } satisfies FromNode, [value.buffer]);
 }
 
-async function collect<Item>(items: AsyncIterable<Item>): Promise<readonly Item[]> {
-  const all: Item[] = [];
-  for await (const item of items) all.push(item);
-  return all;
-}
-
 port.on("message", (message: ToNode) => {
   if (message.kind === "stop") return stopping.abort();
   const { id, method, args } = message;
@@ -52,8 +46,8 @@ await runNode(
       calls = {
         ...node,
         ...withPeerPort(createMembership(node, roster, log), node, roster, settings),
-        list: (options) => collect(node.list(options)),
-        listKeys: (options) => collect(node.listKeys(options)),
+        list: (options) => Array.fromAsync(node.list(options)),
+        listKeys: (options) => Array.fromAsync(node.listKeys(options)),
       };
       send({ kind: "ready", memberId });
     },

@@ -113,8 +113,7 @@ export class Connection {
     method: Method<Request, Response>,
     requests: readonly Sparse<Request>[],
   ): Promise<Response[]> {
-    const responses: Response[] = [];
-    for await (const response of this.#responses(method, requests)) responses.push(response);
+    const responses = await Array.fromAsync(this.#responses(method, requests));
     if (responses.length < requests.length) throw new Error(`etcd at ${this.#url} sent no response to ${method.path}`);
     return responses;
   }

@@ -19,6 +19,8 @@ export interface Origin {
   readonly isUnchanged: boolean;
 }
 
+type Context = Destination & DestinationOptions;
+
 const sourcePrefix = "snapshot ";
 const failedPrecondition = 9;
 const pollIntervalMs = 100;
@@ -40,27 +42,23 @@ const originsPrefix = (namespace: string): string => `etcd/${namespace}/restore/
 export async function restoreSnapshot(file: SnapshotFile, options: DestinationOptions): Promise<Origin | undefined> {
   checkQuota(file, options.quotaBytes);
   return await withDestination(options, async (destination) => {
-    const { log } = destination;
+    const [{ log }, context] = [destination, { ...options, ...destination }];
     // Doubling keeps the processes of a slow cluster from replacing each other's copies forever.
     for (let patienceMs = stallMs; ; patienceMs *= 2) {
-      await waitForOtherRestore(destination, options, patienceMs);
+      await waitForOtherRestore(context, patienceMs);
       try {
-        return await load(file, destination, options);
+        return await load(file, context);
       } catch (error) {
         if (!(error instanceof EtcdError && error.code === failedPrecondition)) throw error;
-        if (log.machine.migration === undefined) return await readOrigin(destination, options);
+        if (log.machine.migration === undefined) return await readOrigin(context);
         if (!log.machine.migration.startsWith(sourcePrefix)) throw error;
       }
     }
   });
 }
 
-async function waitForOtherRestore(
-  { log }: Destination,
-  options: DestinationOptions,
-  patienceMs: number,
-): Promise<void> {
-  const { client, namespace, signal } = options;
+async function waitForOtherRestore(context: Context, patienceMs: number): Promise<void> {
+  const { log, client, namespace, signal } = context;
   const isRestoring = (): boolean => log.machine.migration?.startsWith(sourcePrefix) === true;
   if (!isRestoring()) return;
   // Progress and heartbeats are writes, which can be much slower than this process's reads.
@@ -78,17 +76,13 @@ async function waitForOtherRestore(
 }
 
 /** Every command of a restore is safe to repeat. The heartbeat keeps other processes waiting during a slow write. */
-async function submitWithRetries(
-  destination: Destination,
-  options: DestinationOptions,
-  command: Sparse<Command>,
-): Promise<void> {
-  const { client, namespace, signal, warn } = options;
+async function submitWithRetries(context: Context, command: Sparse<Command>): Promise<void> {
+  const { client, namespace, signal, warn } = context;
   const beat = (): void => void client.put(heartbeatKey(namespace), "", { signal }).catch(() => undefined);
   for (let attempt = 1; ; attempt++) {
     const timer = setInterval(beat, heartbeatIntervalMs);
     try {
-      return await submit(destination, command);
+      return await submit(context, command);
     } catch (error) {
       if (!(error instanceof LogError && error.reason === "timeout") || attempt === attemptsMax) throw error;
       warn(`retrying: ${error.message}`);
@@ -98,19 +92,19 @@ async function submitWithRetries(
   }
 }
 
-async function load(file: SnapshotFile, destination: Destination, options: DestinationOptions): Promise<Origin> {
+async function load(file: SnapshotFile, context: Context): Promise<Origin> {
   const { checksum, accounts } = file;
-  const { client, namespace, signal, report } = options;
-  const write = (command: Sparse<Command>) => submitWithRetries(destination, options, command);
+  const { client, namespace, signal, report } = context;
+  const write = (command: Sparse<Command>) => submitWithRetries(context, command);
   // Unique to each copy, so that a process cannot finish a copy that replaced its own.
   const source = `${sourcePrefix}${checksum.slice(0, 8)} (copy ${crypto.randomUUID()})`;
   // Everything before the first revision of a migration counts as compacted (E6).
   const revision = restoredRevision(file.revision, Date.now());
-  const unfinished = destination.log.machine.migration;
+  const unfinished = context.log.machine.migration;
   await write({ migrationBegin: { source, revision } });
   if (unfinished !== undefined) report(`discarded the unfinished copy of ${unfinished}`);
   report(`restoring ${file.keys} keys, ${file.leases} leases and ${accounts.users.length} users`);
-  await write({ adopt: { clusterId: destination.clusterId } });
+  await write({ adopt: { clusterId: context.clusterId } });
   if (hasAccounts(accounts)) await write({ migrationAccounts: { source, accounts, tokenKey: newTokenKey() } });
   await readBlocks(file, ({ kvs, leases }) => write({ migrationLoad: { source, kvs, leases } }));
   await client.put(`${originsPrefix(namespace)}${revision}`, checksum, { signal });
@@ -118,10 +112,10 @@ async function load(file: SnapshotFile, destination: Destination, options: Desti
   return { checksum, revision, isUnchanged: true };
 }
 
-async function readOrigin({ log }: Destination, options: DestinationOptions): Promise<Origin | undefined> {
-  const prefix = originsPrefix(options.namespace);
+async function readOrigin({ log, client, namespace, signal }: Context): Promise<Origin | undefined> {
+  const prefix = originsPrefix(namespace);
   let origin: Origin | undefined;
-  for await (const { key, value } of options.client.list({ prefix, signal: options.signal })) {
+  for await (const { key, value } of client.list({ prefix, signal })) {
     const revision = Number(key.slice(prefix.length));
     if (revision > log.machine.compactRevision || revision < (origin?.revision ?? 0)) continue;
     origin = { checksum: Buffer.from(value).toString(), revision, isUnchanged: revision === log.machine.revision };

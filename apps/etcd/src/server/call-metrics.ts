@@ -1,11 +1,7 @@
 import type { MetricRegistry } from "@quorate/node/internal";
 import { Histogram, exponentialBuckets } from "prom-client";
+import { codeNames } from "../wire/errors.ts";
 import type { Rpc } from "./rpcs.ts";
-
-const codeNames = `OK Canceled Unknown InvalidArgument DeadlineExceeded NotFound AlreadyExists PermissionDenied
-  ResourceExhausted FailedPrecondition Aborted OutOfRange Unimplemented Internal Unavailable DataLoss Unauthenticated`.split(
-  /\s+/,
-);
 
 const labelNames = ["grpc_method", "grpc_service", "grpc_type"];
 

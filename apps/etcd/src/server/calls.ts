@@ -19,7 +19,6 @@ export interface Channel {
   readonly output: Writable;
   readonly timeoutMs: number | undefined;
   readonly requiresLeader: boolean;
-  readonly credentials: Credentials | undefined;
   /** The size of an incomplete request. */
   readonly bufferedBytes: number;
   /** The requests that a chunk of the input completes. */
@@ -95,7 +94,7 @@ export class Calls {
     this.#log = log;
   }
 
-  start(rpc: Rpc, channel: Channel, hasLeader: boolean): void {
+  start(rpc: Rpc, channel: Channel, credentials: Credentials | undefined, hasLeader: boolean): void {
     const { path } = rpc.method;
     const call: Call = {
       path,
@@ -104,7 +103,7 @@ export class Calls {
       startedAt: performance.now(),
       isStream: "stream" in rpc,
       isLongLived: "stream" in rpc || waitingPaths.has(path),
-      ending: new Context(channel.credentials),
+      ending: new Context(credentials),
       timer: undefined,
       isEnded: false,
       evict: () => this.#evict(call),
@@ -217,7 +216,7 @@ export class Calls {
     await handle({
       requests: this.#readRequests(call),
       signal,
-      credentials: call.channel.credentials,
+      credentials: call.ending.credentials,
       send: (response) => {
         this.#write(call, response);
         return !output.writableNeedDrain;

@@ -1,7 +1,6 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import { gunzipSync } from "node:zlib";
 import { messageOf, timerMsMax } from "@quorate/primitives";
-import type { Credentials } from "../gateway/api.ts";
 import { type Part, noBytes } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Channel } from "./calls.ts";
@@ -18,21 +17,14 @@ export class GrpcChannel implements Channel {
   readonly output: ServerHttp2Stream;
   readonly timeoutMs: number | undefined;
   readonly requiresLeader: boolean;
-  readonly credentials: Credentials | undefined;
   readonly #encoding: string;
   readonly #maxBytes: number;
   readonly #frames: FrameReader;
 
-  constructor(
-    stream: ServerHttp2Stream,
-    headers: IncomingHttpHeaders,
-    maxBytes: number,
-    credentials: Credentials | undefined,
-  ) {
+  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, maxBytes: number) {
     this.input = this.output = stream;
     this.timeoutMs = parseTimeout(String(headers["grpc-timeout"]));
     this.requiresLeader = headers["hasleader"] === "true";
-    this.credentials = credentials;
     this.#encoding = String(headers["grpc-encoding"] ?? "identity");
     this.#maxBytes = maxBytes;
     this.#frames = new FrameReader(maxBytes);

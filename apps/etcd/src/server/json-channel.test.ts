@@ -8,7 +8,7 @@ function readKeys(body: string, chunkBytes = Buffer.byteLength(body)): string[] 
   const [input, stream] = [Buffer.from(body), new PassThrough()];
   const exchange = { method: "POST", url: "/", headers: {}, input: stream, output: stream, writeHead() {} };
   const rpc = { method: methods.put, unary: () => Promise.resolve(new Uint8Array()) };
-  const channel = new JsonChannel(exchange, rpc, 1_000, undefined, 3);
+  const channel = new JsonChannel(exchange, rpc, 1_000, 3);
   const requests = [...input.keys()].flatMap((index) => [
     ...channel.read(input.subarray(index * chunkBytes, (index + 1) * chunkBytes)),
   ]);

@@ -1,6 +1,5 @@
 import { STATUS_CODES } from "node:http";
 import type { Readable, Writable } from "node:stream";
-import type { Credentials } from "../gateway/api.ts";
 import type { Part } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
 import type { Rpc } from "./rpcs.ts";
@@ -24,7 +23,6 @@ export class JsonChannel implements Channel {
   readonly output: Writable;
   readonly timeoutMs: undefined;
   readonly requiresLeader: boolean;
-  readonly credentials: Credentials | undefined;
   readonly defaultRequest: Uint8Array = new Uint8Array();
   readonly #exchange: Exchange;
   readonly #rpc: Rpc;
@@ -32,17 +30,10 @@ export class JsonChannel implements Channel {
   readonly #objects: ObjectSplitter;
   #hasResponded = false;
 
-  constructor(
-    exchange: Exchange,
-    rpc: Rpc,
-    maxBytes: number,
-    credentials: Credentials | undefined,
-    elementsMax: number,
-  ) {
+  constructor(exchange: Exchange, rpc: Rpc, maxBytes: number, elementsMax: number) {
     this.input = exchange.input;
     this.output = exchange.output;
     this.requiresLeader = exchange.headers["grpc-metadata-hasleader"] === "true";
-    this.credentials = credentials;
     this.#exchange = exchange;
     this.#rpc = rpc;
     this.#maxBytes = maxBytes;

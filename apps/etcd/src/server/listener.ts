@@ -49,6 +49,12 @@ export interface Handlers {
   readonly isReady: () => boolean;
 }
 
+export interface ListenerOptions {
+  readonly certificates: Certificates;
+  readonly tlsPolicy?: TlsPolicy | undefined;
+  readonly log: Logger;
+}
+
 const connectionsMax = 20_000;
 const handshakeMs = 10_000;
 const headersMs = 60_000;
@@ -65,9 +71,7 @@ const http2Options = {
 /** Serves HTTP/1.1 and HTTP/2 on the same ports, with or without TLS. */
 export class Listener {
   readonly #handlers: Handlers;
-  readonly #certificates: Certificates;
-  readonly #log: Logger;
-  readonly #policy: TlsPolicy | undefined;
+  readonly #options: ListenerOptions;
   readonly #plainPorts = this.#createPorts((socket) => this.#detectVersion(socket));
   readonly #securePorts = this.#createPorts((socket) => void this.#startHandshake(socket));
   readonly #sockets = new Set<net.Socket>();
@@ -79,11 +83,9 @@ export class Listener {
   #tls: { readonly options: TlsOptions; readonly server: tls.Server } | undefined;
   #warnedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(handlers: Handlers, certificates: Certificates, log: Logger, policy?: TlsPolicy) {
-    this.#policy = policy;
+  constructor(handlers: Handlers, options: ListenerOptions) {
     this.#handlers = handlers;
-    this.#certificates = certificates;
-    this.#log = log;
+    this.#options = options;
     this.#http1.on("request", (input, output) => {
       const { method = "", url = "", headers } = input;
       if (output.socket === null) closeWithConnection(output, input.socket);
@@ -145,8 +147,8 @@ export class Listener {
   }
 
   async #startHandshake(socket: net.Socket): Promise<void> {
-    await this.#certificates.reloadIfChanged?.();
-    if (!socket.destroyed) this.#tlsServer(this.#certificates()).emit("connection", socket);
+    await this.#options.certificates.reloadIfChanged?.();
+    if (!socket.destroyed) this.#tlsServer(this.#options.certificates()).emit("connection", socket);
   }
 
   #serveSecure(socket: tls.TLSSocket, { revocations }: TlsOptions): void {
@@ -157,7 +159,7 @@ export class Listener {
   }
 
   #findHostMismatch(socket: tls.TLSSocket): string | undefined {
-    const hosts = this.#policy?.allowedHostnames ?? [];
+    const hosts = this.#options.tlsPolicy?.allowedHostnames ?? [];
     if (hosts.length === 0 || hosts.some((host) => isValidForHost(presentedChainOf(socket)[0], host))) return undefined;
     return `the client certificate does not match --client-cert-allowed-hostname ${hosts.join()}`;
   }
@@ -169,7 +171,7 @@ export class Listener {
     const server = tls.createServer(
       {
         ...options,
-        ...this.#policy?.protocol,
+        ...this.#options.tlsPolicy?.protocol,
         ...verification,
         // A resumed session lacks the client's intermediate CAs, one of which may be revoked.
         ...(options.revocations && { secureOptions: constants.SSL_OP_NO_TICKET }),
@@ -179,7 +181,7 @@ export class Listener {
       (socket) => this.#serveSecure(socket.on("error", ignore), options),
     );
     trustIntermediates(server, options);
-    if (options.revocations !== undefined) recordChains(server, this.#log);
+    if (options.revocations !== undefined) recordChains(server, this.#options.log);
     server.on("tlsClientError", ({ reason }: Error & { readonly reason?: string }, socket) => {
       const untrusted = (socket.authorizationError as Error | null)?.toString();
       const cause =
@@ -221,7 +223,7 @@ export class Listener {
   #warn(cause: string): void {
     if (performance.now() < this.#warnedAt + warningIntervalMs) return;
     this.#warnedAt = performance.now();
-    this.#log.warn(`rejected a connection: ${cause}`);
+    this.#options.log.warn(`rejected a connection: ${cause}`);
   }
 }
 

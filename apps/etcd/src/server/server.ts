@@ -1,7 +1,6 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { MetricRegistry } from "@quorate/node/internal";
 import { withTimeout } from "@quorate/primitives";
-import type { Logger } from "pino";
 import type { Gateway } from "../gateway/api.ts";
 import { timers } from "../log/timing.ts";
 import { EtcdError } from "../wire/errors.ts";
@@ -9,27 +8,22 @@ import { methods } from "../wire/methods.ts";
 import { BufferBudget } from "./buffer-budget.ts";
 import { CallMetrics } from "./call-metrics.ts";
 import { type CallLimits, Calls } from "./calls.ts";
-import type { Certificates } from "./certificates.ts";
 import { credentialsOf } from "./credentials.ts";
 import { GrpcChannel } from "./grpc-channel.ts";
 import { JsonChannel, respondWithError } from "./json-channel.ts";
-import { type Exchange, type Handlers, Listener, respond } from "./listener.ts";
+import { type Exchange, type Handlers, Listener, type ListenerOptions, respond } from "./listener.ts";
 import { type NodeMetrics, observeGateway } from "./metrics.ts";
 import { serveMonitoring } from "./monitoring.ts";
 import { acceptTunnel } from "./peers.ts";
 import { type Rpc, rpcsOf } from "./rpcs.ts";
-import type { TlsPolicy } from "./tls-policy.ts";
 
-export interface ServerOptions {
-  readonly certificates: Certificates;
-  readonly tlsPolicy?: TlsPolicy | undefined;
+export interface ServerOptions extends ListenerOptions {
   /** Whether the common name of a client's certificate identifies a user, as with etcd's `--client-cert-auth`. */
   readonly trustsCommonNames?: boolean | undefined;
   readonly maxRequestBytes: number;
   readonly maxTxnOps?: number;
   readonly registry: MetricRegistry;
   readonly nodeMetrics?: NodeMetrics | undefined;
-  readonly log: Logger;
   readonly limits?: CallLimits | undefined;
 }
 
@@ -54,30 +48,23 @@ export class Server {
   #rpcs: ReadonlyMap<string, Rpc> = new Map();
 
   constructor(options: ServerOptions) {
-    const { certificates, tlsPolicy, registry, log, limits = defaultLimits } = options;
+    const { registry, log, limits = defaultLimits } = options;
     this.#options = options;
     this.#messageBytesMax = options.maxRequestBytes + requestSlackBytes;
     this.#elementsMax = Math.max(requestElementsMax, 3 * (options.maxTxnOps ?? 0));
     this.buffers = new BufferBudget(limits.bufferedBytes);
     this.#calls = new Calls(limits.calls, this.buffers, new CallMetrics(registry), log);
+    const servePeer = (message: Uint8Array) => this.#gateway?.servePeer(message) ?? Promise.reject(starting());
     const handlers: Handlers = {
       http: (exchange) => this.#serveHttp(exchange),
       grpc: (stream, headers) => this.#serveGrpc(stream, headers),
-      tunnel: (request, socket) =>
-        acceptTunnel(
-          request,
-          socket,
-          this.buffers,
-          (message) => this.#gateway?.servePeer(message) ?? Promise.reject(starting()),
-        ),
+      tunnel: (request, socket) => acceptTunnel(request, socket, this.buffers, servePeer),
       isReady: () => this.#gateway !== undefined,
     };
-    this.clients = new Listener(handlers, certificates, log, tlsPolicy);
+    this.clients = new Listener(handlers, options);
     this.monitoring = new Listener(
       { http: (exchange) => this.#serveMonitoring(exchange), isReady: () => true },
-      certificates,
-      log,
-      tlsPolicy,
+      options,
     );
   }
 
@@ -99,9 +86,9 @@ export class Server {
   #serveGrpc(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const path = headers[":path"] ?? "";
     const credentials = credentialsOf(stream, headers, this.#options.trustsCommonNames);
-    const channel = new GrpcChannel(stream, headers, this.#messageBytesMax, credentials);
+    const channel = new GrpcChannel(stream, headers, this.#messageBytesMax);
     const rpc = this.#rpcs.get(path);
-    if (rpc !== undefined) return this.#calls.start(rpc, channel, this.#gateway?.hasLeader === true);
+    if (rpc !== undefined) return this.#calls.start(rpc, channel, credentials, this.#gateway?.hasLeader === true);
     stream.resume();
     channel.end(unsupported(path));
   }
@@ -117,8 +104,8 @@ export class Server {
       respondWithError(exchange, new EtcdError(7, "requests from browsers are not allowed"));
     else {
       const credentials = credentialsOf(exchange.input, exchange.headers, this.#options.trustsCommonNames);
-      const channel = new JsonChannel(exchange, rpc, this.#messageBytesMax, credentials, this.#elementsMax);
-      return this.#calls.start(rpc, channel, this.#gateway?.hasLeader === true);
+      const channel = new JsonChannel(exchange, rpc, this.#messageBytesMax, this.#elementsMax);
+      return this.#calls.start(rpc, channel, credentials, this.#gateway?.hasLeader === true);
     }
     exchange.input.resume();
   }

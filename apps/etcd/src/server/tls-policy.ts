@@ -10,7 +10,7 @@ export interface TlsPolicy {
   readonly allowedHostnames: readonly string[];
 }
 
-interface TlsPolicyFlags {
+export interface TlsPolicyFlags {
   readonly tlsMinVersion?: string | undefined;
   readonly tlsMaxVersion?: string | undefined;
   readonly cipherSuites?: readonly string[] | undefined;

@@ -33,14 +33,8 @@ export async function verifySnapshot(path: string): Promise<SnapshotFile> {
     totals.sizeBytes += block.kvs.reduce((sum, kv) => sum + sizeOf(kv), block.leases.length * leaseBytes);
   });
   if (first?.accounts === undefined) throw new SnapshotError(`${path} is corrupt: it has no header`);
-  return {
-    path,
-    checksum,
-    revision: first.revision,
-    accounts: first.accounts,
-    ...(first.cluster && { cluster: first.cluster }),
-    ...totals,
-  };
+  const { revision, accounts, cluster } = first;
+  return { path, checksum, revision, accounts, ...(cluster && { cluster }), ...totals };
 }
 
 /** Reads a file again. Rejects at the end if it is no longer the one that was verified. */

@@ -64,8 +64,8 @@ export interface Command {
   readonly compact?: wire.CompactionRequest;
   /** The ID must not be 0. */
   readonly leaseGrant?: wire.LeaseGrantRequest;
-  readonly leaseRevoke?: wire.LeaseRevokeRequest;
-  readonly leaseRenew?: wire.LeaseKeepAliveRequest;
+  readonly leaseRevoke?: wire.LeaseRef;
+  readonly leaseRenew?: wire.LeaseRef;
   /** Revokes a lease if its last renewal is still the given one, and otherwise does nothing. */
   readonly leaseExpire?: { readonly id: bigint; readonly renewedAt: number };
   /** Records the cluster. If it replaces another, the data is from a backup: jumps to the revision, and compacts. */

@@ -1,5 +1,5 @@
 import { etcdError } from "../wire/errors.ts";
-import type { LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse } from "../wire/messages.ts";
+import type { LeaseGrantRequest, LeaseResponse } from "../wire/messages.ts";
 import { fromKey } from "./keys.ts";
 import { leaseBytes } from "./quota.ts";
 import type { Context } from "./state.ts";
@@ -10,13 +10,13 @@ const ttlMin = 2;
 const ttlMax = 9_000_000_000;
 
 /** Starts a lease's TTL, which is raised to the minimum, without any checks. */
-export function writeLease({ state, position, write }: Context, id: bigint, requestedTtl: number): LeaseGrantResponse {
+export function writeLease({ state, position, write }: Context, id: bigint, requestedTtl: number): LeaseResponse {
   const ttl = Math.max(ttlMin, requestedTtl);
   write({ lease: { id, ttl, renewedAt: position } });
   return { header: { revision: state.revision }, id, ttl };
 }
 
-export function grantLease(context: Context, { id, ttl }: LeaseGrantRequest): LeaseGrantResponse {
+export function grantLease(context: Context, { id, ttl }: LeaseGrantRequest): LeaseResponse {
   if (id === 0n) throw etcdError("leaseNotFound");
   if (ttl > ttlMax) throw etcdError("leaseTtlTooLarge");
   if (context.state.leases.has(id)) throw etcdError("leaseExists");
@@ -25,7 +25,7 @@ export function grantLease(context: Context, { id, ttl }: LeaseGrantRequest): Le
 }
 
 /** Reports a missing lease with a TTL of 0, because an error would end the client's stream. */
-export function renewLease(context: Context, id: bigint): LeaseKeepAliveResponse {
+export function renewLease(context: Context, id: bigint): LeaseResponse {
   const lease = context.state.leases.get(id);
   return lease ? writeLease(context, id, lease.ttl) : { header: { revision: context.state.revision }, id, ttl: 0 };
 }

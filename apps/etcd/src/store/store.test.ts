@@ -142,14 +142,14 @@ it("keeps the value of a key that the same transaction has deleted", () => {
   expect(store.list().kvs).toMatchObject([{ value, version: 1, createRevision: 3 }]);
 });
 
-it("expires a lease only if it has not been renewed, and reports each change", () => {
-  const seen: unknown[] = [];
-  const store: TestStore = new TestStore((id) => seen.push(store.leases.get(id)?.renewedAt));
-  store.run({ leaseGrant: { id: 1n } }, { put: { key: a, lease: 1n } }, { leaseRenew: { id: 1n } });
-  store.run({ leaseExpire: { id: 1n, renewedAt: 1 } });
-  expect(store.list().count).toBe(1);
+it("expires a lease only if it has not been renewed", () => {
+  const store = new TestStore();
+  store.run({ leaseGrant: { id: 1n } }, { put: { key: a, lease: 1n } });
+  expect(store.leases.get(1n)?.renewedAt).toBe(1);
+  store.run({ leaseRenew: { id: 1n } }, { leaseExpire: { id: 1n, renewedAt: 1 } });
+  expect([store.list().count, store.leases.get(1n)?.renewedAt]).toEqual([1, 3]);
   store.run({ leaseExpire: { id: 1n, renewedAt: 3 } });
-  expect([store.list().count, seen]).toEqual([0, [1, 3, undefined]]);
+  expect([store.list().count, store.leases.size]).toEqual([0, 0]);
 });
 
 it("skips revisions only when another cluster adopts it", () => {

@@ -26,12 +26,6 @@ export type Result = wire.Response | EtcdError;
 /** etcd's multi-version store as a deterministic state machine. Callers must not modify the bytes that it returns. */
 export class Store implements StateMachine<Result> {
   #state = new State(0);
-  readonly #onLease: ((id: bigint) => void) | undefined;
-
-  /** `onLease` is called after a command or a restored record has granted, renewed or ended a lease. */
-  constructor(onLease?: (id: bigint) => void) {
-    this.#onLease = onLease;
-  }
 
   get revision(): number {
     return this.#state.revision;
@@ -210,14 +204,8 @@ export class Store implements StateMachine<Result> {
   }
 
   #applyRecord(record: StoreRecord): void {
-    if (record.epoch !== this.#state.epoch) {
-      const discarded = this.#state.leases;
-      this.#state = new State(record.epoch);
-      for (const id of discarded.keys()) this.#onLease?.(id);
-    }
+    if (record.epoch !== this.#state.epoch) this.#state = new State(record.epoch);
     this.#state.apply(record);
-    const id = record.lease?.id ?? record.endedLeaseId;
-    if (id !== undefined) this.#onLease?.(id);
   }
 
   #read(): Transaction {

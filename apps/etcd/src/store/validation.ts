@@ -1,6 +1,5 @@
 import { etcdError } from "../wire/errors.ts";
 import {
-  type DeleteRangeRequest,
   type PutRequest,
   type RangeRequest,
   type RequestOp,
@@ -12,7 +11,7 @@ import { type KeyRange, contains, toKey, toKeyRange } from "./keys.ts";
 
 // The checks that need no state. Each throws the error that etcd would report first.
 
-function validateKey({ key }: { readonly key: Uint8Array }): void {
+export function validateKey({ key }: { readonly key: Uint8Array }): void {
   if (key.length === 0) throw etcdError("emptyKey");
 }
 
@@ -29,8 +28,6 @@ export function validatePut(request: PutRequest): void {
   if (request.ignoreValue && request.value.length > 0) throw etcdError("valueProvided");
   if (request.ignoreLease && request.lease !== 0n) throw etcdError("leaseProvided");
 }
-
-export const validateDeleteRange: (request: DeleteRangeRequest) => void = validateKey;
 
 export function validateTxn(request: TxnRequest, maxOps: number): void {
   validateOps(request, maxOps);
@@ -58,7 +55,7 @@ function validateOps({ compare, success, failure }: TxnRequest, maxOps: number):
   for (const op of [...success, ...failure]) {
     if (op.requestRange) validateRange(op.requestRange);
     else if (op.requestPut) validatePut(op.requestPut);
-    else if (op.requestDeleteRange) validateDeleteRange(op.requestDeleteRange);
+    else if (op.requestDeleteRange) validateKey(op.requestDeleteRange);
     else if (op.requestTxn) validateOps(op.requestTxn, maxOps - count);
     else throw etcdError("keyNotFound");
   }

@@ -8,6 +8,13 @@ export class EtcdError extends Error {
   }
 }
 
+/** Go's names of the gRPC status codes. */
+export const codeNames: readonly string[] =
+  `OK Canceled Unknown InvalidArgument DeadlineExceeded NotFound AlreadyExists PermissionDenied
+  ResourceExhausted FailedPrecondition Aborted OutOfRange Unimplemented Internal Unavailable DataLoss Unauthenticated`.split(
+    /\s+/,
+  );
+
 const statuses = {
   emptyKey: [3, "key is not provided"],
   keyNotFound: [3, "key not found"],

@@ -38,9 +38,12 @@ export interface Event {
   readonly prevKv?: KeyValue | undefined;
 }
 
-export interface RangeRequest {
+interface KeySpan {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
+}
+
+export interface RangeRequest extends KeySpan {
   readonly limit: number;
   readonly revision: number;
   readonly sortOrder: number;
@@ -73,9 +76,7 @@ export interface PutResponse extends Response {
   readonly prevKv?: KeyValue | undefined;
 }
 
-export interface DeleteRangeRequest {
-  readonly key: Uint8Array;
-  readonly rangeEnd: Uint8Array;
+export interface DeleteRangeRequest extends KeySpan {
   readonly prevKv: boolean;
 }
 
@@ -98,16 +99,14 @@ export interface ResponseOp {
   readonly responseTxn?: TxnResponse;
 }
 
-export interface Compare {
+export interface Compare extends KeySpan {
   readonly result: number;
   readonly target: number;
-  readonly key: Uint8Array;
   readonly version?: number;
   readonly createRevision?: number;
   readonly modRevision?: number;
   readonly value?: Uint8Array;
   readonly lease?: bigint;
-  readonly rangeEnd: Uint8Array;
 }
 
 export interface TxnRequest {
@@ -126,27 +125,19 @@ export interface CompactionRequest {
   readonly physical: boolean;
 }
 
-export type CompactionResponse = Response;
-
 export interface WatchRequest {
   readonly createRequest?: WatchCreateRequest;
-  readonly cancelRequest?: WatchCancelRequest;
+  readonly cancelRequest?: { readonly watchId: bigint };
   readonly progressRequest?: object;
 }
 
-export interface WatchCreateRequest {
-  readonly key: Uint8Array;
-  readonly rangeEnd: Uint8Array;
+export interface WatchCreateRequest extends KeySpan {
   readonly startRevision: number;
   readonly progressNotify: boolean;
   readonly filters: readonly number[];
   readonly prevKv: boolean;
   readonly watchId: bigint;
   readonly fragment: boolean;
-}
-
-export interface WatchCancelRequest {
-  readonly watchId: bigint;
 }
 
 export interface WatchResponse extends Response {
@@ -164,24 +155,13 @@ export interface LeaseGrantRequest {
   readonly id: bigint;
 }
 
-export interface LeaseGrantResponse extends Response {
+export interface LeaseResponse extends Response {
   readonly id: bigint;
   readonly ttl: number;
 }
 
-export interface LeaseRevokeRequest {
+export interface LeaseRef {
   readonly id: bigint;
-}
-
-export type LeaseRevokeResponse = Response;
-
-export interface LeaseKeepAliveRequest {
-  readonly id: bigint;
-}
-
-export interface LeaseKeepAliveResponse extends Response {
-  readonly id: bigint;
-  readonly ttl: number;
 }
 
 export interface LeaseTimeToLiveRequest {
@@ -189,19 +169,13 @@ export interface LeaseTimeToLiveRequest {
   readonly keys: boolean;
 }
 
-export interface LeaseTimeToLiveResponse extends Response {
-  readonly id: bigint;
-  readonly ttl: number;
+export interface LeaseTimeToLiveResponse extends LeaseResponse {
   readonly grantedTtl: number;
   readonly keys: readonly Uint8Array[];
 }
 
-export interface LeaseStatus {
-  readonly id: bigint;
-}
-
 export interface LeaseLeasesResponse extends Response {
-  readonly leases: readonly LeaseStatus[];
+  readonly leases: readonly LeaseRef[];
 }
 
 export interface Member {
@@ -220,10 +194,8 @@ export interface MemberListResponse extends Response {
   readonly members: readonly Member[];
 }
 
-export interface AlarmRequest {
+export interface AlarmRequest extends AlarmMember {
   readonly action: number;
-  readonly memberId: bigint;
-  readonly alarm: number;
 }
 
 export interface AlarmMember {
@@ -252,9 +224,8 @@ export interface MemberAddRequest {
   readonly isLearner: boolean;
 }
 
-export interface MemberAddResponse extends Response {
+export interface MemberAddResponse extends MemberListResponse {
   readonly member: Member;
-  readonly members: readonly Member[];
 }
 
 export interface MemberUpdateRequest {
@@ -280,10 +251,8 @@ export interface SnapshotResponse extends Response {
   readonly blob: Uint8Array;
 }
 
-export interface Permission {
+export interface Permission extends KeySpan {
   readonly permType: number;
-  readonly key: Uint8Array;
-  readonly rangeEnd: Uint8Array;
 }
 
 export interface NameRequest {
@@ -308,15 +277,8 @@ export interface AuthenticateResponse extends Response {
   readonly token: string;
 }
 
-export interface UserAddRequest {
-  readonly name: string;
-  readonly password: string;
-  readonly options?: UserAddOptions;
-  readonly hashedPassword: string;
-}
-
-export interface UserAddOptions {
-  readonly noPassword: boolean;
+export interface UserAddRequest extends UserChangePasswordRequest {
+  readonly options?: { readonly noPassword: boolean };
 }
 
 export interface UserChangePasswordRequest {
@@ -352,10 +314,8 @@ export interface RoleGrantPermissionRequest {
   readonly perm?: Permission;
 }
 
-export interface RoleRevokePermissionRequest {
+export interface RoleRevokePermissionRequest extends KeySpan {
   readonly role: string;
-  readonly key: Uint8Array;
-  readonly rangeEnd: Uint8Array;
 }
 
 export interface LockRequest {
@@ -378,9 +338,7 @@ export interface LeaderKey {
   readonly lease: bigint;
 }
 
-export interface CampaignRequest {
-  readonly name: Uint8Array;
-  readonly lease: bigint;
+export interface CampaignRequest extends LockRequest {
   readonly value: Uint8Array;
 }
 

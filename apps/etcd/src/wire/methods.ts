@@ -16,15 +16,14 @@ export interface Methods {
   readonly put: Method<wire.PutRequest, wire.PutResponse>;
   readonly deleteRange: Method<wire.DeleteRangeRequest, wire.DeleteRangeResponse>;
   readonly txn: Method<wire.TxnRequest, wire.TxnResponse>;
-  readonly compact: Method<wire.CompactionRequest, wire.CompactionResponse>;
+  readonly compact: Method<wire.CompactionRequest, wire.Response>;
   readonly watch: Method<wire.WatchRequest, wire.WatchResponse>;
-  readonly leaseGrant: Method<wire.LeaseGrantRequest, wire.LeaseGrantResponse>;
-  readonly leaseRevoke: Method<wire.LeaseRevokeRequest, wire.LeaseRevokeResponse>;
-  readonly leaseKeepAlive: Method<wire.LeaseKeepAliveRequest, wire.LeaseKeepAliveResponse>;
+  readonly leaseGrant: Method<wire.LeaseGrantRequest, wire.LeaseResponse>;
+  readonly leaseRevoke: Method<wire.LeaseRef, wire.Response>;
+  readonly leaseKeepAlive: Method<wire.LeaseRef, wire.LeaseResponse>;
   readonly leaseTimeToLive: Method<wire.LeaseTimeToLiveRequest, wire.LeaseTimeToLiveResponse>;
   readonly leaseLeases: Method<object, wire.LeaseLeasesResponse>;
-  /** The request is a {@link wire.MemberListRequest}, but released programs may pass anything to `Calls`. */
-  readonly memberList: Method<object, wire.MemberListResponse>;
+  readonly memberList: Method<wire.MemberListRequest, wire.MemberListResponse>;
   readonly memberAdd: Method<wire.MemberAddRequest, wire.MemberAddResponse>;
   readonly memberRemove: Method<Pick<wire.Member, "id">, wire.MemberListResponse>;
   readonly memberUpdate: Method<wire.MemberUpdateRequest, wire.MemberListResponse>;

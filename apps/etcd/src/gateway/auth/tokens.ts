@@ -3,6 +3,7 @@ import { BoundedMap } from "@quorate/primitives";
 import { isSameSecret } from "../../log/secrets.ts";
 import type { Caller } from "../../store/auth/format.ts";
 import type { Store } from "../../store/store.ts";
+import { asBuffer } from "../../wire/codec.ts";
 
 const sessionsMax = 100_000;
 
@@ -15,7 +16,20 @@ export function newTokenKey(): string {
   return randomBytes(32).toString("base64url");
 }
 
-export function sign(store: Store, text: string): string {
+type PeerVerb = "countdowns" | "take over";
+
+/** A request to another gateway of the namespace. Clients cannot sign it (E8). */
+export function signedRequest(verb: PeerVerb, store: Store, namespace: string): Buffer {
+  const text = `${verb} ${store.clusterId} ${namespace}`;
+  return Buffer.from(store.auth.isEnabled ? `${text} ${sign(store, text)}` : text);
+}
+
+export function isSignedRequest(request: Uint8Array, verb: PeerVerb, store: Store, namespace: string): boolean {
+  const hasVerb = asBuffer(request).toString("latin1", 0, verb.length) === verb;
+  return hasVerb && isSameSecret(request, signedRequest(verb, store, namespace));
+}
+
+function sign(store: Store, text: string): string {
   return createSigner(store).update(text).digest("base64url");
 }
 
