@@ -7,8 +7,7 @@ import { ClientPanel } from "./panels/ClientPanel.tsx";
 import { type Controller, defaultOptions } from "./controller.ts";
 import { DiagramPanel } from "./panels/DiagramPanel.tsx";
 import { EventsPanel } from "./panels/EventsPanel.tsx";
-import { clusterKeys } from "./keys.ts";
-import { onPageKey } from "./keyboard.ts";
+import { clusterKeys, onPageKey } from "./keys.ts";
 import { MembersPanel } from "./panels/MembersPanel.tsx";
 import { MessagesPanel } from "./panels/MessagesPanel.tsx";
 import { NodePanel } from "./panels/NodePanel.tsx";
@@ -73,15 +72,15 @@ export function ClusterPage({ hash, onHash, sharing }: ClusterPageProps): JSX.El
       </section>
       <TabBar state={state} />
       <div class="cluster-left">
-        <ClientPanel state={state} />
-        <MembersPanel state={state} />
-        <PartitionsPanel state={state} />
+        <ClientPanel state={state} view={view} />
+        <MembersPanel state={state} view={view} />
+        <PartitionsPanel state={state} view={view} />
         <NewClusterPanel state={state} onKeys={() => sheet.current?.showModal()} />
       </div>
       <div class="cluster-right">
-        <NodePanel state={state} />
-        <MessagesPanel state={state} />
-        <EventsPanel state={state} />
+        <NodePanel state={state} view={view} />
+        <MessagesPanel state={state} view={view} />
+        <EventsPanel state={state} view={view} />
       </div>
       <div class="cluster-foot">
         <DiagramPanel state={state} />

@@ -13,8 +13,6 @@ import { pluralize } from "../ui/labels.ts";
 /** The UI strings of the cluster page. */
 export const labels = {
   title: "Cluster",
-  intro:
-    "The production replica on a simulated network and disks. Send requests, partition the network, kill nodes and resize the cluster.",
   stage: "Cluster diagram",
   stageHelp:
     "Nodes and the frames in flight between them. Press Tab to move to a node or frame, and Enter to select it.",
@@ -158,7 +156,7 @@ function formatMemberSet(names: readonly string[], roles: ConfigurationView["rol
 
 /** Describes a node's status, for its label and for screen readers. */
 export function describeNode({ name, stage, isPaused, isStranger, adopted, records }: NodeView): string {
-  const state = isPaused ? "paused" : stageLabels[stage];
+  const state = isPaused ? "paused" : formatStage(stage);
   const epoch = adopted === undefined ? "" : `, epoch ${adopted.epoch}`;
   const stored = records === undefined ? "" : `, ${summarizeRecords(records)}`;
   return `${name}: ${state}${epoch}${stored}${isStranger ? ", lost its data and must be replaced" : ""}`;
@@ -183,16 +181,10 @@ function stateOf({ isCommitted }: RecordView): string {
   return isCommitted ? "committed" : "accepted";
 }
 
-/** The display names of node stages. */
-export const stageLabels: Readonly<Record<NodeView["stage"], string>> = {
-  opening: "starting",
-  blank: "blank",
-  forming: "forming",
-  joining: "joining",
-  member: "member",
-  retired: "retired",
-  down: "down",
-};
+/** The display name of a node's stage. */
+export function formatStage(stage: NodeView["stage"]): string {
+  return stage === "opening" ? "starting" : stage;
+}
 
 /** Describes one message of a frame: its request or response type, keys and ballot. */
 export function describeMessage({ what, key, keys, ballot, why, isAnswer, isRelease }: MessageView): string {
@@ -218,17 +210,21 @@ export function describeFrame({ messages, isCopy }: Pick<FrameView, "messages" |
   return `${isCopy ? "copy of " : ""}${main === undefined ? "an empty frame" : describeMessage(main)}${more}`;
 }
 
+/** For each category of frame, the letter drawn on it and its name in the legend. */
+export const frameStyles = {
+  prepare: { letter: "P", name: "prepare" },
+  accept: { letter: "A", name: "accept" },
+  commit: { letter: "C", name: "commit" },
+  forget: { letter: "F", name: "forget" },
+  ticket: { letter: "T", name: "ticket" },
+  read: { letter: "R", name: "read" },
+  answer: { letter: "✓", name: "response" },
+  refusal: { letter: "✕", name: "refusal" },
+  change: { letter: "M", name: "membership" },
+} as const;
+
 /** The category of a frame, which determines its colour and letter. */
-export type FrameStyle =
-  | "prepare"
-  | "accept"
-  | "commit"
-  | "forget"
-  | "ticket"
-  | "read"
-  | "answer"
-  | "refusal"
-  | "change";
+export type FrameStyle = keyof typeof frameStyles;
 
 /** The style of each request kind that is not part of a membership change. */
 const requestStyles: Readonly<Record<string, FrameStyle>> = {
@@ -251,32 +247,6 @@ export function frameStyleOf({ messages }: Pick<FrameView, "messages">): FrameSt
   if (isAnswer) return what === "refused" || what === "conflict" || what === "kept" ? "refusal" : "answer";
   return requestStyles[what] ?? "change";
 }
-
-/** The letter drawn on a frame of each style. */
-export const letters: Readonly<Record<FrameStyle, string>> = {
-  prepare: "P",
-  accept: "A",
-  commit: "C",
-  forget: "F",
-  ticket: "T",
-  read: "R",
-  answer: "✓",
-  refusal: "✕",
-  change: "M",
-};
-
-/** The legend of the frame letters. */
-export const frameStyleLabels: Readonly<Record<FrameStyle, string>> = {
-  prepare: "prepare",
-  accept: "accept",
-  commit: "commit",
-  forget: "forget",
-  ticket: "ticket",
-  read: "read",
-  answer: "response",
-  refusal: "refusal",
-  change: "membership",
-};
 
 /** Describes the outcome of an operation. */
 export function describeOutcome({ state, answer }: OperationView): string {

@@ -1,4 +1,5 @@
 import { type Signal, signal } from "@preact/signals";
+import type { StageView } from "@quorate/simulator/stage";
 import { Controller } from "./controller.ts";
 
 /** The panels of the phone layout, one of which is shown. */
@@ -20,6 +21,12 @@ export interface ViewState {
 export interface PageState {
   readonly controller: Controller;
   readonly viewState: ViewState;
+}
+
+/** What a panel shows and controls. */
+export interface PanelProps {
+  readonly state: PageState;
+  readonly view: StageView;
 }
 
 /** Creates the initial page state. */

@@ -3,7 +3,7 @@ import { Panel } from "../ui/controls.tsx";
 import { InstanceLink } from "./details.tsx";
 import { formatElapsed, formatQuantity } from "./format.ts";
 import { labels } from "./labels.ts";
-import { Problem, Table } from "./list-controls.tsx";
+import { Cell, Problem, Table } from "./list-controls.tsx";
 import type { Backlog } from "./overview-api.ts";
 import type { Polled } from "./use-polled.ts";
 import { describeLimit } from "./work-text.ts";
@@ -24,18 +24,16 @@ export function BacklogPanel({ value, problem, isStale }: Polled<Backlog>): JSX.
               <th scope="row" role="rowheader" class="mono">
                 {machine}: {type}
               </th>
-              <td role="cell" data-name={text.waiting}>
-                {formatQuantity(instances)}
-              </td>
-              <td role="cell" data-name={text.longest} class="live-long">
+              <Cell name={text.waiting}>{formatQuantity(instances)}</Cell>
+              <Cell name={text.longest} class="live-long">
                 {formatElapsed(waitMs)} {text.waitsFor(isLimited)}
                 <small>
                   <InstanceLink machine={machine} id={oldestId} />
                 </small>
-              </td>
-              <td role="cell" data-name={text.limit} class="live-long">
+              </Cell>
+              <Cell name={text.limit} class="live-long">
                 {limit === undefined ? text.noLimit : describeLimit(limit)}
-              </td>
+              </Cell>
             </tr>
           ))}
         </Table>

@@ -40,7 +40,7 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
 }
 
 function Progress({ change }: { readonly change: ChangeProgress }): JSX.Element {
-  if (change.isAborting === true) return <p class="live-warn">{text.aborting(change.target.join(", "))}</p>;
+  if (change.isAborting) return <p class="live-warn">{text.aborting(change.target.join(", "))}</p>;
   const keys = describeKeysCopied(change);
   const transfer = describeTransfer(change);
   return (

@@ -4,7 +4,7 @@ import { consoleHash } from "../ui/routes.ts";
 import { RelativeTime } from "./details.tsx";
 import { formatBytes } from "./format.ts";
 import { labels } from "./labels.ts";
-import { Problem, Table } from "./list-controls.tsx";
+import { Cell, Problem, Table } from "./list-controls.tsx";
 import { type Deployment, fetchDeployment } from "./overview-api.ts";
 import { usePolledRequest } from "./use-polled.ts";
 
@@ -48,12 +48,10 @@ function Versions({ machines: own, hash, voterMachines }: Deployment & Omit<Code
             <th scope="row" role="rowheader" class="mono">
               <a href={consoleHash("machines", name)}>{name}</a>
             </th>
-            <td role="cell" data-name={text.version}>
-              {version}
-            </td>
-            <td role="cell" data-name={text.fingerprint} class="live-long">
+            <Cell name={text.version}>{version}</Cell>
+            <Cell name={text.fingerprint} class="live-long">
               <Hash hash={fingerprint} />
-            </td>
+            </Cell>
           </tr>
         ))}
       </Table>
@@ -72,16 +70,12 @@ function Deployments({ deployments, hash: running }: Deployment): JSX.Element {
             <th scope="row" role="rowheader">
               <Hash hash={hash} />
             </th>
-            <td role="cell" data-name={text.status}>
-              {text.statuses[index] ?? text.earlier}
-            </td>
-            <td role="cell" data-name={text.size}>
-              {formatBytes(bytes)}
-            </td>
-            <td role="cell" data-name={text.deployed}>
+            <Cell name={text.status}>{text.statuses[index] ?? text.earlier}</Cell>
+            <Cell name={text.size}>{formatBytes(bytes)}</Cell>
+            <Cell name={text.deployed}>
               <RelativeTime atMs={atMs} isPast />
               {user !== undefined && <small>{user}</small>}
-            </td>
+            </Cell>
           </tr>
         ))}
       </Table>

@@ -5,7 +5,7 @@ import { Outcome, busyReason, newActionSignal, useAction } from "./actions.tsx";
 import { InstanceLink, RelativeTime } from "./details.tsx";
 import { FailuresPanel } from "./FailuresPanel.tsx";
 import { labels } from "./labels.ts";
-import { Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
+import { Cell, Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
 import { type Condition, type ListedInstance, fetchByCondition } from "./machine-api.ts";
 import { browserHost } from "./polling.ts";
 import { retryAllEffects } from "./retry-all.ts";
@@ -78,9 +78,9 @@ function ConditionPanel({
               </th>
               {isRetrying && <RetryCells {...item} />}
               {condition === "paused" && item.atMs !== undefined && (
-                <td role="cell" data-name={time}>
+                <Cell name={text.paused.time}>
                   <RelativeTime atMs={item.atMs} isPast />
-                </td>
+                </Cell>
               )}
             </tr>
           ))}
@@ -94,16 +94,16 @@ function ConditionPanel({
 function RetryCells({ effect, error, cause, atMs }: ListedInstance): JSX.Element {
   return (
     <>
-      <td role="cell" data-name={text.effect} class="mono">
+      <Cell name={text.effect} class="mono">
         {effect}
-      </td>
-      <td role="cell" data-name={text.error} class="live-long">
+      </Cell>
+      <Cell name={text.error} class="live-long">
         {error}
         {cause !== undefined && <small>{labels.causedBy(cause)}</small>}
-      </td>
-      <td role="cell" data-name={text.retrying.time} class="live-long">
+      </Cell>
+      <Cell name={text.retrying.time} class="live-long">
         {atMs === undefined ? text.running : atMs > browserHost.now() ? <RelativeTime atMs={atMs} /> : text.due}
-      </td>
+      </Cell>
     </>
   );
 }

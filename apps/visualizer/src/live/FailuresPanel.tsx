@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { Panel, Select } from "../ui/controls.tsx";
 import { Outcome, RepairButtons, useAction } from "./actions.tsx";
 import { InstanceLink, RelativeTime, StackTrace } from "./details.tsx";
-import { Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
+import { Cell, Pager, Problem, Table, formatFilterValue } from "./list-controls.tsx";
 import { type FailureAction, type WorkFailure, fetchFailures, resolveFailure } from "./machine-api.ts";
 import { usePolledPage } from "./use-polled.ts";
 import { labels } from "./labels.ts";
@@ -81,26 +81,26 @@ function FailureRow({ failure, onAction }: FailureRowProps): JSX.Element {
       <th scope="row" role="rowheader" class="mono">
         <InstanceLink machine={machine} id={id} />
       </th>
-      <td role="cell" data-name={text.work} class="live-long">
+      <Cell name={text.work} class="live-long">
         {kind} <span class="mono">{describeFailedCall(failure)}</span>
-      </td>
-      <td role="cell" data-name={text.cause} class="live-long">
+      </Cell>
+      <Cell name={text.cause} class="live-long">
         {message}
         <small>{reason}</small>
         <StackTrace stack={stack} />
-      </td>
-      <td role="cell" data-name={text.failed}>
+      </Cell>
+      <Cell name={text.failed}>
         <RelativeTime atMs={failedAtMs} isPast />
         {count > 1 && <small>{text.times(count)}</small>}
-      </td>
-      <td role="cell" class="live-actions">
+      </Cell>
+      <Cell class="live-actions">
         <RepairButtons
           text={text.buttons}
           subject={text.subject(failure)}
           onRetry={() => onAction("retry")}
           onRemove={() => onAction("discard")}
         />
-      </td>
+      </Cell>
     </tr>
   );
 }

@@ -3,7 +3,7 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import { Panel, Select } from "../ui/controls.tsx";
 import { formatJson } from "./format.ts";
 import { type ConsoleRoute, consoleHash, replaceHash } from "../ui/routes.ts";
-import { Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
+import { Cell, Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
 import { type Instance, fetchInstances } from "./machine-api.ts";
 import { usePolledPage } from "./use-polled.ts";
 import { labels } from "./labels.ts";
@@ -78,15 +78,11 @@ function InstanceRow({ machine, instance }: { readonly machine: string; readonly
       <th scope="row" role="rowheader" class="mono">
         <a href={consoleHash("instance", machine, id)}>{id}</a>
       </th>
-      <td role="cell" data-name={text.state} class="mono live-long">
+      <Cell name={text.state} class="mono live-long">
         {formatJson(state, summaryLengthMax)}
-      </td>
-      <td role="cell" data-name={text.pending}>
-        {text.counts(pending)}
-      </td>
-      <td role="cell" data-name={text.version}>
-        {version}
-      </td>
+      </Cell>
+      <Cell name={text.pending}>{text.counts(pending)}</Cell>
+      <Cell name={text.version}>{version}</Cell>
     </tr>
   );
 }

@@ -5,7 +5,7 @@ import { RingsDrawing } from "./RingsDrawing.tsx";
 import type { LiveState } from "./state.ts";
 import { describeConfiguration, buildMemberRows, formatRole, buildStandbyRows } from "./views.ts";
 import { labels } from "./labels.ts";
-import { Problem, Table } from "./list-controls.tsx";
+import { Cell, Problem, Table } from "./list-controls.tsx";
 
 /** Shows the members and standbys, their reachability from this node, and the quorum sets. */
 export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Element {
@@ -31,26 +31,20 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
                 <th scope="row" role="rowheader">
                   {member.name}
                 </th>
-                <td role="cell" data-name={text.part}>
-                  {formatRole(member)}
-                </td>
-                {hasZones && (
-                  <td role="cell" data-name={text.zone}>
-                    {member.zone ?? text.noZone}
-                  </td>
-                )}
-                <td role="cell" data-name={text.reach} class={`live-reach-${reach}`}>
+                <Cell name={text.part}>{formatRole(member)}</Cell>
+                {hasZones && <Cell name={text.zone}>{member.zone ?? text.noZone}</Cell>}
+                <Cell name={text.reach} class={`live-reach-${reach}`}>
                   {text.reaches[reach]}
-                </td>
-                <td role="cell" data-name={text.data} class={isFaulty ? "live-faulty" : undefined}>
+                </Cell>
+                <Cell name={text.data} class={isFaulty ? "live-faulty" : undefined}>
                   {data}
-                </td>
-                <td role="cell" data-name={text.url} class="live-long">
+                </Cell>
+                <Cell name={text.url} class="live-long">
                   {member.peerUrl}
-                </td>
-                <td role="cell" data-name={text.store} title={member.storeId}>
+                </Cell>
+                <Cell name={text.store} title={member.storeId}>
                   <span class="mono">{shortenId(member.storeId)}</span>
-                </td>
+                </Cell>
               </tr>
             ))}
           </Table>

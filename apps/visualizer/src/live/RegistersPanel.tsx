@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { Panel, Select } from "../ui/controls.tsx";
 import { consoleHash } from "../ui/routes.ts";
 import { revealControls } from "./keys/value.ts";
-import { Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
+import { Cell, Pager, PrefixField, Problem, Table } from "./list-controls.tsx";
 import { type NodeStatus, fetchRegisters } from "./node-api.ts";
 import { type RegisterRow, buildRegisterRow } from "./views.ts";
 import { labels } from "./labels.ts";
@@ -71,22 +71,18 @@ function RegisterTable({ namespace, rows }: RegisterTableProps): JSX.Element {
           <th scope="row" role="rowheader" class="mono">
             <RegisterName name={key} namespace={namespace} />
           </th>
-          <td role="cell" data-name={text.kind}>
+          <Cell name={text.kind}>
             {kind}
             {note !== undefined && <small>{note}</small>}
-          </td>
-          <td role="cell" data-name={text.version}>
-            {version}
-          </td>
-          <td role="cell" data-name={text.promised} class="mono" title={promised.title}>
+          </Cell>
+          <Cell name={text.version}>{version}</Cell>
+          <Cell name={text.promised} class="mono" title={promised.title}>
             {promised.text}
-          </td>
-          <td role="cell" data-name={text.accepted} class="mono" title={accepted.title}>
+          </Cell>
+          <Cell name={text.accepted} class="mono" title={accepted.title}>
             {accepted.text}
-          </td>
-          <td role="cell" data-name={text.size}>
-            {size}
-          </td>
+          </Cell>
+          <Cell name={text.size}>{size}</Cell>
         </tr>
       ))}
     </Table>

@@ -78,6 +78,11 @@ export function Table({ label, class: name, columns, children }: TableProps): JS
   );
 }
 
+/** A data cell. A row that is shown as a card puts `name` beside it. */
+export function Cell({ name, ...others }: JSX.IntrinsicElements["td"] & { readonly name?: string }): JSX.Element {
+  return <td role="cell" data-name={name} {...others} />;
+}
+
 /** The text of a filter value. The empty string stands for all values. */
 export function formatFilterValue(value: string): string {
   return value === "" ? text.all : value;

@@ -1,5 +1,5 @@
 import type { Fields } from "./decode.ts";
-import { type ApiResponse, type PageQuery, sendRequest, readOptionalText, fetchJson } from "./node-api.ts";
+import { type ApiResponse, type PageQuery, sendRequest, fetchJson } from "./node-api.ts";
 
 /** A page of a list, and the cursor of the next page. */
 export interface ListPage<Item> {
@@ -8,88 +8,24 @@ export interface ListPage<Item> {
 }
 
 /** An instance of a state machine (`/v1/machines/{machine}`). */
-export interface Instance {
-  readonly id: string;
-  readonly state: unknown;
-  readonly version: number;
-  readonly pending: Readonly<Record<keyof PendingWork, number>>;
-}
+export type Instance = Readonly<ReturnType<typeof decodeInstance>>;
 
 export interface InstancesQuery extends PageQuery {
   readonly machine: string;
 }
 
 /** The pending work of an instance. Times are Unix times in milliseconds. */
-export interface PendingWork {
-  readonly alarms: readonly {
-    readonly name: string;
-    readonly atMs: number;
-    readonly transition: string;
-    readonly input: unknown;
-  }[];
-  readonly messages: readonly {
-    readonly machine: string;
-    readonly id: string;
-    readonly transition: string;
-    readonly sentAtMs: number;
-    readonly input: unknown;
-  }[];
-  readonly effects: readonly {
-    readonly name: string;
-    readonly effectId: string;
-    readonly type: string;
-    readonly isRunning: boolean;
-    readonly attempt: number;
-    readonly attempts: number;
-    /** When the effect becomes ready, or the deadline of its running attempt. */
-    readonly atMs: number;
-    readonly queue: string | undefined;
-    readonly error: string | undefined;
-    readonly cause?: string | undefined;
-    readonly stack?: string | undefined;
-    readonly limit?: EffectLimit | undefined;
-    readonly input: unknown;
-  }[];
-}
+export type PendingWork = Readonly<ReturnType<typeof decodePendingWork>>;
 
-export interface EffectLimit {
-  readonly key: string | undefined;
-  readonly concurrency: number | undefined;
-  readonly rate: { readonly count: number; readonly perMs: number } | undefined;
-}
+export type EffectLimit = NonNullable<ReturnType<typeof readLimit>>;
 
 export type Condition = "retrying" | "failed" | "paused" | "finished";
 
 /** An instance that has a condition (`/v1/instances`). */
-export interface ListedInstance {
-  readonly machine: string;
-  readonly id: string;
-  readonly effect: string | undefined;
-  readonly error: string | undefined;
-  readonly cause: string | undefined;
-  /** The time of the next attempt, of the failure or of the pause. */
-  readonly atMs: number | undefined;
-}
+export type ListedInstance = Readonly<ReturnType<typeof decodeListedInstance>>;
 
 /** A failed alarm, message or effect (`/v1/failures`). */
-export interface WorkFailure {
-  readonly failureId: string;
-  readonly kind: string;
-  readonly machine: string;
-  readonly id: string;
-  readonly reason: string;
-  readonly message: string;
-  readonly stack: string | undefined;
-  readonly failedAtMs: number;
-  /** How often it has failed. */
-  readonly count: number;
-  readonly name: string | undefined;
-  readonly transition: string | undefined;
-  /** The receiver of a message. */
-  readonly to: { readonly machine: string; readonly id: string } | undefined;
-  readonly type: string | undefined;
-  readonly input: unknown;
-}
+export type WorkFailure = Readonly<ReturnType<typeof decodeFailure>>;
 
 /** An empty `machine`, `id` or `kind` selects all. */
 export interface FailuresQuery {
@@ -123,16 +59,8 @@ export function fetchByCondition(
   },
   signal: AbortSignal,
 ): Promise<ApiResponse<ListPage<ListedInstance>>> {
-  return fetchJson(`${base}v1/instances?${toSearchParams(query)}`, signal, (fields) =>
-    decodePage(fields, "instances", (each) => ({
-      machine: each.text("machine"),
-      id: each.text("id"),
-      effect: readOptionalText(each, "effect"),
-      error: readOptionalText(each, "error"),
-      cause: readOptionalText(each, "cause"),
-      atMs: each.has("at") ? Date.parse(each.text("at")) : undefined,
-    })),
-  );
+  const url = `${base}v1/instances?${toSearchParams(query)}`;
+  return fetchJson(url, signal, (fields) => decodePage(fields, "instances", decodeListedInstance));
 }
 
 export function fetchFailures(
@@ -166,12 +94,12 @@ export function toSearchParams(query: Readonly<Record<string, string | number | 
 }
 
 export function decodePage<Item>(fields: Fields, name: string, decodeItem: (item: Fields) => Item): ListPage<Item> {
-  return { items: fields.list(name).map(decodeItem), next: readOptionalText(fields, "next") };
+  return { items: fields.list(name).map(decodeItem), next: fields.optionalText("next") };
 }
 
-function decodeInstance(fields: Fields): Instance {
+function decodeInstance(fields: Fields) {
   // The counts are optional in the API.
-  const counts = fields.has("pending") ? fields.fields("pending") : undefined;
+  const counts = fields.optionalFields("pending");
   const readCount = (name: string): number => counts?.number(name) ?? 0;
   return {
     id: fields.text("id"),
@@ -181,19 +109,31 @@ function decodeInstance(fields: Fields): Instance {
   };
 }
 
+function decodeListedInstance(fields: Fields) {
+  return {
+    machine: fields.text("machine"),
+    id: fields.text("id"),
+    effect: fields.optionalText("effect"),
+    error: fields.optionalText("error"),
+    cause: fields.optionalText("cause"),
+    /** The time of the next attempt, of the failure or of the pause. */
+    atMs: fields.has("at") ? Date.parse(fields.text("at")) : undefined,
+  };
+}
+
 /** Decodes the optional field `limit`. */
-export function readLimit(parent: Fields): EffectLimit | undefined {
+export function readLimit(parent: Fields) {
   if (!parent.has("limit")) return undefined;
   const limit = parent.fields("limit");
-  const rate = limit.has("rate") ? limit.fields("rate") : undefined;
+  const rate = limit.optionalFields("rate");
   return {
-    key: readOptionalText(limit, "key"),
-    concurrency: limit.has("concurrency") ? limit.number("concurrency") : undefined,
+    key: limit.optionalText("key"),
+    concurrency: limit.optionalNumber("concurrency"),
     rate: rate && { count: rate.number("count"), perMs: rate.number("perMs") },
   };
 }
 
-export function decodePendingWork(fields: Fields): PendingWork {
+export function decodePendingWork(fields: Fields) {
   return {
     alarms: fields.list("alarms").map((alarm) => ({
       name: alarm.text("name"),
@@ -215,33 +155,36 @@ export function decodePendingWork(fields: Fields): PendingWork {
       isRunning: effect.text("status") === "running",
       attempt: effect.number("attempt"),
       attempts: effect.number("attempts"),
+      /** When the effect becomes ready, or the deadline of its running attempt. */
       atMs: Date.parse(effect.text("at")),
-      queue: readOptionalText(effect, "queue"),
-      error: readOptionalText(effect, "error"),
-      cause: readOptionalText(effect, "cause"),
-      stack: readOptionalText(effect, "stack"),
+      queue: effect.optionalText("queue"),
+      error: effect.optionalText("error"),
+      cause: effect.optionalText("cause"),
+      stack: effect.optionalText("stack"),
       limit: readLimit(effect),
       input: effect.json("input"),
     })),
   };
 }
 
-function decodeFailure(fields: Fields): WorkFailure {
-  const to = fields.has("to") ? fields.fields("to") : undefined;
+function decodeFailure(fields: Fields) {
+  const to = fields.optionalFields("to");
   return {
     failureId: fields.text("failureId"),
     kind: fields.text("kind"),
     machine: fields.text("machine"),
     id: fields.text("id"),
-    reason: readOptionalText(fields, "code") ?? fields.text("reason"),
+    reason: fields.optionalText("code") ?? fields.text("reason"),
     message: fields.text("message"),
-    stack: readOptionalText(fields, "stack"),
+    stack: fields.optionalText("stack"),
     failedAtMs: Date.parse(fields.text("failedAt")),
+    /** How often it has failed. */
     count: fields.number("count"),
-    name: readOptionalText(fields, "name"),
-    transition: readOptionalText(fields, "transition"),
+    name: fields.optionalText("name"),
+    transition: fields.optionalText("transition"),
+    /** The receiver of a message. */
     to: to && { machine: to.text("machine"), id: to.text("id") },
-    type: readOptionalText(fields, "type"),
+    type: fields.optionalText("type"),
     input: fields.json("input"),
   };
 }

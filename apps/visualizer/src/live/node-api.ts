@@ -2,125 +2,26 @@ import { type Fields, StrangeAnswer, fieldsOf } from "./decode.ts";
 import { type Identity, currentToken, recordRejection } from "./session.ts";
 
 /** The status of the node that serves this page (`/v1/status`). */
-export interface NodeStatus {
-  readonly name: string;
-  readonly version: string;
-  readonly clusterId: string | null;
-  readonly storeId: string;
-  readonly stage: string;
-  readonly role: string | undefined;
-  readonly zone: string | undefined;
-  /** How many more members can fail before the cluster stops serving; undefined if the node does not know. */
-  readonly failuresTolerated: number | undefined;
-  readonly epoch: number;
-  readonly joint: boolean;
-  readonly registers: number;
-  readonly durableSequence: number;
-  readonly pendingOperations: number;
-  /** The number of registers locked by an unfinished transaction. */
-  readonly held: number;
-  /** Instances with a pending alarm. */
-  readonly alarms: number;
-  readonly insecure: boolean;
-  readonly machines: readonly string[];
-  readonly collection: {
-    readonly waiting: number;
-    readonly blockedBy: readonly string[];
-    readonly collected: number;
-  };
-  /** The replication lag of each member; empty in a joint configuration. */
-  readonly standings: readonly ReplicationStatus[];
-  readonly change: ChangeProgress | null;
-  /** How the last change that this node coordinated ended. */
-  readonly lastChange: string | undefined;
-  readonly problems: readonly HealthProblem[];
-}
-
-/** A finding of the node's health model. */
-export interface HealthProblem {
-  readonly kind: string;
-  /** The name of the node that has the problem. Empty if it belongs to no single node. */
-  readonly member: string;
-  readonly message: string;
-  readonly advice: string;
-  /** Whether the reporting node is unhealthy because of it. Otherwise it is a warning. */
-  readonly unhealthy: boolean;
-}
+export type NodeStatus = Readonly<ReturnType<typeof decodeStatus>>;
 
 /** Whether a member is up to date, as far as this node knows. */
-export interface ReplicationStatus {
-  readonly storeId: string;
-  /** One of `whole`, `catching up` and `unheard`. */
-  readonly state: string;
-  /** The number of registers that the member is known to lack. */
-  readonly missing: number;
-}
+export type ReplicationStatus = NodeStatus["standings"][number];
 
 /** The progress of a membership change. */
-export interface ChangeProgress {
-  readonly phase: string;
-  readonly epoch: number;
-  readonly keysDone: number;
-  readonly keysTotal: number;
-  readonly bytesDone?: number | undefined;
-  readonly bytesPerSecond?: number | undefined;
-  readonly remainingMs?: number | undefined;
-  readonly target: readonly string[];
-  readonly isAborting?: boolean;
-}
+export type ChangeProgress = NonNullable<NodeStatus["change"]>;
 
 /** The membership known to the node that serves this page (`/v1/members`). */
-export interface Membership {
-  readonly epoch: number;
-  readonly joint: boolean;
-  /** The current members; in a joint configuration, the old set. */
-  readonly members: readonly Member[];
-  /** In a joint configuration, the new set. */
-  readonly joining: readonly Member[];
-  readonly standbys?: readonly Member[];
-}
+export type Membership = Readonly<ReturnType<typeof decodeMembership>>;
 
-export interface Member {
-  readonly name: string;
-  readonly storeId: string;
-  readonly peerUrl: string;
-  /** One of `voter` (the default), `suspended`, `witness` and `standby`. */
-  readonly role?: string | undefined;
-  readonly zone?: string | undefined;
-}
+export type Member = Readonly<ReturnType<typeof decodeMember>>;
 
 /** The status of autopilot (`/v1/autopilot`). */
-export interface AutopilotStatus {
-  readonly state: string;
-  /** What autopilot will do next and why. */
-  readonly explanation: string;
-  readonly settings: { readonly voters: number; readonly replaceAfterMs: number } | undefined;
-  /** The recent membership changes, oldest first. */
-  readonly history: readonly {
-    readonly startedMs: number;
-    readonly outcome: string;
-    readonly add: string | undefined;
-    readonly remove: string | undefined;
-    readonly error: string | undefined;
-  }[];
-}
+export type AutopilotStatus = Readonly<ReturnType<typeof decodeAutopilot>>;
 
 /** A register of the node's store (`/v1/registers`). */
-export interface Register {
-  readonly key: string;
-  readonly kind: string;
-  readonly promised: string;
-  readonly accepted: string | null;
-  readonly bytes: number;
-  readonly revision: string | null;
-  readonly version: number | null;
-  readonly collection: string | null;
-}
+export type Register = Readonly<ReturnType<typeof decodeRegister>>;
 
-export interface RegisterPage {
-  readonly registers: readonly Register[];
-  readonly next: string | null;
-}
+export type RegisterPage = Readonly<ReturnType<typeof decodeRegisterPage>>;
 
 /** Selects a page of a list. */
 export interface PageQuery {
@@ -239,7 +140,7 @@ async function readJson(response: Response): Promise<unknown> {
 }
 
 /** Decodes `/v1/status`. */
-export function decodeStatus(fields: Fields): NodeStatus {
+export function decodeStatus(fields: Fields) {
   const collection = fields.fields("collection");
   const change = fields.fieldsOrNull("change");
   return {
@@ -248,15 +149,18 @@ export function decodeStatus(fields: Fields): NodeStatus {
     clusterId: fields.textOrNull("clusterId"),
     storeId: fields.text("storeId"),
     stage: fields.text("stage"),
-    role: readOptionalText(fields, "role"),
-    zone: readOptionalText(fields, "zone"),
-    failuresTolerated: readOptionalNumber(fields, "failuresTolerated"),
+    role: fields.optionalText("role"),
+    zone: fields.optionalText("zone"),
+    /** How many more members can fail before the cluster stops serving; undefined if the node does not know. */
+    failuresTolerated: fields.optionalNumber("failuresTolerated"),
     epoch: fields.number("epoch"),
     joint: fields.flag("joint"),
     registers: fields.number("registers"),
     durableSequence: fields.number("durableSequence"),
     pendingOperations: fields.number("pendingOperations"),
+    /** The number of registers locked by an unfinished transaction. */
     held: fields.number("held"),
+    /** Instances with a pending alarm. */
     alarms: fields.number("alarms"),
     insecure: fields.flag("insecure"),
     machines: fields.texts("machines"),
@@ -265,9 +169,12 @@ export function decodeStatus(fields: Fields): NodeStatus {
       blockedBy: collection.texts("blockedBy"),
       collected: collection.number("collected"),
     },
+    /** The replication lag of each member; empty in a joint configuration. */
     standings: fields.list("standings").map((standing) => ({
       storeId: standing.text("storeId"),
+      /** One of `whole`, `catching up` and `unheard`. */
       state: standing.text("state"),
+      /** The number of registers that the member is known to lack. */
       missing: standing.number("missing"),
     })),
     change: change && {
@@ -275,13 +182,14 @@ export function decodeStatus(fields: Fields): NodeStatus {
       epoch: change.number("epoch"),
       keysDone: change.number("keysDone"),
       keysTotal: change.number("keysTotal"),
-      bytesDone: readOptionalNumber(change, "bytesDone"),
-      bytesPerSecond: readOptionalNumber(change, "bytesPerSecond"),
-      remainingMs: readOptionalNumber(change, "remainingMs"),
+      bytesDone: change.optionalNumber("bytesDone"),
+      bytesPerSecond: change.optionalNumber("bytesPerSecond"),
+      remainingMs: change.optionalNumber("remainingMs"),
       target: change.texts("target"),
       isAborting: change.has("isAborting"),
     },
-    lastChange: readOptionalText(fields, "lastChange"),
+    /** How the last change that this node coordinated ended. */
+    lastChange: fields.optionalText("lastChange"),
     problems: fields.list("problems").map(decodeProblem),
   };
 }
@@ -296,66 +204,65 @@ function decodeIdentity(fields: Fields): Identity {
   };
 }
 
-function decodeProblem(fields: Fields): HealthProblem {
+/** A finding of the node's health model. */
+function decodeProblem(fields: Fields) {
   return {
     kind: fields.text("kind"),
+    /** The name of the node that has the problem. Empty if it belongs to no single node. */
     member: fields.text("member"),
     message: fields.text("message"),
     advice: fields.text("advice"),
+    /** Whether the reporting node is unhealthy because of it. Otherwise it is a warning. */
     unhealthy: fields.flag("unhealthy"),
   };
 }
 
-function readOptionalNumber(fields: Fields, name: string): number | undefined {
-  return fields.has(name) ? fields.number(name) : undefined;
-}
-
-function decodeMembership(fields: Fields): Membership {
+function decodeMembership(fields: Fields) {
   return {
     epoch: fields.number("epoch"),
     joint: fields.flag("joint"),
+    /** The current members; in a joint configuration, the old set. */
     members: fields.list("members").map(decodeMember),
+    /** In a joint configuration, the new set. */
     joining: fields.list("joining").map(decodeMember),
     standbys: fields.list("standbys").map(decodeMember),
   };
 }
 
-function decodeMember(fields: Fields): Member {
+function decodeMember(fields: Fields) {
   return {
     name: fields.text("name"),
     storeId: fields.text("storeId"),
     peerUrl: fields.text("peerUrl"),
+    /** One of `voter`, `suspended`, `witness` and `standby`. */
     role: fields.text("role"),
-    zone: readOptionalText(fields, "zone"),
+    zone: fields.optionalText("zone"),
   };
 }
 
-function decodeAutopilot(fields: Fields): AutopilotStatus {
-  const settings = fields.has("settings") ? fields.fields("settings") : undefined;
+function decodeAutopilot(fields: Fields) {
+  const settings = fields.optionalFields("settings");
   return {
     state: fields.text("state"),
+    /** What autopilot will do next and why. */
     explanation: fields.text("explanation"),
     settings: settings && { voters: settings.number("voters"), replaceAfterMs: settings.number("replaceAfterMs") },
+    /** The recent membership changes, oldest first. */
     history: fields.list("history").map((attempt) => ({
       startedMs: attempt.number("startedMs"),
       outcome: attempt.text("outcome"),
-      add: readOptionalText(attempt.fields("action"), "add"),
-      remove: readOptionalText(attempt.fields("action"), "remove"),
-      error: readOptionalText(attempt, "error"),
+      add: attempt.fields("action").optionalText("add"),
+      remove: attempt.fields("action").optionalText("remove"),
+      error: attempt.optionalText("error"),
     })),
   };
 }
 
-/** A string field that may be absent or null. */
-export function readOptionalText(fields: Fields, name: string): string | undefined {
-  return fields.has(name) ? fields.text(name) : undefined;
-}
-
-function decodeRegisterPage(fields: Fields): RegisterPage {
+function decodeRegisterPage(fields: Fields) {
   return { registers: fields.list("registers").map(decodeRegister), next: fields.textOrNull("next") };
 }
 
-function decodeRegister(fields: Fields): Register {
+function decodeRegister(fields: Fields) {
   return {
     key: fields.text("key"),
     kind: fields.text("kind"),

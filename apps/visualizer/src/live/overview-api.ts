@@ -1,57 +1,44 @@
 import type { Fields } from "./decode.ts";
-import { type EffectLimit, readLimit } from "./machine-api.ts";
-import { type ApiResponse, fetchJson, readOptionalText } from "./node-api.ts";
+import { readLimit } from "./machine-api.ts";
+import { type ApiResponse, fetchJson } from "./node-api.ts";
 
 /** The code that the node runs (`/v1/deployment`). */
-export interface Deployment {
-  readonly machines: readonly { readonly name: string; readonly version: number; readonly fingerprint: string }[];
-  /** Undefined if the code comes from the node's own files. */
-  readonly hash: string | undefined;
-  /** Why the node serves no machines. */
-  readonly problem: string | undefined;
-  /** The selected deployment is first. */
-  readonly deployments: readonly {
-    readonly hash: string;
-    readonly atMs: number;
-    readonly user: string | undefined;
-    readonly bytes: number;
-  }[];
-}
+export type Deployment = Readonly<ReturnType<typeof decodeDeployment>>;
 
 /** A voter's machines, and the effects that wait to start, longest wait first (`/v1/backlog`). */
-export interface Backlog {
-  readonly machines: Deployment["machines"];
-  readonly effects: readonly {
-    readonly machine: string;
-    readonly type: string;
-    readonly instances: number;
-    readonly oldestId: string;
-    readonly waitMs: number;
-    readonly isLimited: boolean;
-    readonly limit: EffectLimit | undefined;
-  }[];
-}
+export type Backlog = Readonly<ReturnType<typeof decodeBacklog>>;
 
-function decodeVersion(fields: Fields): Deployment["machines"][number] {
+function decodeVersion(fields: Fields) {
   return { name: fields.text("name"), version: fields.number("version"), fingerprint: fields.text("fingerprint") };
 }
 
 export function fetchDeployment(base: string, signal: AbortSignal): Promise<ApiResponse<Deployment>> {
-  return fetchJson(`${base}v1/deployment`, signal, (fields) => ({
-    machines: fields.list("machines").map(decodeVersion),
-    hash: readOptionalText(fields, "hash"),
-    problem: readOptionalText(fields, "problem"),
-    deployments: (fields.has("deployments") ? fields.list("deployments") : []).map((each) => ({
-      hash: each.text("hash"),
-      atMs: Date.parse(each.text("deployedAt")),
-      user: readOptionalText(each, "user"),
-      bytes: each.number("bytes"),
-    })),
-  }));
+  return fetchJson(`${base}v1/deployment`, signal, decodeDeployment);
 }
 
 export function fetchBacklog(base: string, signal: AbortSignal): Promise<ApiResponse<Backlog>> {
-  return fetchJson(`${base}v1/backlog`, signal, (fields) => ({
+  return fetchJson(`${base}v1/backlog`, signal, decodeBacklog);
+}
+
+function decodeDeployment(fields: Fields) {
+  return {
+    machines: fields.list("machines").map(decodeVersion),
+    /** Undefined if the code comes from the node's own files. */
+    hash: fields.optionalText("hash"),
+    /** Why the node serves no machines. */
+    problem: fields.optionalText("problem"),
+    /** The selected deployment is first. */
+    deployments: (fields.has("deployments") ? fields.list("deployments") : []).map((each) => ({
+      hash: each.text("hash"),
+      atMs: Date.parse(each.text("deployedAt")),
+      user: each.optionalText("user"),
+      bytes: each.number("bytes"),
+    })),
+  };
+}
+
+function decodeBacklog(fields: Fields) {
+  return {
     machines: fields.list("machines").map(decodeVersion),
     effects: fields.list("effects").map((each) => ({
       machine: each.text("machine"),
@@ -62,5 +49,5 @@ export function fetchBacklog(base: string, signal: AbortSignal): Promise<ApiResp
       isLimited: each.text("waitsFor") === "limit",
       limit: readLimit(each),
     })),
-  }));
+  };
 }

@@ -19,13 +19,20 @@ import {
 } from "./views.ts";
 
 const okResponse = <Value>(value: Value): ApiResponse<Value> => ({ kind: "ok", value });
-const createMember = (name: string, store = `store-${name}`) => ({ name, storeId: store, peerUrl: `http://${name}:1` });
+const createMember = (name: string, store = `store-${name}`) => ({
+  name,
+  storeId: store,
+  peerUrl: `http://${name}:1`,
+  role: "voter",
+  zone: undefined,
+});
 
 const stableMembership = (epoch: number, ...names: readonly string[]): Membership => ({
   epoch,
   joint: false,
   members: names.map((name) => createMember(name)),
   joining: [],
+  standbys: [],
 });
 const joint: Membership = {
   epoch: 2,
@@ -38,6 +45,7 @@ const joint: Membership = {
     createMember("n5"),
     createMember("n1", "store-new"),
   ],
+  standbys: [],
 };
 
 const statusText = {
@@ -111,7 +119,7 @@ describe("live view of a cluster with a witness", () => {
 
   it("shows a returning voter as suspended until the change is committed", () => {
     const members = membersWithRoles("voter", "suspended", "witness");
-    const rows = buildMemberRows(createState({ epoch: 5, joint: true, members, joining: healthy.members }, 1, 1));
+    const rows = buildMemberRows(createState({ ...joint, epoch: 5, members, joining: healthy.members }, 1, 1));
     expect(rows.map((row) => `${formatRole(row)}: ${row.data}`)).toEqual([
       "voter, staying: up to date",
       "suspended, staying: stale",
@@ -242,7 +250,8 @@ describe("live members table", () => {
 });
 
 describe("membership change progress", () => {
-  const change = { epoch: 2, keysDone: 30, keysTotal: 40, target: ["n1"] };
+  const reported = { phase: "JOINT", epoch: 2, keysDone: 30, keysTotal: 40, target: ["n1"] };
+  const change = decodeStatus(fieldsOf({ ...statusText, change: reported })).change!;
 
   it("marks each phase as done, current or pending", () => {
     expect(buildPhaseRows({ ...change, phase: "CATCH_UP" }).map(({ phase, state }) => [phase, state])).toEqual([

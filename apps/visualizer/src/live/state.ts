@@ -125,7 +125,8 @@ export function allMembersOf({ members, joining, joint }: Membership): readonly 
   const inOld = new Set(members.map(({ storeId }) => storeId));
   const inNew = new Set(joining.map(({ storeId }) => storeId));
   // A returning voter stays suspended until the change is committed.
-  const previousRoleOf = ({ storeId }: Member) => members.find((member) => member.storeId === storeId)?.role;
+  const previousRoleOf = ({ storeId, role }: Member) =>
+    members.find((member) => member.storeId === storeId)?.role ?? role;
   return [
     ...members.filter(({ storeId }) => !inNew.has(storeId)).map((member) => ({ ...member, part: "leaving" as const })),
     ...joining

@@ -23,7 +23,7 @@ export function buildMemberRows({ membership, status, peers }: LiveState): reado
     const replication = status?.standings.find(({ storeId }) => storeId === member.storeId);
     const own = status?.problems.filter((problem) => problem.member === member.name) ?? [];
     const faults = own.flatMap(({ kind }) => labels.members.faults[kind] ?? []);
-    const data = labels.members.dataOfRoles[member.role ?? ""] ?? describeReplication(replication);
+    const data = labels.members.dataOfRoles[member.role] ?? describeReplication(replication);
     return {
       ...member,
       reach,
@@ -44,13 +44,13 @@ export function buildStandbyRows({ membership, status }: LiveState): readonly Me
 }
 
 /** Formats a member's role and, during a membership change, whether it is leaving, staying or joining. */
-export function formatRole({ role = "voter", part }: MemberInSets): string {
+export function formatRole({ role, part }: MemberInSets): string {
   return part === "member" ? role : `${role}, ${labels.members.parts[part]}`;
 }
 
 /** Only voters count towards the quorum of a read or write. */
 function filterVoters(members: readonly Member[]): readonly Member[] {
-  return members.filter(({ role = "voter" }) => role === "voter");
+  return members.filter(({ role }) => role === "voter");
 }
 
 function canFailOver({ joint, members }: Membership): boolean {
@@ -163,7 +163,7 @@ export function describeConfiguration(membership: Membership): string {
 /** Briefly describes an observed configuration. */
 export function describeObservedConfiguration({ joint, members, joining, isAbort }: SeenConfiguration): string {
   const formatNames = (set: Membership["members"]): string =>
-    set.map(({ name, role = "voter" }) => (role === "voter" ? name : `${name} (${role})`)).join(", ");
+    set.map(({ name, role }) => (role === "voter" ? name : `${name} (${role})`)).join(", ");
   if (joint) return labels.change.jointOf(formatNames(members), formatNames(joining));
   return isAbort ? labels.change.abortedTo(formatNames(members)) : formatNames(members);
 }

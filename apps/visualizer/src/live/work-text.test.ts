@@ -11,6 +11,9 @@ const effect = {
   attempts: 5,
   queue: undefined,
   error: undefined,
+  cause: undefined,
+  stack: undefined,
+  limit: undefined,
   input: undefined,
 };
 

@@ -1,6 +1,6 @@
 import { unreachable } from "@quorate/synod";
-import type { Arrow, Diagram, Mark, Process } from "../ui/space-time/model.ts";
-import type { WorldEvent, Message, Operation, World } from "../world/index.ts";
+import type { Arrow, Diagram, Mark } from "../ui/space-time/model.ts";
+import type { WorldEvent, Message, World } from "../world/index.ts";
 import { ImpossibleMomentError } from "./errors.ts";
 import type { ReplayCache } from "./replay-cache.ts";
 import type { Run } from "./types.ts";
@@ -38,9 +38,7 @@ export function buildDiagram(run: Run, replayCache: ReplayCache, branch: readonl
     if (!(error instanceof ImpossibleMomentError)) throw error;
     impossible = error;
   }
-  const drawing = new Drawing(replayCache.worldAt(run, last));
-  for (const [row, found] of events.entries()) for (const event of found) drawing.add(row, event);
-  return { diagram: drawing.diagram(), moments, rows, impossible };
+  return { diagram: drawEvents(replayCache.worldAt(run, last), events), moments, rows, impossible };
 }
 
 /** The row for an index of the branch. */
@@ -51,93 +49,69 @@ export function rowAt({ rows }: RunDiagram, index: number): number {
 /** An arrow whose end is not known yet. */
 type OpenArrow = { -readonly [Field in keyof Arrow]: Arrow[Field] };
 
-class Drawing {
-  readonly #processes: readonly Process[];
-  readonly #names: readonly string[];
-  readonly #operations: readonly Operation[];
-  readonly #marks: Mark[] = [];
-  readonly #arrows: OpenArrow[] = [];
-  readonly #open = new Map<number, OpenArrow>();
-
-  /** Takes the last drawn state, because it contains all operations. */
-  constructor({ generals, acceptors, operations }: World) {
-    this.#operations = operations;
-    this.#names = generals.map(({ name }) => name);
-    this.#processes = [
-      ...generals.map(({ name }, index) => ({ id: name, label: name, colour: `var(--general-${index})` })),
-      ...acceptors.map(({ name }) => ({ id: name, label: name, colour: "var(--muted)" })),
-    ];
-  }
-
-  diagram(): Diagram {
-    return { processes: this.#processes, marks: this.#marks, arrows: this.#arrows };
-  }
-
-  /** Draws one event into a row. */
-  add(at: number, event: WorldEvent): void {
-    switch (event.kind) {
-      case "sent":
-        return this.#startArrow(event.message, at, "waiting");
-      case "delivered":
-        return this.#endArrow(event.message, at, event.counted);
-      case "lost":
-        return this.#markLost(event.message);
-      case "duplicated":
-        return this.#startArrow(event.copy, this.#open.get(event.message.id)?.fromAt ?? at, "duplicate");
-      case "called":
-      case "returned": {
-        const operation = this.#operations[event.operation];
-        if (operation !== undefined) this.#markGeneral(event, at, labels[event.kind](operation));
-        return;
-      }
-      case "decided": {
-        const { as, handler, names } = event;
-        const process = this.#names[event.general] ?? "";
-        const label = labels.decided[as](handler, names);
-        this.#marks.push({ process, at, kind: `decided-${as}`, label, isQuorum: as === "quorum" });
-        return;
-      }
-      case "wrote":
-        return this.#addProcessMarker(event, at, labels.wrote(event.key, event.slot));
-      case "crashed":
-        return this.#addProcessMarker(event, at, labels.crashed);
-      case "restarted":
-        return this.#addProcessMarker(event, at, labels.restarted[event.disk ?? "process"]);
-      case "failed":
-        return this.#addProcessMarker(event, at, labels.failed(event.message));
-      case "started":
-      case "ended":
-        return this.#markGeneral(event, at, labels[event.kind]);
-      default:
-        return unreachable(event);
+/** Draws the events of each row. Takes the last drawn state, because it contains all operations. */
+function drawEvents(world: World, rows: readonly (readonly WorldEvent[])[]): Diagram {
+  const processes = [
+    ...world.generals.map(({ name }, index) => ({ id: name, label: name, colour: `var(--general-${index})` })),
+    ...world.acceptors.map(({ name }) => ({ id: name, label: name, colour: "var(--muted)" })),
+  ];
+  const marks: Mark[] = [];
+  const arrows = new Map<number, OpenArrow>();
+  for (const [at, events] of rows.entries()) {
+    for (const event of events) {
+      if (isNetworkEvent(event)) drawNetworkEvent(arrows, event, at);
+      else marks.push(...marksOf(world, event, at));
     }
   }
+  return { processes, marks, arrows: [...arrows.values()] };
+}
 
-  #addProcessMarker({ kind, process }: Pick<Mark, "kind" | "process">, at: number, label: string): void {
-    this.#marks.push({ process, at, kind, label });
-  }
+type NetworkEvent = Extract<WorldEvent, { readonly message: Message }>;
 
-  #markGeneral({ kind, general }: WorldEvent & { readonly general: number }, at: number, label: string): void {
-    this.#marks.push({ process: this.#names[general] ?? "", at, kind, label });
-  }
+function isNetworkEvent(event: WorldEvent): event is NetworkEvent {
+  return "message" in event && event.kind !== "failed";
+}
 
-  #startArrow(message: Message, fromAt: number, state: "waiting" | "duplicate"): void {
+/** Starts or ends the arrow of a message. `arrows` are keyed by the ids of their messages. */
+function drawNetworkEvent(arrows: Map<number, OpenArrow>, event: NetworkEvent, at: number): void {
+  const startArrow = (message: Message, fromAt: number, state: Arrow["state"]): void => {
     const { id, from, to, kind } = message;
-    const arrow: OpenArrow = { from, fromAt, to, toAt: undefined, label: labels.message(message), kind, state };
-    this.#arrows.push(arrow);
-    this.#open.set(id, arrow);
-  }
+    arrows.set(id, { from, fromAt, to, toAt: undefined, label: labels.message(message), kind, state });
+  };
+  const arrow = arrows.get(event.message.id);
+  if (event.kind === "sent") return startArrow(event.message, at, "waiting");
+  if (event.kind === "duplicated") return startArrow(event.copy, arrow?.fromAt ?? at, "duplicate");
+  if (arrow === undefined) return;
+  if (event.kind === "lost") return void (arrow.state = "lost");
+  arrow.toAt = at;
+  if (arrow.state === "waiting") arrow.state = "delivered";
+  if (!event.counted) arrow.kind = "late-answer";
+}
 
-  #endArrow({ id }: Message, at: number, counted: boolean): void {
-    const arrow = this.#open.get(id);
-    if (arrow === undefined) return;
-    arrow.toAt = at;
-    if (arrow.state === "waiting") arrow.state = "delivered";
-    if (!counted) arrow.kind = "late-answer";
-  }
-
-  #markLost({ id }: Message): void {
-    const arrow = this.#open.get(id);
-    if (arrow !== undefined) arrow.state = "lost";
+function marksOf({ generals, operations }: World, event: Exclude<WorldEvent, NetworkEvent>, at: number): Mark[] {
+  const process = "process" in event ? event.process : (generals[event.general]?.name ?? "");
+  const mark = { process, at, kind: event.kind };
+  switch (event.kind) {
+    case "called":
+    case "returned": {
+      const operation = operations[event.operation];
+      return operation === undefined ? [] : [{ ...mark, label: labels[event.kind](operation) }];
+    }
+    case "decided": {
+      const { as, handler, names } = event;
+      return [{ ...mark, kind: `decided-${as}`, label: labels.decided[as](handler, names), isQuorum: as === "quorum" }];
+    }
+    case "wrote":
+      return [{ ...mark, label: labels.wrote(event.key, event.slot) }];
+    case "restarted":
+      return [{ ...mark, label: labels.restarted[event.disk ?? "process"] }];
+    case "failed":
+      return [{ ...mark, label: labels.failed(event.message) }];
+    case "crashed":
+    case "started":
+    case "ended":
+      return [{ ...mark, label: labels[event.kind] }];
+    default:
+      return unreachable(event);
   }
 }

@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { scenarioFor } from "../run/runs.test-support.ts";
 import { SearchError, type SearchWorker, startSearch } from "./client.ts";
-import type { Progress } from "./result.ts";
-import type { SearchRequest, SearchReport } from "./protocol.ts";
+import type { Progress, SearchRequest, SearchReport } from "./result.ts";
 import { handleSearchRequest } from "./serve.ts";
 
 /** A worker controlled by the test. */

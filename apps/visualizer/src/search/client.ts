@@ -1,8 +1,7 @@
 import { messageOf } from "@quorate/primitives";
 import type { Scenario } from "../world/index.ts";
 import type { SearchOptions } from "./bounds.ts";
-import type { SearchRequest, SearchReport } from "./protocol.ts";
-import type { Progress, SearchResult } from "./result.ts";
+import type { Progress, SearchResult, SearchRequest, SearchReport } from "./result.ts";
 import { labels } from "./labels.ts";
 
 /** A search that runs in a worker. */

@@ -70,7 +70,7 @@ function searchWithinBounds(
     return { kind: "none", ended, scope, finished: undefined, undecided, progress: tracker.progress() };
   };
   try {
-    const onDepth = (depth: number): void => tracker.setDepth(depth);
+    const onDepth = (depth: number): void => void (tracker.depth = depth);
     const { ended, violation } = explore(tracker.instrument(system, deadlineMs), { statesMax, depthMax, onDepth });
     if (ended !== "violation") return noViolationResult(ended);
     const { reason = "", steps = [] } = violation ?? {};
@@ -88,10 +88,9 @@ function searchRandomly(
   tracker: ProgressTracker,
 ): SearchResult | undefined {
   const system = new SearchSystem(compiled, { ...options, counterMax: options.counterMax + extraCounterRange });
-  let walks = 0;
   const found = searchByRandomWalks(system, () => {
-    if (walks === options.walks || tracker.isPastDeadline(options.deadlineMs)) return true;
-    tracker.setWalkCount(++walks);
+    if (tracker.walks === options.walks || tracker.isPastDeadline(options.deadlineMs)) return true;
+    tracker.walks++;
     return false;
   });
   return found && resultOf(compiled, { ...found, choices: shrinkChoices(compiled, found.choices) }, tracker);

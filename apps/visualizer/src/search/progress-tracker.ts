@@ -11,14 +11,16 @@ export class DeadlineError extends Error {}
 
 /** Tracks and reports the progress of a search, and ends it at its deadline. */
 export class ProgressTracker {
+  /** The number of random runs started. */
+  walks = 0;
+  /** The current search depth. */
+  depth = 0;
   readonly #ports: SearchPorts;
   readonly #startMs: number;
   #reportMs: number;
-  #walks = 0;
   #states = 0;
   #expanded = 0;
   #transitions = 0;
-  #depth = 0;
 
   constructor(ports: SearchPorts) {
     this.#ports = ports;
@@ -31,7 +33,7 @@ export class ProgressTracker {
    * search.
    */
   instrument(system: SearchSystem, deadlineMs: number): System<SearchState> {
-    [this.#states, this.#expanded, this.#transitions, this.#depth] = [0, 0, 0, 0];
+    [this.#states, this.#expanded, this.#transitions, this.depth] = [0, 0, 0, 0];
     const { initial, key } = system;
     return {
       initial,
@@ -50,19 +52,9 @@ export class ProgressTracker {
     };
   }
 
-  /** Records the number of random runs started. */
-  setWalkCount(walks: number): void {
-    this.#walks = walks;
-  }
-
-  /** Records the current search depth. */
-  setDepth(depth: number): void {
-    this.#depth = depth;
-  }
-
   /** The current progress. */
   progress(): Progress {
-    const [states, transitions, depth, walks] = [this.#states, this.#transitions, this.#depth, this.#walks];
+    const [states, transitions, depth, walks] = [this.#states, this.#transitions, this.depth, this.walks];
     const elapsedMs = this.#ports.nowMs() - this.#startMs;
     return { states, transitions, depth, queue: states - this.#expanded, walks, elapsedMs };
   }

@@ -1,4 +1,5 @@
-import type { Action } from "../world/index.ts";
+import type { Action, Scenario } from "../world/index.ts";
+import type { SearchOptions } from "./bounds.ts";
 
 /** The progress of a search in its current scope. */
 export interface Progress {
@@ -48,3 +49,15 @@ export interface SearchPorts {
   /** Called about five times a second. */
   readonly onProgress: (progress: Progress) => void;
 }
+
+/** The single request sent to the worker. */
+export interface SearchRequest {
+  readonly scenario: Scenario;
+  readonly options: Partial<SearchOptions>;
+}
+
+/** The worker's messages: progress reports, then one final message of another kind. */
+export type SearchReport =
+  | { readonly kind: "progress"; readonly progress: Progress }
+  | { readonly kind: "result"; readonly result: SearchResult }
+  | { readonly kind: "problem"; readonly message: string };

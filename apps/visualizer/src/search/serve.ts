@@ -1,8 +1,7 @@
 import { messageOf } from "@quorate/primitives";
 import { compileScenario } from "../world/index.ts";
 import { searchForViolation } from "./explore.ts";
-import type { SearchRequest, SearchReport } from "./protocol.ts";
-import type { Progress } from "./result.ts";
+import type { Progress, SearchRequest, SearchReport } from "./result.ts";
 import { labels } from "./labels.ts";
 
 /** Executes a search request and reports the outcome. Never throws. */

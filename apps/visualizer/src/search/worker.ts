@@ -1,4 +1,4 @@
-import type { SearchRequest } from "./protocol.ts";
+import type { SearchRequest } from "./result.ts";
 import { handleSearchRequest } from "./serve.ts";
 
 // The entry point of the search worker, which keeps the page responsive during a search.

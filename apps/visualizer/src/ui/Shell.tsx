@@ -105,8 +105,8 @@ interface HelpSheetProps {
 
 /** The keyboard help dialog, generated from the shortcut table. */
 export function HelpSheet({ isCourse, isOpen, onClose }: HelpSheetProps): JSX.Element {
-  const descriptions: Partial<Record<KeyCommand, string>> = isCourse ? labels.courseKeys : labels.keys;
-  const bindings = keyTable.filter(({ command }) => command in descriptions);
+  const courseKeys: Partial<Record<KeyCommand, string>> = labels.courseKeys;
+  const bindings = keyTable.filter(({ command }) => !isCourse || command in courseKeys);
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => {
     if (isOpen) dialog.current?.showModal();
@@ -120,12 +120,12 @@ export function HelpSheet({ isCourse, isOpen, onClose }: HelpSheetProps): JSX.El
       </header>
       {!isCourse && <p>{labels.helpHow}</p>}
       <dl class="help-keys">
-        {bindings.map(({ command, label }) => (
+        {bindings.map(({ command, label, description }) => (
           <div key={command}>
             <dt>
               <kbd>{label}</kbd>
             </dt>
-            <dd>{descriptions[command]}</dd>
+            <dd>{isCourse ? courseKeys[command] : description}</dd>
           </div>
         ))}
       </dl>

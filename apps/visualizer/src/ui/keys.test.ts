@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { type KeyPress, commandOf, keyOf, keyTable } from "./keys.ts";
-import { labels } from "./labels.ts";
 
 function createKeyPress(key: string, held: Partial<KeyPress> = {}): KeyPress {
   return { key, shiftKey: false, altKey: false, ctrlKey: false, metaKey: false, ...held };
@@ -13,7 +12,8 @@ describe("keyboard shortcuts", () => {
   });
 
   it("have a help text for every command, and a key for every help text", () => {
-    expect(keyTable.map(({ command }) => command).toSorted()).toEqual(Object.keys(labels.keys).toSorted());
+    const described = keyTable.filter(({ keys, description }) => keys.length > 0 && description.length > 0);
+    expect(described.map(({ command }) => command)).toEqual([...new Set(keyTable.map(({ command }) => command))]);
   });
 
   it("distinguish a plain key from the same key with Shift or Alt", () => {

@@ -1,46 +1,38 @@
-import type { labels } from "./labels.ts";
+/**
+ * Every shortcut of the code page, for both the key handler and the help dialog that `?` opens. `keys` are in the
+ * format of `keyOf`, and `label` names them in the dialog.
+ */
+export const keyTable = [
+  { command: "selectFirst", keys: ["1"], label: "1", description: "Select the first general" },
+  { command: "selectSecond", keys: ["2"], label: "2", description: "Select the second general" },
+  { command: "selectThird", keys: ["3"], label: "3", description: "Select the third general" },
+  { command: "start", keys: ["s"], label: "S", description: "Start the selected general" },
+  { command: "step", keys: ["ArrowRight", "."], label: "→ or .", description: "Step the selected general" },
+  { command: "stepOver", keys: ["Shift+ArrowRight"], label: "Shift + →", description: "Step over a call" },
+  { command: "toNextMessage", keys: ["n"], label: "N", description: "Run to the next message" },
+  { command: "finishCall", keys: ["e"], label: "E", description: "Finish the operation of the selected general" },
+  { command: "runGeneral", keys: ["r"], label: "R", description: "Run or stop the selected general" },
+  { command: "giveUp", keys: ["g"], label: "G", description: "Time out the pending request" },
+  { command: "crash", keys: ["c"], label: "C", description: "Crash the selected general" },
+  { command: "restart", keys: ["Shift+R"], label: "Shift + R", description: "Restart the selected general" },
+  { command: "nextMessage", keys: ["j"], label: "J", description: "Select the next message" },
+  { command: "previousMessage", keys: ["k"], label: "K", description: "Select the previous message" },
+  { command: "deliver", keys: ["d"], label: "D", description: "Deliver the selected message" },
+  { command: "lose", keys: ["l"], label: "L", description: "Drop the selected message" },
+  { command: "duplicate", keys: ["u"], label: "U", description: "Duplicate the selected message" },
+  { command: "moveUp", keys: ["Alt+ArrowUp"], label: "Alt + ↑", description: "Move the selected message up" },
+  { command: "moveDown", keys: ["Alt+ArrowDown"], label: "Alt + ↓", description: "Move the selected message down" },
+  { command: "back", keys: ["ArrowLeft", ","], label: "← or ,", description: "Step back" },
+  { command: "forward", keys: ["f"], label: "F", description: "Step forward" },
+  { command: "toStart", keys: ["Home"], label: "Home", description: "Go to the start of the run" },
+  { command: "toEnd", keys: ["End"], label: "End", description: "Go to the end of the branch" },
+  { command: "autoRun", keys: [" "], label: "Space", description: "Start or stop auto-run" },
+  { command: "findViolation", keys: ["v"], label: "V", description: "Find a violation" },
+  { command: "help", keys: ["?"], label: "?", description: "Show this help" },
+] as const;
 
 /** A keyboard command of the code page. */
-export type KeyCommand = keyof typeof labels.keys;
-
-/** A keyboard shortcut, used by both the key handler and the help dialog that `?` opens. */
-export interface KeyBinding {
-  readonly command: KeyCommand;
-  /** The bound keys, in the format of `keyOf`. */
-  readonly keys: readonly string[];
-  /** The key label in the help dialog. */
-  readonly label: string;
-}
-
-/** Every shortcut of the code page. */
-export const keyTable: readonly KeyBinding[] = [
-  { command: "selectFirst", keys: ["1"], label: "1" },
-  { command: "selectSecond", keys: ["2"], label: "2" },
-  { command: "selectThird", keys: ["3"], label: "3" },
-  { command: "start", keys: ["s"], label: "S" },
-  { command: "step", keys: ["ArrowRight", "."], label: "→ or ." },
-  { command: "stepOver", keys: ["Shift+ArrowRight"], label: "Shift + →" },
-  { command: "toNextMessage", keys: ["n"], label: "N" },
-  { command: "finishCall", keys: ["e"], label: "E" },
-  { command: "runGeneral", keys: ["r"], label: "R" },
-  { command: "giveUp", keys: ["g"], label: "G" },
-  { command: "crash", keys: ["c"], label: "C" },
-  { command: "restart", keys: ["Shift+R"], label: "Shift + R" },
-  { command: "nextMessage", keys: ["j"], label: "J" },
-  { command: "previousMessage", keys: ["k"], label: "K" },
-  { command: "deliver", keys: ["d"], label: "D" },
-  { command: "lose", keys: ["l"], label: "L" },
-  { command: "duplicate", keys: ["u"], label: "U" },
-  { command: "moveUp", keys: ["Alt+ArrowUp"], label: "Alt + ↑" },
-  { command: "moveDown", keys: ["Alt+ArrowDown"], label: "Alt + ↓" },
-  { command: "back", keys: ["ArrowLeft", ","], label: "← or ," },
-  { command: "forward", keys: ["f"], label: "F" },
-  { command: "toStart", keys: ["Home"], label: "Home" },
-  { command: "toEnd", keys: ["End"], label: "End" },
-  { command: "autoRun", keys: [" "], label: "Space" },
-  { command: "findViolation", keys: ["v"], label: "V" },
-  { command: "help", keys: ["?"], label: "?" },
-];
+export type KeyCommand = (typeof keyTable)[number]["command"];
 
 /** The fields of a keyboard event that identify the key. */
 export type KeyPress = Pick<KeyboardEvent, "key" | "shiftKey" | "altKey" | "ctrlKey" | "metaKey">;
@@ -56,7 +48,7 @@ export function keyOf({ key, shiftKey, altKey }: KeyPress): string {
 export function commandOf(press: KeyPress): KeyCommand | undefined {
   if (press.ctrlKey || press.metaKey) return undefined;
   const key = keyOf(press);
-  return keyTable.find(({ keys }) => keys.includes(key))?.command;
+  return keyTable.find(({ keys }) => keys.some((each) => each === key))?.command;
 }
 
 /** Whether the focused element handles the key itself, so that no shortcut may fire. */

@@ -3,7 +3,7 @@ import { stageLimits } from "@quorate/simulator/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Panel, Select, SubmitButton } from "../../ui/controls.tsx";
-import type { PageState } from "../state.ts";
+import type { PanelProps } from "../state.ts";
 import { selectRequestNode } from "../membership-commands.ts";
 import { describeOutcome, validateText, labels } from "../labels.ts";
 
@@ -12,10 +12,8 @@ const listedMax = 30;
 const operationNames: readonly StageOperation[] = ["put", "get", "increment", "delete"];
 
 /** The client panel: sends operations through a chosen node and lists their results. */
-export function ClientPanel({ state: { controller, viewState } }: { readonly state: PageState }): JSX.Element | null {
+export function ClientPanel({ state: { controller, viewState }, view }: PanelProps): JSX.Element {
   const [request, setRequest] = useState({ operation: "put" as StageOperation, key: "colour", value: "blue" });
-  const view = controller.view.value;
-  if (view === undefined) return null;
   const { operation, key, value } = request;
   const hasValue = operation === "put";
   const through = selectRequestNode(view, viewState.node.value);

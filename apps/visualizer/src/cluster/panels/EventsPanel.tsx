@@ -1,13 +1,11 @@
 import { Fragment, type JSX } from "preact";
 import { Panel } from "../../ui/controls.tsx";
 import { rules } from "../rules.ts";
-import type { PageState } from "../state.ts";
+import type { PanelProps } from "../state.ts";
 import { describeEvent, labels } from "../labels.ts";
 
 /** The recent events, newest first. Screen readers announce them while playback is paused. */
-export function EventsPanel({ state: { controller } }: { readonly state: PageState }): JSX.Element | null {
-  const view = controller.view.value;
-  if (view === undefined) return null;
+export function EventsPanel({ state: { controller }, view }: PanelProps): JSX.Element {
   const { feed } = view;
   return (
     <Panel label={labels.events} tab="events">

@@ -1,15 +1,13 @@
 import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
 import { CommandButton } from "./CommandButton.tsx";
-import type { PageState } from "../state.ts";
+import type { PanelProps } from "../state.ts";
 import { proposeAbort, proposeAdd, selectCoordinator } from "../membership-commands.ts";
 import { formatConfiguration, describeNode, labels } from "../labels.ts";
 import { changePhases } from "../../ui/labels.ts";
 
 /** Shows the members, the membership controls and the progress of a change. */
-export function MembersPanel({ state: { controller, viewState } }: { readonly state: PageState }): JSX.Element | null {
-  const view = controller.view.value;
-  if (view === undefined) return null;
+export function MembersPanel({ state: { controller, viewState }, view }: PanelProps): JSX.Element {
   const by = selectCoordinator(view, viewState.node.value);
   const act = controller.execute.bind(controller);
   const { progress } = view;

@@ -1,18 +1,16 @@
 import type { FrameView } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { Button, Panel } from "../../ui/controls.tsx";
-import { Badge } from "./Badge.tsx";
-import type { PageState } from "../state.ts";
+import { Badge } from "./Stage.tsx";
+import type { PageState, PanelProps } from "../state.ts";
 import { describeFrame, frameStyleOf, describeMessage, labels } from "../labels.ts";
 
 /** The maximum number of frames listed. */
 const listedMax = 40;
 
 /** Lists the frames in flight. The user can deliver, drop or duplicate them in any order. */
-export function MessagesPanel({ state }: { readonly state: PageState }): JSX.Element | null {
+export function MessagesPanel({ state, view }: PanelProps): JSX.Element {
   const { controller } = state;
-  const view = controller.view.value;
-  if (view === undefined) return null;
   const { frames } = view;
   const oldest = frames.find(({ isArriving }) => !isArriving);
   const head = (

@@ -1,8 +1,8 @@
-import type { NodeView, StageView, Command } from "@quorate/simulator/stage";
+import type { NodeView, Command } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { Button, Panel, Select } from "../../ui/controls.tsx";
 import { dataKeys, formatValue } from "../registers.ts";
-import type { PageState } from "../state.ts";
+import type { PanelProps } from "../state.ts";
 import { CommandButton } from "./CommandButton.tsx";
 import { selectCoordinator, proposeRemove, proposeReplace, membersOf } from "../membership-commands.ts";
 import {
@@ -11,16 +11,14 @@ import {
   formatKey,
   describeNode,
   describeRecord,
-  stageLabels,
+  formatStage,
   labels,
 } from "../labels.ts";
 import { RegisterTable } from "./RegisterTable.tsx";
 
 /** Shows the selected node's status, controls and disk contents. */
-export function NodePanel({ state }: { readonly state: PageState }): JSX.Element | null {
-  const { controller, viewState } = state;
-  const view = controller.view.value;
-  if (view === undefined) return null;
+export function NodePanel({ state, view }: PanelProps): JSX.Element {
+  const { viewState } = state;
   const node = view.nodes.find(({ name }) => name === viewState.node.value);
   const head = (
     <Select
@@ -38,10 +36,8 @@ export function NodePanel({ state }: { readonly state: PageState }): JSX.Element
   );
 }
 
-interface DetailsProps {
+interface DetailsProps extends PanelProps {
   readonly node: NodeView;
-  readonly view: StageView;
-  readonly state: PageState;
 }
 
 function NodeDetails({ node, view, state }: DetailsProps): JSX.Element {
@@ -105,7 +101,7 @@ function NodeButtons({ node, view, state: { controller } }: DetailsProps): JSX.E
 }
 
 function Registers({ node, view }: Omit<DetailsProps, "state">): JSX.Element {
-  const label = `${labels.registers}: ${node.name} ${node.isPaused ? "" : stageLabels[node.stage]}`;
+  const label = `${labels.registers}: ${node.name} ${node.isPaused ? "" : formatStage(node.stage)}`;
   const keys = dataKeys(view);
   if (node.registers.length === 0) return <p class="note">{labels.noRegisters}</p>;
   return (

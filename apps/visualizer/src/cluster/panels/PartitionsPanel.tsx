@@ -2,19 +2,13 @@ import type { Wall } from "@quorate/simulator/stage";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Button, Panel } from "../../ui/controls.tsx";
-import type { PageState } from "../state.ts";
+import type { PanelProps } from "../state.ts";
 import { labels } from "../labels.ts";
 
-interface PartitionsPanelProps {
-  readonly state: PageState;
-}
-
 /** Creates partitions, either by drawing a line or by selecting two groups of nodes. */
-export function PartitionsPanel({ state: { controller, viewState } }: PartitionsPanelProps): JSX.Element | null {
+export function PartitionsPanel({ state: { controller, viewState }, view }: PanelProps): JSX.Element {
   const [side, setSide] = useState<readonly string[]>([]);
   const [isOneWay, setOneWay] = useState(false);
-  const view = controller.view.value;
-  if (view === undefined) return null;
   const names = view.nodes.map(({ name }) => name);
   const from = names.filter((name) => side.includes(name));
   const to = names.filter((name) => !side.includes(name));

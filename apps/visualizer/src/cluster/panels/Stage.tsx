@@ -23,15 +23,13 @@ import {
   type FrameStyle,
   formatConfiguration,
   describeFrame,
-  letters,
   frameStyleOf,
-  frameStyleLabels,
+  frameStyles,
   describeNode,
-  stageLabels,
+  formatStage,
   summarizeRecords,
   labels,
 } from "../labels.ts";
-import { Badge } from "./Badge.tsx";
 import "../stage.css";
 
 /** The distance of each ring from its nodes' centres. In a joint configuration, the new set is the outer ring. */
@@ -151,12 +149,21 @@ export function RingLegend({ view }: { readonly view: StageView }): JSX.Element 
 export function FrameLegend(): JSX.Element {
   return (
     <ul class="frame-legend" aria-hidden="true">
-      {(Object.keys(frameStyleLabels) as FrameStyle[]).map((frameStyle) => (
+      {(Object.keys(frameStyles) as FrameStyle[]).map((frameStyle) => (
         <li key={frameStyle}>
-          <Badge frameStyle={frameStyle} /> {frameStyleLabels[frameStyle]}
+          <Badge frameStyle={frameStyle} /> {frameStyles[frameStyle].name}
         </li>
       ))}
     </ul>
+  );
+}
+
+/** The icon of a frame kind. It is decorative, because the adjacent text has the same information. */
+export function Badge({ frameStyle }: { readonly frameStyle: FrameStyle }): JSX.Element {
+  return (
+    <i class={`look look-${frameStyle}`} aria-hidden="true">
+      <b>{frameStyles[frameStyle].letter}</b>
+    </i>
   );
 }
 
@@ -207,7 +214,7 @@ function drawNode(node: NodeView, view: StageView, positions: Positions, { viewS
       </text>
       {!isPlain && (
         <text class="node-state" y="13">
-          {isRunning ? role : isPaused ? "paused" : stageLabels[stage]}
+          {isRunning ? role : isPaused ? "paused" : formatStage(stage)}
         </text>
       )}
       {records !== undefined && (
@@ -264,7 +271,7 @@ function drawFrame({ frame, position, angle }: PositionedFrame, { viewState }: P
       <circle class="frame-hit" r="16" />
       <path class="frame-nose" d="M18 0L6 -8L6 8Z" transform={`rotate(${angle.toFixed(1)})`} />
       <circle class="frame-body" r="10" />
-      <text y="4">{letters[frameStyle]}</text>
+      <text y="4">{frameStyles[frameStyle].letter}</text>
     </g>
   );
 }

@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import type { Arrow, Diagram, Mark, Process } from "../../ui/space-time/model.ts";
 import { colourOf } from "../diagram.ts";
 import type { TraceRecord } from "./read.ts";
@@ -59,10 +60,7 @@ export function matchTransmissions(events: readonly TraceRecord[]): readonly Tra
   const waiting = new Map<string, { readonly queue: number[]; next: number }>();
   for (const [index, event] of events.entries()) {
     if (event.kind === "send") {
-      const name = frameIdentity(event.data);
-      const known = waiting.get(name);
-      if (known === undefined) waiting.set(name, { queue: [transmissions.length], next: 0 });
-      else known.queue.push(transmissions.length);
+      getOrInsert(waiting, frameIdentity(event.data), () => ({ queue: [], next: 0 })).queue.push(transmissions.length);
       transmissions.push({ sent: index, arrived: undefined, isCopy: false });
     } else if (event.kind === "arrive") {
       const sent = waiting.get(frameIdentity(event.data));
@@ -152,11 +150,7 @@ export interface TraceNode {
 /** The node states up to and including an event. */
 export function nodeStatesAt(events: readonly TraceRecord[], last: number): readonly TraceNode[] {
   const nodes = new Map<string, { isUp: boolean; epoch: number; registers: Map<string, TraceRegister> }>();
-  const nodeOf = (name: string) => {
-    let node = nodes.get(name);
-    if (node === undefined) nodes.set(name, (node = { isUp: false, epoch: 0, registers: new Map() }));
-    return node;
-  };
+  const nodeOf = (name: string) => getOrInsert(nodes, name, () => ({ isUp: false, epoch: 0, registers: new Map() }));
   for (let index = 0; index <= last && index < events.length; index++) {
     const { kind, where, detail, data } = events[index] as TraceRecord;
     if (kind === "start") nodeOf(where).isUp = true;

@@ -1,6 +1,6 @@
 import { type Fields, fieldsOf } from "../decode.ts";
-import { type PendingWork, decodePendingWork } from "../machine-api.ts";
-import { type ApiResponse, fetchJson, readOptionalText, sendRequest } from "../node-api.ts";
+import { decodePendingWork } from "../machine-api.ts";
+import { type ApiResponse, fetchJson, sendRequest } from "../node-api.ts";
 
 /** An instance, and the URL prefix of the REST API. */
 export interface Address {
@@ -10,60 +10,17 @@ export interface Address {
 }
 
 /** An atomic read of an instance (`/v1/instances/{machine}/{id}`). */
-export interface Description extends PendingWork {
-  /** One of `live`, `finished` and `absent`. */
-  readonly status: string;
-  readonly state: unknown;
-  readonly output: unknown;
-  /** Empty unless the instance is live. */
-  readonly revision: string;
-  readonly pausedAtMs: number | undefined;
-  readonly migrationError: string | undefined;
-}
+export type Description = Readonly<ReturnType<typeof decodeDescription>>;
 
-export interface History {
-  readonly isRecording: boolean;
-  /** The state before the first entry, if it is known. */
-  readonly start: unknown;
-  /** Oldest first. */
-  readonly entries: readonly HistoryEntry[];
-  /** The transitions that threw an error, oldest first. */
-  readonly crashes: readonly HistoryCrash[];
-  /** The whole response, for the export. */
-  readonly document: unknown;
-}
+export type History = Readonly<ReturnType<typeof decodeHistory>>;
 
 /** The fields that entries and crashes share. */
-export interface HistoryCall {
-  readonly atMs: number;
-  readonly cause: string;
-  readonly transition: string;
-  readonly source: string | undefined;
-  readonly user: string | undefined;
-  readonly input: unknown;
-  readonly omitted: string | undefined;
-  readonly version: number;
-  readonly fingerprint: string;
-}
+export type HistoryCall = Readonly<ReturnType<typeof decodeCall>>;
 
-export interface HistoryCrash extends HistoryCall {
-  /** The sequence of the entry before it. */
-  readonly after: number;
-  readonly message: string;
-  readonly stack: string | undefined;
-}
+export type HistoryCrash = Readonly<ReturnType<typeof decodeCrash>>;
 
 /** The displayed fields of the `HistoryEntry` of `@quorate/machine`. */
-export interface HistoryEntry extends HistoryCall {
-  readonly sequence: number;
-  readonly failure: { readonly kind: string; readonly message: string } | undefined;
-  readonly repeats: { readonly count: number; readonly lastAtMs: number } | undefined;
-  readonly work: readonly { readonly kind: string; readonly name: string; readonly target: string | null }[];
-  readonly moreWork: number;
-  readonly state: unknown;
-  readonly isCreated: boolean;
-  readonly isDeleted: boolean;
-}
+export type HistoryEntry = Readonly<ReturnType<typeof decodeEntry>>;
 
 export type Repair = "pause" | "resume" | "retry-effect" | "cancel-effect" | "replace-state";
 
@@ -71,30 +28,11 @@ export type Repair = "pause" | "resume" | "retry-effect" | "cancel-effect" | "re
 export type RunRepair = (repair: Repair, json?: string) => Promise<boolean>;
 
 export function fetchDescription(address: Address, signal: AbortSignal): Promise<ApiResponse<Description>> {
-  return fetchJson(urlOf(address), signal, (fields) => ({
-    ...decodePendingWork(fields),
-    status: fields.text("status"),
-    state: fields.json("state"),
-    output: fields.json("output"),
-    revision: readOptionalText(fields, "revision") ?? "",
-    pausedAtMs: fields.has("pausedAt") ? Date.parse(fields.text("pausedAt")) : undefined,
-    migrationError: readOptionalText(fields, "migrationError"),
-  }));
+  return fetchJson(urlOf(address), signal, decodeDescription);
 }
 
 export function fetchHistory(address: Address, signal: AbortSignal): Promise<ApiResponse<History>> {
-  return sendRequest(`${urlOf(address)}/history`, signal, async (response) => {
-    const document: unknown = await response.json();
-    const fields = fieldsOf(document);
-    const stateFields = fields.has("stateFields") ? fields.texts("stateFields") : undefined;
-    return {
-      isRecording: fields.flag("isRecording"),
-      start: pickFields(fields.json("start"), stateFields),
-      entries: fields.list("entries").map((entry) => decodeEntry(entry, stateFields)),
-      crashes: fields.has("crashes") ? fields.list("crashes").map(decodeCrash) : [],
-      document,
-    };
-  });
+  return sendRequest(`${urlOf(address)}/history`, signal, async (response) => decodeHistory(await response.json()));
 }
 
 /** Resolves with whether the repair changed the instance. If it rejects, the outcome is unknown. */
@@ -112,40 +50,71 @@ function urlOf({ base, machine, id }: Address): string {
   return `${base}v1/instances/${encodeURIComponent(machine)}/${encodeURIComponent(id)}`;
 }
 
+function decodeDescription(fields: Fields) {
+  return {
+    ...decodePendingWork(fields),
+    /** One of `live`, `finished` and `absent`. */
+    status: fields.text("status"),
+    state: fields.json("state"),
+    output: fields.json("output"),
+    /** Empty unless the instance is live. */
+    revision: fields.optionalText("revision") ?? "",
+    pausedAtMs: fields.has("pausedAt") ? Date.parse(fields.text("pausedAt")) : undefined,
+    migrationError: fields.optionalText("migrationError"),
+  };
+}
+
+function decodeHistory(document: unknown) {
+  const fields = fieldsOf(document);
+  const stateFields = fields.has("stateFields") ? fields.texts("stateFields") : undefined;
+  return {
+    isRecording: fields.flag("isRecording"),
+    /** The state before the first entry, if it is known. */
+    start: pickFields(fields.json("start"), stateFields),
+    /** Oldest first. */
+    entries: fields.list("entries").map((entry) => decodeEntry(entry, stateFields)),
+    /** The transitions that threw an error, oldest first. */
+    crashes: fields.has("crashes") ? fields.list("crashes").map(decodeCrash) : [],
+    /** The whole response, for the export. */
+    document,
+  };
+}
+
 function pickFields(state: unknown, names: readonly string[] | undefined): unknown {
   return names && state ? Object.fromEntries(Object.entries(state).filter(([key]) => names.includes(key))) : state;
 }
 
 /** The fields with the names of an XState chart, if there are any. */
 function displayOf(fields: Fields): Fields {
-  return fields.has("display") ? fields.fields("display") : fields;
+  return fields.optionalFields("display") ?? fields;
 }
 
-function decodeCall(fields: Fields): HistoryCall {
+function decodeCall(fields: Fields) {
   return {
     atMs: fields.number("atMs"),
     cause: fields.text("cause"),
     transition: displayOf(fields).text("transition"),
-    source: readOptionalText(displayOf(fields), "source"),
-    user: readOptionalText(fields, "user"),
+    source: displayOf(fields).optionalText("source"),
+    user: fields.optionalText("user"),
     input: fields.json("input"),
-    omitted: readOptionalText(fields, "omitted"),
+    omitted: fields.optionalText("omitted"),
     version: fields.number("version"),
     fingerprint: fields.text("fingerprint"),
   };
 }
 
-function decodeCrash(fields: Fields): HistoryCrash {
+function decodeCrash(fields: Fields) {
   return {
     ...decodeCall(fields),
+    /** The sequence of the entry before it. */
     after: fields.number("after"),
     message: fields.text("message"),
-    stack: readOptionalText(fields, "stack"),
+    stack: fields.optionalText("stack"),
   };
 }
 
-function decodeEntry(fields: Fields, stateFields: readonly string[] | undefined): HistoryEntry {
-  const [failure, repeats] = ["failure", "repeats"].map((name) => (fields.has(name) ? fields.fields(name) : undefined));
+function decodeEntry(fields: Fields, stateFields: readonly string[] | undefined) {
+  const [failure, repeats] = ["failure", "repeats"].map((name) => fields.optionalFields(name));
   return {
     ...decodeCall(fields),
     sequence: fields.number("sequence"),
@@ -154,7 +123,7 @@ function decodeEntry(fields: Fields, stateFields: readonly string[] | undefined)
     work: displayOf(fields)
       .list("work")
       .map((each) => ({ kind: each.text("kind"), name: each.text("name"), target: each.textOrNull("target") })),
-    moreWork: fields.has("moreWork") ? fields.number("moreWork") : 0,
+    moreWork: fields.optionalNumber("moreWork") ?? 0,
     state: pickFields(fields.json("state"), stateFields),
     isCreated: fields.has("isCreated"),
     isDeleted: fields.has("isDeleted"),

@@ -4,7 +4,7 @@ import { Panel, Select } from "../../ui/controls.tsx";
 import { type ConsoleRoute, consoleHash, replaceHash } from "../../ui/routes.ts";
 import { formatBytes, formatQuantity } from "../format.ts";
 import { labels } from "../labels.ts";
-import { Pager, PrefixField, Problem, Table } from "../list-controls.tsx";
+import { Cell, Pager, PrefixField, Problem, Table } from "../list-controls.tsx";
 import type { Identity } from "../session.ts";
 import { usePolledPage } from "../use-polled.ts";
 import { type KeyEntry, fetchKeys } from "./api.ts";
@@ -99,15 +99,11 @@ function KeyRow({ entry: { key, value, version } }: { readonly entry: KeyEntry }
       <th scope="row" role="rowheader" class="mono live-name">
         <a href={consoleHash("key", "", key)}>{revealControls(key)}</a>
       </th>
-      <td role="cell" class="live-long keys-preview">
+      <Cell class="live-long keys-preview">
         {tag !== undefined && <span class="keys-tag">{tag}</span>} <span class="mono">{preview}</span>
-      </td>
-      <td role="cell" data-name={text.size}>
-        {formatBytes(value.bytes.length)}
-      </td>
-      <td role="cell" data-name={text.writes}>
-        {formatQuantity(version)}
-      </td>
+      </Cell>
+      <Cell name={text.size}>{formatBytes(value.bytes.length)}</Cell>
+      <Cell name={text.writes}>{formatQuantity(version)}</Cell>
     </tr>
   );
 }

@@ -4,12 +4,7 @@ import { type ApiResponse, type PageQuery, fetchJson } from "../node-api.ts";
 import type { Value } from "./value.ts";
 
 /** A key and its chosen value (`/v1/kv`). */
-export interface KeyEntry {
-  readonly key: string;
-  readonly value: Value;
-  readonly revision: string;
-  readonly version: number;
-}
+export type KeyEntry = Readonly<ReturnType<typeof decodeEntry>>;
 
 /** Fetches a page of the keys that the user may read, or one key. A query can carry names that a URL path cannot. */
 export function fetchKeys(
@@ -21,8 +16,8 @@ export function fetchKeys(
   return fetchJson(url, signal, (fields) => decodePage(fields, "entries", decodeEntry));
 }
 
-function decodeEntry(fields: Fields): KeyEntry {
-  const text = fields.has("value") ? fields.text("value") : undefined;
+function decodeEntry(fields: Fields) {
+  const text = fields.optionalText("value");
   const bytes = text === undefined ? decodeBase64(fields.text("valueBase64")) : new TextEncoder().encode(text);
   return {
     key: fields.text("key"),

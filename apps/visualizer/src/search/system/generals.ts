@@ -1,3 +1,4 @@
+import { getOrInsert } from "@quorate/primitives";
 import { type Value, threadKey, valueKey } from "../../language/index.ts";
 import {
   type Action,
@@ -99,7 +100,7 @@ export class Generals {
 
   /** The atomic step that a client takes when it starts, calls its next operation or times out. */
   stepOnAction(number: number, kind: "start" | "call" | "give-up"): Move {
-    return this.#memoize(`${kind} ${number}`, () => {
+    return getOrInsert(this.#other, `${kind} ${number}`, () => {
       const { index: general, world, runs, giveUps } = this.at(number);
       if (kind === "start")
         return this.#computeStep(number, world, [{ kind, general }], { runs: runs + 1, mayCall: true });
@@ -110,7 +111,7 @@ export class Generals {
 
   /** Restarts a client process with a fresh proposer id. It may then run its program once more. */
   stepOnRestart(number: number, proposer: number): Move {
-    return this.#memoize(`restart ${number} ${proposer}`, () => {
+    return getOrInsert(this.#other, `restart ${number} ${proposer}`, () => {
       const { index: general, world, runs } = this.at(number);
       const actions: Action[] = [
         { kind: "crash-general", general },
@@ -121,12 +122,6 @@ export class Generals {
       });
       return { ...move, isDecided: true };
     });
-  }
-
-  #memoize(key: string, make: () => Move): Move {
-    let move = this.#other.get(key);
-    if (move === undefined) this.#other.set(key, (move = make()));
-    return move;
   }
 
   #computeStep(

@@ -17,10 +17,6 @@ export class InternTable<Item> {
   at(number: number): Item {
     return this.#items[number] as Item;
   }
-
-  get size(): number {
-    return this.#items.length;
-  }
 }
 
 /** A cache keyed by pairs of numbers below 2^26. */
