@@ -79,15 +79,11 @@ function importRule(
   };
 }
 
-const missingInNode20 = ["withResolvers", "groupBy"].map((property) => ({ property, message: "Node.js 20 lacks it." }));
-
-const purity = (folder: Folder): NonNullable<OxlintOverride["rules"]> => ({
+const purity: NonNullable<OxlintOverride["rules"]> = {
   "eslint/no-restricted-properties": [
     "error",
     { object: "Math", property: "random", message: "Randomness is passed in." },
     { object: "AbortSignal", property: "timeout", message: "Time is passed in." },
-    // All other pure packages support Node.js 20.
-    ...(folder.name === "@quorate/services" ? [] : missingInNode20),
   ],
   "eslint/no-restricted-globals": [
     "error",
@@ -96,7 +92,7 @@ const purity = (folder: Folder): NonNullable<OxlintOverride["rules"]> => ({
       (name) => ({ name, message: "What the platform offers is passed in." }),
     ),
   ],
-});
+};
 
 const testFiles = ["*.test.ts", "*.test-support.ts"];
 
@@ -132,7 +128,7 @@ const importsOfTests = (folder: Folder): string[] => [folder.name, ...testImport
 const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
   {
     files: [`${folder.path}/**/*.{ts,tsx}`],
-    rules: { ...importRule(folder, []), ...(folder.pure ? purity(folder) : {}) },
+    rules: { ...importRule(folder, []), ...(folder.pure ? purity : {}) },
   },
   ...Object.entries(folder.importsOfFile ?? {}).map(([file, names]) => ({
     files: [`${folder.path}/${file}`],
@@ -168,7 +164,7 @@ const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
 const config: OxlintConfig = {
   plugins: ["typescript", "import", "oxc", "unicorn", "promise", "node", "vitest"],
   categories: { correctness: "error", suspicious: "error" },
-  env: { node: true, es2024: true },
+  env: { node: true, es2026: true },
   options: { typeAware: true, denyWarnings: true, reportUnusedDisableDirectives: "error" },
   // The code samples shown on the page are separate programs that use globals from its runtime. A test compiles them.
   ignorePatterns: ["**/node_modules/**", "**/dist/**", "**/src/gen/**", "apps/visualizer/src/texts/shown/**"],

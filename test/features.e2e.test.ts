@@ -231,7 +231,7 @@ it("contended writes are forwarded to one node under the caller's identity, with
   };
   // Forwarding starts once the nodes have encountered each other's locks. A round sends three permitted writes to each
   // node.
-  for (let forwarded = 0; forwarded < 12; ) {
+  for (let forwarded = 0; forwarded < 12;) {
     expect(rounds).toBeLessThan(200);
     await runRound();
     forwarded = (await Promise.all(names.map(forwardedTransactions))).reduce((sum, count) => sum + count);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { chooseSeed } from "./seed.ts";
 
@@ -11,6 +11,7 @@ it.each(["-1", "1.5", "abc", "2147483648"])("chooseSeed rejects SEED=%s", (text)
   expect(() => chooseSeed(text)).toThrow(text);
 });
 
-it("property tests without a seed of their own use SEED", () => {
-  expect(fc.check(fc.property(fc.integer(), () => true)).seed).toBe(Number(process.env["SEED"]));
+it("property tests without a seed of their own use SEED", async () => {
+  const failing = fc.assert(fc.property(fc.integer(), () => false));
+  await expect(failing).rejects.toThrow(`seed: ${process.env["SEED"]},`);
 });

@@ -1,6 +1,6 @@
 "use strict";
 // Installs the locked dependencies and, unless --no-build is given, builds every package. Prints nothing if everything
-// is up to date. Uses old syntax, because it runs before the pinned Node.js is installed.
+// is up to date. Uses old syntax, so that any version of Node.js can report that it is too old.
 
 var childProcess = require("child_process");
 var path = require("path");
@@ -17,6 +17,11 @@ var WORK = /^(Packages: |Progress: |Downloading |Recreating )|: cache (miss|bypa
 function setup(build, done) {
   if (process.platform === "win32") {
     process.stderr.write("quorate: the repository's scripts need Linux or macOS; on Windows, use WSL\n");
+    done(1);
+    return;
+  }
+  if (parseInt(process.versions.node, 10) < 26) {
+    process.stderr.write("quorate: Node.js must be 26 or later, got " + process.versions.node + "\n");
     done(1);
     return;
   }

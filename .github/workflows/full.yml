@@ -16,7 +16,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           # The default looks for the pnpm of `packageManager`, which only npx installs, later.
           package-manager-cache: false
       - run: npm install --global npm@11

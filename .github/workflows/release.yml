@@ -21,7 +21,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           registry-url: https://registry.npmjs.org
           # The default looks for the pnpm of `packageManager`, which only npx installs, later.
           package-manager-cache: false

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           # The default looks for the pnpm of `packageManager`, which only npx installs, later.
           package-manager-cache: false
       - run: npm install --global npm@11

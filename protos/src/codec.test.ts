@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { codecOf } from "./codec.ts";
 import { packageDefinition, services as loaded } from "./index.ts";
@@ -50,10 +50,10 @@ const messages: readonly (readonly [string, fc.Arbitrary<object>])[] = [
 ];
 
 describe("the schema-driven codec", () => {
-  it.each(messages)("encodes and decodes %s as proto-loader does", (name, message) => {
+  it.each(messages)("encodes and decodes %s as proto-loader does", async (name, message) => {
     const mine = codecOf(`quorate.v1.${name}`);
     const theirs = packageDefinition[`quorate.v1.${name}`] as unknown as typeof mine;
-    fc.assert(
+    await fc.assert(
       fc.property(message, (sent) => {
         const bytes = mine.serialize(sent);
         expect(bytes).toEqual(Buffer.from(theirs.serialize(sent)));

@@ -1,5 +1,5 @@
 import { type ServiceDefinition, fromJSON } from "@grpc/proto-loader";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { services } from "./contract.ts";
 import { definitionOf, resolveFieldType } from "./definitions.ts";
@@ -111,16 +111,19 @@ describe.each([
     expect([request.expected, request.revision, request.absent]).toEqual(["revision", "r", undefined]);
   });
 
-  it.each(Object.entries(requests))("decode identically with varints padded to any length: %s", (name, message) => {
-    const method = KV[name as keyof typeof requests] as unknown as AnyMethod;
-    fc.assert(
-      fc.property(message, fc.integer({ min: 2, max: 10 }), (sent, width) => {
-        const bytes = Buffer.from(method.requestSerialize(sent));
-        const padded = reencodeCanonically(bytes, `quorate.v1.${name}Request`, width);
-        expect(method.requestDeserialize(padded)).toEqual(method.requestDeserialize(bytes));
-      }),
-    );
-  });
+  it.each(Object.entries(requests))(
+    "decode identically with varints padded to any length: %s",
+    async (name, message) => {
+      const method = KV[name as keyof typeof requests] as unknown as AnyMethod;
+      await fc.assert(
+        fc.property(message, fc.integer({ min: 2, max: 10 }), (sent, width) => {
+          const bytes = Buffer.from(method.requestSerialize(sent));
+          const padded = reencodeCanonically(bytes, `quorate.v1.${name}Request`, width);
+          expect(method.requestDeserialize(padded)).toEqual(method.requestDeserialize(bytes));
+        }),
+      );
+    },
+  );
 });
 
 describe("the schema-driven service definitions", () => {
@@ -136,12 +139,12 @@ describe("the schema-driven service definitions", () => {
 
   it.each(Object.entries(requests))(
     "decode corrupted %s requests as protobufjs does, or reject them",
-    (name, message) => {
+    async (name, message) => {
       const own = services.KV[name as keyof typeof requests] as unknown as AnyMethod;
       const theirs = library[name] as unknown as AnyMethod;
       const type = `quorate.v1.${name}Request`;
       const faults = fc.array(fc.record({ at: fc.nat(1_000), byte: fc.nat(255) }), { maxLength: 2 });
-      fc.assert(
+      await fc.assert(
         fc.property(message, faults, fc.nat(3), (sent, changed, missing) => {
           const bytes = Buffer.from(theirs.requestSerialize(sent));
           expect(own.requestSerialize(sent)).toEqual(bytes);
@@ -170,9 +173,9 @@ describe("the schema-driven service definitions", () => {
     }
   });
 
-  it("encode a list response as proto-loader does", () => {
+  it("encode a list response as proto-loader does", async () => {
     const [own, theirs] = [services.KV.List, loaded.KV.List].map((method) => method as unknown as AnyMethod);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ header, entries: fc.array(entry), next: text, mark: text }), (sent) => {
         expect(own?.responseSerialize(sent)).toEqual(Buffer.from(theirs?.responseSerialize(sent) ?? []));
       }),

@@ -105,7 +105,7 @@ async function waitForGarbageCollection(
   echo: (line: string) => void,
 ): Promise<readonly string[]> {
   const until = performance.now() + withinMs;
-  for (let reportedAt = 0; ; ) {
+  for (let reportedAt = 0; ;) {
     const all = await fetchStatuses(cluster, client);
     const waiting = all.filter(({ registers, collection }) => registers > base || collection.waiting > 0);
     if (waiting.length === 0) return [];

@@ -75,7 +75,7 @@ it("autopilot does not replace a voter during a rolling reboot, a flapping link 
   fixture.network.link("n2", "n1").set({ kind: "impair", there: noImpairment, back: drop });
   await waitForStatus(observer, "the partition to be noticed", ({ reason }) => reason === "degraded");
   await sleep(1.5 * replaceAfterMs);
-  for (const endsAt = performance.now() + 1.5 * replaceAfterMs; performance.now() < endsAt; ) {
+  for (const endsAt = performance.now() + 1.5 * replaceAfterMs; performance.now() < endsAt;) {
     fixture.heal();
     await sleep(fixture.random.between(100, 1_500));
     fixture.network.link("n1", "n2").set({ kind: "refuse" });

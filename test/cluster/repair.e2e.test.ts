@@ -56,7 +56,7 @@ interface Page {
 /** Returns the accepted ballot of each register in a node's own store, without contacting other nodes. */
 async function readAcceptedBallots(info: ReadyNode["info"]): Promise<ReadonlyMap<string, unknown>> {
   const found = new Map<string, unknown>();
-  for (let after: string | null = ""; after !== null; ) {
+  for (let after: string | null = ""; after !== null;) {
     const url = new URL(`/v1/registers?limit=1000&after=${encodeURIComponent(after)}`, info.httpUrl);
     const { registers, next } = (await (await fetch(url)).json()) as Page;
     for (const { key, accepted } of registers) if (key.startsWith("kv/orders/")) found.set(key, accepted);

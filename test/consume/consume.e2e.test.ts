@@ -57,7 +57,7 @@ describe("the packages installed from their tarballs", () => {
     expect(result.stdout).toContain(join(project, "node_modules/@quorate/client/dist/"));
   });
 
-  it("compile for ES2022 with strict checks of their declarations", async () => {
+  it("compile for ES2026 with strict checks of their declarations", async () => {
     const specifiers = [...declaredStability().keys()];
     const imports = specifiers.map((specifier, index) => `export * as entry${index} from "${specifier}";`);
     writeFileSync(join(project, "strict.ts"), imports.join("\n"));
@@ -65,8 +65,8 @@ describe("the packages installed from their tarballs", () => {
       noEmit: true,
       strict: true,
       skipLibCheck: false,
-      target: "es2022",
-      lib: ["es2022"],
+      target: "es2026",
+      lib: ["es2026"],
       module: "nodenext",
       types: ["node"],
       typeRoots: [join(root, "node_modules/@types")],

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -10,7 +10,7 @@ import { installMs, removeInstallations } from "../support/installations.ts";
 import { buildCache, documentedCommands, systemPath } from "./guide.ts";
 import { checkInstallation } from "./installation.ts";
 
-// Installs the last commit of this clone from its git URL, with the machine's own Node instead of the pinned one.
+// Installs the last commit of this clone from its git URL.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-git-url-"));
 
@@ -38,14 +38,9 @@ describe.each([
     expect(installed.code, installed.output).toBe(0);
   });
 
-  it("the user's own node is not shadowed", () => {
-    expect(existsSync(join(binaries, "node"))).toBe(false);
-  });
-
   it("every subcommand and lazily loaded module works", (test) => {
     const program = join(cwd, modules, "quorate/packed/program");
-    const node = existsSync(join(program, "node")) ? join(program, "node") : "node";
-    return checkInstallation(test, { binaries: [binaries], node, packages: [program] });
+    return checkInstallation(test, { binaries: [binaries], node: "node", packages: [program] });
   });
 
   it("the deployment guide works, with TLS and authentication", (test) => {

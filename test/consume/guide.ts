@@ -3,7 +3,7 @@ import { pathToFileURL } from "node:url";
 import { root } from "../../tools/workspace.ts";
 import { readPages } from "../docs/blocks.ts";
 
-/** Selects the machine's own Node.js instead of the pinned one. */
+/** A user's PATH, which lacks the tools of this workspace. */
 export const systemPath = (process.env["PATH"] ?? "").split(delimiter).filter((path) => !path.startsWith(root));
 /** Only the global installation builds from scratch. The others would repeat the same build. */
 export const buildCache = { TURBO_CACHE_DIR: join(root, ".turbo/cache") };

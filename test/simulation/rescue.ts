@@ -66,7 +66,7 @@ export async function rescueMinority(
   const survivors = stream.shuffled(voters).slice(0, stream.between(1, Math.floor(voters.length / 2)));
   const isMixed = mixesAges && stream.chance(0.5);
   const samples: SurvivingStore[] = [];
-  for (const untilMs = time.nowMs + forMs; time.nowMs < untilMs; ) {
+  for (const untilMs = time.nowMs + forMs; time.nowMs < untilMs;) {
     const reconnect = cluster.network.isolate(survivors.filter(() => stream.chance(0.4)).map(({ address }) => address));
     await time.sleep(stream.between(1, Math.ceil(forMs / 3)));
     reconnect();

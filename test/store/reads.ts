@@ -116,7 +116,7 @@ export async function readAllPages(
   entriesMax: number,
   read: (request: PageRequest) => Promise<StorePage | undefined>,
 ): Promise<boolean> {
-  for (let after: string | undefined; ; ) {
+  for (let after: string | undefined; ;) {
     const page = await read([after, entriesMax, 4 * 1024 ** 2]);
     if (page === undefined || page.last) return page !== undefined;
     after = page.entries.at(-1)![0];

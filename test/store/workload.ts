@@ -54,7 +54,7 @@ export class Workload {
   drawLargeBatches(random: Random, isScattered: boolean): Changes[] {
     const valueBytesMax = random.pick([128, 256, 512]) * kibibyte;
     const batches: Changes[] = [];
-    for (let bytesLeft = random.between(1, 2.2) * 1024 * kibibyte; bytesLeft > 0; ) {
+    for (let bytesLeft = random.between(1, 2.2) * 1024 * kibibyte; bytesLeft > 0;) {
       const batch = this.#drawBatch(random, isScattered, valueBytesMax);
       for (const [, register] of batch.registers) bytesLeft -= register?.value?.length ?? 0;
       batches.push(batch);

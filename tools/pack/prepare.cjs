@@ -1,11 +1,10 @@
 "use strict";
 // The `prepare` script: builds packed/program when npm installs this repository from its git URL. npm then packs the
-// `files` of package.json. Plain old syntax: it runs before the pinned Node is installed.
+// `files` of package.json. Uses old syntax, so that any version of Node.js reaches the check in setup.cjs.
 
 var childProcess = require("child_process");
 var fs = require("fs");
 var path = require("path");
-var launch = require("../launch.cjs");
 var setup = require("../setup.cjs");
 
 var root = fs.realpathSync(path.join(__dirname, "..", ".."));
@@ -34,11 +33,8 @@ function replaceGlobalLink() {
 function packProgram(setupCode) {
   process.exitCode = setupCode;
   if (setupCode !== 0) return;
-  var node = launch.findNode();
-  if (node === undefined) throw new Error("Node.js must be 22.18 or later on this platform, got " + process.version);
-  var packed = path.join(root, "packed");
-  childProcess.execFileSync(node, [path.join(__dirname, "whole.ts"), packed, "--program"], { stdio: "inherit" });
-  if (!launch.isSupported(process.versions.node)) fs.copyFileSync(node, path.join(packed, "program", "node"));
+  var args = [path.join(__dirname, "whole.ts"), path.join(root, "packed"), "--program"];
+  childProcess.execFileSync(process.execPath, args, { stdio: "inherit" });
   process.stderr.write(
     "quorate: built; npm now copies the program into place, which prints nothing until it is done\n",
   );

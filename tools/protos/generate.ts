@@ -29,7 +29,8 @@ const declarations = (parsed.lookup("quorate.v1") as protobuf.Namespace).nestedA
 /** The schema as a constant, so that importing the package reads and parses no .proto file. */
 function emitSchemaModule(): string {
   // One line per field or method.
-  const json = JSON.stringify(parsed.toJSON(), null, 2).replaceAll(/\{[^{}]+\}/g, (leaf) =>
+  const withoutProtoNames = (key: string, value: unknown): unknown => (key === "protoName" ? undefined : value);
+  const json = JSON.stringify(parsed.toJSON(), withoutProtoNames, 2).replaceAll(/\{[^{}]+\}/g, (leaf) =>
     leaf.replaceAll(/\s+/g, " "),
   );
   return `// Original files: ${files.join(", ")}

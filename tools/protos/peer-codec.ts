@@ -24,7 +24,7 @@ export function emitPeerCodec(roots: readonly Type[]): string {
 
 import type { WireReader, WireWriter } from "@quorate/protos/contract";
 import { type Copies, type CopiesReceived, readCopies, writeCopies } from "../codec/copies-codec.ts";
-import type { ProcessTable, Processes } from "../codec/process-table.ts";
+import type { ProcessTable, Processes } from "../codec/body-codec.ts";
 
 const noBytes = Buffer.alloc(0);
 

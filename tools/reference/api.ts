@@ -74,7 +74,14 @@ async function withTypeDoc<Result>(
 ): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-api-"));
   const [out, tsconfig] = [join(folder, "out"), join(folder, "tsconfig.json")];
-  const compilerOptions = { composite: false, types: ["node"], typeRoots: [join(root, "node_modules/@types")] };
+  // TypeDoc's older compiler knows the features of ES2026 only as `esnext`.
+  const compilerOptions = {
+    target: "esnext",
+    lib: ["esnext"],
+    composite: false,
+    types: ["node"],
+    typeRoots: [join(root, "node_modules/@types")],
+  };
   const project = {
     extends: join(root, "tsconfig.base.json"),
     compilerOptions,

@@ -98,8 +98,7 @@ export async function runIncrements(
 }
 
 type OperationResult<Output> =
-  | { readonly kind: "acknowledged"; readonly output: Output }
-  | { readonly kind: FailedOutcome };
+  { readonly kind: "acknowledged"; readonly output: Output } | { readonly kind: FailedOutcome };
 
 async function tryOperation<Output>(
   client: string,

@@ -1,9 +1,7 @@
 #!/usr/bin/env node
 
-const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-
-if (major < 22 || (major === 22 && minor < 18)) {
-  process.stderr.write(`error: Node.js must be 22.18 or later, got ${process.versions.node}\n`);
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  process.stderr.write(`error: Node.js must be 26 or later, got ${process.versions.node}\n`);
   process.exitCode = 1;
 } else {
   const { configureHeap } = await import("@quorate/node/memory");

@@ -1,12 +1,8 @@
 #!/usr/bin/env node
 import type * as Cli from "./cli/main.ts";
 
-const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-
-// This is the same range as `engines`. Node.js 22.18 added type stripping, and 23.8 added Zstandard, which backups
-// need.
-if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
-  process.stderr.write(`quorate: Node.js must be 22.18 or later (23.x: 23.8 or later), got ${process.versions.node}\n`);
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  process.stderr.write(`quorate: Node.js must be 26 or later, got ${process.versions.node}\n`);
   process.exitCode = 1;
 } else {
   // Imported after the version check: an older Node.js would fail on these modules with a less helpful error.

@@ -109,7 +109,7 @@ async function* listFailures(runner: Runner, options: ListFailuresOptions = {}):
     id: parseOptionalText("instance id", id),
     kind: parseOptionalText("kind", kind),
   };
-  for (let left = limit, after = ""; left > 0; ) {
+  for (let left = limit, after = ""; left > 0;) {
     const request = { ...filter, after, limit: left < pageMax ? left : 0 };
     const { failures, next } = await runner.runUnary("failures.list", "read", services.Failure.List, request, options);
     yield* failures.map(decodeFailure);

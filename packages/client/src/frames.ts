@@ -32,7 +32,7 @@ export class FrameReader {
     const frames = [];
     const data = this.#header === undefined ? chunk : Buffer.concat([this.#header, chunk]);
     this.#header = undefined;
-    for (let offset = 0; offset < data.length; ) {
+    for (let offset = 0; offset < data.length;) {
       if (this.#partial === undefined) {
         if (data.length - offset < headerBytes) {
           this.#header = Buffer.from(data.subarray(offset));

@@ -167,7 +167,7 @@ async function* listInstances(runner: Runner, options: ListInstancesOptions): As
   const { limit = Number.POSITIVE_INFINITY } = options;
   requireLimit(limit);
   const machine = options.machine === undefined ? "" : requireText("machine name", nameOf(options.machine));
-  for (let left = limit, after = ""; left > 0; ) {
+  for (let left = limit, after = ""; left > 0;) {
     const request = { condition, machine, after, limit: left < pageMax ? left : 0 };
     const page = await runner.runUnary("instances.list", "read", services.Instance.List, request, options);
     yield* page.instances.map(decodeListed);

@@ -37,8 +37,7 @@ export interface Written {
 
 /** The condition of a `compareAndSet`: the key must have this revision, or must not exist. */
 export type ExpectedEntry =
-  | { readonly revision: string; readonly absent?: never }
-  | { readonly absent: true; readonly revision?: never };
+  { readonly revision: string; readonly absent?: never } | { readonly absent: true; readonly revision?: never };
 
 /** Options for a put. A condition, an expiry and an idempotency key can be combined. */
 export interface PutOptions extends CallOptions, Life, OnceOptions {

@@ -176,7 +176,7 @@ async function readSnapshotPages<Listed>(
   for (let tries = 1; ; tries++) {
     const all: Listed[] = [];
     try {
-      for (let page = first; ; ) {
+      for (let page = first; ;) {
         const { entries, next, mark } = await fetchPage(page);
         for (const entry of entries) all.push(entry);
         if (next === "") return all;

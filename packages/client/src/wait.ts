@@ -3,9 +3,7 @@ import type { Platform } from "./platform.ts";
 
 /** The result of a wait: the promise's value, a timeout (`late`), or an aborted signal (`stopped`). */
 export type WaitResult<Value> =
-  | { readonly kind: "value"; readonly value: Value }
-  | { readonly kind: "late" }
-  | { readonly kind: "stopped" };
+  { readonly kind: "value"; readonly value: Value } | { readonly kind: "late" } | { readonly kind: "stopped" };
 
 /** Waits for a promise until the timeout expires or the signal is aborted. The promise must not reject. */
 export function waitWithTimeout<Value>(

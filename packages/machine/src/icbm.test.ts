@@ -54,9 +54,9 @@ describe("the example missile-launch machine", () => {
     expect(runTransitions(steps)).toEqual({ signed: ["Lee", "Ross"], launched: true, writes: 2 });
   });
 
-  it(`launches the missile exactly when two officers have unrevoked sign-offs, for any sequence of steps (seed ${seed})`, () => {
+  it(`launches the missile exactly when two officers have unrevoked sign-offs, for any sequence of steps (seed ${seed})`, async () => {
     const step = fc.tuple(fc.constantFrom("sign" as const, "unsign" as const), fc.constantFrom(...generals));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const signed = new Set<string>();
         for (const [transition, general] of steps) {

@@ -21,17 +21,17 @@ class General {
 }
 
 describe(`encodeJson (seed ${seed})`, () => {
-  it("writes what JSON.stringify writes for every JSON value", () => {
-    fc.assert(
-      fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {
+  it("writes what JSON.stringify writes for every JSON value", async () => {
+    await fc.assert(
+      fc.property(fc.jsonValue({ stringUnit: "binary" }), (value) => {
         expect(encodeOrThrow(value)).toBe(JSON.stringify(value));
       }),
       property,
     );
   });
 
-  it("either rejects a value or encodes it so that it parses back to the same value", () => {
-    fc.assert(
+  it("either rejects a value or encodes it so that it parses back to the same value", async () => {
+    await fc.assert(
       fc.property(fc.anything({ withBigInt: true, withDate: true, withMap: true, withSparseArray: true }), (value) => {
         const encoded = encodeJson(value, "state");
         if (encoded.kind === "not-json") return;

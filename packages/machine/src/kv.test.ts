@@ -53,14 +53,14 @@ describe("compareAndSetChange", () => {
 });
 
 describe(`the key-value machine (seed ${seed})`, () => {
-  it("matches a reference model for any sequence of puts, deletes and compare-and-sets", () => {
+  it("matches a reference model for any sequence of puts, deletes and compare-and-sets", async () => {
     const revision = fc.nat(6).map((number) => `r${number}`);
     const operation = fc.oneof(
       fc.record({ kind: fc.constant("put" as const) }),
       fc.record({ kind: fc.constant("delete" as const), ifRevision: fc.option(revision, { nil: undefined }) }),
       fc.record({ kind: fc.constant("set" as const), expected: fc.option(revision, { nil: undefined }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 12 }), (operations) => {
         let cell: Current | undefined;
         let modelRevision: string | undefined;

@@ -44,8 +44,7 @@ export interface DeletingStep extends Omit<TransitionStep, "state" | "delete"> {
  * names for other data. {@link Checked} checks them instead.
  */
 type AnyStep<State = unknown> =
-  | Pick<TransitionStep<State, RecurringAlarm>, "state" | "output" | "alarms">
-  | DeletingStep;
+  Pick<TransitionStep<State, RecurringAlarm>, "state" | "output" | "alarms"> | DeletingStep;
 
 /** A transition with any state, input and output types. */
 export interface AnyTransition {

@@ -17,8 +17,7 @@ export interface StandardSchema<Input = unknown, Output = Input> {
 
 /** The result of a schema's `validate` function: the validated value, or a list of issues. */
 export type StandardResult<Output> =
-  | { readonly value: Output; readonly issues?: undefined }
-  | { readonly issues: readonly StandardIssue[] };
+  { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly StandardIssue[] };
 
 /** A validation error reported by a schema. */
 export interface StandardIssue {

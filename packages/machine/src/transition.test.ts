@@ -306,9 +306,9 @@ describe("transitionChange", () => {
     );
   });
 
-  it(`round-trips every JSON state and output (seed ${seed})`, () => {
+  it(`round-trips every JSON state and output (seed ${seed})`, async () => {
     const machine = createMachine(null, (_state, input: { state: unknown; output: unknown }) => input, z.any());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (state, output) => {
         const asText: unknown = JSON.parse(JSON.stringify({ state, output }));
         const decision = run(machine, registerWithState("before"), asText);

@@ -35,7 +35,7 @@ export function planAddressUpdate<Listed extends { readonly store: string; reado
   if (vacated === undefined) return members;
   const moves = new Map([[store, address]]);
   const findDisplaced = (taken: string) => members.find((each) => each.address === taken && !moves.has(each.store));
-  for (let displaced = findDisplaced(address); displaced !== undefined; ) {
+  for (let displaced = findDisplaced(address); displaced !== undefined;) {
     const { store: moved } = displaced;
     const next = members.find((each) => occupants.get(each.address) === moved)?.address ?? vacated;
     moves.set(moved, next);

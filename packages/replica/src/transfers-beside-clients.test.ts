@@ -111,7 +111,7 @@ describe("a watch of values that its node lacks (R54)", () => {
 
 async function listAllValues(node: TestNode, reverse = false): Promise<void> {
   const keys: string[] = [];
-  for (let [from, end] = ["k", "l"]; ; ) {
+  for (let [from, end] = ["k", "l"]; ;) {
     const query = { from, end, reverse, entriesMax: 1_000, bytesMax: 1_000_000 };
     const { entries, next } = await node.replica.list(query, cluster.now() + 5_000);
     keys.push(...entries.map(({ key }) => key));

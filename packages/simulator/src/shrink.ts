@@ -23,7 +23,7 @@ export async function shrink(
     throw new TypeError(`shrink requires a failed run, but seed ${failed.seed} has no violation`);
   let result = failed;
   let runs = 0;
-  for (let isSmaller = true; isSmaller; ) {
+  for (let isSmaller = true; isSmaller;) {
     isSmaller = false;
     for (const reduce of reductions) {
       const plan = reduce(result.plan, result);

@@ -240,7 +240,7 @@ export class Workload {
 /** Reads all parts of a snapshot. They are valid only once the last has arrived. */
 async function readWholeSnapshot(replica: Replica, query: ListQuery, deadline: number): Promise<Listing> {
   const entries: ListedEntry[] = [];
-  for (let before: SnapshotQuery["before"]; ; ) {
+  for (let before: SnapshotQuery["before"]; ;) {
     const part = await replica.snapshot({ ...query, before }, deadline);
     entries.push(...part.entries);
     if (part.next === undefined || part.mark === undefined) return { entries, next: undefined };

@@ -14,15 +14,7 @@ import { brandError } from "@quorate/replica/internal";
  * - `CLOSED`: the store is not open yet, or has been closed.
  */
 export type StoreErrorCode =
-  | "LOCKED"
-  | "FOREIGN"
-  | "CORRUPT"
-  | "INCOMPLETE"
-  | "UNSUPPORTED"
-  | "DISPLACED"
-  | "NOSPACE"
-  | "FAILED"
-  | "CLOSED";
+  "LOCKED" | "FOREIGN" | "CORRUPT" | "INCOMPLETE" | "UNSUPPORTED" | "DISPLACED" | "NOSPACE" | "FAILED" | "CLOSED";
 
 /** The parts from which a {@link StoreError} is built. */
 export interface StoreProblem {

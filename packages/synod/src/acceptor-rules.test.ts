@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Ballot,
@@ -58,9 +58,9 @@ describe("R1: ballots", () => {
     expect(maxBallot(parseBallot(left), parseBallot(right))).toEqual(sign < 0 ? parseBallot(right) : parseBallot(left));
   });
 
-  it(`orders ballots totally (seed ${seed})`, () => {
+  it(`orders ballots totally (seed ${seed})`, async () => {
     const ballot = fc.record({ epoch: fc.nat(2), counter: fc.nat(2), proposer: fc.constantFrom(p, q) });
-    fc.assert(
+    await fc.assert(
       fc.property(ballot, ballot, ballot, (x, y, z) => {
         const [lowest, middle, highest] = [x, y, z].toSorted(compareBallots) as [Ballot, Ballot, Ballot];
         expect(compareBallots(lowest, middle)).toBeLessThanOrEqual(0);
@@ -217,8 +217,8 @@ describe("an acceptor under any sequence of requests", () => {
   });
   const message = fc.record({ kind: fc.constantFrom("prepare", "accept", "install"), ballot, piggyback: fc.boolean() });
 
-  it(`never lowers a promise or an accepted ballot, and keeps one value per ballot (seed ${seed})`, () => {
-    fc.assert(
+  it(`never lowers a promise or an accepted ballot, and keeps one value per ballot (seed ${seed})`, async () => {
+    await fc.assert(
       fc.property(ballot, fc.array(message, { maxLength: 12 }), (floor, messages) => {
         let slot: { register: Register | undefined; floor: Ballot } = { register: undefined, floor };
         for (const { kind, ballot: asked, piggyback } of messages) {
@@ -300,8 +300,8 @@ describe("R15: the ballot generator", () => {
     expect(drawBallot(observeCounter(third, 3), 6)[1]).toEqual(parseBallot("6.42"));
   });
 
-  it(`never generates a ballot twice, whatever counters it observes (seed ${seed})`, () => {
-    fc.assert(
+  it(`never generates a ballot twice, whatever counters it observes (seed ${seed})`, async () => {
+    await fc.assert(
       fc.property(fc.array(fc.option(fc.nat(50)), { maxLength: 60 }), (steps) => {
         let source = { proposer: p, counter: 0 };
         const counters: number[] = [];

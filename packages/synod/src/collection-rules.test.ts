@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Ballot,
@@ -133,8 +133,8 @@ describe("R14: a store under any sequence of requests", () => {
     }
   }
 
-  it(`never lowers the promise floor, a key's promise or its accepted ballot (seed ${seed})`, () => {
-    fc.assert(
+  it(`never lowers the promise floor, a key's promise or its accepted ballot (seed ${seed})`, async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 14 }), (steps) => {
         let slot: Slot = { register: undefined, floor: zeroBallot };
         let accepted: Ballot = zeroBallot;

@@ -182,7 +182,7 @@ export class World {
     // A transaction is invisible in the stores for a few round trips.
     const quietMs = 1 + 8 * this.#options.latencyMs;
     const recurring = new RecurringWork(time);
-    for (let last = "it is still being written to"; ; ) {
+    for (let last = "it is still being written to"; ;) {
       this.checkOpen();
       const checkedAtMs = time.elapsedMs;
       const pending = await findPendingWork(time, this.nodes, {

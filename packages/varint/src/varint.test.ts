@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readVarint, varintEnd, varintLength, writeVarint } from "./varint.ts";
 
@@ -16,8 +16,8 @@ function bytesOf(value: number): Uint8Array {
 }
 
 describe("a varint", () => {
-  it("is encoded as base-128 digits, least significant first", () => {
-    fc.assert(
+  it("is encoded as base-128 digits, least significant first", async () => {
+    await fc.assert(
       fc.property(numbers, (value) => {
         const digits: number[] = [];
         for (let rest = BigInt(value); rest > 0n || digits.length === 0; rest /= 128n) digits.push(Number(rest % 128n));
@@ -26,8 +26,8 @@ describe("a varint", () => {
     );
   });
 
-  it("round-trips at any offset with the predicted length, also with zero padding", () => {
-    fc.assert(
+  it("round-trips at any offset with the predicted length, also with zero padding", async () => {
+    await fc.assert(
       fc.property(numbers, fc.nat(3), fc.nat(2), (value, offset, zeros) => {
         const bytes = new Uint8Array(20).fill(0xff);
         const end = writeVarint(bytes, value, offset);

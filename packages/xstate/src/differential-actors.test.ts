@@ -1,5 +1,5 @@
 // @isolated: replaces globals
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
 import {
   type AnyEventObject,
@@ -166,7 +166,7 @@ it("randomly generated actor systems behave the same through the adapter as unde
   ];
   const reached = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(choices, fc.array(step, { minLength: 20, maxLength: 20 }), async (chosen, steps) => {
+    fc.property(choices, fc.array(step, { minLength: 20, maxLength: 20 }), async (chosen, steps) => {
       const build = (world: TestEnvironment) => new Builder(chosen, world).generateMachine(0);
       const { instance, world } = await expectSameWithWorker(build, steps, {
         input: { name: "root" },

@@ -1,5 +1,5 @@
 // @isolated: replaces globals
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { type AnyStateMachine, assign, cancel, createMachine, enqueueActions, raise, stateIn } from "xstate";
 import { type TestStep, expectSameAsActor } from "./actor.test-support.ts";
@@ -160,12 +160,12 @@ const anyStep: fc.Arbitrary<TestStep> = fc.constantFrom<TestStep>(
   30,
 );
 
-it("random statecharts behave like their XState actors", () => {
+it("random statecharts behave like their XState actors", async () => {
   // XState warns when a timer fires after its actor is done.
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const reached = { done: 0, history: 0, timers: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(choices, fc.array(anyStep, { minLength: 20, maxLength: 20 }), (chosen, steps) => {
       const { state } = compareWithActor(new Builder(chosen).build(), steps);
       if (state.status === "done") reached.done++;

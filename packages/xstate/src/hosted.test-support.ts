@@ -18,7 +18,7 @@ class Schedule<Timer extends { readonly at: number }> {
   now = 1_700_000_000_000;
 
   advanceTime(ms: number, fire: (timer: Timer) => void): void {
-    for (const end = this.now + ms; ; ) {
+    for (const end = this.now + ms; ;) {
       const [next] = [...this.timers].toSorted(([, a], [, b]) => a.at - b.at);
       this.now = Math.min(end, next?.[1].at ?? end);
       if (next === undefined || next[1].at > end) return;

@@ -5,8 +5,7 @@ import type { WireWriter } from "../wire/wire-writer.ts";
 
 /** The result of a successful session operation: the fields of the corresponding unary response, tagged with `kind`. */
 export type SessionAnswer =
-  | Exclude<codec.SessionResponse["result"], { readonly kind: "txn" | "error" } | undefined>
-  | TxnAnswer<TxnStepAnswer>;
+  Exclude<codec.SessionResponse["result"], { readonly kind: "txn" | "error" } | undefined> | TxnAnswer<TxnStepAnswer>;
 
 /** The result of one operation in a transaction. */
 export type TxnStepAnswer = NonNullable<codec.TxnResult>;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   DecodeError,
@@ -209,8 +209,8 @@ function toSessionResponses({ responses }: SessionResponsesReceived): unknown {
 describe("the session codec", () => {
   const generated = services.Session.Operate;
 
-  it("round-trips requests, and agrees with the unary codec in both directions", () => {
-    fc.assert(
+  it("round-trips requests, and agrees with the unary codec in both directions", async () => {
+    await fc.assert(
       fc.property(requests, (all) => {
         const mine = encodeRequests(all);
         expect(readRequests(mine)).toEqual(all);
@@ -221,8 +221,8 @@ describe("the session codec", () => {
     );
   });
 
-  it("round-trips responses, and agrees with the unary codec in both directions", () => {
-    fc.assert(
+  it("round-trips responses, and agrees with the unary codec in both directions", async () => {
+    await fc.assert(
       fc.property(responses, (all) => {
         const mine = encodeResponses(all);
         expect(readResponses(mine)).toEqual({ header: undefined, responses: all, draining: false });
@@ -233,9 +233,9 @@ describe("the session codec", () => {
     );
   });
 
-  it("converts a transaction and its result to and from the unary KV.Txn form", () => {
+  it("converts a transaction and its result to and from the unary KV.Txn form", async () => {
     const { requestSerialize, requestDeserialize, responseSerialize, responseDeserialize } = services.KV.Txn;
-    fc.assert(
+    await fc.assert(
       fc.property(txn, txnAnswer, (one, answer) => {
         expect(txnOf(requestDeserialize(requestSerialize(txnRequestOf(one) as never)))).toEqual(one);
         expect(txnAnswerOf(responseDeserialize(responseSerialize(txnResponseOf(answer) as never)))).toEqual(answer);
@@ -250,8 +250,8 @@ describe("the session codec", () => {
     expect(() => readRequests(encodeRequests([{ id: 1, timeoutMs: 0, operation }]))).toThrow(DecodeError);
   });
 
-  it("round-trips the header and the draining flag of a response message", () => {
-    fc.assert(
+  it("round-trips the header and the draining flag of a response message", async () => {
+    await fc.assert(
       fc.property(header, (head) => {
         const writer = new WireWriter();
         writeHeader(writer, head);
@@ -284,7 +284,7 @@ describe("the session codec", () => {
     expect(() => readRequests(message(65_537))).toThrow(DecodeError);
   });
 
-  it("throws only DecodeError on corrupted messages", () => {
+  it("throws only DecodeError on corrupted messages", async () => {
     const broken = fc
       .tuple(fc.oneof(requests.map(encodeRequests), responses.map(encodeResponses)), fc.nat(), fc.nat(255), fc.nat(3))
       .map(([message, at, byte, cut]) => {
@@ -292,7 +292,7 @@ describe("the session codec", () => {
         if (copy.length > 0) copy[at % copy.length] = byte;
         return copy;
       });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           broken,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DecodeError, WireReader, WireWriter, services } from "../index.ts";
 
@@ -86,9 +86,9 @@ function encodeWith(build: (writer: WireWriter) => void): Buffer {
 }
 
 describe("WireWriter and WireReader", () => {
-  it("prepend fields without changing finished messages", () => {
+  it("prepend fields without changing finished messages", async () => {
     const writer = new WireWriter();
-    fc.assert(
+    await fc.assert(
       fc.property(message, message, (head, tail) => {
         writer.text(1, "earlier");
         const earlier = writer.finish();
@@ -108,9 +108,9 @@ describe("WireWriter and WireReader", () => {
     expect(writer.finish().buffer === large.buffer).toBe(false);
   });
 
-  it("round-trip consecutive messages from one writer", () => {
+  it("round-trip consecutive messages from one writer", async () => {
     const writer = new WireWriter();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(message, { minLength: 1, maxLength: 4 }), (messages) => {
         const all = messages.map((parts) => {
           writeFields(writer, parts);
@@ -129,9 +129,9 @@ describe("WireWriter and WireReader", () => {
     );
   });
 
-  it("throw only DecodeError on random bytes", () => {
+  it("throw only DecodeError on random bytes", async () => {
     const steps = ["varint", "bool", "double", "text", "bytes", "enter", "skip"] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 60 }),
         fc.array(fc.constantFrom(...steps), { maxLength: 60 }),
@@ -148,8 +148,8 @@ describe("WireWriter and WireReader", () => {
     );
   });
 
-  it("throw DecodeError on a message that is truncated inside a field", () => {
-    fc.assert(
+  it("throw DecodeError on a message that is truncated inside a field", async () => {
+    await fc.assert(
       fc.property(message, (parts) => {
         const bytes = encodeWith((writer) => {
           writer.begin(1);
@@ -166,10 +166,10 @@ describe("WireWriter and WireReader", () => {
     );
   });
 
-  it("interoperate with the generated codec", () => {
+  it("interoperate with the generated codec", async () => {
     const { responseSerialize, responseDeserialize } = services.KV.Get;
     const header = fc.record({ clusterId: text, member: text, epoch: safeInteger });
-    fc.assert(
+    await fc.assert(
       fc.property(header, fc.uint8Array({ maxLength: 300 }), text, safeInteger, (head, value, revision, version) => {
         const mine = encodeWith((writer) => {
           writer.begin(1);

@@ -277,7 +277,7 @@ export class Administrator {
    */
   async #suspendVoter(slot: Slot): Promise<void> {
     await slot.kill();
-    for (const until = performance.now() + SUSPENDED_MS; performance.now() < until; ) {
+    for (const until = performance.now() + SUSPENDED_MS; performance.now() < until;) {
       for (const [name, { joint, members }] of await this.#options.fleet.fetchViews()) {
         const roleOf = (node: string) => members.find((member) => member.name === node)?.role;
         if (!joint && roleOf(name) === "voter" && roleOf(slot.name) === "suspended") return;

@@ -37,7 +37,7 @@ export async function readStoredKeys(directory: string, keys: readonly string[])
       const registers = await store.get(names);
       for (const [index, name] of names.entries()) addRegister(fetched, name, registers[index]);
     }
-    for (let after: string | undefined, isLast = false; !isLast; ) {
+    for (let after: string | undefined, isLast = false; !isLast;) {
       const { entries, last } = await store.list(after, pageEntries, pageBytes);
       for (const [name, register] of entries) addRegister(listed, name, register);
       [after, isLast] = [entries.at(-1)?.[0], last];

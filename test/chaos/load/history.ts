@@ -6,7 +6,6 @@ import {
   type Operation,
   type Verdict,
 } from "@quorate/linearizability";
-import { getOrInsert } from "@quorate/primitives";
 import { type KeyInput, keyModel, type KeyOutput } from "./models.ts";
 
 /** The operation history of one key or counter, with its counts of pending and unknown outcomes. */
@@ -60,7 +59,11 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
 
   /** Records the call of an operation, and returns a function that records its end. */
   recordCall(client: string, key: string, input: Input): RecordResult<Output> {
-    const objectHistory = getOrInsert(this.#objectHistories, key, () => ({ operations: [], pending: 0, unknown: 0 }));
+    const objectHistory = this.#objectHistories.getOrInsertComputed(key, () => ({
+      operations: [],
+      pending: 0,
+      unknown: 0,
+    }));
     const calledAt = performance.now();
     objectHistory.pending++;
     return (end) => {

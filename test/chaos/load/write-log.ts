@@ -1,5 +1,4 @@
 import { crc32 } from "node:zlib";
-import { getOrInsert } from "@quorate/primitives";
 
 /** The checksum of a value, or undefined for an absent key. */
 export type Checksum = number | undefined;
@@ -40,7 +39,7 @@ export class WriteLog {
   /** Records that a put, or without a value a deletion, is sent. Returns a function that records its outcome. */
   recordCall(key: string, value: Uint8Array | undefined): (outcome: Outcome) => void {
     const write: Write = { checksum: checksumOf(value), sentAtMs: this.#now(), endedAtMs: Infinity, isApplied: false };
-    getOrInsert(this.#writes, key, () => []).push(write);
+    this.#writes.getOrInsertComputed(key, () => []).push(write);
     return (outcome) => {
       write.isApplied = outcome === "applied";
       if (outcome !== "unknown") write.endedAtMs = this.#now();

@@ -156,7 +156,7 @@ const calls: Calls<Connection> = {
   listLeases: ({ lease }) => ({
     endpoints: [Lease.List.path],
     async send(connection) {
-      for (let after: unknown = ""; ; ) {
+      for (let after: unknown = ""; ;) {
         const page = await invoke(connection, Lease.List, { after }).catch(parseFailure);
         if ("reason" in page) return page;
         const isListed = (page as Response).ids.includes(lease);

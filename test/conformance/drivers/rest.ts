@@ -135,7 +135,7 @@ const calls: Calls<Connection> = {
   listLeases: ({ lease }) => ({
     endpoints: ["GET /v1/leases"],
     async send(connection) {
-      for (let after: string | undefined; ; ) {
+      for (let after: string | undefined; ;) {
         const page = await sendRequest(connection, "GET /v1/leases", { query: { after } });
         if (page.status !== 200) return parseFailure(page);
         const isListed = (page.json["leases"] as readonly string[]).includes(lease);

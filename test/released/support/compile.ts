@@ -11,7 +11,7 @@ export async function compile(project: string, files: readonly string[]): Promis
     exactOptionalPropertyTypes: true,
     allowImportingTsExtensions: true,
     skipLibCheck: true,
-    target: "es2024",
+    target: "es2026",
     module: "nodenext",
     types: ["node"],
     typeRoots: [join(root, "node_modules/@types")],

@@ -72,7 +72,7 @@ export class LargeLeaseWorkload implements Workload {
   async #attachKeys(lease: Lease): Promise<void> {
     const { plan, count } = this.#context;
     const keys = Array.from({ length: this.#sizes.keysPerLease }, (_, index) => padKey(plan, `${prefix}${index}/`));
-    for (let batch = 128; keys.length > 0; ) {
+    for (let batch = 128; keys.length > 0;) {
       const then = keys.slice(0, batch).map((key) => ({ put: { key, value: "up", lease: lease.id } }));
       // oxlint-disable-next-line unicorn/no-thenable -- the name of the field in the client API
       const txn = { then };

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { withTimeout } from "@quorate/harness/wait";
-import { getOrInsert } from "@quorate/primitives";
 import type { LoadReport } from "../generators/load.ts";
 import { createRecorder } from "../generators/recorder.ts";
 import { type ActorDriver, TIMEOUT_MS } from "./system.ts";
@@ -51,7 +50,7 @@ export class ActorLoad {
       return;
     }
     const id = operation === "hot" ? "hot" : `${operation}-${serial % INSTANCES}`;
-    const outstanding = getOrInsert(this.#outstanding, id, () => new Set()).add(this.#expectIncrement(id));
+    const outstanding = this.#outstanding.getOrInsertComputed(id, () => new Set()).add(this.#expectIncrement(id));
     const count = await (operation === "message" ? this.#send(id, serial) : this.#driver.add(id));
     if (!outstanding.delete(count)) throw new Error(`${id} lost or repeated a call: it returned ${String(count)}`);
   }

@@ -216,7 +216,7 @@ export async function preloadKeys(drivers: readonly Driver[], preload: Preload):
   const writeRemainingKeys = async (driver: Driver, loop: number): Promise<void> => {
     while (next < keys.count && !hasTimedOut) {
       const key = formatKey(keys, next++);
-      for (let done = false; !done && !hasTimedOut; ) done = await tryWriteKey(driver, loop, key);
+      for (let done = false; !done && !hasTimedOut;) done = await tryWriteKey(driver, loop, key);
     }
   };
   const tryWriteKey = async (driver: Driver, loop: number, key: string): Promise<boolean> => {

@@ -114,7 +114,7 @@ async function expectCount<Item>(
 
 /** Waits until a gauge is 0 on all nodes, for as long as it keeps falling. */
 async function waitForZero(cluster: SizedCluster, gauge: string): Promise<void> {
-  for (let left = await cluster.readMetric(gauge); left > 0; ) {
+  for (let left = await cluster.readMetric(gauge); left > 0;) {
     const before = left;
     const readIfLower = async () => {
       await sleep(pollMs);

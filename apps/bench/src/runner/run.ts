@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import { loadSavedCells, saveCell, writeResult } from "../report/files.ts";
 import type { MachineFacts } from "../report/machine-facts.ts";
 import { formatReport, formatSample } from "../report/tables.ts";
@@ -27,7 +26,7 @@ export async function runPlan(plan: Plan, { systems, machine, folder, log }: Run
   const samples = plan.name === "full" ? loadFinishedCells(plan, folder, log) : new Map<string, Sample[]>();
   const failedCells = new Set<string>();
   const record = ({ id }: Cell, sample: Sample): void => {
-    getOrInsert(samples, id, () => []).push(sample);
+    samples.getOrInsertComputed(id, () => []).push(sample);
     log(formatSample(id, sample));
   };
   const writeResults = (): string => {

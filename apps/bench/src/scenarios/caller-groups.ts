@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import type { StoreCluster } from "../clusters/cluster.ts";
 import { DistantNetwork } from "../clusters/distant-network.ts";
 import { startStore } from "../clusters/start.ts";
@@ -45,7 +44,7 @@ export async function deployAtDistances(
   onClose(() => cluster.close());
   const [generators, preloads] = [new Map<string, Promise<Generator>>(), new Map<string, Promise<void>>()];
   const prepare = async (cell: GroupCell, group: CallerGroup, index: number) => {
-    const generator = await getOrInsert(generators, `${index} ${group.nodes.join()}`, async () => {
+    const generator = await generators.getOrInsertComputed(`${index} ${group.nodes.join()}`, async () => {
       const nodes = cluster.nodes.filter((_, at) => group.nodes.includes(at));
       const started = await startGenerator(
         nodes.map((node) => ({ ...driverOptions(system, "npm", [node]), discovery: false })),
@@ -55,7 +54,7 @@ export async function deployAtDistances(
     });
     const keys = { prefix: group.hasOwnKeys === true ? `${cell.id}/${group.name}` : cell.id, count: group.keys };
     const what = group.operation === "modify" ? "prepare" : "put";
-    await getOrInsert(preloads, keys.prefix, () => generator.preload(keys, VALUE_BYTES, what));
+    await preloads.getOrInsertComputed(keys.prefix, () => generator.preload(keys, VALUE_BYTES, what));
     return { ...group, generator, keys };
   };
   return {

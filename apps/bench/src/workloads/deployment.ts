@@ -1,7 +1,6 @@
 import { extname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createMemoryProbe } from "@quorate/harness";
-import { getOrInsert } from "@quorate/primitives";
 import { leaderFirst, pidsOf, type StoreCluster } from "../clusters/cluster.ts";
 import { DistantNetwork } from "../clusters/distant-network.ts";
 import type { QuorateOptions } from "../clusters/quorate.ts";
@@ -46,14 +45,14 @@ export async function deployStore(
       // The Go client only measures; grpc-js preloads its keys with the same calls.
       const kind = client === "grpc-go" ? "grpc-js" : client;
       const drivers = nodes.map((node) => ({ ...driverOptions(system, kind, [node]), ...markers }));
-      const generator = await getOrInsert(generators, JSON.stringify(drivers), async () => {
+      const generator = await generators.getOrInsertComputed(JSON.stringify(drivers), async () => {
         const started = await startGenerator(drivers);
         onClose(() => started.close());
         return started;
       });
       const keys = { prefix, count: workload.keys };
       const what = operation === "modify" || operation === "hot" ? "prepare" : "put";
-      await getOrInsert(preloads, `${what} ${prefix}`, () => generator.preload(keys, valueBytes, what));
+      await preloads.getOrInsertComputed(`${what} ${prefix}`, () => generator.preload(keys, valueBytes, what));
       // Concurrent lists of a whole prefix could exhaust the memory of the nodes.
       const callers = operation === "all" ? workload.callers : Math.max(callersMin, workload.callers);
       const pace = { kind: "closed", inFlight: callers } as const;

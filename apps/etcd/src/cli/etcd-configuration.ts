@@ -1,6 +1,6 @@
 import { waitForPipes } from "@quorate/client/tls";
 import { editDistance, expandHome } from "@quorate/node/internal";
-import { getOrInsert, messageOf } from "@quorate/primitives";
+import { messageOf } from "@quorate/primitives";
 import type { Option } from "commander";
 import type { Setting } from "./config-file.ts";
 import { foreignFlags, isSecuritySetting } from "./etcd-flags.ts";
@@ -93,7 +93,7 @@ export async function readEtcdConfiguration(
     else if (foreign?.treatment === "refuse") throw new UsageError(`${origin} is not supported; ${foreign.reason}`);
     else if (foreign === undefined && (isSecuritySetting(name) || origin.includes("-security.")))
       throw new UsageError(`${origin} is an unknown security setting; correct or remove it`);
-    else getOrInsert(ignored, foreign?.reason ?? "unknown setting", () => []).push(origin);
+    else ignored.getOrInsertComputed(foreign?.reason ?? "unknown setting", () => []).push(origin);
   }
   for (const [reason, origins] of ignored) warn(`ignoring ${origins.join(", ")}: ${reason}`);
   // The node's thread inherits the content of a pipe only if it is read before the thread starts.

@@ -2,16 +2,15 @@ import { type HeapProfile, usableHeapBytes } from "@quorate/node/memory";
 
 /** The settings of V8 for a process whose memory is mostly long-lived data. */
 export function gatewayHeapProfile(memoryBytes: number): HeapProfile {
-  const major = Number.parseInt(process.versions.node, 10);
   // By default, the young generations of a member's two threads grow to more than 150 MB.
   const semiSpaceMebibytes = Math.min(16, 2 ** Math.max(0, Math.floor(Math.log2(memoryBytes / (96 * 2 ** 20)))));
-  // By default, the heap grows to four times the live data between full collections.
-  const collectorFlags = ["--heap-growing-percent=50"];
-  // V8 otherwise starts a full collection for every 64 MiB of new buffers, however large the heap is, so the
-  // time to load a namespace would be quadratic in its size. Node.js 22 lacks this flag.
-  if (major >= 24) collectorFlags.push("--external-memory-accounted-in-global-limit");
-  // The copies of large values die young. This starts a minor collection for them before a full one is due.
-  if (major === 24) collectorFlags.push("--scavenger-max-new-space-capacity-mb=8");
+  const collectorFlags = [
+    // By default, the heap grows to four times the live data between full collections.
+    "--heap-growing-percent=50",
+    // V8 otherwise starts a full collection for every 64 MiB of new buffers, however large the heap is, so the
+    // time to load a namespace would be quadratic in its size.
+    "--external-memory-accounted-in-global-limit",
+  ];
   // The old generation keeps V8's limit. With a lower one, a large existing namespace might not load.
   return { semiSpaceMebibytes, collectorFlags };
 }

@@ -148,7 +148,7 @@ export class Stream implements WatchStream {
   #create(request: WatchCreateRequest): void {
     const header = this.#replica.header();
     let watchId = request.watchId;
-    if (watchId === 0n) for (watchId = this.#nextId; this.#watchers.has(watchId); ) watchId++;
+    if (watchId === 0n) for (watchId = this.#nextId; this.#watchers.has(watchId);) watchId++;
     const watcher = new Watcher(watchId, request, this.#enqueue);
     const cancelReason = this.#access.checkCreation(watcher) ?? this.#admit(watcher);
     if (cancelReason !== undefined) {

@@ -174,10 +174,10 @@ it("a narrow watch skips the history of other keys, and keeps the order within a
   expect(costBytes).toBeLessThan(10_000);
 });
 
-it("the interval tree finds exactly the intervals that contain a key", () => {
+it("the interval tree finds exactly the intervals that contain a key", async () => {
   const letter = fc.constantFrom("a", "b", "c", "d", "e", "f");
   const intervals = fc.array(fc.record({ start: letter, end: letter, isKept: fc.boolean() }), { size: "medium" });
-  fc.assert(
+  await fc.assert(
     fc.property(intervals, letter, (items, sought) => {
       const [tree, found] = [new IntervalTree(), new Set<Interval>()];
       for (const item of items) tree.add(item);

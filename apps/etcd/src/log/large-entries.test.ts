@@ -103,7 +103,7 @@ it("a gateway does not count the reads that wait behind its large entries as dis
   const delayOf = (call: string): number => (call.startsWith("c write") ? 3 * distancePeriodMs : 500);
   logs.intercept = (call, run) => (call.startsWith("c ") ? sleep(timers, delayOf(call)).then(run) : run());
   const readFor = async (forMs: number): Promise<number> => {
-    for (const endsAt = timers.now() + forMs; timers.now() < endsAt; ) await storage.readTurn();
+    for (const endsAt = timers.now() + forMs; timers.now() < endsAt;) await storage.readTurn();
     return storage.distance.ms;
   };
   const writing = storage.writeBlob("entries", 1, new Uint8Array(100_000));

@@ -215,7 +215,7 @@ export class Reader {
   async #restoreThrough(position: number): Promise<void> {
     this.#requestSweepPause();
     // A segment can be replaced while it is read, but only together with the manifest.
-    for (let generation = -1; this.#state.position < position; ) {
+    for (let generation = -1; this.#state.position < position;) {
       const { manifest } = await this.#storage.readManifest();
       if (manifest.generation === generation) {
         throw new LogError("format", "not-applied", `the log is corrupt: no complete checkpoint has entry ${position}`);

@@ -89,7 +89,7 @@ export class Sequencer<Result> {
   async #run(lane: Lane<Result>): Promise<void> {
     if (this.#running.has(lane)) return;
     this.#running.add(lane);
-    for (let failures = 0; !lane.isEmpty; ) {
+    for (let failures = 0; !lane.isEmpty;) {
       // Requests that have already arrived join the batch.
       await new Promise((resolve) => setImmediate(resolve));
       try {

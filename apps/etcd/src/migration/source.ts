@@ -52,7 +52,7 @@ export class Source {
 
   /** Yields all keys at a revision. etcd limits a page only by count, so the count adapts to the size of the values. */
   async *pages(revision: number): AsyncGenerator<readonly KeyValue[]> {
-    for (let key = zero, limit = 1; ; ) {
+    for (let key = zero, limit = 1; ;) {
       try {
         const { kvs, more } = await this.#connection.call(methods.range, { ...allKeys, key, limit, revision });
         const last = kvs.at(-1);

@@ -78,7 +78,7 @@ class Input {
   /** Returns fewer bytes at the end of the stream. */
   async peek(length: number): Promise<Buffer> {
     const parts: Uint8Array[] = [this.#buffered];
-    for (let available = this.#buffered.length; available < length; ) {
+    for (let available = this.#buffered.length; available < length;) {
       const next = await this.#chunks.next();
       if (next.done) break;
       parts.push(next.value);

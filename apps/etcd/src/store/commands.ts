@@ -92,7 +92,7 @@ const [callerField, quotaField, renewalField] = [14, 1, 8];
 /** Reads only the tags, because it runs for every command. */
 export function isLeaseRenewal(command: Uint8Array): boolean {
   try {
-    for (const reader = protobuf.Reader.create(command); ; ) {
+    for (const reader = protobuf.Reader.create(command); ;) {
       const tag = reader.uint32();
       if (tag >>> 3 !== callerField && tag >>> 3 !== quotaField) return tag >>> 3 === renewalField;
       reader.skipType(tag & 7);

@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { SortOrder } from "../wire/messages.ts";
 import { KeyIndex } from "./key-index.ts";
 import { fromKey, toKey } from "./keys.ts";
 import { TestStore } from "./stores.test-support.ts";
 
-it("lists and counts at any revision while blocks split and merge", () => {
-  const numbers = fc.sample(fc.noBias(fc.nat(8999)), { seed: Number(process.env["SEED"]), numRuns: 20_000 });
+it("lists and counts at any revision while blocks split and merge", async () => {
+  const numbers = await fc.sample(fc.noBias(fc.nat(8999)), { seed: Number(process.env["SEED"]), numRuns: 20_000 });
   const name = () => String(1000 + numbers.pop()!);
   const store = new TestStore();
   const snapshots = new Map<number, string[]>();

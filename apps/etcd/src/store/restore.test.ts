@@ -1,5 +1,5 @@
 import { deepStrictEqual } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Sparse } from "../wire/codec.ts";
 import { EtcdError } from "../wire/errors.ts";
@@ -8,7 +8,7 @@ import { fromKey } from "./keys.ts";
 import { TestStore, allKeys } from "./stores.test-support.ts";
 
 const seed = Number(process.env["SEED"]);
-const choices = fc.infiniteStream(fc.noBias(fc.nat()));
+const choices = fc.iterator(fc.noBias(fc.nat()), { minLength: Number.POSITIVE_INFINITY });
 
 function randomCommand(store: TestStore, below: (bound: number) => number): Sparse<Command> {
   const key = () => fromKey("abcd".charAt(below(4)));
@@ -77,9 +77,9 @@ function restore(records: readonly Uint8Array[]): TestStore {
   return store;
 }
 
-it("restores the same state at any point of interleaved commands and partial sweeps", () => {
+it("restores the same state at any point of interleaved commands and partial sweeps", async () => {
   const property = fc.property(choices, (stream) => {
-    const below = (bound: number): number => stream.next().value % bound;
+    const below = (bound: number): number => stream.next().value! % bound;
     const store = new TestStore();
     let sweep = { isNeeded: store.startSweep(), remaining: [] as Uint8Array[] };
     for (let step = 0; step < 80; step++) {
@@ -105,7 +105,7 @@ it("restores the same state at any point of interleaved commands and partial swe
     expect([store.sizeBytes, store.historyBytes]).toEqual([expectedBytes, 0]);
     expect(Buffer.concat(store.records.filter(store.startSweep())).length).toBeLessThanOrEqual(store.liveBytes);
   });
-  fc.assert(property, { seed, numRuns: 60 });
+  await fc.assert(property, { seed, numRuns: 60 });
 });
 
 it("keeps a tombstone that was compacted after the sweep had kept its value", () => {
@@ -129,9 +129,9 @@ it("gives a key whose lease is missing from a partial state a lease with the sho
   expect(partial.leases.get(7n)).toMatchObject({ ttl: 2 });
 });
 
-it("applies damaged commands without throwing", () => {
+it("applies damaged commands without throwing", async () => {
   const property = fc.property(choices, (stream) => {
-    const below = (bound: number): number => stream.next().value % bound;
+    const below = (bound: number): number => stream.next().value! % bound;
     const store = new TestStore();
     for (let step = 0; step < 60; step++) {
       const command = encodeCommand(randomCommand(store, below));
@@ -140,5 +140,5 @@ it("applies damaged commands without throwing", () => {
     }
     deepStrictEqual(observe(restore(store.records)), observe(store));
   });
-  fc.assert(property, { seed, numRuns: 40 });
+  await fc.assert(property, { seed, numRuns: 40 });
 });

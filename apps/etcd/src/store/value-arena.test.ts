@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ValueArena } from "./value-arena.ts";
 
@@ -10,8 +10,8 @@ const round = fc.record({
   releasePattern: fc.array(fc.boolean(), { minLength: 1 }),
 });
 
-it("keeps values and earlier views intact, in memory proportional to the remaining values", () => {
-  fc.assert(
+it("keeps values and earlier views intact, in memory proportional to the remaining values", async () => {
+  await fc.assert(
     fc.property(fc.array(round), (rounds) => {
       const arena = new ValueArena();
       const owners = new Set<{ value: Uint8Array; readonly original: Buffer }>();

@@ -10,7 +10,7 @@ export interface Version extends Omit<KeyValue, "key"> {
 /** Returns the length of the prefix of sorted items for which `isBefore` holds. */
 export function bisect<Item>(items: readonly Item[], isBefore: (item: Item) => boolean): number {
   let low = 0;
-  for (let high = items.length; low < high; ) {
+  for (let high = items.length; low < high;) {
     const middle = (low + high) >>> 1;
     if (isBefore(items[middle] as Item)) low = middle + 1;
     else high = middle;

@@ -251,7 +251,7 @@ class MessageCodec {
         const items = message[field.name] as unknown[];
         if (tag === field.tag) items.push(readElement(field, reader, depth));
         else
-          for (const packed = protobuf.Reader.create(reader.bytes()); packed.pos < packed.len; )
+          for (const packed = protobuf.Reader.create(reader.bytes()); packed.pos < packed.len;)
             items.push(readElement(field, packed, depth));
       } else {
         if (chosen !== undefined && field.oneof?.includes(chosen)) delete message[chosen];
@@ -266,7 +266,7 @@ class MessageCodec {
 
 function* writeValues(field: FieldCodec, items: readonly never[]): Generator<Part> {
   const unused = { items: 0, sizes: new Map() };
-  for (let next = 0; next < items.length; ) {
+  for (let next = 0; next < items.length;) {
     const writer = protobuf.Writer.create();
     let costBytes = 0;
     while (next < items.length && costBytes < partCostBytes) {

@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import { isRereadable } from "../base/pipes.ts";
 import { computeDifferential, applyDifferential } from "./differential.ts";
 import { type BackupFiles, pathOf, readChunks, readPassphrase } from "./files.ts";
@@ -11,7 +10,7 @@ const passphrases = new WeakMap<BackupFiles, Promise<Uint8Array | undefined>>();
 
 /** Reads the passphrase only once, because its file may be a pipe. */
 function passphraseOf(backup: BackupFiles): Promise<Uint8Array | undefined> {
-  return getOrInsert(passphrases, backup, () => readPassphrase(backup.passphraseFile));
+  return passphrases.getOrInsertComputed(backup, () => readPassphrase(backup.passphraseFile));
 }
 
 /**

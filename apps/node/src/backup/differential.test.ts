@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareKeys } from "@quorate/replica/internal";
 import { expect, it } from "vitest";
 import { computeDifferential, applyDifferential } from "./differential.ts";
@@ -28,7 +28,7 @@ async function collectEntries(pages: AsyncIterable<readonly Entry[]>): Promise<r
 
 it("a differential backup omits unchanged entries, and applying it to the full backup yields the current data", async () => {
   await fc.assert(
-    fc.asyncProperty(contents, contents, fc.integer({ min: 1, max: 5 }), async (before, now, length) => {
+    fc.property(contents, contents, fc.integer({ min: 1, max: 5 }), async (before, now, length) => {
       const changes = await collectEntries(computeDifferential(paginate(before, length), paginate(now, 3)));
       expect(await collectEntries(applyDifferential(paginate(before, 2), paginate(changes, length)))).toEqual(
         await collectEntries(paginate(now, 9)),

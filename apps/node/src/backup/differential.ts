@@ -52,7 +52,7 @@ export async function* applyDifferential(
     let next: Entry[] = [];
     for (const entry of page) {
       let isChanged = false;
-      for (let change = changes.entry ?? (await changes.loadNextEntry()); change !== undefined && !isChanged; ) {
+      for (let change = changes.entry ?? (await changes.loadNextEntry()); change !== undefined && !isChanged;) {
         const order = compareKeys(change.key, entry.key);
         if (order > 0) break;
         isChanged = order === 0;

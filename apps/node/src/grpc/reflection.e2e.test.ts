@@ -38,7 +38,7 @@ const sourceCodeInfo = 9;
 /** The files of a FileDescriptorSet by name. grpcurl has serialised them all, so equal descriptors have equal bytes. */
 function readDescriptorFiles(path: string): Record<string, string[]> {
   const files: Record<string, string[]> = {};
-  for (const set = new WireReader(readFileSync(path)); set.next() !== 0; ) {
+  for (const set = new WireReader(readFileSync(path)); set.next() !== 0;) {
     const file = new WireReader(set.bytes());
     file.next();
     const fields: string[] = (files[file.text()] = []);

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { getOrInsert, waitForCallback } from "@quorate/primitives";
+import { waitForCallback } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { type HttpError, invalidRequestError } from "./problem.ts";
 import { onceResponseClosed } from "../net/response-close.ts";
@@ -136,7 +136,7 @@ export class Connection {
 const connections = new WeakMap<Socket, Connection>();
 
 export function connectionOf(socket: Socket): Connection {
-  return getOrInsert(connections, socket, () => new Connection(socket));
+  return connections.getOrInsertComputed(socket, () => new Connection(socket));
 }
 
 /** The unfinished request or response on a connection, if any. It emits `close` when it finishes. */

@@ -1,4 +1,4 @@
-import { BoundedMap, getOrInsert } from "@quorate/primitives";
+import { BoundedMap } from "@quorate/primitives";
 import type { Job } from "@quorate/services/runner";
 
 /**
@@ -29,7 +29,7 @@ export class JobCosts {
   readonly #costs = new BoundedMap<string, JobCost>(transitionsMax);
 
   of({ kind, machine, steps }: Job): JobCost {
-    return getOrInsert(this.#costs, `${kind} ${machine} ${steps[0]?.[0]}`, () => new JobCost());
+    return this.#costs.getOrInsertComputed(`${kind} ${machine} ${steps[0]?.[0]}`, () => new JobCost());
   }
 }
 

@@ -20,9 +20,7 @@ interface Extension {
 
 /** A message to the machine process. */
 export type Request =
-  | ({ readonly kind: "load" } & LoadRequest)
-  | Extension
-  | { readonly kind: "work"; readonly jobs: readonly Job[] };
+  ({ readonly kind: "load" } & LoadRequest) | Extension | { readonly kind: "work"; readonly jobs: readonly Job[] };
 
 /** A message from the machine process. Jobs complete in order. */
 export type Response =

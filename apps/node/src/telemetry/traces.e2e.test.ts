@@ -54,7 +54,7 @@ afterAll(async () => {
 function ancestorNames(name: string, traceId: string): readonly string[] {
   const all = receiver.spans.filter((span) => span.traceId === traceId);
   const path: string[] = [];
-  for (let at = all.find((span) => span.name === name); at !== undefined; ) {
+  for (let at = all.find((span) => span.name === name); at !== undefined;) {
     const { parentId } = at;
     path.push(at.name);
     at = all.find(({ id }) => id === parentId);

@@ -3,8 +3,7 @@ import { stageLimits } from "@quorate/simulator/internal";
 
 /** An available command, or the reason why it is unavailable. */
 export type ProposedCommand =
-  | { readonly kind: "command"; readonly command: Command }
-  | { readonly kind: "refused"; readonly why: string };
+  { readonly kind: "command"; readonly command: Command } | { readonly kind: "refused"; readonly why: string };
 
 /** The members of the latest chosen configuration; of the new set while it is joint. */
 export function membersOf({ chain }: StageView): readonly string[] {

@@ -8,8 +8,7 @@ import { labels } from "./labels.ts";
 
 /** The playback mode: stopped, random, random at full speed, a single client, or a replay of the current branch. */
 export type PlaybackMode =
-  | { readonly kind: "nothing" | "all" | "end" | "branch" }
-  | { readonly kind: "general"; readonly general: number };
+  { readonly kind: "nothing" | "all" | "end" | "branch" } | { readonly kind: "general"; readonly general: number };
 
 /** The selectable speeds, in steps per second. */
 export const speeds: readonly number[] = [1, 2, 5, 10, 30, 60];

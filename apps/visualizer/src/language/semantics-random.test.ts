@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { interpret, evaluateAsJavaScript } from "./language.test-support.ts";
 
@@ -62,8 +62,8 @@ const { statement } = fc.letrec<{ statement: string; body: string }>((tie) => {
 });
 
 describe("interpreter on random programs", () => {
-  it("evaluates expressions as JavaScript does", () => {
-    fc.assert(
+  it("evaluates expressions as JavaScript does", async () => {
+    await fc.assert(
       fc.property(fc.array(expression, { minLength: 1, maxLength: 5 }), (expressions) => {
         const body = `let a = 3; let b = -2; const list = [4, 1]; const o = { x: 5 };
           for (let i = 0; i < 2; i++) { ${expressions.map((text) => `list.push(${text});`).join("\n")} b += i; }
@@ -74,8 +74,8 @@ describe("interpreter on random programs", () => {
     );
   });
 
-  it("executes loops, closures, exceptions and jumps as JavaScript does", () => {
-    fc.assert(
+  it("executes loops, closures, exceptions and jumps as JavaScript does", async () => {
+    await fc.assert(
       fc.property(fc.array(statement, { minLength: 1, maxLength: 4 }), (statements) => {
         const body = `let a = 1; let b = 2; let left = 20; const lines = []; const kept = []; const list = [1]; const o = {};
           const spent = () => { left -= 1; return left < 0; };

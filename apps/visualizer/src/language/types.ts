@@ -1,13 +1,6 @@
 /** A value of the language, also used to exchange values with the host: plain data or a program function. */
 export type Value =
-  | undefined
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Value[]
-  | { readonly [name: string]: Value }
-  | FunctionValue;
+  undefined | null | boolean | number | string | readonly Value[] | { readonly [name: string]: Value } | FunctionValue;
 
 /**
  * A function as plain data: its code and any captured variables. Programs cannot use the field name `prototype`, so

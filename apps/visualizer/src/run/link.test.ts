@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Action } from "../world/index.ts";
 import { RunLinkError } from "./errors.ts";
@@ -55,7 +55,7 @@ const validPayload: readonly unknown[] = [1, texts.engine, texts.machine, 2, 3, 
 describe("link to a run", () => {
   it("round-trips the source, all branches, the current branch and the cursor", async () => {
     await fc.assert(
-      fc.asyncProperty(anyRun, async (run) => {
+      fc.property(anyRun, async (run) => {
         const link = await encodeRun(run, presets);
         expect(link).toMatch(/^[\w-]+$/);
         expect(await decodeRun(link, presets)).toEqual(run);
@@ -134,7 +134,7 @@ describe("link to a run", () => {
     const link = await encodeRun(appendActions(start, [{ kind: "start", general: 1 }]), presets);
     const anyDamage = fc.record({ at: fc.nat(link.length), with: fc.constantFrom("", "A", "_", "Zz", "/") });
     await fc.assert(
-      fc.asyncProperty(anyDamage, async ({ at, with: characters }) => {
+      fc.property(anyDamage, async ({ at, with: characters }) => {
         const damaged = link.slice(0, at) + characters + link.slice(at + 1);
         const outcome = await decodeRun(damaged, presets).catch((error: unknown) => error);
         if (outcome instanceof Error) expect(outcome).toBeInstanceOf(RunLinkError);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Action } from "../world/index.ts";
 import { RunTooLongError } from "./errors.ts";
@@ -89,9 +89,9 @@ describe("run tree", () => {
     expect(() => pathTo(start, -1)).toThrow(RangeError);
   });
 
-  it("keeps the cursor on the current branch and sibling actions distinct under random edits", () => {
+  it("keeps the cursor on the current branch and sibling actions distinct under random edits", async () => {
     const anyStep = fc.record({ general: fc.nat(2), back: fc.option(fc.nat(40), { nil: undefined }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
         let run = start;
         for (const { general, back } of steps) {

@@ -20,7 +20,7 @@ export function searchByRandomWalks(system: SearchSystem, isOver: () => boolean)
   while (!isOver()) {
     const labels: (string | (() => string))[] = [];
     let state = system.initial[0] as SearchState;
-    for (let reason: string | undefined; labels.length < choicesMax; ) {
+    for (let reason: string | undefined; labels.length < choicesMax;) {
       const next: { readonly state: SearchState; readonly label: string | (() => string); readonly broken?: string }[] =
         [];
       system.expand(state, (after, label, broken) => next.push({ state: after, label, ...(broken && { broken }) }));

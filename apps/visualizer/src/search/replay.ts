@@ -16,7 +16,7 @@ export function expandChoices(compiled: CompiledScenario, choices: readonly Choi
 /** Removes the choices that the final violation does not depend on. Keeps all if there is no violation. */
 export function shrinkChoices(compiled: CompiledScenario, choices: readonly Choice[]): readonly Choice[] {
   let kept = choices;
-  for (let isShorter = true; isShorter; ) {
+  for (let isShorter = true; isShorter;) {
     isShorter = false;
     for (let index = kept.length - 1; index >= 0; index--) {
       const shorter = kept.toSpliced(index, 1);

@@ -7,8 +7,7 @@ import { labels } from "./labels.ts";
  * An operation, by its index in the world, or the end-of-history marker, which only observes the preceding operations.
  */
 export type Input =
-  | { readonly kind: "operation"; readonly index: number; readonly operation: Operation }
-  | { readonly kind: "end" };
+  { readonly kind: "operation"; readonly index: number; readonly operation: Operation } | { readonly kind: "end" };
 
 export interface Output {
   readonly result: Value;

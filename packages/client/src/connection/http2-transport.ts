@@ -1,5 +1,4 @@
 import type { LookupFunction } from "node:net";
-import { createDeferred } from "@quorate/primitives";
 import { diagnoseUrls } from "../input/endpoint-diagnostics.ts";
 import { type Encryption, ReloadingCredentials } from "../tls/renewal.ts";
 import { parallelDialIntervalMs, parallelDialTimeoutMs, dialTimeoutMs } from "../limits.ts";
@@ -43,7 +42,7 @@ function connect(startDial: () => Dial): ConnectAttempt {
 function dial(url: string, encryption: Encryption, lookup: LookupFunction | undefined): Dial {
   const attempts = new Set<ConnectAttempt>();
   const timers = new Set<NodeJS.Timeout>();
-  const { promise: ready, resolve: settle } = createDeferred<Http2Connection | undefined>();
+  const { promise: ready, resolve: settle } = Promise.withResolvers<Http2Connection | undefined>();
   const finishDial = (connection: Http2Connection | undefined): void => {
     for (const timer of timers) clearTimeout(timer);
     const others = [...attempts];

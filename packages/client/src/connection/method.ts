@@ -8,8 +8,7 @@ export interface Method<Request, Response> {
 
 /** The result of a call: the response, or the reason there is none. */
 export type CallResult<Response> =
-  | { readonly kind: "answered"; readonly response: Response }
-  | Exclude<CallFailure, { readonly kind: "unsupported" }>;
+  { readonly kind: "answered"; readonly response: Response } | Exclude<CallFailure, { readonly kind: "unsupported" }>;
 
 /** The target of unary calls. */
 export interface Callee {

@@ -153,7 +153,7 @@ export class EffectRun {
     const { runner, ended } = this.#owner;
     const { platform } = runner;
     const giveUpAt = Math.max(Math.min(this.#deadline, platform.now() + reportMsMax), platform.now() + reportMsMin);
-    for (let outcome: Outcome | undefined = first; outcome !== undefined && !ended.aborted; ) {
+    for (let outcome: Outcome | undefined = first; outcome !== undefined && !ended.aborted;) {
       try {
         return await this.#sendOutcome(outcome);
       } catch (error) {

@@ -149,7 +149,7 @@ export class PollingWorker implements Worker {
 
   async #pollUntilEnded(): Promise<void> {
     const { platform } = this.#runner;
-    for (let failures = 0; !this.#ended.signal.aborted; ) {
+    for (let failures = 0; !this.#ended.signal.aborted;) {
       const { signal } = (this.#interrupt = new AbortController());
       try {
         await this.#poll(signal);

@@ -1,5 +1,4 @@
 import { connect } from "node:net";
-import { getOrInsert } from "@quorate/primitives";
 import type { Encryption } from "../tls/renewal.ts";
 import { secure } from "../tls/secure.ts";
 import { hostAndPortOf } from "./url.ts";
@@ -26,8 +25,8 @@ export async function diagnoseUrls(urls: readonly string[], encryption: Encrypti
 function getOrStartProbe(url: string, encryption: Encryption): Promise<string> {
   const hasTls = url.startsWith("https:");
   const scope = hasTls ? encryption : plaintextKey;
-  const own = getOrInsert(probesInFlight, scope, () => new Map<string, Promise<string>>());
-  return getOrInsert(own, url, () =>
+  const own = probesInFlight.getOrInsertComputed(scope, () => new Map<string, Promise<string>>());
+  return own.getOrInsertComputed(url, () =>
     (hasTls ? probeTls(url, encryption) : probePlaintext(url))
       .then((why) => (why === undefined ? "" : `; ${url} ${why}`))
       .finally(() => own.delete(url)),

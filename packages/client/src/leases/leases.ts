@@ -81,7 +81,7 @@ export function createLeasesApi(runner: Runner): Leases {
     },
     async *list(options = {}) {
       requireOptionsWith([/^prefix$/], options);
-      for (let after = ""; ; ) {
+      for (let after = ""; ;) {
         const { ids, next } = await runner.runUnary("leases", "read", List, { after }, options);
         yield* ids;
         if (next === "") return;

@@ -1,4 +1,3 @@
-import { createDeferred, getOrInsert } from "@quorate/primitives";
 import { isTransient } from "../error.ts";
 import { timeoutMsMax } from "../limits.ts";
 import type { Platform } from "../platform.ts";
@@ -56,7 +55,11 @@ export class JoinLimiter {
     signal: AbortSignal | undefined,
     join: (isBusy: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const joins = getOrInsert(this.locks, name, () => ({ active: 0, succeeded: 0, delayed: new Set<() => void>() }));
+    const joins = this.locks.getOrInsertComputed(name, () => ({
+      active: 0,
+      succeeded: 0,
+      delayed: new Set<() => void>(),
+    }));
     let capacity = name === allLocks ? allJoinsMax : joinsMax;
     if (joins.active < capacity || limitMs <= 0) joins.active++;
     else await waitForAdmission(this.platform, joins, limitMs, signal);
@@ -85,7 +88,7 @@ async function waitForAdmission(
   limitMs: number,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const { promise: started, resolve } = createDeferred<void>();
+  const { promise: started, resolve } = Promise.withResolvers<void>();
   const start = (): void => {
     if (joins.delayed.delete(start)) joins.active++;
     resolve();

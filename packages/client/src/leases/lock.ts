@@ -103,7 +103,7 @@ export class Locks {
       timeoutMs === 0 ? callMs : Math.max(0, endsAt - platform.now()) + responseMarginMs;
     const callOptions = (): CallOptions => ({ timeoutMs: Math.min(callMs, remainingTimeoutMs()), signal });
     let leftover: string | undefined;
-    for (let outlastsOutage = waitsForCluster; ; ) {
+    for (let outlastsOutage = waitsForCluster; ;) {
       let entry: QueueEntry | undefined;
       try {
         const leaseRef = await this.leases.borrow(ttlMs, callOptions());
@@ -231,7 +231,7 @@ export async function* watchHolder(
   requireOnly(options, ["signal"], []);
   const { signal } = options;
   const request = { name: requireText("name", name) };
-  for (let last: string | undefined; ; ) {
+  for (let last: string | undefined; ;) {
     const method = services.Lock.Holder;
     const response: Promise<{ readonly fence: string; readonly value: string }> =
       last === undefined

@@ -1,5 +1,4 @@
 import type { ResponseHeaderReceived } from "@quorate/protos/contract";
-import { getOrInsert } from "@quorate/primitives";
 import { offAbort, onAbort } from "../abort.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { CallResult, Method } from "../connection/method.ts";
@@ -95,7 +94,7 @@ const heartbeats = new WeakMap<Connection, { readonly listeners: Set<Listener>; 
 
 /** Pings a connection until the returned function is called. All waits on a connection share the pings. */
 function monitorConnection(platform: Platform, connection: Connection, listener: Listener): () => void {
-  const heartbeat = getOrInsert(heartbeats, connection, () => startHeartbeat(platform, connection));
+  const heartbeat = heartbeats.getOrInsertComputed(connection, () => startHeartbeat(platform, connection));
   heartbeat.listeners.add(listener);
   return () => {
     heartbeat.listeners.delete(listener);

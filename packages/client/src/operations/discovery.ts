@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import { type MemberWatchResponseReceived, safeInteger, services } from "@quorate/protos/calls";
 import type { MemberReceived, SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
@@ -14,9 +13,7 @@ import { decodeHeader } from "../connection/unary-call.ts";
 
 /** The result of the liveness check that precedes a write. */
 export type LivenessResult =
-  | { readonly kind: "alive" }
-  | { readonly kind: "foreign"; readonly error: QuorateError }
-  | { readonly kind: "silent" };
+  { readonly kind: "alive" } | { readonly kind: "foreign"; readonly error: QuorateError } | { readonly kind: "silent" };
 
 /** Tracks the cluster ID and discovers the members, from the responses of endpoints. */
 export class Discovery {
@@ -86,7 +83,7 @@ export class Discovery {
    * callers share one request.
    */
   checkLiveness(endpoint: Endpoint): Promise<LivenessResult> {
-    return getOrInsert(this.livenessChecks, endpoint, () =>
+    return this.livenessChecks.getOrInsertComputed(endpoint, () =>
       this.sendLivenessCheck(endpoint).finally(() => this.livenessChecks.delete(endpoint)),
     );
   }

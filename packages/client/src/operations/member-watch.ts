@@ -19,7 +19,7 @@ export async function watchMembers(
 ): Promise<void> {
   const { platform } = pool;
   const tried = new Set<Endpoint>();
-  for (let failures = 0; !closing.aborted; ) {
+  for (let failures = 0; !closing.aborted;) {
     const endpoint = pool.nextUntriedEndpoint(tried);
     if (endpoint === undefined) tried.clear();
     else {

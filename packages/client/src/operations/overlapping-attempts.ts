@@ -1,4 +1,3 @@
-import { createDeferred } from "@quorate/primitives";
 import { offAbort, onAbort } from "../abort.ts";
 import { classifyFailure } from "../classify-failure.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
@@ -30,7 +29,7 @@ export async function runWithOverlappingAttempts<Response>(
 ): Promise<Response> {
   const { platform } = network.pool;
   const deadline = platform.now() + timeoutMs;
-  const lateResponse = createDeferred<Response>();
+  const lateResponse = Promise.withResolvers<Response>();
   const ended = new AbortController();
   const end = (): void => ended.abort();
   const call = async (endpoint: Endpoint, limitMs: number): Promise<CallResult<Response>> => {

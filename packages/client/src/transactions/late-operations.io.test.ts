@@ -1,5 +1,4 @@
 import { useEventLoopClock } from "@quorate/harness/clock";
-import { createDeferred } from "@quorate/primitives";
 import { beforeEach, expect, it } from "vitest";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
@@ -9,7 +8,7 @@ beforeEach(useEventLoopClock);
 
 it("a transaction that times out rejects, and its later operations need not be awaited", async () => {
   const [node] = await startFakeNodes(1);
-  const [resumed, finished] = [createDeferred<void>(), createDeferred<void>()];
+  const [resumed, finished] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const running = connectTo([node], { timeoutMs: 200 }).transaction(async (tx) => {
     await resumed.promise;
     void tx.put("k", "v");

@@ -1,5 +1,4 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
-import { createDeferred } from "@quorate/primitives";
 import { type QuorateError, createError, invokeCallback } from "../error.ts";
 import type { Entry } from "../kv.ts";
 import type { ListedState } from "../lists.ts";
@@ -80,7 +79,7 @@ class FollowedMap extends Map<string, Entry | FollowedState<Json>> {
     this.startedAt = startedAt;
     this.watching = watching;
     if (watching instanceof Watcher) watching.trackProgress();
-    const { promise, resolve: resolveReady, reject: rejectReady } = createDeferred<void>();
+    const { promise, resolve: resolveReady, reject: rejectReady } = Promise.withResolvers<void>();
     this.ready = promise;
     // A caller that does not await `ready` gets the error from `closed`.
     this.ready.catch(() => undefined);

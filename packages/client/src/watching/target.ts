@@ -6,8 +6,7 @@ import type { Target } from "./source.ts";
 
 /** The keys to watch: one key, or all keys with a prefix. */
 export type WatchedKeys =
-  | { readonly key: string; readonly prefix?: never }
-  | { readonly prefix: string; readonly key?: never };
+  { readonly key: string; readonly prefix?: never } | { readonly prefix: string; readonly key?: never };
 
 /**
  * The instances to watch of a state machine that is identified by name: one ID, an ID prefix, or by default all

@@ -19,7 +19,7 @@ class Endpoint {
 
   constructor(socket: Socket) {
     this.socket = socket;
-    socket.on("data", (bytes) => this.#received.push(bytes));
+    socket.on("data", (bytes: Buffer) => this.#received.push(bytes));
     socket.on("end", () => {
       this.ended = true;
     });

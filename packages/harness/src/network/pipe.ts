@@ -34,7 +34,7 @@ export class Pipe {
     this.#from = from;
     this.#to = to;
     this.#random = random;
-    from.on("data", (bytes) => this.#onData(bytes));
+    from.on("data", (bytes: Buffer) => this.#onData(bytes));
     from.on("end", () => this.#push(undefined));
     to.on("drain", () => this.#forwardQueued());
   }

@@ -15,8 +15,7 @@ import {
  * An operation on a compare-and-set register. A compare-and-set returns whether the register held the expected value.
  */
 export type CompareAndSetInput<Value extends RegisterValue> =
-  | RegisterInput<Value>
-  | { readonly kind: "compare-and-set"; readonly expected: Value; readonly value: Value };
+  RegisterInput<Value> | { readonly kind: "compare-and-set"; readonly expected: Value; readonly value: Value };
 
 /** Returns the model of a register that supports read, write and compare-and-set. */
 export function compareAndSetRegisterModel<Value extends RegisterValue>(

@@ -31,8 +31,7 @@ export interface MachineInput {
 
 /** The result of a transition. All rejections are considered equal, whatever their message. */
 export type MachineOutput =
-  | { readonly kind: "applied"; readonly output: unknown }
-  | { readonly kind: "rejected"; readonly message?: string };
+  { readonly kind: "applied"; readonly output: unknown } | { readonly kind: "rejected"; readonly message?: string };
 
 /** Options for {@link machineModel}. */
 export interface MachineModelOptions {

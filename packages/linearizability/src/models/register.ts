@@ -10,8 +10,7 @@ export type RegisterValue = string | number | boolean | null;
 
 /** An operation on a register. A read returns the value, and a write returns null. */
 export type RegisterInput<Value extends RegisterValue> =
-  | { readonly kind: "read" }
-  | { readonly kind: "write"; readonly value: Value };
+  { readonly kind: "read" } | { readonly kind: "write"; readonly value: Value };
 
 /** Returns the model of a read/write register. */
 export function registerModel<Value extends RegisterValue>(

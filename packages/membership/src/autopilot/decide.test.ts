@@ -1,5 +1,5 @@
 import type { StoreId } from "@quorate/synod";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type ConfigurationId, enterJoint, membersOf } from "../configuration.ts";
 import { attemptOutcomeOf } from "./attempts.ts";
@@ -231,7 +231,7 @@ describe("autopilot on randomly generated clusters", () => {
   }: typeof clusters extends fc.Arbitrary<infer Value> ? Value : never) {
     const steps: { action: AutopilotAction; before: readonly TestNode[]; after: readonly TestNode[] }[] = [];
     const all = [...members, ...standbys];
-    for (let voters: readonly TestNode[] = members; steps.length < 30; ) {
+    for (let voters: readonly TestNode[] = members; steps.length < 30;) {
       const others = all.filter((each) => !voters.includes(each));
       const decision = decideAutopilot(createAutopilotView(voters, others, { settings }));
       if (decision.state !== "ready") return { steps, voters, others, reason: decision.reason };
@@ -247,14 +247,14 @@ describe("autopilot on randomly generated clusters", () => {
 
   const checkProperty = (
     property: (cluster: Parameters<typeof applyUntilStable>[0], end: ReturnType<typeof applyUntilStable>) => void,
-  ): void =>
+  ): Promise<void> =>
     fc.assert(
       fc.property(clusters, (cluster) => property(cluster, applyUntilStable(cluster))),
       { seed, numRuns: 400 },
     );
 
-  it("reduces the number of voters only if the target was lowered, and never below it", () => {
-    checkProperty(({ settings }, { steps }) => {
+  it("reduces the number of voters only if the target was lowered, and never below it", async () => {
+    await checkProperty(({ settings }, { steps }) => {
       for (const { before, after } of steps) {
         const mayShrink = settings.mayShrink && before.length > settings.voters;
         expect(after.length).toBeGreaterThanOrEqual(before.length - (mayShrink ? 1 : 0));
@@ -262,8 +262,8 @@ describe("autopilot on randomly generated clusters", () => {
     });
   });
 
-  it("acts only with a quorum, adds only live nodes, and removes no voter that may be rebooting", () => {
-    checkProperty((_, { steps }) => {
+  it("acts only with a quorum, adds only live nodes, and removes no voter that may be rebooting", async () => {
+    await checkProperty((_, { steps }) => {
       for (const { before, after } of steps) {
         expect(2 * before.filter(({ unreachableMs }) => unreachableMs === undefined).length).toBeGreaterThan(
           before.length,
@@ -274,8 +274,8 @@ describe("autopilot on randomly generated clusters", () => {
     });
   });
 
-  it("converges, leaving no zone with two more voters than a zone that has a standby", () => {
-    checkProperty((_, { voters, others, reason }) => {
+  it("converges, leaving no zone with two more voters than a zone that has a standby", async () => {
+    await checkProperty((_, { voters, others, reason }) => {
       if (reason !== "healthy") return;
       const zoneSizeOf = ({ zone }: TestNode): number => voters.filter((each) => each.zone === zone).length;
       const largest = Math.max(0, ...voters.filter(({ zone }) => zone !== undefined).map(zoneSizeOf));

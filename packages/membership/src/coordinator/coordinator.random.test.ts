@@ -1,5 +1,5 @@
 import { type StoreId, isQuorum, quorumOf } from "@quorate/synod";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ChangeEvent, ChangeLimits, ChangeResult, Effect } from "../change.ts";
 import { type ChangeState, stepName } from "./change-state.ts";
@@ -330,7 +330,7 @@ const strayEvents: readonly ChangeEvent[] = [
 describe(`coordinator under random reordering, loss, duplication and crashes (seed ${seed})`, () => {
   it.each(["copy", "identity"] as const)(
     "never throws, commits only after a complete catch-up by %s, and then finishes",
-    (catchUp) => {
+    async (catchUp) => {
       const outcomes = new Map<string, number>();
       const property = fc.property(
         fc.constantFrom(...shapes),
@@ -356,7 +356,7 @@ describe(`coordinator under random reordering, loss, duplication and crashes (se
           outcomes.set(end, (outcomes.get(end) ?? 0) + 1);
         },
       );
-      fc.assert(property, { seed, numRuns: 1_000 });
+      await fc.assert(property, { seed, numRuns: 1_000 });
       // Guards against a vacuous test: the runs must include both commits and aborts.
       expect([...outcomes.keys()].toSorted()).toEqual(expect.arrayContaining(["aborted", "done"]));
     },

@@ -32,7 +32,7 @@ export async function loadRegisters(
 ): Promise<LoadedRegisters> {
   const { wanted, uncached, ends } = findMissingKeys(cache, entries);
   const loaded = new Map<string, Register | undefined>();
-  for (let bytes = 0; loaded.size < wanted.length; ) {
+  for (let bytes = 0; loaded.size < wanted.length;) {
     if (bytes > bytesMax && loaded.size >= (ends[0] as number))
       return { loaded, uncached, count: ends.findIndex((end) => end > loaded.size) };
     const keys = wanted.slice(loaded.size, loaded.size + keysPerRead);

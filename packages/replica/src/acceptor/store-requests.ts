@@ -135,7 +135,7 @@ async function readRange(
   bytesMax: number,
 ): Promise<{ readonly page: StorePage; readonly isComplete: boolean }> {
   const entries: StorePage["entries"][number][] = [];
-  for (let reads = 0; ; ) {
+  for (let reads = 0; ;) {
     const page = await store.list(entries.at(-1)?.[0] ?? after, pageEntries, bytesMax);
     entries.push(...page.entries);
     const isComplete = page.last || (end !== undefined && compareKeys(entries.at(-1)?.[0] ?? "", end) >= 0);
@@ -157,7 +157,7 @@ async function fetchValues(
   const recorded: string[] = [];
   const copies = { keys: [] as string[], ballots: [] as Ballot[], values: [] as Uint8Array[] };
   let bytes = 0;
-  for (let start = 0; start < keys.length && bytes < bytesMax; ) {
+  for (let start = 0; start < keys.length && bytes < bytesMax;) {
     // Values may be large, so estimate from the average size so far how many more fit.
     const fitting = bytes === 0 ? firstReadKeys : Math.ceil(((bytesMax - bytes) / bytes) * start);
     const chunk = keys.slice(start, start + Math.min(fitting, pageEntries));

@@ -1,4 +1,4 @@
-import { backoffMs, withJitter, sleep, createDeferred } from "@quorate/primitives";
+import { backoffMs, withJitter, sleep } from "@quorate/primitives";
 import type { BackupSnapshot } from "../api/backup-snapshot.ts";
 import { type Reason, notAppliedError } from "../api/error.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
@@ -69,7 +69,7 @@ export class SnapshotQueue {
     if (this.#waiting.size >= waitingMax) {
       throw notAppliedError("OVERLOADED", `${waitingMax} backups are already waiting on this node; try again later`);
     }
-    const { promise, resolve, reject } = createDeferred<BackupSnapshot>();
+    const { promise, resolve, reject } = Promise.withResolvers<BackupSnapshot>();
     const request = { isWanted, resolve, reject };
     this.#waiting.add(request);
     const rejectOnTimeout = (): void => {

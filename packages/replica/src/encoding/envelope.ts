@@ -81,9 +81,7 @@ export interface InDoubtOperation {
  * Whether a value includes an in-doubt operation: applied by the round of `ballot`, certainly not applied, or unknown.
  */
 export type Presence =
-  | { readonly kind: "in"; readonly ballot: Ballot }
-  | { readonly kind: "not-in" }
-  | { readonly kind: "unknown" };
+  { readonly kind: "in"; readonly ballot: Ballot } | { readonly kind: "not-in" } | { readonly kind: "unknown" };
 
 /**
  * The number of processes for which a register keeps a deduplication entry. A higher number costs bytes in every

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareKeys, cursorBefore, keyAfter, withPrefix } from "./keys.ts";
 
@@ -7,8 +7,8 @@ const edges = ["\u0000", "\u0001", "a", "b", "\ud7ff", "\ue000", "\uffff", "\u{1
 const key = fc.array(fc.constantFrom(...edges), { minLength: 1, maxLength: 4 }).map((points) => points.join(""));
 
 describe("key ranges", () => {
-  it("withPrefix covers exactly the keys that start with the prefix", () => {
-    fc.assert(
+  it("withPrefix covers exactly the keys that start with the prefix", async () => {
+    await fc.assert(
       fc.property(key, key, (prefix, other) => {
         const { from, end } = withPrefix(prefix);
         const isIn = compareKeys(other, from) >= 0 && (end === undefined || compareKeys(other, end) < 0);
@@ -18,8 +18,8 @@ describe("key ranges", () => {
     );
   });
 
-  it("keyAfter returns the immediate successor of a key, and cursorBefore a well-formed lower string", () => {
-    fc.assert(
+  it("keyAfter returns the immediate successor of a key, and cursorBefore a well-formed lower string", async () => {
+    await fc.assert(
       fc.property(key, key, (one, other) => {
         expect(compareKeys(cursorBefore(one), one)).toBeLessThan(0);
         expect(compareKeys(keyAfter(one), one)).toBeGreaterThan(0);

@@ -32,7 +32,7 @@ export async function buildIndex(options: BuildOptions): Promise<void> {
 
 async function clearRecords(options: BuildOptions): Promise<void> {
   const { stored, limits } = options;
-  for (let from = ""; stored.build.phase === "clearing"; ) {
+  for (let from = ""; stored.build.phase === "clearing";) {
     await waitForSpace(options);
     const keys = (await stored.records.listIndex(from, undefined, limits.pageEntriesMax)).map(([key]) => key);
     const next = keys.length < limits.pageEntriesMax ? buildStart : stored.build;

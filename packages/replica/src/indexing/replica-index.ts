@@ -1,4 +1,4 @@
-import { BoundedMap, MultiMap, getOrInsert, waitForCallback, withDeadline } from "@quorate/primitives";
+import { BoundedMap, MultiMap, waitForCallback, withDeadline } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Current } from "../api/change.ts";
@@ -150,7 +150,12 @@ export class ReplicaIndex implements LocalIndex {
         if (this.#options.store.room?.() !== "none") source.stored.requeue(pending, entry);
       });
     const toError = () => new OperationError("NOT_READY", "unknown", "this node timed out writing to its store");
-    await withDeadline(this.#options.clock, deadline, getOrInsert(this.#requeues, entry.position, write), toError);
+    await withDeadline(
+      this.#options.clock,
+      deadline,
+      this.#requeues.getOrInsertComputed(entry.position, write),
+      toError,
+    );
   }
 
   async shorten(entry: IndexEntry, end: StoredCountdown): Promise<void> {
@@ -299,7 +304,7 @@ const keysPerReadMax = 32;
 /** Reports every register of the store. */
 async function reportStore(options: StartupReportOptions): Promise<void> {
   const { store, limits, isStopped } = options;
-  for (let after: string | undefined = reservedEnd; after !== undefined && !isStopped(); ) {
+  for (let after: string | undefined = reservedEnd; after !== undefined && !isStopped();) {
     await report(options, async () => {
       const { entries, last } = await store.list(after, limits.pageEntriesMax, limits.pageBytesMax);
       after = last ? undefined : entries.at(-1)?.[0];
@@ -313,7 +318,7 @@ async function reportQueue(options: StartupReportOptions, queue: string): Promis
   const { store, stored, isStopped } = options;
   const keysPerRead = unsizedReadsMax(options.limits, keysPerReadMax);
   const span = spanOf({ queue });
-  for (let { from } = span; !isStopped(); ) {
+  for (let { from } = span; !isStopped();) {
     const records = await stored.records.listIndex(from, span.end, keysPerRead);
     const keys = records.map((record) => decodeEntry(record).key);
     await report(options, async () => (await store.get(keys)).map((register, at) => [keys[at] as string, register]));

@@ -187,7 +187,7 @@ export class QueueWindow implements IndexWindow {
 
   async #fill(pass: Pass): Promise<void> {
     const { entriesMax, read } = this.#options;
-    for (let room = entriesMax - pass.entries.weight; room > 0 && !pass.isDone; ) {
+    for (let room = entriesMax - pass.entries.weight; room > 0 && !pass.isDone;) {
       const [{ unread }, wanted] = [pass, Math.min(Math.ceil(room / this.#entryWeight), pageEntriesMax)];
       const missed = new Map<string, IndexChange>();
       pass.missed = missed;

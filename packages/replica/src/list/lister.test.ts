@@ -65,7 +65,7 @@ describe("listing keys in reverse", () => {
     for (const node of [a, c]) {
       const keys: string[] = [];
       const { from, end } = withPrefix("x");
-      for (let before = end; ; ) {
+      for (let before = end; ;) {
         const query = { from, end: before, entriesMax: 9, bytesMax: 1_000_000, reverse: true };
         const { entries, next } = await node.replica.list(query, cluster.now() + 5_000);
         expect(entries.length).toBeLessThanOrEqual(9);

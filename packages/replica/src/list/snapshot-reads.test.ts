@@ -145,7 +145,7 @@ describe("snapshot read of a range (R21)", () => {
     const listInPages = async (states: readonly (readonly Row[])[]) => {
       const { snapshots } = createFixture(states);
       const keys: string[] = [];
-      for (let before: { next: string; mark: string } | undefined; ; ) {
+      for (let before: { next: string; mark: string } | undefined; ;) {
         const part = await snapshots.list({ ...query, entriesMax: 2, before }, 9);
         keys.push(...part.entries.map(({ key }) => key));
         if (part.next === undefined || part.mark === undefined) return keys.join("");

@@ -52,7 +52,7 @@ describe("a memory store", () => {
     }
     let after: string | undefined;
     let listed = 0;
-    for (let last = false; !last; ) {
+    for (let last = false; !last;) {
       const page = await store.list(after, 1000, 1_000_000);
       listed += page.entries.length;
       after = page.entries.at(-1)?.[0];

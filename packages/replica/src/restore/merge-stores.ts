@@ -18,7 +18,7 @@ export async function* mergeStoreRegisters(
   stores: readonly SurvivingStore[],
 ): AsyncGenerator<readonly BackupSnapshotEntry[], void, void> {
   const rollBack = createRollbackFilter(await findStoreRollbacks(stores));
-  for (let after: string | undefined = reservedEnd; after !== undefined; ) {
+  for (let after: string | undefined = reservedEnd; after !== undefined;) {
     const parts: SnapshotPage[] = [];
     for (const store of stores) parts.push(await readPage(store, after, pageEntriesMax));
     const { entries, end } = mergeSnapshotPages(parts);

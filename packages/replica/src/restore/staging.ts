@@ -58,7 +58,7 @@ export class Staging implements StagedRegisters {
 
   async *scan(prefix: string): AsyncGenerator<readonly BackupEntry[], void, void> {
     const { end } = withPrefix(prefix);
-    for (let after: string | undefined = cursorBefore(prefix); after !== undefined && isAtOrBelow(after, end); ) {
+    for (let after: string | undefined = cursorBefore(prefix); after !== undefined && isAtOrBelow(after, end);) {
       await this.flush();
       const { entries, last } = await this.#store.list(after, entriesMax, bytesMax, end);
       yield entries.filter(([key]) => key.startsWith(prefix)).map(([key, register]) => decodeEntry(key, register));

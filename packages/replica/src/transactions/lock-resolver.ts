@@ -1,4 +1,4 @@
-import { BoundedMap, MultiMap, backoffMs, getOrInsert, withDeadline, withTimeout } from "@quorate/primitives";
+import { BoundedMap, MultiMap, backoffMs, withDeadline, withTimeout } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Applied } from "../api/change.ts";
@@ -111,7 +111,7 @@ export class LockResolver {
     resolve: () => Promise<void>,
   ): Promise<void> {
     const { clock, phaseMs } = this.#options;
-    const firstBlockedAtMs = getOrInsert(this.#firstBlockedAtMs, transaction, () => clock.now());
+    const firstBlockedAtMs = this.#firstBlockedAtMs.getOrInsertComputed(transaction, () => clock.now());
     // The time for which the transaction may hold its locks before this node aborts it.
     const waitMs = backoffMs(Math.max(timeoutMs, phases * phaseMs()), Math.min(attempt, doublingsMax), timeoutMsMax);
     const untilMs = Math.min(firstBlockedAtMs + waitMs, deadline);

@@ -4,8 +4,7 @@ import { checkKeys } from "./resolution.ts";
 
 /** The result of a transform, or the error that it threw. */
 export type Transformed<Output> =
-  | { readonly kind: "made"; readonly output: Output }
-  | { readonly kind: "threw"; readonly error: unknown };
+  { readonly kind: "made"; readonly output: Output } | { readonly kind: "threw"; readonly error: unknown };
 
 /**
  * Turns a single-key transaction into an ordinary change, which needs no locks.

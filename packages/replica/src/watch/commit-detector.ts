@@ -280,7 +280,7 @@ export class CommitDetector {
     const deadline = clock.now() + readMs;
     if (isInDoubt) await proposer.read(key, deadline);
     let firstLockOwner: string | undefined;
-    for (let misses = 0; ; ) {
+    for (let misses = 0; ;) {
       const chosen = await (misses < quorumReadsMax
         ? this.readFromQuorum(key, deadline)
         : this.readInRound(key, deadline));

@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import { type Ballot, compareBallots, isZeroBallot, maxBallot, zeroBallot } from "@quorate/synod";
 import { type Content, emptyEnvelope } from "../encoding/envelope.ts";
 import type { PayloadCache, ProposalCache } from "./payload-cache.ts";
@@ -242,7 +241,7 @@ export class Staging {
   #reconstructStates(key: string, before: Content, state: Staged): Staged[] | undefined {
     if (state.transaction === undefined) return undefined;
     const reconstructed: Staged[] = [];
-    for (let last = state; reconstructed.length < stagedMax; ) {
+    for (let last = state; reconstructed.length < stagedMax;) {
       const { transaction, previous } = last.content.stamp as NonNullable<Content["stamp"]>;
       reconstructed.unshift({ ...last, transaction, isGap: false });
       if (isZeroBallot(previous.ballot)) return state.mayLackStamp ? undefined : reconstructed;
@@ -329,7 +328,7 @@ function selectHeldBack(
   const exact = refs.filter((ref) => !transitionAt(ref).isGap && transitionAt(ref).transaction !== undefined);
   const gaps = refs.filter((ref) => transitionAt(ref).isGap);
   const siblings = new Map<string | undefined, TransitionRef[]>();
-  for (const ref of exact) getOrInsert(siblings, transitionAt(ref).transaction, () => []).push(ref);
+  for (const ref of exact) siblings.getOrInsertComputed(transitionAt(ref).transaction, () => []).push(ref);
   const toHold = gaps.filter((ref) => transitionAt(ref).to >= endedBarrier);
   for (const all of siblings.values())
     if (all.every((ref) => transitionAt(ref).to >= endedBarrier)) toHold.push(all[0] as TransitionRef);

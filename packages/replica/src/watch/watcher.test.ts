@@ -37,7 +37,7 @@ it("a watcher delivers about one mebibyte of payloads per batch", async () => {
   for (let counter = 1; counter <= 40; counter++) change(`k${counter}`, counter);
   const watcher = watch();
   const batches: number[] = [];
-  for (let isSynced = false; !isSynced; ) {
+  for (let isSynced = false; !isSynced;) {
     const events = (await watcher.next()) ?? [];
     isSynced = events.some(({ kind }) => kind === "synced");
     batches.push(events.filter(({ kind }) => kind === "put").length);
@@ -59,13 +59,13 @@ it("a watcher retains no delivered payloads beyond the payload cache's limit", a
   for (let counter = 1; counter <= 40; counter++) {
     change("the same", counter);
     change(`another ${counter}`, counter);
-    for (let received = 0; received < 2; )
+    for (let received = 0; received < 2;)
       received += (await watcher.next())?.filter(({ kind }) => kind === "put").length ?? 0;
   }
   await eventually(() => expect(bytesUsed() - before).toBeLessThan(6 * mebibyte));
   // Most of these payloads were evicted and must be loaded again.
   const late = watch();
-  for (let received = 0; received < 41; )
+  for (let received = 0; received < 41;)
     received += (await late.next())?.filter(({ kind }) => kind === "put").length ?? 0;
   await eventually(() => expect(bytesUsed() - before).toBeLessThan(6 * mebibyte));
 });

@@ -196,7 +196,7 @@ export class Watcher implements Watch {
     upTo: number,
   ): Promise<readonly WatchEvent[]> {
     const before = this.#at;
-    for (let [start, bytes] = [0, 0]; start < entries.length && bytes < bytesMax; ) {
+    for (let [start, bytes] = [0, 0]; start < entries.length && bytes < bytesMax;) {
       // A payload may exceed a mebibyte, so size the next batch by the average of the payloads loaded so far.
       const fitting = start === 0 ? 1 : Math.ceil(((bytesMax - bytes) * start) / Math.max(bytes, 1));
       const batch = entries.slice(start, start + Math.min(concurrentLoadsMax, fitting));

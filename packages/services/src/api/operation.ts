@@ -96,8 +96,7 @@ export type Service<Name extends keyof Definitions> = {
 };
 
 type Handler<Method> =
-  | Operation<RequestOf<Method>, ResponseOf<Method>>
-  | StreamOperation<RequestOf<Method>, never, ResponseOf<Method>>;
+  Operation<RequestOf<Method>, ResponseOf<Method>> | StreamOperation<RequestOf<Method>, never, ResponseOf<Method>>;
 
 type Reporter = Pick<Services, "log" | "random">;
 

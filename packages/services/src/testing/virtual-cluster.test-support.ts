@@ -133,7 +133,7 @@ export class VirtualCluster<Node extends TestServices = Services> {
       replace: async (lines) => void (host.ageLog = [...lines].join("")),
     });
     const probe = async (): Promise<void> => {
-      for (const from = this.now(); this.now() - from < (host.syncMs ?? 0); ) await this.sleep(50);
+      for (const from = this.now(); this.now() - from < (host.syncMs ?? 0);) await this.sleep(50);
     };
     const store = Object.assign(createMemoryStore(host.disk), { room: () => host.room, probe });
     const write = store.write.bind(store);

@@ -170,7 +170,7 @@ function stepAt<State>(
 /** Marks every state that can reach a goal, by propagating backward over the edges to a fixpoint. */
 function statesReachingGoal(edges: Int32List, goals: readonly boolean[]): Uint8Array {
   const marks = Uint8Array.from(goals, (isGoal) => (isGoal ? 1 : 0));
-  for (let isNew = true; isNew; ) {
+  for (let isNew = true; isNew;) {
     isNew = false;
     for (let index = edges.length - 2; index >= 0; index -= 2) {
       const [from, to] = [edges.at(index), edges.at(index + 1)];

@@ -1,5 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
-
 /** Maps equal values to the same integer, so that a state is a few integers and its transitions can be memoized. */
 export class Interner<Value> {
   readonly #numbers = new Map<string, number>();
@@ -12,7 +10,7 @@ export class Interner<Value> {
   }
 
   intern(value: Value): number {
-    return getOrInsert(this.#numbers, this.#nameOf(value), () => this.#values.push(value) - 1);
+    return this.#numbers.getOrInsertComputed(this.#nameOf(value), () => this.#values.push(value) - 1);
   }
 
   lookup(id: number): Value {

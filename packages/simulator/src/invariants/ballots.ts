@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import { isReserved } from "@quorate/replica/internal";
 import {
   type Ballot,
@@ -118,7 +117,7 @@ export function reportedPromisesAreKept(): Invariant {
         const request = observer.questionOf(message.process, attempt);
         for (const { key, ballot } of request === undefined ? [] : requestedBallotsOf(request)) {
           if (key === configurationKey || observer.stores.get(from.store)?.image.registers.has(key) === true) continue;
-          const promises = getOrInsert(reported, from.store, () => new Map<string, Ballot>());
+          const promises = reported.getOrInsertComputed(from.store, () => new Map<string, Ballot>());
           promises.set(key, maxBallot(promises.get(key) ?? zeroBallot, ballot));
         }
       }

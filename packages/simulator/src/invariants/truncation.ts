@@ -1,5 +1,4 @@
 import { type Configuration, joinEpochOf, levelOf, membersOf, supports } from "@quorate/membership";
-import { getOrInsert } from "@quorate/primitives";
 import { textOf } from "../text.ts";
 import { type StoreView, type ClusterObserver, includesStore } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
@@ -47,7 +46,7 @@ export function retirementMatchesHistory(): Invariant {
     onDurable: ({ store, links, before }, observer) => {
       const epoch = links.at(-1)?.configuration.epoch;
       if (epoch === undefined) return undefined;
-      const firstEpoch = getOrInsert(firstEpochs, store, () => epoch);
+      const firstEpoch = firstEpochs.getOrInsertComputed(store, () => epoch);
       const history = historyUntil(epoch, observer);
       const leftOut = history.findLast((each) => !includesStore(each, store.id))?.epoch ?? 0;
       if (!isStoredAsRetired(store)) {

@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import type { Frame, Progress } from "@quorate/replica";
 import { bootstrapCluster, bootstrapMsMax } from "../bootstrap.ts";
 import { type ActorOptions, actorOptionsFor, createRun, limitsOf } from "../cluster.ts";
@@ -251,7 +250,9 @@ export class Stage {
 
   /** Returns the message views of a frame. They are cached, because every call of `chronicle()` needs them again. */
   #messagesOf(frame: Frame): readonly MessageView[] {
-    return getOrInsert(this.#messages, frame, () => frame.messages.map((each) => messageView(each, this.#viewContext)));
+    return this.#messages.getOrInsertComputed(frame, () =>
+      frame.messages.map((each) => messageView(each, this.#viewContext)),
+    );
   }
 
   #latestChangeProgress(): Progress | undefined {

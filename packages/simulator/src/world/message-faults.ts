@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import type { Frame, Message } from "@quorate/replica";
 import type { Stream } from "../random.ts";
 
@@ -68,7 +67,7 @@ export class MessageFaults {
       this.#faults.clear();
       this.#periodEndMs = time.nowMs + stream.between(1, periodMsMax * timeScale);
     }
-    return getOrInsert(this.#faults, `${link} ${kind}`, () =>
+    return this.#faults.getOrInsertComputed(`${link} ${kind}`, () =>
       stream.chance(this.#probabilities[kind] ?? defaultProbability) ? stream.pick(faultKinds) : "none",
     );
   }

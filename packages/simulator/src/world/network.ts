@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import type { Frame, FrameReceiver, PeerConnection, Transport } from "@quorate/replica";
 import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
@@ -34,7 +33,7 @@ export class Endpoint {
 
   /** Returns the key `from>to` of the link to `address`. Cached, because every frame needs it. */
   wayTo(address: string): string {
-    return getOrInsert(this.#directions, address, () => `${this.address}>${address}`);
+    return this.#directions.getOrInsertComputed(address, () => `${this.address}>${address}`);
   }
 }
 
@@ -117,7 +116,7 @@ export class Network {
     };
     return {
       connect: (to) =>
-        getOrInsert(endpoint.links, to, () => ({
+        endpoint.links.getOrInsertComputed(to, () => ({
           send: (frame) => this.#send(frame, endpoint, to, undefined),
           localProtocol: protocol,
           get store() {
@@ -256,7 +255,7 @@ export class Network {
 
   #arrive(frame: Frame, from: Endpoint, to: Endpoint): void {
     if (!this.#options.onArrival(frame, to)) return;
-    const replyLink = getOrInsert(to.waysBack, from, () => ({
+    const replyLink = to.waysBack.getOrInsertComputed(from, () => ({
       send: (response) => this.#send(response, to, from.address, from),
       protocol,
       localProtocol: protocol,

@@ -177,7 +177,7 @@ export class VirtualTime {
   async next(untilMs: number): Promise<boolean> {
     await this.settled();
     let isAny = false;
-    for (const before = this.#events; this.#events === before; ) {
+    for (const before = this.#events; this.#events === before;) {
       const task = this.#deferred.shift();
       if (task !== undefined) {
         isAny = true;

@@ -17,7 +17,7 @@ export async function appendRecords(
     await file.sync();
     let at = end;
     for await (const record of records) {
-      for (let rest = encodeLogRecord(at, record); rest.length > 0; ) {
+      for (let rest = encodeLogRecord(at, record); rest.length > 0;) {
         const { bytesWritten } = await file.write(rest, 0, rest.length, at);
         rest = rest.subarray(bytesWritten);
         at += bytesWritten;

@@ -16,7 +16,7 @@ export function operationsInBatch(batch: Buffer): number {
 /** Returns the changes of a batch, which share its memory. */
 export function decodeLogBatch(batch: Buffer): readonly Change[] {
   const changes: Change[] = [];
-  for (const reader = new ByteReader(batch, batchHeaderBytes); reader.remaining > 0; ) {
+  for (const reader = new ByteReader(batch, batchHeaderBytes); reader.remaining > 0;) {
     const isPut = reader.byte() === 1;
     changes.push([reader.lengthPrefixed(), isPut ? reader.lengthPrefixed() : undefined]);
   }

@@ -70,7 +70,7 @@ export function readLogPrefix(bytes: Buffer, isRecord: (candidate: Candidate) =>
   const records: Buffer[] = [];
   const ends: number[] = [];
   let open: Buffer[] | undefined;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const fragment = readFragment(bytes, at);
     if (fragment === undefined) {
       const [damagedAt, parts] = [at, open];

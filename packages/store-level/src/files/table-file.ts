@@ -24,7 +24,7 @@ export async function openTableFile(directory: string, { name, size }: Table, su
     name,
     size,
     async read(bytes, offset) {
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const { bytesRead } = await handle.read(bytes, at, bytes.length - at, offset + at);
         if (bytesRead === 0) throw new FileDamage(name, "the file is truncated");
         at += bytesRead;

@@ -21,7 +21,7 @@ export async function forEachEntry(
 ): Promise<void> {
   const iterator = await database.openIterator(options, keysAsBytes);
   try {
-    for (let left = entriesMax; left > 0; ) {
+    for (let left = entriesMax; left > 0;) {
       const chunk = await iterator.nextv(Math.min(readAheadEntries, left));
       if (chunk.length === 0) return;
       for (const entry of chunk) visit(entry);

@@ -73,7 +73,7 @@ export function generateBindingId(): Buffer {
 export async function eraseAll(database: Database, binding: Buffer): Promise<OpenedStore> {
   await writeFormat(database, binding, true);
   // Continue after the last key, because LevelDB steps over every deleted key that it has not compacted away yet.
-  for (let after = formatKey; ; ) {
+  for (let after = formatKey; ;) {
     const keys = await readKeys(database, { gt: after }, eraseBatchMax);
     if (keys.length === 0) break;
     after = keys.at(-1) as Buffer;

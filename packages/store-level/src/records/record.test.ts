@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { type Register, newestLevel, varintLength, writeVarint } from "@quorate/replica";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ByteReader, DecodeError } from "./bytes.ts";
 import {
@@ -29,8 +29,8 @@ const registers: fc.Arbitrary<Register> = fc.record({
 });
 
 describe("a register record", () => {
-  it("round-trips with any ballots and value", () => {
-    fc.assert(
+  it("round-trips with any ballots and value", async () => {
+    await fc.assert(
       fc.property(registers, (register) => {
         expect(codec.decodeRegister("key", codec.encodeRegister(key, register))).toEqual(register);
       }),
@@ -118,8 +118,8 @@ describe("record encoding", () => {
 });
 
 describe("varints", () => {
-  it("round-trip up to 2^53 - 1, with the length that varintLength predicts", () => {
-    fc.assert(
+  it("round-trip up to 2^53 - 1, with the length that varintLength predicts", async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (value) => {
         const bytes = Buffer.alloc(8);
         const end = writeVarint(bytes, value, 0);

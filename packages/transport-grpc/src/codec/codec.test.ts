@@ -3,7 +3,7 @@ import { services } from "@quorate/protos/contract";
 import type { Frame as WireFrame, PeerMessage } from "@quorate/protos/contract";
 import type { Frame, Message, ProposerId } from "@quorate/replica";
 import { frameWith, sampleMessages, weightOf } from "@quorate/replica/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeFrame } from "./decode.ts";
 import { encodeFrame } from "./encode.ts";
@@ -258,7 +258,7 @@ describe("decoding a malformed frame", () => {
     expect(decodeFrame(frameBytesWith({ observed: { ...observed, values: [Buffer.of(1)] } })).messages).toHaveLength(1);
   });
 
-  it("either rejects randomly corrupted bytes or returns a frame that round-trips", () => {
+  it("either rejects randomly corrupted bytes or returns a frame that round-trips", async () => {
     const original = encodeFrame(frameWith(sampleMessages));
     const changes = fc.array(fc.tuple(fc.nat(original.length - 1), fc.nat(255)), { minLength: 1, maxLength: 4 });
     const property = fc.property(changes, fc.nat(original.length), (edits, length) => {
@@ -266,8 +266,7 @@ describe("decoding a malformed frame", () => {
       for (const [index, byte] of edits) bytes[index] = byte;
       return isRejectedOrRoundTrips(bytes) && isRejectedOrRoundTrips(bytes.subarray(0, length));
     });
-    const run = fc.check(property, { numRuns: 300 });
-    expect(run.failed, fc.defaultReportMessage(run)).toBe(false);
+    await fc.assert(property, { numRuns: 300 });
   });
 });
 

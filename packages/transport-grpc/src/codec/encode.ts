@@ -50,7 +50,7 @@ function writeFrame(frame: Frame): Buffer {
     headers.double(2, checkUint(durable));
     headers.end();
   }
-  for (let start = 0; start < frame.messages.length; ) start = writeMessages(frame.messages, start, processes);
+  for (let start = 0; start < frame.messages.length;) start = writeMessages(frame.messages, start, processes);
   // The table precedes the messages, which refer to processes by index, but is complete only now. Moving the messages in
   // place avoids a second buffer for large values.
   for (const id of processes.ids) headers.text(10, id);

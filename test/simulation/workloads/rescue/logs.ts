@@ -1,7 +1,6 @@
 import { type Client, QuorateError } from "@quorate/client";
 import { type Log, logMachine, openLog, openRing } from "@quorate/log";
 import { defineMachine, reject } from "@quorate/machine";
-import { getOrInsert } from "@quorate/primitives";
 import { z } from "zod";
 import type { Activity } from "./activity.ts";
 
@@ -11,7 +10,7 @@ export function plainLog(): Activity {
   return {
     callers: 2,
     async step({ client, stream, token, isRescued, fail }) {
-      const log = getOrInsert(logs, client, () => openLog<number>(client, "events"));
+      const log = logs.getOrInsertComputed(client, () => openLog<number>(client, "events"));
       const floor = Math.max(-1, ...acknowledged.values());
       const { position } = await log.append([token]);
       if (position <= floor) fail(`event ${token} got position ${position} after ${floor} was acknowledged`);

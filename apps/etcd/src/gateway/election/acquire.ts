@@ -54,7 +54,7 @@ async function join(
   context: CallContext | undefined,
 ): Promise<Place> {
   const key = keyIn(name, lease);
-  for (let createRevision = 0; ; ) {
+  for (let createRevision = 0; ;) {
     context?.signal.throwIfAborted();
     const reads = [{ requestRange: { key } }, { requestRange: headOf(name) }];
     const compare = [{ key, target: CompareTarget.create, createRevision }];

@@ -33,7 +33,7 @@ export function remainingSegments({ manifests, storedSegments }: Survey): readon
 
 function extend(start: Plan, survey: Survey): Plan {
   const steps = [...start.steps];
-  for (let { position } = start; ; ) {
+  for (let { position } = start; ;) {
     const next = stepsAfter(position, survey);
     if (next === undefined) return { steps, position };
     steps.push(...next.steps);

@@ -1,6 +1,6 @@
 import type { Failure, ListFailuresOptions } from "@quorate/client";
 import { type Command, Option } from "commander";
-import { mapConcurrently, getOrInsert } from "@quorate/primitives";
+import { mapConcurrently } from "@quorate/primitives";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { parseCountArgument } from "../arguments.ts";
@@ -121,7 +121,7 @@ async function selectFailures({ client }: Session, action: Action, filter: ListF
   const [groups, cancelled] = [new Map<string, string[]>(), [] as string[]];
   for await (const failure of client.failures.list(filter)) {
     if (action === "retry" && isCancelledEffect(failure)) cancelled.push(failure.failureId);
-    else getOrInsert(groups, `${failure.machine}/${failure.id}`, () => []).push(failure.failureId);
+    else groups.getOrInsertComputed(`${failure.machine}/${failure.id}`, () => []).push(failure.failureId);
   }
   return { groups: [...groups.values()], cancelled };
 }

@@ -43,7 +43,7 @@ function keepAliveCommand(shell: Shell): Command {
     .option("--once", "renew once and exit")
     .action(async (id: string, { once }: { readonly once?: true }) => {
       await runWithClient(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
-        for (let expiresAt = 0; ; ) {
+        for (let expiresAt = 0; ;) {
           const ttlMs = await client.leases.keepAlive(id).catch((error: unknown) => {
             if (performance.now() < expiresAt && isQuorateError(error) && error.retryable) return undefined;
             throw error;

@@ -2,7 +2,7 @@ import type { X509Certificate } from "node:crypto";
 import { lookup, lookupService, reverse } from "node:dns/promises";
 import { isIP } from "node:net";
 import { hostsOf, named } from "@quorate/client/tls";
-import { type Timers, getOrInsert, withTimeout } from "@quorate/primitives";
+import { type Timers, withTimeout } from "@quorate/primitives";
 
 /** Resolves a name to its addresses, and an address to its primary name or to all its names. */
 export type Resolver = Readonly<Record<"addresses" | "name" | "names", (query: string) => Promise<readonly string[]>>>;
@@ -59,7 +59,7 @@ export class AddressCheck {
 
   async #requireResult(kind: keyof Resolver, query: string, isMatch: (result: string) => boolean): Promise<void> {
     const key = `${kind} ${query}`;
-    const results = await getOrInsert(this.#pending, key, () => {
+    const results = await this.#pending.getOrInsertComputed(key, () => {
       if (this.#pending.size >= pendingLookupsMax) throw new Error("too many lookups are pending");
       return this.#resolver[kind](query).finally(() => this.#pending.delete(key));
     });

@@ -1,5 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
-
 interface Certificate {
   readonly subject?: { readonly CN?: string | string[] };
 }
@@ -9,7 +7,7 @@ const names = new WeakMap<object, string | undefined>();
 
 /** The common name of a connection's verified certificate. `connection` is any object that identifies it. */
 export function cachedCommonName(connection: object, certificate: () => Certificate | undefined): string | undefined {
-  return getOrInsert(names, connection, () => {
+  return names.getOrInsertComputed(connection, () => {
     const name = certificate()?.subject?.CN;
     return typeof name === "string" && name !== "" ? name : undefined;
   });

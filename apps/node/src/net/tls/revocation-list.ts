@@ -73,7 +73,7 @@ function serialOf(serial: DerElement | undefined): string {
 function childrenOf(parent: DerElement | undefined): readonly DerElement[] {
   if (parent === undefined) throw new Error(malformed);
   const children: DerElement[] = [];
-  for (let offset = 0; offset < parent.content.length; ) {
+  for (let offset = 0; offset < parent.content.length;) {
     const child = readElement(parent.content, offset);
     children.push(child);
     offset = child.end;

@@ -14,13 +14,13 @@ const probe = `
   const v8 = require("node:v8");
   process.on("SIGUSR2", () => {
     const before = v8.cachedDataVersionTag();
-    v8.setFlagsFromString("--memory-reducer-favors-memory");
-    console.log("shrinks: " + (v8.cachedDataVersionTag() === before) + ".");
+    v8.setFlagsFromString("--allocation-site-pretenuring");
+    console.log("pretenures: " + (v8.cachedDataVersionTag() === before) + ".");
   });`;
 
-/** Whether V8 would shrink the heap of this server once it is ready and idle. */
-async function shrinksWhenIdle(args: readonly string[], extraStdio: readonly "ipc"[] = []): Promise<boolean> {
-  const { path: cwd, remove } = createTempDirectory("idle");
+/** Whether V8 still has its default for one of the collector's flags once this server is ready. */
+async function pretenures(args: readonly string[], extraStdio: readonly "ipc"[] = []): Promise<boolean> {
+  const { path: cwd, remove } = createTempDirectory("flags");
   writeFileSync(join(cwd, "probe.cjs"), probe);
   const server = spawnProcess(process.execPath, ["--require=./probe.cjs", ...args], {
     cwd,
@@ -29,31 +29,31 @@ async function shrinksWhenIdle(args: readonly string[], extraStdio: readonly "ip
   onTestFinished(() => server.kill().then(remove));
   await server.waitFor(/ready|\/ui/);
   server.child.kill("SIGUSR2");
-  const [, shrinks] = await server.waitFor(/shrinks: (\w+)\./);
+  const [, isDefault] = await server.waitFor(/pretenures: (\w+)\./);
   // V8 reports an unknown flag on standard error.
   expect(server.stderr()).not.toMatch(/unrecognized flag|illegal value/);
-  return shrinks === "true";
+  return isDefault === "true";
 }
 
-it("quorate start does not shrink its heap when it is idle", async () => {
-  expect(await shrinksWhenIdle(start)).toBe(false);
+it("quorate start sets the collector's flags", async () => {
+  expect(await pretenures(start)).toBe(false);
 });
 
-it("a node that cannot re-execute itself does not shrink its heap", async () => {
-  expect(await shrinksWhenIdle(start, ["ipc"])).toBe(false);
+it("a node that cannot re-execute itself sets them too", async () => {
+  expect(await pretenures(start, ["ipc"])).toBe(false);
 });
 
-it("quorate dev does not shrink its heap", async () => {
+it("quorate dev sets them", async () => {
   const machines = fileURLToPath(new URL("../../../examples/orders.ts", import.meta.url));
-  expect(await shrinksWhenIdle([resolveCliScript(), "dev", machines, "--data-dir", "data", ...listen])).toBe(false);
+  expect(await pretenures([resolveCliScript(), "dev", machines, "--data-dir", "data", ...listen])).toBe(false);
 });
 
-it("quorate-etcd does not shrink its heap", async () => {
+it("quorate-etcd sets them", async () => {
   const [client, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
   const urls = ["--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer];
-  expect(await shrinksWhenIdle([resolveGatewayScript(), ...urls, "--initial-advertise-peer-urls", peer])).toBe(false);
+  expect(await pretenures([resolveGatewayScript(), ...urls, "--initial-advertise-peer-urls", peer])).toBe(false);
 });
 
-it("a flag on the command line restores the shrinking", async () => {
-  expect(await shrinksWhenIdle(["--memory-reducer-favors-memory", ...start])).toBe(true);
+it("a flag on the command line takes precedence", async () => {
+  expect(await pretenures(["--allocation-site-pretenuring", ...start])).toBe(true);
 });

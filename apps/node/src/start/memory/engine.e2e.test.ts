@@ -1,5 +1,5 @@
-import { runCommand, spawnProcess } from "@quorate/harness";
-import { expect, it, onTestFinished } from "vitest";
+import { runCommand } from "@quorate/harness";
+import { expect, it } from "vitest";
 import { heapFlags } from "./heap.ts";
 
 // These tests fail when an upgrade of Node.js changes the behaviour of V8 that the memory settings rely on.
@@ -29,24 +29,4 @@ it("a minor collection frees a request whose listeners are isolated", async () =
   `);
   // The requests add up to 8 MB.
   expect(retainedBytes).toBeLessThan(2 * mebibyte);
-});
-
-it.each([
-  ["--memory-reducer-favors-memory", "Mark-Compact (reduce)"],
-  ["--no-memory-reducer-favors-memory", "Mark-Compact"],
-])("with %s set after startup, an idle process runs a %s", async (flag, collection) => {
-  const script = `require("node:v8").setFlagsFromString("${flag}");
-    globalThis.kept = Array.from({ length: 300_000 }, (_, index) => ({ index }));
-    setInterval(() => {}, 1_000);`;
-  // The saver mode starts the collection at any allocation rate.
-  const flags = [
-    "--memory-saver-mode",
-    "--gc-memory-reducer-start-delay-ms=100",
-    "--trace-memory-reducer",
-    "--trace-gc",
-  ];
-  const idle = spawnProcess(process.execPath, [...flags, "--eval", script]);
-  onTestFinished(async () => void (await idle.kill()));
-  const [, traced] = await idle.waitFor(/Memory reducer: started GC[^]*?(Mark-Compact\D*) \d/);
-  expect(traced).toBe(collection);
 });

@@ -24,9 +24,6 @@ const collectorFlags = [
   // V8 would discard the shapes of a request's objects after two full collections without such a request, and with
   // them all code that was optimized for it.
   "--retain-maps-for-n-gc=1000",
-  // After a few idle seconds V8 collects garbage. By default it also shrinks the heap then, which discards optimized
-  // code and slows the next burst. Only Node.js 24 and 25 have this flag.
-  ...(/^2[45]\./.test(process.versions.node) ? ["--no-memory-reducer-favors-memory"] : []),
 ];
 
 /** The settings of V8 that differ between the programs. They apply to every thread. */

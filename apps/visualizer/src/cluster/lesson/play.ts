@@ -23,7 +23,7 @@ export async function playStep(controller: Controller, step: Step, draw: (ms: nu
   for (const { commands, delivers, isDone } of step.setup === undefined ? [step] : [step.setup, step]) {
     for (const command of commands) await execute(command);
     const startMs = playback.view.nowMs;
-    for (let clockMs = startMs; !isDone(playback.view); ) {
+    for (let clockMs = startMs; !isDone(playback.view);) {
       if (clockMs > startMs + stepMsMax) throw new Error(`the step "${step.action}" did not finish`);
       const isIdle = playback.view.frames.every(isHeartbeat);
       if (!isIdle) await draw(clockMs);

@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import type { Arrow, Diagram, Mark, Process } from "../../ui/space-time/model.ts";
 import { colourOf } from "../diagram.ts";
 import type { TraceRecord } from "./read.ts";
@@ -60,7 +59,9 @@ export function matchTransmissions(events: readonly TraceRecord[]): readonly Tra
   const waiting = new Map<string, { readonly queue: number[]; next: number }>();
   for (const [index, event] of events.entries()) {
     if (event.kind === "send") {
-      getOrInsert(waiting, frameIdentity(event.data), () => ({ queue: [], next: 0 })).queue.push(transmissions.length);
+      waiting
+        .getOrInsertComputed(frameIdentity(event.data), () => ({ queue: [], next: 0 }))
+        .queue.push(transmissions.length);
       transmissions.push({ sent: index, arrived: undefined, isCopy: false });
     } else if (event.kind === "arrive") {
       const sent = waiting.get(frameIdentity(event.data));
@@ -150,7 +151,8 @@ export interface TraceNode {
 /** The node states up to and including an event. */
 export function nodeStatesAt(events: readonly TraceRecord[], last: number): readonly TraceNode[] {
   const nodes = new Map<string, { isUp: boolean; epoch: number; registers: Map<string, TraceRegister> }>();
-  const nodeOf = (name: string) => getOrInsert(nodes, name, () => ({ isUp: false, epoch: 0, registers: new Map() }));
+  const nodeOf = (name: string) =>
+    nodes.getOrInsertComputed(name, () => ({ isUp: false, epoch: 0, registers: new Map() }));
   for (let index = 0; index <= last && index < events.length; index++) {
     const { kind, where, detail, data } = events[index] as TraceRecord;
     if (kind === "start") nodeOf(where).isUp = true;

@@ -1,6 +1,5 @@
 import { type EditorState, type Extension, RangeSetBuilder, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, type DecorationSet, EditorView, GutterMarker, gutter } from "@codemirror/view";
-import { getOrInsert } from "@quorate/primitives";
 
 /** The start position of the statement that a general (a client program) executes next. */
 export interface ExecutionPoint {
@@ -37,7 +36,7 @@ const marksField = StateField.define<LineMarks>({
 function decorationsOf({ doc }: EditorState, marks: LineMarks): DecorationSet {
   const classes = new Map<number, string[]>();
   const addLineClass = (line: number, name: string) => {
-    if (line >= 1 && line <= doc.lines) getOrInsert(classes, line, () => []).push(name);
+    if (line >= 1 && line <= doc.lines) classes.getOrInsertComputed(line, () => []).push(name);
   };
   for (const line of marks.changed) addLineClass(line, "line-changed");
   for (const line of marks.gaps) addLineClass(line, "line-gap");

@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import { type Value, threadKey, valueKey } from "../../language/index.ts";
 import {
   type Action,
@@ -32,8 +31,7 @@ export interface GeneralState {
 
 /** The call or return of an operation. */
 export type OperationEvent =
-  | { readonly kind: "called"; readonly operation: Operation }
-  | { readonly kind: "returned"; readonly result: Value };
+  { readonly kind: "called"; readonly operation: Operation } | { readonly kind: "returned"; readonly result: Value };
 
 /** An atomic step of a client, which lasts until it waits, ends, fails or is about to call its next operation. */
 export interface Move {
@@ -100,7 +98,7 @@ export class Generals {
 
   /** The atomic step that a client takes when it starts, calls its next operation or times out. */
   stepOnAction(number: number, kind: "start" | "call" | "give-up"): Move {
-    return getOrInsert(this.#other, `${kind} ${number}`, () => {
+    return this.#other.getOrInsertComputed(`${kind} ${number}`, () => {
       const { index: general, world, runs, giveUps } = this.at(number);
       if (kind === "start")
         return this.#computeStep(number, world, [{ kind, general }], { runs: runs + 1, mayCall: true });
@@ -111,7 +109,7 @@ export class Generals {
 
   /** Restarts a client process with a fresh proposer id. It may then run its program once more. */
   stepOnRestart(number: number, proposer: number): Move {
-    return getOrInsert(this.#other, `restart ${number} ${proposer}`, () => {
+    return this.#other.getOrInsertComputed(`restart ${number} ${proposer}`, () => {
       const { index: general, world, runs } = this.at(number);
       const actions: Action[] = [
         { kind: "crash-general", general },

@@ -51,7 +51,7 @@ describe("the log of recently deleted keys", () => {
     await cluster.remove(n1, "deleted");
     await cluster.pause(20_000);
     const found: string[] = [];
-    for (let before: SnapshotQuery["before"]; ; ) {
+    for (let before: SnapshotQuery["before"]; ;) {
       const query = { from: "a", end: "z", entriesMax: 1, bytesMax: 1_000, before };
       const { entries, next, mark } = await n1.replica.snapshot(query, cluster.now() + 5_000);
       found.push(...entries.map(({ key }) => key));

@@ -27,7 +27,7 @@ async function scanForLastKeys(
   bytesMax: number,
 ): Promise<readonly string[]> {
   let last: string[] = [];
-  for (let after = cursorBefore(from); ; ) {
+  for (let after = cursorBefore(from); ;) {
     const { entries, last: isEnd } = await store.list(after, pageEntries, bytesMax, end);
     const keys = entries.map(([key]) => key);
     const within = keys.filter((key) => isInRange(key, { from, end }));

@@ -65,7 +65,7 @@ async function sumTombstones(
   source: Source,
 ): Promise<number | undefined> {
   let sum = emptySum;
-  for (let [after, reads] = [start, 0]; compareKeys(keyAfter(after), end) < 0; ) {
+  for (let [after, reads] = [start, 0]; compareKeys(keyAfter(after), end) < 0;) {
     const next = deleted.next(after);
     if (next?.after === after && compareKeys(next.upTo, end) < 0) {
       [sum, after] = [joinChecksums(sum, next.sum), next.upTo];

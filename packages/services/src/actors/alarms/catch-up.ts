@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import { type Contents, OperationError, type Replica } from "@quorate/replica";
 import { ServiceError } from "../../store/base/error.ts";
 import { clusterTime } from "../../store/base/cluster-time.ts";
@@ -75,7 +74,7 @@ export async function runAfterDueAlarms<Result>(
 const firings = new WeakMap<Replica, Map<string, Promise<number | undefined>>>();
 
 function startOrJoinFiring(node: MachineContext, register: string, alarm: NamedAlarm): Promise<number | undefined> {
-  const all = getOrInsert(firings, node.replica(), () => new Map());
+  const all = firings.getOrInsertComputed(node.replica(), () => new Map());
   const firing =
     all.get(register) ??
     fireAlarm(node, register, alarm)

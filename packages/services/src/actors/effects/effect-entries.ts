@@ -160,7 +160,7 @@ export interface GroupHead {
  * that the cost depends on the number of groups and not on their size.
  */
 export async function* groupHeads(index: LocalIndex, queue: string, prefix: string): AsyncGenerator<GroupHead, void> {
-  for (let [last, entriesMax] = [prefix, pageEntriesMin]; ; ) {
+  for (let [last, entriesMax] = [prefix, pageEntriesMin]; ;) {
     const page = await index.page({ queue, after: { group: last }, entriesMax });
     const groups = Map.groupBy(page, ({ group }) => group);
     const truncated = page[entriesMax - 1]?.group;

@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import { requirePermission } from "../../store/auth/context.ts";
 import { type RequiredPermission, type Rights, allRights } from "../../store/auth/rights.ts";
 import { phaseLatencyMs, requestDeadline } from "../../store/base/context.ts";
@@ -100,7 +99,7 @@ export async function poll(node: EffectContext, request: Poll): Promise<PollResu
   const progress: Progress = { mayHaveWritten: false };
   try {
     if (worker !== undefined) await releaseUnreportedClaims(node, worker, request, progress);
-    for (let hasLoaded = false; ; ) {
+    for (let hasLoaded = false; ;) {
       const woken = new Promise<void>((resolve) => (wake = resolve));
       if (waiting.failure !== undefined) throw waiting.failure;
       if (isAbandoned(request, ownWorker())) return { claimed: [], cancelled: [] };
@@ -201,7 +200,7 @@ async function findEndedClaims(node: EffectContext, running: ReadonlyMap<string,
   for (const [claim, register] of running) {
     if (rights?.allows("write", register) !== true) ended.push(claim);
     else if (!node.effects.claimsOn(register).includes(claim)) {
-      const read = getOrInsert(reads, register, () => readEffects(node, register, requestDeadline(node)));
+      const read = reads.getOrInsertComputed(register, () => readEffects(node, register, requestDeadline(node)));
       confirmations.push(read.then((all) => void (all.some((each) => each.claim === claim) || ended.push(claim))));
     }
   }

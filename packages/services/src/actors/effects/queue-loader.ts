@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import type { Clock, IndexEntry, LocalIndex } from "@quorate/replica";
 import {
   type GroupHead,
@@ -57,7 +56,7 @@ export class QueueLoader {
   /** Starts the reads that a queue needs, unless they are running. */
   load(queue: ReadyQueue): void {
     const initial = (): Progress => ({ isFirstRun: true, isFirstPass: true, resumesAtMs: 0, hasTimer: false });
-    const progress = getOrInsert(this.#progress, queue, initial);
+    const progress = this.#progress.getOrInsertComputed(queue, initial);
     // The caller may be in the middle of changing the queue.
     progress.running ??= Promise.resolve().then(() => this.#run(queue, progress));
   }

@@ -210,7 +210,7 @@ export class ReadyQueues {
     const now = this.#clock.now();
     const taken: Offer[] = [];
     let bytes = 0;
-    for (let rest = queues; rest.length > 0; ) {
+    for (let rest = queues; rest.length > 0;) {
       rest = rest.filter(({ heap }) => {
         const lane = heap.first;
         const offer = lane?.heap.first?.offer;

@@ -380,7 +380,7 @@ describe("R35: failures with authentication", () => {
     });
     for (const id of ["a", "a-", "a/hidden", "a/b", "b", "c", "c/1", "c/2", "d"]) await failAlarm(id);
     const seen: string[] = [];
-    for (let after: string | undefined = ""; after !== undefined; ) {
+    for (let after: string | undefined = ""; after !== undefined;) {
       const { entries, next } = await clientAs("ann").page({ limit: 1, after });
       seen.push(...entries.map(({ id }) => id));
       expect(entries[0]?.failureId.startsWith(next ?? "")).toBe(true);

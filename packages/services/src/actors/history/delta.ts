@@ -28,7 +28,7 @@ export function computeDelta(source: string, target: string): Delta {
   copy(0, 0, start);
   if (end - start >= searchedLengthMin && Math.max(sourceEnd, end) - start <= searchedLengthMax) {
     const positions = indexItems(source, start, sourceEnd);
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const next = endOfItem(target, at);
       const from = positions.get(target.slice(at, next));
       if (from !== undefined) copy(from, at, commonLength(source, from, target, at, end));
@@ -47,7 +47,7 @@ export function applyDelta(source: string, delta: Delta): string {
 /** Returns the first position of each comma-separated item. */
 function indexItems(text: string, start: number, end: number): ReadonlyMap<string, number> {
   const positions = new Map<string, number>();
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const item = text.slice(at, endOfItem(text, at));
     if (!positions.has(item)) positions.set(item, at);
     at += item.length;

@@ -1,5 +1,4 @@
 import type { HistoryOptions } from "@quorate/machine";
-import { getOrInsert } from "@quorate/primitives";
 import { type MarkedWork, escapeJson, hideCopies, markedValuesOf, placeholder, valuesMax } from "./copies.ts";
 
 // Pure functions that apply the option `redact` (R40).
@@ -133,7 +132,7 @@ export function secretsIn(sources: Sources, names: readonly string[]): Secrets {
     if (json === undefined || !names.some((name) => json.includes(`${JSON.stringify(name)}:`))) continue;
     JSON.stringify(JSON.parse(json), (name, value: unknown) => {
       if (!names.includes(name)) return value;
-      if (value !== null && value !== "") getOrInsert(secrets, name, () => new Set()).add(JSON.stringify(value));
+      if (value !== null && value !== "") secrets.getOrInsertComputed(name, () => new Set()).add(JSON.stringify(value));
       return undefined;
     });
   }

@@ -1,4 +1,4 @@
-import { BoundedMap, Timer, WeightedMap, getOrInsert } from "@quorate/primitives";
+import { BoundedMap, Timer, WeightedMap } from "@quorate/primitives";
 import type { Clock, IndexEntry, IndexItem, IndexQuery, LocalIndex } from "@quorate/replica";
 import { registerBytes } from "../../store/base/register-budget.ts";
 import type { TaskErrors } from "../../store/base/task-errors.ts";
@@ -92,7 +92,7 @@ export class RouteLoader {
       restartsAtMs: 0,
     });
     const create = (): Backlog => ({ queue, cursors: [false, true].map(cursorOf), needsPass: true });
-    getOrInsert(this.#backlogs, queue, create).needsPass = true;
+    this.#backlogs.getOrInsertComputed(queue, create).needsPass = true;
     this.#wake();
   }
 

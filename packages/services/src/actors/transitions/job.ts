@@ -104,8 +104,7 @@ export type Checked = CheckedText | 0;
 
 /** The result of validating an input, with the input as JSON. */
 export type CheckedText =
-  | Exclude<CheckedTransition, { readonly kind: "ok" }>
-  | { readonly kind: "ok"; readonly input: string | undefined };
+  Exclude<CheckedTransition, { readonly kind: "ok" }> | { readonly kind: "ok"; readonly input: string | undefined };
 
 /** A step that only migrates the state to the current machine version. It may have a {@link StoredCheck} as its input. */
 export const migration: Step = [""];

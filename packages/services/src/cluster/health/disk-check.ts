@@ -63,7 +63,7 @@ export class DiskCheck {
       void replica.internal.probeDisk(ageMsMax).then((durations) => this.#finish(durations));
     }
     // A timer can fire slightly early, and the disk would then pass.
-    for (const startedAt = this.#startedAt; this.#startedAt === startedAt && this.#pendingMs < limitMs; ) {
+    for (const startedAt = this.#startedAt; this.#startedAt === startedAt && this.#pendingMs < limitMs;) {
       await waitForCallback<void>(this.#clock, Math.ceil(limitMs - this.#pendingMs), (wake) => {
         this.#waiters.add(wake);
         return () => void this.#waiters.delete(wake);

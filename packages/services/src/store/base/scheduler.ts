@@ -1,4 +1,4 @@
-import { Timer, WeightedMap, getOrInsert, timerMsMax } from "@quorate/primitives";
+import { Timer, WeightedMap, timerMsMax } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import { Heap, type HeapItem } from "./heap.ts";
 
@@ -214,7 +214,7 @@ export class Scheduler {
   }
 
   #takeoverQueueFor(rank: number): Queue {
-    return getOrInsert(this.#awaitingTakeover, rank, () => new Heap());
+    return this.#awaitingTakeover.getOrInsertComputed(rank, () => new Heap());
   }
 
   /** Takes over the tasks that the `rank` members before this one have not completed in time. Returns when to continue. */
@@ -232,7 +232,7 @@ export class Scheduler {
 
   #makeReady(task: ScheduledTask): void {
     const name = this.#options?.groupOf?.(task.register) ?? "";
-    const { ready } = getOrInsert(this.#groups, name, (): Group => ({ ready: new Heap(), runningCount: 0 }));
+    const { ready } = this.#groups.getOrInsertComputed(name, (): Group => ({ ready: new Heap(), runningCount: 0 }));
     enqueue(task, ready, task.order);
   }
 

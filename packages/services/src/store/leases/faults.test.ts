@@ -147,7 +147,7 @@ describe("R24: a lease that gets new keys but no keep-alives, under injected fau
       const violation = await runStoreWithFaults(seed, async ({ now, sleep, requestAnyNode, accuse, isCalm }) => {
         const tryRequest: StoreEnvironment["requestAnyNode"] = (act) => requestAnyNode(act).catch(() => undefined);
         // The last lease is granted after the fault phase, when no outage can end it.
-        for (let isLast = false, keys = 0; !isLast; ) {
+        for (let isLast = false, keys = 0; !isLast;) {
           isLast = isCalm() && fences.length >= 2;
           while ((await tryRequest((node, until) => grantLease(node, { id: lease, ttlMs }, until))) === undefined);
           const sentAt = now();

@@ -1,5 +1,4 @@
 import type { Expected } from "@quorate/machine";
-import { getOrInsert } from "@quorate/primitives";
 import { type Contents, OperationError, type Replica, type Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import {
@@ -75,7 +74,7 @@ export function putWithLease(
 /** Batches concurrent puts with the same lease. Each put also changes the lease, so they would otherwise run serially. */
 async function enqueuePut(node: LeaseContext, lease: string, put: PendingPut, route: RouteBatch): Promise<void> {
   const replica = node.replica();
-  const queues = getOrInsert(queuesByReplica, replica, () => new Map());
+  const queues = queuesByReplica.getOrInsertComputed(replica, () => new Map());
   const running = queues.get(lease);
   if (running !== undefined) {
     if (running.length >= waitingMax) throw overloadedError(lease);

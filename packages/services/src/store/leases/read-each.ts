@@ -12,7 +12,7 @@ export async function* readInBatches<Result extends { readonly bytes: number }>(
   keys: readonly string[],
   read: (key: string) => Promise<Result>,
 ): AsyncGenerator<Result> {
-  for (let [from, count] = [0, firstReads]; from < keys.length; ) {
+  for (let [from, count] = [0, firstReads]; from < keys.length;) {
     const results = await Promise.all(keys.slice(from, from + count).map(read));
     yield* results;
     from += count;

@@ -17,7 +17,7 @@ export async function* listLocksOfLease(
 ): AsyncGenerator<string> {
   const first = lockPrefix + span.on.slice(keyPrefix.length);
   const end = endOf({ ...span, on: first });
-  for (let from: string | undefined = first; from !== undefined; ) {
+  for (let from: string | undefined = first; from !== undefined;) {
     const query = { from, end, entriesMax: 1_000, bytesMax: 1024 * 1024, keysOnly: false };
     const page: Listing = await node.replica().list(query, deadline);
     for (const { key, current } of page.entries) {

@@ -24,7 +24,7 @@ const initialBatchSize = 64;
 /** Applies a queue operation to a lock, and reads the queue pages that the operation needs. */
 export async function applyLockStep(node: LeaseContext, register: string, step: LockStep): Promise<LockStepResult> {
   const [replica, deadline] = [node.replica(), requestDeadline(node)];
-  for (let pages: Pages | undefined; ; ) {
+  for (let pages: Pages | undefined; ;) {
     const { output } = await replica.change(register, lockChange(step, pages), deadline, lockCommand(step, pages));
     if (output.needsPages === undefined) return output;
     pages = { ...pages, ...(await readPages(replica, output.needsPages, deadline)) };
@@ -38,7 +38,7 @@ export async function enterQueue(
   entry: Omit<EnterRequest, "creation" | "floor">,
 ): Promise<QueuePosition | undefined> {
   const deadline = requestDeadline(node);
-  for (let floor: EnterRequest["floor"]; ; ) {
+  for (let floor: EnterRequest["floor"]; ;) {
     const request = { ...entry, creation: shortId(node), floor };
     const { standing, needsFloor } = await applyLockStep(node, register, ["enter", request]);
     if (needsFloor === undefined) return standing;

@@ -1,5 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
-
 const examplesMax = 20;
 
 /** Collects what the repair of rescued data has changed. Its size does not depend on the number of changes. */
@@ -8,7 +6,7 @@ export class RepairReport {
 
   /** Records a change. `kind` must be a constant text. */
   add(kind: string, name: string, detail?: string): void {
-    const changes = getOrInsert(this.#kinds, kind, () => ({ count: 0, examples: [] }));
+    const changes = this.#kinds.getOrInsertComputed(kind, () => ({ count: 0, examples: [] }));
     if (++changes.count > examplesMax) return;
     changes.examples.push(`${JSON.stringify(name)}${detail === undefined ? "" : ` (${detail})`}`);
   }

@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
@@ -80,7 +79,7 @@ async function pruneLeases(node: TxnContext, operations: readonly Operation[], d
   const wanted = new Map<string, string[]>();
   for (const { lease, register } of operations) {
     if (lease === undefined) continue;
-    getOrInsert(wanted, lease, () => []).push(register);
+    wanted.getOrInsertComputed(lease, () => []).push(register);
   }
   await Promise.all([...wanted].map(([id, registers]) => pruneLease(node, id, registers, deadline)));
 }

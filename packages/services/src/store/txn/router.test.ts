@@ -1,4 +1,3 @@
-import { createDeferred } from "@quorate/primitives";
 import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
 import type { Frame, Message, NodeId } from "@quorate/replica";
 import { streamOf } from "@quorate/simulator/services";
@@ -383,7 +382,7 @@ describe("a sender that leaves", () => {
       { lost: "relay", result: { outcome: "not-applied" }, writes: 1 },
     ] as const)("learns the outcome if the message $lost is lost", async ({ lost, result, writes }) => {
       const { cluster, sender, other, departures } = await startLeavingSender();
-      const sent = createDeferred<void>();
+      const sent = Promise.withResolvers<void>();
       cluster.route = (frame, deliver) => (hasMessage(frame, lost) ? sent.resolve() : deliver());
       const sending = send(sender).catch((error: unknown) => error);
       await sent.promise;

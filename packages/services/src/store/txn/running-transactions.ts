@@ -1,4 +1,4 @@
-import { getOrInsert, waitForCallback } from "@quorate/primitives";
+import { waitForCallback } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 
@@ -47,7 +47,7 @@ export class RunningTransactions {
   }
 
   #usersAt(store: StoreId | undefined, register: string): Users {
-    const all = getOrInsert(this.#byRegister, register, () => []);
+    const all = this.#byRegister.getOrInsertComputed(register, () => []);
     let users = all.find((each) => each.store === store);
     if (users === undefined) all.push((users = { store, count: 0, waiters: undefined }));
     return users;

@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import { type StoreId, sameBallot } from "@quorate/synod";
 import { Interner } from "../interner.ts";
 import { type AgentStep, type View, currentConfiguration, storeIndexesOf } from "./agent.ts";
@@ -81,7 +80,7 @@ export class AgentMoves {
 
   /** Returns an agent's steps. `viewKey` is the cache key for the view that `buildView` returns. */
   possibleSteps(index: number, number: number, viewKey: string, buildView: () => Observable): readonly AgentMove[] {
-    return getOrInsert(this.#possibleSteps, `${index}/${number}/${viewKey}`, () =>
+    return this.#possibleSteps.getOrInsertComputed(`${index}/${number}/${viewKey}`, () =>
       this.#computeSteps(index, number, buildView()),
     );
   }

@@ -125,7 +125,7 @@ function findChosenViolation(proposals: readonly Proposal[], sent: readonly Prop
 /** The proposal and those it descends from, latest first. */
 function ancestryOf(proposal: Proposal, sent: readonly Proposal[]): readonly Proposal[] {
   const ancestry = [proposal];
-  for (let last = proposal; !isZeroBallot(last.round.ground); ) {
+  for (let last = proposal; !isZeroBallot(last.round.ground);) {
     const { ground } = last.round;
     const before = sent.find(({ ballot }) => sameBallot(ballot, ground));
     if (before === undefined || ancestry.includes(before)) break;

@@ -1,4 +1,4 @@
-import { messageOf, getOrInsert } from "@quorate/primitives";
+import { messageOf } from "@quorate/primitives";
 import { Interner } from "../interner.ts";
 import {
   type StoreState,
@@ -65,14 +65,16 @@ export class StoreTransitions {
 
   /** Returns the transition caused by a local step: sync, crash or sweep. */
   afterLocalStep(number: number, kind: LocalStep): StoreTransition | Idle {
-    const moves = getOrInsert(this.#afterLocalStep, kind, () => new Map());
+    const moves = this.#afterLocalStep.getOrInsertComputed(kind, () => new Map());
     return this.#cachedTransition(moves, number, localSteps[kind]);
   }
 
   /** Returns the store without its responses to closed requests. `owner` identifies the requester's state. */
   withoutClosedResponses(number: number, owner: string, isOpen: (requestId: number) => boolean): number {
-    const known = getOrInsert(this.#withoutClosedResponses, owner, () => new Map());
-    return getOrInsert(known, number, () => this.#storeStates.intern(pruneResponses(this.lookupState(number), isOpen)));
+    const known = this.#withoutClosedResponses.getOrInsertComputed(owner, () => new Map());
+    return known.getOrInsertComputed(number, () =>
+      this.#storeStates.intern(pruneResponses(this.lookupState(number), isOpen)),
+    );
   }
 
   /** Returns the store without its votes for decided proposals. */
@@ -85,7 +87,7 @@ export class StoreTransitions {
 
   /** Returns an ID for the part of the store's state that a requester can observe. */
   observableStateId(number: number, requester: number, isOwnRequest: (requestId: number) => boolean): number {
-    return getOrInsert(this.#observableStateIds, number * 16 + requester, () => {
+    return this.#observableStateIds.getOrInsertComputed(number * 16 + requester, () => {
       const { responses, durable } = this.lookupState(number);
       const given = responses.filter(({ requestId }) => isOwnRequest(requestId)).map(keyOfSentResponse);
       return this.#observableStates.intern(`${keyOfHistory(durable.state.history)}|${given.toSorted().join(";")}`);
@@ -93,7 +95,7 @@ export class StoreTransitions {
   }
 
   #cachedTransition(cache: Map<number, StoreTransition | Idle>, number: number, step: Step): StoreTransition | Idle {
-    return getOrInsert(cache, number, () => this.#computeTransition(number, step));
+    return cache.getOrInsertComputed(number, () => this.#computeTransition(number, step));
   }
 
   #computeTransition(number: number, step: Step): StoreTransition | Idle {

@@ -1,5 +1,4 @@
 import type { ConfigurationHistory, Configuration } from "@quorate/membership";
-import { getOrInsert } from "@quorate/primitives";
 import { type Ballot, type Register, formatBallot, isZeroBallot } from "@quorate/synod";
 
 // Names for the parts of a state. They serve as state keys and appear in counterexamples.
@@ -8,7 +7,7 @@ const names = new WeakMap<Uint8Array, string>();
 
 /** Converts bytes to a string with one character per byte. */
 export function keyOfBytes(bytes: Uint8Array | undefined): string {
-  return bytes === undefined ? "-" : getOrInsert(names, bytes, () => String.fromCharCode(...bytes));
+  return bytes === undefined ? "-" : names.getOrInsertComputed(bytes, () => String.fromCharCode(...bytes));
 }
 
 /** Formats a ballot, using `-` for undefined and for the zero ballot. */
@@ -26,7 +25,7 @@ const historyKeys = new WeakMap<ConfigurationHistory, string>();
 
 /** Returns a key that identifies a configuration history. */
 export function keyOfHistory(history: ConfigurationHistory): string {
-  return getOrInsert(historyKeys, history, () =>
+  return historyKeys.getOrInsertComputed(history, () =>
     history.map(({ configuration, ballot }) => `${configuration.id}:${ballotLabel(ballot)}`).join(">"),
   );
 }

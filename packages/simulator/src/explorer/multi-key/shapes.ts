@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import type { Ballot } from "@quorate/synod";
 import { textOf } from "../../text.ts";
 import { Interner } from "../interner.ts";
@@ -23,7 +22,7 @@ export class Shapes {
     const counters: number[] = [];
     const shape = this.#texts.intern(this.#describe(value, counters));
     const create = () => ({ value, id: this.#parts.size, shape, counters });
-    return getOrInsert(this.#parts, `${shape} ${counters.join()}`, create) as Part<Value>;
+    return this.#parts.getOrInsertComputed(`${shape} ${counters.join()}`, create) as Part<Value>;
   }
 
   #describe(value: unknown, counters: number[]): string {

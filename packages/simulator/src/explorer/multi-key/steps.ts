@@ -1,4 +1,3 @@
-import { getOrInsert } from "@quorate/primitives";
 import type { ResponseBody } from "@quorate/replica/internal";
 import { type Answer, type StoreId, isQuorum } from "@quorate/synod";
 import type { MultiKeyCore } from "./core.ts";
@@ -56,7 +55,7 @@ export function createSteps(core: MultiKeyCore): Steps {
   const internChecked = (result: History | string) => (typeof result === "string" ? result : shapes.intern(result));
   const memoizeStore = (change: (store: Store) => Store) => {
     const results = new Map<number, Part<Store>>();
-    return ({ id, value }: Part<Store>) => getOrInsert(results, id, () => shapes.intern(change(value)));
+    return ({ id, value }: Part<Store>) => results.getOrInsertComputed(id, () => shapes.intern(change(value)));
   };
   const started = new Map<string, InternedStep>();
   const ordinary = new Map<number, Part<Request>>();
@@ -75,16 +74,18 @@ export function createSteps(core: MultiKeyCore): Steps {
     read: memoize((a: Store, b: Store) => shapes.intern(readFrom([a, b]))),
     backUp: memoize((a: Store, b: Store) => shapes.intern(core.backUpFrom([a, b]))),
     start: ({ id, value }, counter, isLocal) =>
-      getOrInsert(started, `${id} ${counter} ${isLocal}`, () =>
+      started.getOrInsertComputed(`${id} ${counter} ${isLocal}`, () =>
         internStep(startTask(core, value, ballotAt(counter), isLocal)),
       ),
     withoutConditions: (request) => {
       const { id, value } = request;
-      return value.conditional ? getOrInsert(ordinary, id, () => shapes.intern(withoutConditions(value))) : request;
+      return value.conditional
+        ? ordinary.getOrInsertComputed(id, () => shapes.intern(withoutConditions(value)))
+        : request;
     },
     conclude: ({ id, value }, message) => {
       const name = `${id} ${message.request.id} ${message.replies?.map((reply) => reply?.id).join()}`;
-      return getOrInsert(concluded, name, () => {
+      return concluded.getOrInsertComputed(name, () => {
         const step = handleReplies(core, value, message.request.value, answersOf(message));
         return { step: step && internStep(step) };
       }).step;

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EntryReader, type Format, type SourceEntry } from "./formats.ts";
 import { BadRecord, describePosition, readJsonRecords } from "./json-records.ts";
@@ -58,7 +58,7 @@ describe("import formats", () => {
       chunkBytes: fc.integer({ min: 2, max: 100 }),
     });
     await fc.assert(
-      fc.asyncProperty(file, async ({ entries, format, indent, lineEnd, encode, chunkBytes }) => {
+      fc.property(file, async ({ entries, format, indent, lineEnd, encode, chunkBytes }) => {
         const lines = documents[format](entries).map((document) => `${JSON.stringify(document, null, indent)}\n`);
         expect(
           toKeyValuePairs(await readEntries(encode(lines.join("").replaceAll("\n", lineEnd)), chunkBytes)),

@@ -54,7 +54,7 @@ async function createInput(name: string, isPiped: boolean, handle: FileHandle): 
     isPiped,
     isBlank: text !== undefined && /^[\r\n]*$/.test(text),
     async *chunks() {
-      for (let position = 0; ; ) {
+      for (let position = 0; ;) {
         const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(chunkBytes), position });
         const { size, mtimeMs } = await handle.stat();
         if (size !== opened.size || mtimeMs !== opened.mtimeMs) {

@@ -84,7 +84,7 @@ function applyPrefixFlags(key: Buffer, { prefix = "", destPrefix }: MappingFlags
 /** Keeps the valid UTF-8 characters, and with them the key's prefix. "%" is encoded too, so that the result can be decoded. */
 function percentEncode(bytes: Buffer): string {
   let text = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = bytes[at] === 0x25 ? undefined : [1, 2, 3, 4].find((n) => isUtf8(bytes.subarray(at, at + n)));
     if (length === undefined) text += `%${bytes.toString("hex", at, at + 1).toUpperCase()}`;
     else text += bytes.toString("utf8", at, at + length);
