@@ -21,7 +21,7 @@ describe("the gRPC client classes", () => {
     const server = new Server();
     onTestFinished(() => server.forceShutdown());
     const Get: KVHandlers["Get"] = ({ metadata }, reply) => {
-      reply(null, { revision: metadata.get("who").join(), value: metadata.get("raw-bin")[0] as Buffer });
+      reply(null, { revision: metadata.get("who").join(), value: metadata.get("raw-bin").at(0)! });
     };
     server.addService(services.KV, { Get });
     const port = await new Promise<number>((resolve, reject) => {

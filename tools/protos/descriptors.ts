@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import protobuf, { type Enum, type Field, type ReflectionObject, type Service, type Type } from "protobufjs";
-import descriptor from "protobufjs/ext/descriptor/index.js";
+import descriptor from "protobufjs/ext/descriptor.js";
 import { root } from "../workspace.ts";
 
 // Compiles the proto files to the descriptors that protoc would produce, for gRPC reflection. protobufjs parses them,

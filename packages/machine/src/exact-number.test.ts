@@ -36,8 +36,8 @@ describe("inexactNumber", () => {
     expect(inexactNumber(number)).toBeUndefined();
   });
 
-  it("accepts every finite number that JavaScript serializes", () => {
-    assert(
+  it("accepts every finite number that JavaScript serializes", async () => {
+    await assert(
       property(double({ noNaN: true, noDefaultInfinity: true }), (number) => {
         expect(inexactNumber(JSON.stringify({ number }))).toBeUndefined();
         // Other languages print fractions with 17 digits.

@@ -123,7 +123,8 @@ it("settle() waits for the pending work of nodes that are down or starting", asy
 it("a worker runs the default effect handlers of its state machine", async () => {
   await using cluster = await testCluster({ machines: [job] });
   expect(() => cluster.client.work(job, { run: 1 as never })).toThrow('the handler for "run" must be a function');
-  cluster.client.work(job, { run: undefined as never });
+  const missing = undefined as never;
+  cluster.client.work(job, { run: missing });
   await cluster.client.machine(job, "a").execute("start");
   await cluster.settle();
   expect((await cluster.client.machine(job, "a").get()).state).toBe("done in attempt 0");

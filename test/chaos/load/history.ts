@@ -100,7 +100,7 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
   check(key: string): Finding | undefined {
     if (this.pendingCount(key) > 0) throw new Error(`${this.pendingCount(key)} operations on ${key} are pending`);
     const verdict = checkHistory(this.#model, this.history(key), { statesMax: STATES_MAX });
-    return verdict.kind === "linearizable" ? undefined : { key, verdict: verdict as Finding["verdict"] };
+    return verdict.kind === "linearizable" ? undefined : { key, verdict };
   }
 
   history(key: string): readonly Operation<Input, Output>[] {

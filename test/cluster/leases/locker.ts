@@ -67,4 +67,4 @@ async function runLockClient(index: number): Promise<void> {
 }
 
 await Promise.all(Array.from({ length: Number(clients) }, (_, index) => runLockClient(index)));
-process.disconnect();
+process.disconnect?.();

@@ -194,7 +194,8 @@ export class Http2Connection implements Connection {
     }, keepaliveTimeoutMs).unref();
     this.session.ping(() => {
       clearTimeout(timeout);
-      if (this.calls > 0) this.timer ??= setTimeout(() => this.keepAlive(), keepaliveMs).unref();
+      if (this.calls > 0 && this.timer === undefined)
+        this.timer = setTimeout(() => this.keepAlive(), keepaliveMs).unref();
     });
   }
 }

@@ -129,7 +129,7 @@ export class QueueEntry {
     } finally {
       if (this.isInDoubt) {
         retire();
-        this.repeatedRelease ??= this.releaseUntilLeaseEnds();
+        if (this.repeatedRelease === undefined) this.repeatedRelease = this.releaseUntilLeaseEnds();
       }
       release();
     }

@@ -108,7 +108,7 @@ export function pairOf(cert: Pem, key: Pem): Pair {
     );
   }
   const chain = [texts[own], ...texts.filter((_, index) => index !== own)].join("\n");
-  const pkcs8 = secret.export({ type: "pkcs8", format: "pem" }).toString();
+  const pkcs8 = secret.export({ type: "pkcs8", format: "pem" });
   return requireUsablePair({ certificate, origin: cert.origin, chain, key: pkcs8 });
 }
 

@@ -14,7 +14,7 @@ it("a transaction that times out rejects, and its later operations need not be a
     void tx.put("k", "v");
     void tx.delete("k");
     void tx.machine("m", "1").execute("go");
-    setImmediate(finished.resolve);
+    setImmediate(() => finished.resolve());
   });
   expect(await rejectionOf(running)).toMatchObject({ reason: "DEADLINE", outcome: "not-applied" });
   resumed.resolve();

@@ -97,7 +97,8 @@ describe("concurrent backup snapshots (R25)", () => {
     const later = await takeSnapshotAt(cluster.node("a"));
     resume.resolve();
     expect((await overtaken).epoch).toBeGreaterThan(later.epoch);
-    await Promise.all([later.close(), (await overtaken).close()]);
+    const earlier = await overtaken;
+    await Promise.all([later.close(), earlier.close()]);
     await waitUntilAllClosed();
   });
 

@@ -151,6 +151,6 @@ function formatSubjectName(name: string): string {
 }
 
 function toPem(certificate: X509Certificate, { privateKey }: Keys): IssuedCertificate {
-  const key = KeyObject.from(privateKey).export({ type: "pkcs8", format: "pem" }).toString();
+  const key = KeyObject.from(privateKey).export({ type: "pkcs8", format: "pem" });
   return { cert: `${certificate.toString("pem")}\n`, key };
 }
