@@ -74,20 +74,17 @@ async function withTypeDoc<Result>(
 ): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-api-"));
   const [out, tsconfig] = [join(folder, "out"), join(folder, "tsconfig.json")];
-  // TypeDoc's older compiler knows the features of ES2026 only as `esnext`.
+  const base: { compilerOptions: object } = JSON.parse(readFileSync(join(root, "tsconfig.base.json"), "utf8"));
   const compilerOptions = {
+    ...base.compilerOptions,
+    // TypeDoc's older compiler knows ES2026 only as `esnext`, and rejects a configuration that extends one with it.
     target: "esnext",
     lib: ["esnext"],
     composite: false,
     types: ["node"],
     typeRoots: [join(root, "node_modules/@types")],
   };
-  const project = {
-    extends: join(root, "tsconfig.base.json"),
-    compilerOptions,
-    include: [],
-    files: [...modules.keys()],
-  };
+  const project = { compilerOptions, include: [], files: [...modules.keys()] };
   const options: TypeDocOptions = {
     name: "TypeScript API",
     plugin: [import.meta.resolve("typedoc-plugin-markdown")],

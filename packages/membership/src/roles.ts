@@ -55,7 +55,7 @@ function isVoter({ role }: Member): boolean {
 }
 
 /** Returns the members of a list that vote on the configuration register, which is all of them. */
-export function decidersIn(members: readonly Member[]): Deciders {
+function decidersIn(members: readonly Member[]): Deciders {
   return members as Deciders;
 }
 

@@ -19,7 +19,7 @@ export class DecodeError extends Error {
  * The limit on the elements of all repeated fields and maps in one request. A two-byte element decodes to a much larger
  * object, so a limit in bytes does not protect the heap. The widest valid request is an effect poll with 2,000.
  */
-export const requestElementsMax = 4_096;
+const requestElementsMax = 4_096;
 
 const fieldNumberMax = 2 ** 29 - 1;
 const nestingMax = 32;

@@ -200,7 +200,7 @@ export function failUsage(command: Command, problem: string): never {
 }
 
 /** Node.js decodes invalid UTF-8 in arguments as U+FFFD, which could merge two different keys (R28). */
-export function checkEncoding(argv: readonly string[]): void {
+function checkEncoding(argv: readonly string[]): void {
   const word = argv.find((one) => one.includes("\ufffd"));
   if (word === undefined) return;
   const next = "use a UTF-8 locale; to store a binary value, pipe it to `quorate put KEY -`";

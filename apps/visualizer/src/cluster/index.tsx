@@ -1,3 +1,3 @@
-export { ClusterPage, type ClusterPageProps, type Sharing } from "./ClusterPage.tsx";
+export { ClusterPage, type Sharing } from "./ClusterPage.tsx";
 export { TracePage } from "./trace/TracePage.tsx";
 export { ClusterLesson } from "./lesson/ClusterLesson.tsx";

@@ -45,7 +45,7 @@ const quietTurns = 36;
  * The default {@link Settle}. It waits for a fixed number of microtask turns without simulated I/O or timer calls.
  * Promise chains that make no such call must be shorter than that.
  */
-export const settlePromises: Settle = (activityCount) =>
+const settlePromises: Settle = (activityCount) =>
   new Promise((resolve) => {
     let seen = activityCount();
     let quiet = 0;

@@ -152,7 +152,7 @@ export function terminateTls(
 }
 
 /** Whether the caller connected with the peer server name. */
-export function isPeer(socket: TLSSocket): boolean {
+function isPeer(socket: TLSSocket): boolean {
   return socket.servername === peerServerName;
 }
 

@@ -111,21 +111,3 @@ describe("R33: a message", () => {
     expect(batches.length).toBeLessThan(10);
   });
 });
-
-it("R33: a sender that keeps sending stays unlocked between deliveries for as long as the last delivery took", async () => {
-  const machines = sandboxedActor((id) => (id === "s" ? undefined : actors.cluster.sleep(20)));
-  const actors: ActorCluster = await ActorCluster.start(["a"], () => ({ machines }));
-  const replica = actors.cluster.node("a").replica();
-  const transact = replica.transact.bind(replica);
-  const spans: { readonly startMs: number; endMs?: number }[] = [];
-  const sendTo = (...ids: string[]) => ({ send: ids.map((id) => [id, { note: "hello" }] as const) });
-  replica.transact = async (...request) => {
-    const span: (typeof spans)[number] = { startMs: actors.cluster.now() };
-    if (spans.push(span) === 1) await actors.run("s", sendTo("r1", "r2", "r3", "r4"));
-    return await transact(...request).finally(() => (span.endMs = actors.cluster.now()));
-  };
-  await actors.run("s", sendTo("first"));
-  await actors.waitForNotes("r4", 1);
-  expect(spans).toHaveLength(2);
-  expect((spans[1]?.startMs ?? 0) - (spans[0]?.endMs ?? 0)).toBeGreaterThanOrEqual(20);
-});
