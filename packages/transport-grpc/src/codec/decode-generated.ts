@@ -6,7 +6,7 @@ import type {
   ResponseBody,
   Ballot,
   Configuration,
-  ConfigurationLink,
+  ConfigurationEntry,
   Member,
   ProbeResponse,
   Progress,
@@ -181,7 +181,7 @@ function decodeRejection({ why, links, epoch, detail }: wire.RefusedReceived, pr
   throw new Error(`unknown rejection reason ${why} in a peer message`);
 }
 
-function decodeEntry(link: wire.ConfigurationLinkReceived, processes: Processes): ConfigurationLink {
+function decodeEntry(link: wire.ConfigurationLinkReceived, processes: Processes): ConfigurationEntry {
   const configuration = assertValidConfiguration(
     decodeConfiguration(requireField(link.configuration, "configuration")),
   );

@@ -4,7 +4,7 @@ import type {
   ResponseBody,
   Ballot,
   Configuration,
-  ConfigurationLink,
+  ConfigurationEntry,
   Frame,
   Member,
   Message,
@@ -214,7 +214,7 @@ function encodeRejection(rejection: Rejection, processes: ProcessTable): wire.Re
   return { why: reasons[rejection.why], detail: rejection.detail };
 }
 
-function encodeEntry({ configuration, ballot }: ConfigurationLink, processes: ProcessTable): wire.ConfigurationLink {
+function encodeEntry({ configuration, ballot }: ConfigurationEntry, processes: ProcessTable): wire.ConfigurationLink {
   return { configuration: encodeConfiguration(configuration), ballot: encodeBallot(ballot, processes) };
 }
 
