@@ -1,6 +1,6 @@
 /**
- * The callbacks registered for each signal. Many operations can share a signal, and Node.js 20 warns of a leak above
- * ten listeners, so each signal gets a single listener.
+ * The callbacks registered for each signal. Many operations can share a signal, and `addEventListener` takes time
+ * in proportion to the number of listeners, so each signal gets a single listener.
  */
 const callbacksBySignal = new WeakMap<AbortSignal, Set<() => void>>();
 

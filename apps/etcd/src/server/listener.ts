@@ -34,7 +34,10 @@ export function respond(
   exchange.output.end(body);
 }
 
-/** Node.js 22 does not close a queued response with its connection, so its call would count against the limit forever. */
+/**
+ * After a CONNECT request, Node.js does not close a queued response with its connection, so its call would count against
+ * the limit forever.
+ */
 function closeWithConnection(queued: http.ServerResponse, socket: net.Socket): void {
   onceResponseClosed(socket, queued, () => {
     if (queued.socket === null && !queued.closed) queued.destroy().emit("close");

@@ -242,19 +242,20 @@ describe("gRPC", () => {
     await eventually(() => expect(signal.aborted).toBe(true));
   });
 
-  it("ends pipelined calls when their connection closes, although Node.js 22 does not report it", async () => {
-    const { url, put } = await start();
-    // Node.js 22 never closes a response that has no socket yet.
-    const destroy = vi.spyOn(http.ServerResponse.prototype, "destroy").mockReturnThis();
-    onTestFinished(() => destroy.mockRestore());
-    put.mockReturnValue(new Promise(() => {}));
-    const socket = connect(Number(new URL(url).port), "127.0.0.1");
-    socket.write("POST /v3/kv/put HTTP/1.1\r\nhost: localhost\r\ncontent-length: 2\r\n\r\n{}".repeat(3));
-    await eventually(() => expect(put).toHaveBeenCalledTimes(3));
-    socket.resetAndDestroy();
-    const areAborted = () => put.mock.calls.map(([, context]) => context?.signal?.aborted);
-    await eventually(() => expect(areAborted()).toEqual([true, true, true]));
-  });
+  it.each(["a reset", "a CONNECT request"])(
+    "ends pipelined calls when their connection closes after %s",
+    async (cause) => {
+      const { url, put } = await start();
+      put.mockReturnValue(new Promise(() => {}));
+      const socket = connect(Number(new URL(url).port), "127.0.0.1");
+      socket.write("POST /v3/kv/put HTTP/1.1\r\nhost: localhost\r\ncontent-length: 2\r\n\r\n{}".repeat(3));
+      await eventually(() => expect(put).toHaveBeenCalledTimes(3));
+      if (cause === "a reset") socket.resetAndDestroy();
+      else socket.resume().end("CONNECT localhost:1 HTTP/1.1\r\nhost: localhost\r\n\r\n");
+      const areAborted = () => put.mock.calls.map(([, context]) => context?.signal?.aborted);
+      await eventually(() => expect(areAborted()).toEqual([true, true, true]));
+    },
+  );
 
   it("admits a keepalive when other calls have reached the limit", async () => {
     const { call, open, post } = await start({ calls: 1, bufferedBytes: 900_000 });

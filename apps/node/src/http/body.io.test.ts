@@ -1,4 +1,4 @@
-import { type IncomingMessage, ServerResponse } from "node:http";
+import type { IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { ByteBudget } from "@quorate/services/store/base/byte-budget";
@@ -46,17 +46,13 @@ async function start() {
 }
 
 describe("the memory of a large REST body", () => {
-  it.each(["Node.js 22", "this Node.js"])("is returned once if pipelined puts are cut off on %s", async (version) => {
+  it.each(["a reset", "a CONNECT request"])("is returned once if pipelined puts are cut off by %s", async (cause) => {
     const { replica, socket, expectHeld } = await start();
-    if (version === "Node.js 22") {
-      // It never closes a response that has no socket yet.
-      const destroy = vi.spyOn(ServerResponse.prototype, "destroy").mockReturnThis();
-      onTestFinished(() => destroy.mockRestore());
-    }
     vi.spyOn(replica, "change").mockReturnValue(new Promise(() => {}));
     socket.write(put("a") + put("b") + put("c"));
     await expectHeld(3 * bytes);
-    socket.resetAndDestroy();
+    if (cause === "a reset") socket.resetAndDestroy();
+    else socket.end("CONNECT localhost:1 HTTP/1.1\r\nhost: localhost\r\n\r\n");
     await expectHeld(0);
   });
 

@@ -5,12 +5,12 @@ import type { Socket } from "node:net";
 const callbacksBySocket = new WeakMap<Socket, Set<() => void>>();
 
 /**
- * Calls the listener once, when the response or its socket closes, or immediately if one is closed already. On Node.js
- * 22, a pipelined response that has not started emits no event when its connection closes.
+ * Calls the listener once, when the response or its socket closes, or immediately if one is closed already. A pipelined
+ * response that has not started emits no event if its connection closes after a CONNECT request.
  */
 export function onceResponseClosed(socket: Socket, response: ServerResponse, listener: () => void): void {
   if (response.destroyed || socket.destroyed) return listener();
-  const callbacks = callbacksOf(socket);
+  const callbacks = callbacksBySocket.getOrInsertComputed(socket, createCallbacks);
   const close = (): void => {
     if (callbacks.delete(close)) listener();
   };
@@ -18,11 +18,8 @@ export function onceResponseClosed(socket: Socket, response: ServerResponse, lis
   response.once("close", close);
 }
 
-function callbacksOf(socket: Socket): Set<() => void> {
-  const known = callbacksBySocket.get(socket);
-  if (known !== undefined) return known;
+function createCallbacks(socket: Socket): Set<() => void> {
   const callbacks = new Set<() => void>();
-  callbacksBySocket.set(socket, callbacks);
   socket.once("close", () => {
     for (const close of callbacks) close();
   });

@@ -27,7 +27,10 @@ export function installModuleHooks(modules: ModuleRecord): void {
   Reflect.set(Module, "_resolveFilename", createFilenameResolver(modules));
 }
 
-/** In Node.js 22, `require` in an imported CommonJS module finds its file without the hooks, and then imports that URL. */
+/**
+ * If a loader of `module.register` supplies the source of a CommonJS module, its `require` finds a file without the hooks,
+ * and then imports that URL.
+ */
 function createFilenameResolver(modules: ModuleRecord): ResolveFilename {
   return (specifier, parent, ...rest) => {
     if (areHooksBypassed() || !parent?.filename || isBuiltin(specifier))
@@ -107,7 +110,7 @@ function createLoadHook(modules: ModuleRecord): LoadHookSync {
       const format = formats[url] ?? (url.endsWith(".js") ? "javascript" : context.format);
       return { format, source: format === "wasm" ? source : source.toString(), shortCircuit: true };
     }
-    // This module was added for a lazy `require`, which Node.js 22 turns into an import.
+    // This module was added for a lazy `require`, which a loader of `module.register` can turn into an import.
     if (isInImage && !isUnchanged(url, source)) {
       return { format: url.endsWith(".json") ? "json" : "commonjs", source, shortCircuit: true };
     }
