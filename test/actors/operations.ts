@@ -1,6 +1,5 @@
 import type { BackupEntry, Client, Failure } from "@quorate/client";
 import { type Placement, article, fates, initialStock, order } from "./machines.ts";
-import { collect } from "../support/collect.ts";
 
 /** Generates a random order for one of `articles` articles. `below(n)` returns a random integer in [0, n). */
 export function randomOrder(below: (limit: number) => number, articles: number): Placement {
@@ -12,7 +11,7 @@ export function randomOrder(below: (limit: number) => number, articles: number):
 
 /** Reads all registers in one consistent snapshot. */
 export async function readSnapshot(client: Client): Promise<readonly BackupEntry[]> {
-  return (await collect((await client.backup()).entries)).flat();
+  return (await Array.fromAsync((await client.backup()).entries)).flat();
 }
 
 /** The callbacks through which {@link retryFailures} reports what it does. */
@@ -30,7 +29,7 @@ export interface Operator {
 /** Removes the cause of every listed failure and retries it, as an operator would. */
 export async function retryFailures(client: Client, operator: Operator): Promise<void> {
   const { onAttempt, onRetry, onUnexpected, onReview } = operator;
-  const failures = await collect(client.failures.list());
+  const failures = await Array.fromAsync(client.failures.list());
   const retry = async (failure: Failure): Promise<void> => {
     const { kind, id, name, to, failureId } = failure;
     const isReview = failure.transition === "review" && to !== undefined;

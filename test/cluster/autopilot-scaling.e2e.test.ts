@@ -10,7 +10,6 @@ import type { OpenOptions } from "@quorate/node";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
 import { createSeededRandom } from "../chaos/random.ts";
 import { addAdministrator } from "./support/cluster-fixture.ts";
-import { collect } from "../support/collect.ts";
 
 // `packages/services/src/cluster/autopilot/scaling.test.ts` scales further, and in several steps, in virtual time.
 
@@ -123,7 +122,7 @@ it(`autopilot keeps three voters while an embedded service scales from 3 to 6 pr
   expect(history.filter(({ action }) => action.cause !== "leaving" || !action.add)).toEqual([]);
   expect(service.failures).toEqual([]);
   const acknowledged = [...service.written];
-  const stored = new Set(await collect(admin.listKeys({ prefix: "written/" })));
+  const stored = new Set(await Array.fromAsync(admin.listKeys({ prefix: "written/" })));
   expect(acknowledged.filter((key) => !stored.has(key))).toEqual([]);
   // No standby is left, so these voters remove themselves. The last one cannot, and its `close` rejects.
   const exits = await Promise.all(remaining.map((name) => service.running.get(name)!.stop()));

@@ -8,7 +8,6 @@ import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, beforeAll, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { SecureCluster } from "./witness/secure-cluster.ts";
 import { startWorkload } from "./witness/workload.ts";
-import { collect } from "../support/collect.ts";
 
 const keys = Number(process.env["AUTOPILOT_KEYS"] ?? 1_000);
 const zones = { n1: "a", n2: "b", n3: "c", s1: "a", s2: "b", s3: "c" };
@@ -129,6 +128,6 @@ it("autopilot replaces all three original voters under load, without losing a wr
   );
   await workload.waitUntilApplied(["put", "get", "add", "transfer"]);
   expect(await workload.check()).toEqual([]);
-  expect(await collect(client.listKeys({ prefix: "written/" }))).toEqual(acknowledged.toSorted());
-  expect(await collect(client.listKeys({ prefix: "filled/" }))).toHaveLength(keys);
+  expect(await Array.fromAsync(client.listKeys({ prefix: "written/" }))).toEqual(acknowledged.toSorted());
+  expect(await Array.fromAsync(client.listKeys({ prefix: "filled/" }))).toHaveLength(keys);
 });

@@ -8,7 +8,6 @@ import { eventually, hangMs } from "@quorate/harness/wait";
 import type { EmbeddedNode } from "@quorate/node";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { runCli } from "../../apps/node/src/cli/fake-cluster.test-support.ts";
-import { collect } from "../support/collect.ts";
 import { useNodes } from "./nodes.ts";
 
 // The limits of docs/reference/limits.md in combination, each at its maximum, at the lowest, the default and the highest
@@ -160,14 +159,16 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     await client.put(padToMaxKeyLength("lease/last"), cluster.value(), { lease, ...newIdempotencyKey() });
     await expect(client.put("lease/more", "v", { lease })).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
     expect((await standbyClient.leases.status(lease)).keys).toHaveLength(1_000);
-    expect(await collect(standbyClient.listKeys({ prefix: "lease/", snapshot: true }), () => 0)).toHaveLength(1_000);
+    expect(await Array.fromAsync(standbyClient.listKeys({ prefix: "lease/", snapshot: true }), () => 0)).toHaveLength(
+      1_000,
+    );
     const name = "n".repeat(512);
     const request = { method: "POST", headers: { "content-type": "application/json" } };
     const body = JSON.stringify({ lease, value: "v".repeat(4_096) });
     expect((await fetch(`${cluster.nodes[0].httpUrl}/v1/locks/${name}/acquire`, { ...request, body })).ok).toBe(true);
     const seen = await observeKeyCounts(cluster, "lease/");
     const next = other.lock(name, { ttlMs }).then(async (lock) => {
-      const left = await collect(other.listKeys({ prefix: "lease/" }), (key) => key);
+      const left = await Array.fromAsync(other.listKeys({ prefix: "lease/" }));
       await lock.release();
       return left;
     });
@@ -183,7 +184,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     for (let index = 0; index < count; index++)
       await client.put(`heavy/${index}`, value(), { lease, ...newIdempotencyKey() });
     await other.leases.revoke(lease);
-    expect(await collect(client.listKeys({ prefix: "heavy/" }), (key) => key)).toEqual([]);
+    expect(await Array.fromAsync(client.listKeys({ prefix: "heavy/" }))).toEqual([]);
   },
 
   async "concurrent large transactions on one key all commit, and no watch shows a partial one"(cluster) {
@@ -244,7 +245,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
       ...newIdempotencyKey(),
     });
     const contentsOf = (client: Client) =>
-      collect(client.list({ prefix: "kept/", limit: 10_000 }), ({ key, value: { length } }) => [key, length]);
+      Array.fromAsync(client.list({ prefix: "kept/", limit: 10_000 }), ({ key, value: { length } }) => [key, length]);
     const contents = await contentsOf(clients[2]);
     const [exported, backup] = [join(folder, "kept.jsonl"), join(folder, "full.backup")];
     await cli(nodes[2].url, "export", "--prefix", "kept/", exported);
@@ -261,7 +262,7 @@ const combinations: Readonly<Record<string, (cluster: Cluster) => Promise<void>>
     expect(await contentsOf(restored)).toEqual(contents);
     expect((await restored.leases.status(lease)).keys).toHaveLength(1_000);
     await restored.leases.revoke(lease);
-    expect(await collect(restored.listKeys({ prefix: "restored/" }), (key) => key)).toEqual([]);
+    expect(await Array.fromAsync(restored.listKeys({ prefix: "restored/" }))).toEqual([]);
   },
 };
 

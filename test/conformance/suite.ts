@@ -13,7 +13,6 @@ import { grpcAliasDriver, grpcDriver } from "./drivers/grpc.ts";
 import { restDriver } from "./drivers/rest.ts";
 import { Model, type User, counter, leaseTtlMs } from "./model.ts";
 import type { Call, Driver, Request, Result } from "./request.ts";
-import { collect } from "../support/collect.ts";
 
 export const drivers: readonly Driver[] = [
   clientDriver,
@@ -191,10 +190,10 @@ async function normalizeRevision(observer: Observer, request: Request, { revisio
 
 async function readState(observer: Observer, prefix: string, lease: string | undefined): Promise<Result> {
   const [keys, instances, leased] = await Promise.all([
-    collect(observer.list({ prefix, withTtl: true }), ({ key, value, version, ttlMs }) => {
+    Array.fromAsync(observer.list({ prefix, withTtl: true }), ({ key, value, version, ttlMs }) => {
       return { key, value: Buffer.from(value).toString(), version, expires: ttlMs !== undefined };
     }),
-    collect(observer.list(counter.name, { prefix }), ({ id, state, version }) => ({ id, state, version })),
+    Array.fromAsync(observer.list(counter.name, { prefix }), ({ id, state, version }) => ({ id, state, version })),
     lease === undefined ? [] : observer.leases.status(lease).then((status) => status.keys.toSorted(), nullIfRevoked),
   ]);
   return { keys, instances, leased };

@@ -143,8 +143,7 @@ export class Nodes {
 
   #paymentMachinesOf(name: string): readonly AnyMachine[] {
     if (this.#plan.deployment === undefined) return [];
-    const version = this.#versions.get(name) ?? this.#newNodeVersion;
-    this.#versions.set(name, version);
+    const version = this.#versions.getOrInsert(name, this.#newNodeVersion);
     return paymentMachines(this.#plan, version).all;
   }
 

@@ -16,7 +16,7 @@ export function findFolderCycles(sources: ReadonlyMap<string, string>): readonly
     for (const [, specifier = ""] of text.matchAll(relativeImport)) {
       const target = posix.join(posix.dirname(file), specifier);
       const [from, to] = divergingEntries(file, target);
-      graph.set(from, (graph.get(from) ?? new Map<string, string>()).set(to, `${file} imports ${target}`));
+      graph.getOrInsert(from, new Map()).set(to, `${file} imports ${target}`);
     }
   }
   return findCycles(graph).map((imports) => `folder cycle:\n  ${imports.join("\n  ")}`);

@@ -61,7 +61,7 @@ export function readArguments(argv: readonly string[]): Arguments | "help" {
 
 /** Whether the whole name matches the pattern; `*` is a wildcard. */
 export function matchesPattern(pattern: string, name: string): boolean {
-  const parts = pattern.split("*").map((part) => part.replaceAll(/[.+?^${}()|[\]\\]/g, "\\$&"));
+  const parts = pattern.split("*").map((part) => RegExp.escape(part));
   return new RegExp(`^${parts.join(".*")}$`).test(name);
 }
 

@@ -6,24 +6,18 @@ import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.t
 
 beforeEach(useEventLoopClock);
 
-async function collect<Listed>(list: AsyncIterable<Listed>): Promise<readonly Listed[]> {
-  const listed: Listed[] = [];
-  for await (const one of list) listed.push(one);
-  return listed;
-}
-
 describe("listing keys", () => {
   it("fetches pages lazily, and stops at the limit or when iteration ends", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     const names = Array.from({ length: 8 }, (_, index) => `k${index}`);
     for (const name of [...names, "other"]) await client.put(name, name);
-    const found = await collect(client.list({ prefix: "k" }));
+    const found = await Array.fromAsync(client.list({ prefix: "k" }));
     expect(found.map(({ key, value }) => [key, new TextDecoder().decode(value)])).toEqual(
       names.map((name) => [name, name]),
     );
     expect(node.callCount("List")).toBe(3);
-    expect(await collect(client.listKeys({ after: "k5", limit: 2 }))).toEqual(["k6", "k7"]);
+    expect(await Array.fromAsync(client.listKeys({ after: "k5", limit: 2 }))).toEqual(["k6", "k7"]);
     expect(node.callCount("List")).toBe(4);
     for await (const key of client.listKeys()) if (key === "k1") break;
     expect(node.callCount("List")).toBe(5);
@@ -36,7 +30,7 @@ describe("listing keys", () => {
     for (const [index, number] of numbers.entries()) {
       await client.put(`k${index}`, new Uint8Array(Float64Array.of(number).buffer));
     }
-    const values = (await collect(client.list())).map(({ value }) => value);
+    const values = (await Array.fromAsync(client.list())).map(({ value }) => value);
     expect(values.map(({ buffer }) => [...new Float64Array(buffer)])).toEqual(numbers.map((number) => [number]));
     structuredClone(values[0], { transfer: [values[0]?.buffer as ArrayBuffer] });
     expect(values.map(({ length }) => length)).toEqual([0, 8, 8]);
@@ -55,7 +49,7 @@ describe("listing keys", () => {
       isChanged = false;
       throw new NodeRejection(status.ABORTED, "RANGE_CHANGED", "not-applied");
     };
-    expect(await collect(client.listKeys({ snapshot: true }))).toEqual(["k", "kk"]);
+    expect(await Array.fromAsync(client.listKeys({ snapshot: true }))).toEqual(["k", "kk"]);
     const once = [" ", "k m", "kk mk"];
     expect(pages).toEqual([...once, ...once]);
     node.on["List"] = () => {

@@ -25,9 +25,7 @@ export function splitHistory<Input, Output>(
     if (problem !== undefined)
       throw new TypeError(`operation ${index} of the history, ${formatOperationLabel(operation)}: ${problem}`);
     if (operation.outcome === "not-applied") continue;
-    const object = objects.get(operation.key);
-    if (object === undefined) objects.set(operation.key, [operation]);
-    else object.push(operation);
+    objects.getOrInsert(operation.key, []).push(operation);
   }
   return [...objects].map(([key, of]) => ({ key, operations: of }));
 }

@@ -24,10 +24,8 @@ export interface Layout<Input, Output> {
 export function layOutTimeline<Input, Output>(operations: readonly Operation<Input, Output>[]): Layout<Input, Output> {
   const columns = [...new Set(operations.flatMap(timesOf))].toSorted((a, b) => a - b);
   const columnOf = new Map(columns.map((time, column) => [time, column]));
-  const clients = new Map<string, Operation<Input, Output>[]>();
-  for (const operation of operations.toSorted((a, b) => a.call - b.call)) {
-    clients.set(operation.client, [...(clients.get(operation.client) ?? []), operation]);
-  }
+  const byCall = operations.toSorted((a, b) => a.call - b.call);
+  const clients = Map.groupBy(byCall, ({ client }) => client);
   const bars: Bar<Input, Output>[] = [];
   const rowNames: (string | undefined)[] = [];
   for (const [client, own] of clients) {

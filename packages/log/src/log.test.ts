@@ -11,13 +11,7 @@ type Note = string;
 const createEvents = (count: number, from = 0): Note[] =>
   Array.from({ length: count }, (_, index) => `note ${from + index}`);
 
-async function collect<Event>(entries: AsyncIterable<LogEntry<Event>>): Promise<LogEntry<Event>[]> {
-  const found: LogEntry<Event>[] = [];
-  for await (const entry of entries) found.push(entry);
-  return found;
-}
-
-const readAll = <Event>(log: Log<Event>, options?: ReadOptions) => collect(log.read(options));
+const readAll = <Event>(log: Log<Event>, options?: ReadOptions) => Array.fromAsync(log.read(options));
 
 /** The expected entries if each event was appended in a batch of its own. */
 const singleEventEntries = (events: readonly Note[], from = 0): LogEntry<Note>[] =>
@@ -234,7 +228,7 @@ describe("a trimmed log", () => {
     await log.trim(11_000);
     const error = { reason: "LOG_TRIMMED", outcome: "not-applied", metadata: { begin: "11000" } };
     await expect(readAll(log, { from: 10_999 })).rejects.toMatchObject(error);
-    await expect(collect(reading)).rejects.toMatchObject(error);
+    await expect(Array.fromAsync(reading)).rejects.toMatchObject(error);
     await log.append(["next"]);
     expect((await next).value).toEqual({ position: 12_000, event: "next" });
   });

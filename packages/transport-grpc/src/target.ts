@@ -10,9 +10,9 @@ export interface Place {
 
 /** Parses a peer URL of the form `http://host:port` or `https://host:port`. Throws if it is invalid. */
 export function placeOf(address: string): Place {
-  const url = URL.canParse(address) ? new URL(address) : undefined;
+  const url = URL.parse(address);
   const secure = url?.protocol === "https:";
-  if (url !== undefined && (secure || url.protocol === "http:") && url.host !== "" && url.pathname === "/") {
+  if (url !== null && (secure || url.protocol === "http:") && url.host !== "" && url.pathname === "/") {
     const port = Number(url.port || (secure ? 443 : 80));
     return { host: url.hostname.replace(/^\[(.*)\]$/, "$1"), port, secure };
   }

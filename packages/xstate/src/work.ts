@@ -91,11 +91,7 @@ export function resolveEffectOptions(
     return () => options;
   }
   const known = new Map<string, XStateEffectOptions>();
-  return (type) => {
-    const options = known.get(type) ?? validateEffectOptions(given(type));
-    known.set(type, options);
-    return options;
-  };
+  return (type) => known.getOrInsertComputed(type, () => validateEffectOptions(given(type)));
 }
 
 function validateEffectOptions(options: XStateEffectOptions = {}): XStateEffectOptions {

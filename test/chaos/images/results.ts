@@ -3,8 +3,7 @@ export class Results {
   readonly #counts = new Map<string, Map<string, number>>();
 
   record(what: string, result: string): void {
-    const counts = this.#counts.get(what) ?? new Map<string, number>();
-    this.#counts.set(what, counts);
+    const counts = this.#counts.getOrInsertComputed(what, () => new Map<string, number>());
     counts.set(result, (counts.get(result) ?? 0) + 1);
   }
 

@@ -21,8 +21,7 @@ export class Revisions {
   readonly problems: string[] = [];
 
   record(key: string, value: string, revision: string): void {
-    const known = this.#ofKey.get(key) ?? new Map<string, string>();
-    this.#ofKey.set(key, known);
+    const known = this.#ofKey.getOrInsertComputed(key, () => new Map<string, string>());
     for (const [name, other] of [
       [value, revision],
       [revision, value],
@@ -139,8 +138,7 @@ export class CounterClient {
   }
 
   async increment(client: Client, key: string): Promise<OperationResult<number>> {
-    const sent = this.#sent.get(key) ?? { applied: [], unknown: [], next: 1 };
-    this.#sent.set(key, sent);
+    const sent = this.#sent.getOrInsertComputed(key, () => ({ applied: [], unknown: [], next: 1 }));
     const sequence = sent.next++;
     const returned = this.#histories.recordCall(this.#name, key, { kind: "add", amount: 1 });
     const end = await classifyResult(async () => {

@@ -6,7 +6,6 @@ import { withClient } from "../../cluster/support/cluster-fixture.ts";
 import { sleepUnlessStopped } from "../faults/processes.ts";
 import { bankPrefix, checkBankTotal } from "./bank.ts";
 import { type ClientOptions, ClientLoops, countOutcome } from "./clients.ts";
-import { collect } from "../../support/collect.ts";
 
 /** The `--machines` file that the alarms need. */
 export const reminderFile: string = fileURLToPath(new URL("../../cluster/leases/reminder.ts", import.meta.url));
@@ -47,7 +46,7 @@ export class ServiceLoad extends ClientLoops {
   async audit(): Promise<void> {
     await withClient({ ...this.options.credentials, endpoints: this.options.endpoints() }, async (client) => {
       await eventually("the expiry of all TTLs", async () => {
-        const keys = await collect(client.listKeys({ prefix: "ttl/" }));
+        const keys = await Array.fromAsync(client.listKeys({ prefix: "ttl/" }));
         if (keys.length > 0) throw new Error(`${keys.join()} remain`);
         return true;
       });
@@ -97,7 +96,7 @@ export class ServiceLoad extends ClientLoops {
   }
 
   async #checkSnapshot(client: Client): Promise<void> {
-    const values = await collect(client.list({ prefix: bankPrefix, snapshot: true }), ({ value }) => value);
+    const values = await Array.fromAsync(client.list({ prefix: bankPrefix, snapshot: true }), ({ value }) => value);
     this.#checkBank("a snapshot", values);
   }
 

@@ -7,7 +7,6 @@ import { mapConcurrently } from "@quorate/primitives";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
 import { SecureCluster, withinMs } from "./secure-cluster.ts";
 import { startWorkload } from "./workload.ts";
-import { collect } from "../../support/collect.ts";
 
 const faults = Number(process.env["WITNESS_FAULTS"] ?? 6);
 const keys = Number(process.env["WITNESS_KEYS"] ?? 1_000);
@@ -72,7 +71,7 @@ class Probe {
       if (this.writes === 0) continue;
       const key = `${this.#key}/${this.writes}`;
       const get = async () => (await client.get(key)) !== undefined;
-      const list = async () => (await collect(client.listKeys({ prefix: key }))).includes(key);
+      const list = async () => (await Array.fromAsync(client.listKeys({ prefix: key }))).includes(key);
       if ((await ignoreClientError(turn % 2 === 0 ? get() : list())) === false)
         this.staleReads.push(`${name} lacked ${key}`);
     }

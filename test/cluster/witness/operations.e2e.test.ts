@@ -6,7 +6,6 @@ import { mapConcurrently } from "@quorate/primitives";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { SecureCluster, withinMs } from "./secure-cluster.ts";
 import { startWorkload } from "./workload.ts";
-import { collect } from "../../support/collect.ts";
 
 const keys = Number(process.env["WITNESS_KEYS"] ?? 1_000);
 const voters = { n1: "voter", n2: "voter" };
@@ -86,7 +85,7 @@ describe("a cluster with a witness, TLS and authentication", { timeout: 10 * wit
     const services = ["put", "add", "transfer", "lock", "ttl", "alarm", "watch", "snapshot", "backup"];
     await workload.waitUntilApplied(services);
     expect(await workload.check()).toEqual([]);
-    expect(await collect(fixture.client(["w1"]).listKeys({ prefix: "key/" }))).toHaveLength(keys);
+    expect(await Array.fromAsync(fixture.client(["w1"]).listKeys({ prefix: "key/" }))).toHaveLength(keys);
   });
 
   it("fails over before a voter shuts down, and serves all requests with one voter", async () => {

@@ -1,7 +1,6 @@
 import { type Client, QuorateError, connect } from "@quorate/client";
 import { hangMs } from "@quorate/harness/wait";
 import { type Call, type Calls, type Driver, type Result, selectCall, normalizeStepResult } from "../request.ts";
-import { collect } from "../../support/collect.ts";
 
 type Api = Omit<Client, "close" | "status" | "health">;
 
@@ -35,7 +34,7 @@ const calls: Calls<Api> = {
     }),
   list: (options) =>
     call(async (client) => ({
-      entries: await collect(client.list(options), ({ key, value, version }) => ({
+      entries: await Array.fromAsync(client.list(options), ({ key, value, version }) => ({
         key,
         value: toText(value),
         version,
@@ -45,7 +44,7 @@ const calls: Calls<Api> = {
     call(async (client) => ({ revision: "", ...((await client.machine(machine, id).get()) as object) })),
   listStates: ({ machine, prefix }) =>
     call(async (client) => ({
-      states: await collect(client.list(machine, { prefix }), ({ id, state }) => ({ id, state })),
+      states: await Array.fromAsync(client.list(machine, { prefix }), ({ id, state }) => ({ id, state })),
     })),
   alarms: ({ machine, id }) => call(async (client) => ({ alarms: await client.alarms(machine, id) })),
   grantLease: ({ ttlMs }) => call(async (client) => ({ ttlMs: (await client.leases.grant(ttlMs)).ttlMs })),
@@ -57,7 +56,7 @@ const calls: Calls<Api> = {
       return { ttlMs, keys };
     }),
   listLeases: ({ lease }) =>
-    call(async (client) => ({ isListed: (await collect(client.leases.list())).includes(lease) })),
+    call(async (client) => ({ isListed: (await Array.fromAsync(client.leases.list())).includes(lease) })),
   lock: ({ name, value }) =>
     call(async (client) => {
       const lock = await client.lock(name, { value, ttlMs: 600_000 });

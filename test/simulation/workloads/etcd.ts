@@ -113,8 +113,7 @@ export class EtcdWorkload implements Workload {
     const { ringSize, chunkBytes, segmentBytes } = this.#fleet.sizes;
     const first = this.#fleet.gateways.at(0)!;
     await this.#load.compact(0);
-    const keys: string[] = [];
-    for await (const key of client.listKeys({ prefix })) keys.push(key);
+    const keys = await Array.fromAsync(client.listKeys({ prefix }));
     const limit = 3 * ringSize + (2 * (first.gateway!.metrics.sizeBytes + segmentBytes)) / chunkBytes;
     return keys.length <= limit ? undefined : `the log has more than ${Math.floor(limit)} registers: ${keys.join(" ")}`;
   }

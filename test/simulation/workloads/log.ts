@@ -113,8 +113,6 @@ export class LogWorkload {
   }
 
   #logOf({ client }: ClientProcess): Log<number> {
-    const log = this.#logs.get(client) ?? openLog<number>(client, "events");
-    this.#logs.set(client, log);
-    return log;
+    return this.#logs.getOrInsertComputed(client, () => openLog<number>(client, "events"));
   }
 }

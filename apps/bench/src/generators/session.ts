@@ -1,5 +1,5 @@
 import type { Client } from "@quorate/client";
-import { type Driver, type ListedEntry, TTL_SECONDS } from "./driver.ts";
+import { type Driver, TTL_SECONDS } from "./driver.ts";
 import { applyTransfer } from "./transfer.ts";
 
 /** Creates a driver that sends the load to quorate through `@quorate/client`. */
@@ -38,11 +38,7 @@ export function createSessionDriver(client: Client): Driver {
     async prepare(key, value) {
       await client.machine("tally", key).execute("fill", { bytes: value.length });
     },
-    async list(prefix, limit) {
-      const entries: ListedEntry[] = [];
-      for await (const entry of client.list({ prefix, limit })) entries.push(entry);
-      return entries;
-    },
+    list: (prefix, limit) => Array.fromAsync(client.list({ prefix, limit })),
     async transfer(accounts) {
       let runs = 0;
       await client.transaction(async (tx) => {

@@ -35,7 +35,7 @@ export async function startWatchers(
   const startWatch = async (range: string): Promise<void> => {
     const watcher: Watcher = { known: new Map(), missing: new Map() };
     all.push(watcher);
-    byRange.set(range, [...(byRange.get(range) ?? []), watcher]);
+    byRange.getOrInsert(range, []).push(watcher);
     if (driver.watch === undefined) throw new Error("this client does not support watches");
     await driver.watch(range.length === keyLength(keys) ? { key: range } : { prefix: range }, (key, value) => {
       const timestamp = readTimestamp(value);

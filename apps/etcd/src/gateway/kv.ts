@@ -84,7 +84,7 @@ function readLater<Response>(pacer: Pacer, read: () => Response, context: CallCo
     const signal = context?.signal;
     signal?.throwIfAborted();
     // The read must spend its budget before the pacer starts the next one, so it cannot follow an `await`.
-    const task = (): void => resolve(new Promise((done) => done(read())));
+    const task = (): void => resolve(Promise.try(read));
     pacer.defer(task);
     signal?.addEventListener("abort", () => {
       pacer.cancel(task);

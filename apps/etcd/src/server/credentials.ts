@@ -29,12 +29,9 @@ function firstValueOf(header: string): string {
 }
 
 function commonNameOf(socket: TLSSocket): string {
-  let name = commonNames.get(socket);
-  if (name === undefined) {
+  return commonNames.getOrInsertComputed(socket, () => {
     const subject = socket.authorized ? socket.getPeerCertificate()?.subject : undefined;
     // Of several names, Go uses the last.
-    name = [subject?.CN].flat().at(-1) ?? "";
-    commonNames.set(socket, name);
-  }
-  return name;
+    return [subject?.CN].flat().at(-1) ?? "";
+  });
 }

@@ -137,8 +137,7 @@ export class State implements Metadata {
   }
 
   #attach(key: string, lease: bigint): void {
-    const keys = this.attached.get(lease) ?? new Set<string>();
-    this.attached.set(lease, keys.add(key));
+    const keys = this.attached.getOrInsertComputed(lease, () => new Set()).add(key);
     this.auth.noteAdded(keys, key);
   }
 

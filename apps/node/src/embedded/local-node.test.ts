@@ -8,10 +8,7 @@ const operationsMax = 4_096;
 
 describe("an embedded node at its concurrency limit", () => {
   it("fails a queued operation with OVERLOADED at its timeout, and runs one with a longer timeout once a slot is free", async () => {
-    let unblock = (): void => undefined;
-    const unblocked = new Promise<void>((resolve) => {
-      unblock = resolve;
-    });
+    const { promise: unblocked, resolve: unblock } = Promise.withResolvers<void>();
     class BlockedReplica extends MemoryReplica {
       override async change<Output>(key: string, change: Change<Output>, deadline: number) {
         await unblocked;

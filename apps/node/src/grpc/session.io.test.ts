@@ -80,9 +80,8 @@ function putRequest(id: number, key = `k${id}`): SessionRequest {
 
 /** Blocks the replica's operations until `release` is called. */
 function blockOperations(replica: MemoryReplica): { started: number; release(): void } {
-  let release = (): void => {};
-  const gate = new Promise<void>((resolve) => (release = resolve));
-  const blocked = { started: 0, release: () => release() };
+  const { promise: gate, resolve: release } = Promise.withResolvers<void>();
+  const blocked = { started: 0, release };
   const change = replica.change.bind(replica);
   replica.change = async (...rest: Parameters<typeof change>) => {
     blocked.started++;

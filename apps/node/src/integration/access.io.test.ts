@@ -19,7 +19,7 @@ import type { Grant } from "@quorate/services/store/auth/rights";
 import { UserIndex } from "@quorate/services/store/auth/user-index";
 import { startAuthorizedWatch } from "@quorate/services/api/watch";
 import { realClock } from "@quorate/services/testing/platform.test-support";
-import { collect, connectClient } from "./client.test-support.ts";
+import { connectClient } from "./client.test-support.ts";
 
 const reminder = defineMachine({
   name: "reminder",
@@ -61,11 +61,13 @@ describe("access control", () => {
     const { ada, eve, root, http, enable } = await setUp();
     await enable();
     for (const key of ["a", "app", "app/1", "app/2", "apple", "b", "b/1", "c"]) await root.put(key, key);
-    expect(await collect(ada.listKeys())).toEqual(["app/1", "app/2", "b"]);
-    expect(await collect(ada.listKeys({ prefix: "app/" }))).toEqual(["app/1", "app/2"]);
-    expect(await collect(ada.listKeys({ reverse: true }))).toEqual(["b", "app/2", "app/1"]);
-    expect(await collect(eve.listKeys())).toEqual([]);
-    await expect(collect(eve.listKeys({ prefix: "app/" }))).rejects.toEqual(notAppliedError("PERMISSION_DENIED"));
+    expect(await Array.fromAsync(ada.listKeys())).toEqual(["app/1", "app/2", "b"]);
+    expect(await Array.fromAsync(ada.listKeys({ prefix: "app/" }))).toEqual(["app/1", "app/2"]);
+    expect(await Array.fromAsync(ada.listKeys({ reverse: true }))).toEqual(["b", "app/2", "app/1"]);
+    expect(await Array.fromAsync(eve.listKeys())).toEqual([]);
+    await expect(Array.fromAsync(eve.listKeys({ prefix: "app/" }))).rejects.toEqual(
+      notAppliedError("PERMISSION_DENIED"),
+    );
     const headers = { authorization: `Bearer ${tokenOf("ada")}` };
     const pages = [];
     for (let after: string | null = ""; after !== null; after = pages.at(-1).next) {

@@ -8,9 +8,3 @@ export function connectClient(url: string, options: Partial<ConnectOptions> = {}
   onTestFinished(() => client.close());
   return client;
 }
-
-export async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const found: Item[] = [];
-  for await (const item of items) found.push(item);
-  return found;
-}

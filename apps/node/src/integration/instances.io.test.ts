@@ -4,7 +4,7 @@ import { defineMachine, effectError, reject } from "@quorate/machine";
 import { describe, expect, expectTypeOf, it, onTestFinished } from "vitest";
 import { runCli } from "../cli/fake-cluster.test-support.ts";
 import { addAdministrator, createTestNodes } from "../embedded/cluster.test-support.ts";
-import { collect, connectClient } from "./client.test-support.ts";
+import { connectClient } from "./client.test-support.ts";
 
 const retry = { delayMs: 3_600_000, maxDelayMs: 3_600_000 };
 
@@ -64,7 +64,7 @@ describe.each(["voter", "standby"] as const)("through a %s", (via) => {
   it.each(["client", "node"] as const)("the %s finds, describes and repairs an instance", async (caller) => {
     const fixture = await setUp(via);
     const { instances } = fixture[caller];
-    const list = (options: ListInstancesOptions) => collect(instances.list(options));
+    const list = (options: ListInstancesOptions) => Array.fromAsync(instances.list(options));
     expect(await list({ condition: "retrying", machine: invoice })).toEqual([
       { machine: "invoice", id: "a b", effect: "charge", at: expect.any(Date), ...thrown },
     ]);
@@ -126,7 +126,7 @@ describe.each(["voter", "standby"] as const)("through a %s", (via) => {
     const { cli, client } = await setUp(via);
     for (const transition of ["payOut", "remind"] as const) await client.machine(invoice, "p").execute(transition);
     await client.instances.cancelEffect(invoice, "p", "payout");
-    await eventually(async () => expect(await collect(client.failures.list())).toHaveLength(2));
+    await eventually(async () => expect(await Array.fromAsync(client.failures.list())).toHaveLength(2));
     const { code, stdout, stderr } = await cli("failures", "retry", "--all");
     expect([code, stdout, (await client.pending(invoice, "p")).effects]).toEqual([0, "retried 1\n", []]);
     await cli(...(/`quorate (.*)`/.exec(stderr)?.[1] ?? "").replaceAll("'", "").split(" "));
@@ -202,8 +202,8 @@ it("the client lists instances across pages, and rejects invalid repairs before 
   const { client } = await setUp("voter");
   const { instances } = client;
   await Promise.all(Array.from({ length: 140 }, (_, id) => client.machine(invoice, `${id}`).execute("close")));
-  expect(await collect(instances.list({ condition: "finished" }))).toHaveLength(141);
-  expect(await collect(instances.list({ condition: "finished", limit: 130 }))).toHaveLength(130);
+  expect(await Array.fromAsync(instances.list({ condition: "finished" }))).toHaveLength(141);
+  expect(await Array.fromAsync(instances.list({ condition: "finished", limit: 130 }))).toHaveLength(130);
   const condition = { ifRevision: "r" };
   await expect(instances.replaceState("invoice", "a b", Number.NaN, condition)).rejects.toThrow(/^state must be JSON/);
   await expect(instances.replaceState("invoice", "a b", {}, undefined as never)).rejects.toThrow(/^ifRevision must/);

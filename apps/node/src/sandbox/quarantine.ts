@@ -63,8 +63,7 @@ export class Quarantine {
 
   recordKill(machine: string, transition: string, id: string): void {
     const name = `${machine}/${transition}`;
-    const instances = this.#killed.get(name) ?? new BoundedMap<string, number>(instancesMax);
-    this.#killed.set(name, instances);
+    const instances = this.#killed.getOrInsertComputed(name, () => new BoundedMap<string, number>(instancesMax));
     instances.set(digestOf(id), performance.now() + suspectedMs);
   }
 

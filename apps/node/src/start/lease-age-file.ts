@@ -37,12 +37,6 @@ export async function persistLeaseAges(directory: string, ages: LeaseAges, log: 
 
 /** Reads the file line by line, because with millions of TTLs it is larger than the longest possible string. */
 async function readLines(path: string): Promise<readonly string[]> {
-  const file = await open(path);
-  try {
-    const lines: string[] = [];
-    for await (const line of file.readLines()) lines.push(line);
-    return lines;
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path);
+  return await Array.fromAsync(file.readLines());
 }

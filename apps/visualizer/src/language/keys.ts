@@ -9,12 +9,7 @@ let constantCount = 0;
 /** Objects of constants are shared by all threads of a program, and code can distinguish them from equal copies. */
 function constantKey(object: object): string | undefined {
   if (Object.isExtensible(object)) return undefined;
-  let key = constants.get(object);
-  if (key === undefined) {
-    constantCount += 1;
-    constants.set(object, (key = `C${constantCount};`));
-  }
-  return key;
+  return constants.getOrInsertComputed(object, () => `C${++constantCount};`);
 }
 
 /**

@@ -18,9 +18,7 @@ export function parseMetrics(text: string): Metrics {
     if (!each.startsWith(metricPrefix)) continue;
     const [, name, labels = "", digits = ""] = line.exec(each.trimEnd()) ?? [];
     if (name === undefined) continue;
-    const samples = metrics.get(name) ?? [];
-    samples.push({ labels: parseLabels(labels), value: parseNumber(digits) });
-    metrics.set(name, samples);
+    metrics.getOrInsert(name, []).push({ labels: parseLabels(labels), value: parseNumber(digits) });
   }
   return metrics;
 }

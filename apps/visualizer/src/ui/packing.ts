@@ -13,9 +13,7 @@ export const unpackedMax = 1_000_000;
 export async function pack(text: string): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
-  let binary = "";
-  for (let at = 0; at < bytes.length; at += 8_192) binary += String.fromCharCode(...bytes.subarray(at, at + 8_192));
-  return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  return bytes.toBase64({ alphabet: "base64url", omitPadding: true });
 }
 
 /** Decodes packed text. Throws a PackingError if it is invalid or too large. */
@@ -23,8 +21,7 @@ export async function unpack(text: string): Promise<string> {
   if (text.length > packedMax) throw new PackingError(labels.link.tooLong(text.length));
   if (!/^[\w-]+$/.test(text)) throw new PackingError(text === "" ? labels.link.empty : labels.link.damaged);
   try {
-    const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
-    const bytes = Uint8Array.from(binary, (character) => character.charCodeAt(0));
+    const bytes = Uint8Array.fromBase64(text, { alphabet: "base64url" });
     return await inflate(new Blob([bytes]));
   } catch (cause) {
     if (cause instanceof PackingError) throw cause;

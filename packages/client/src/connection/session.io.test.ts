@@ -109,8 +109,7 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     const [first, second] = await startFakeNodes(2);
     const client = connectTo([first, second]);
     await client.put("k", "v");
-    let respond = (): void => {};
-    const gate = new Promise<void>((resolve) => (respond = resolve));
+    const { promise: gate, resolve: respond } = Promise.withResolvers<void>();
     first.on["Put"] = async () => {
       await gate;
       return { revision: "late", version: 2, created: false };
@@ -184,8 +183,7 @@ describe("a client session (one multiplexed gRPC stream)", () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     await client.put("k", "v");
-    let respond = (): void => {};
-    const gate = new Promise<void>((resolve) => (respond = resolve));
+    const { promise: gate, resolve: respond } = Promise.withResolvers<void>();
     node.on["Put"] = async () => {
       await gate;
       return { revision: "late", version: 2, created: false };

@@ -95,7 +95,7 @@ export class PollingWorker implements Worker {
     this.#unregisterFromClient = runner.addCloseListener("worker", () => this.#end("the client was closed"));
     if (settings.signal?.aborted === true) this.#end("the worker was closed");
     else onAbort(settings.signal, this.#onAbort);
-    if (!this.#ended.signal.aborted) openWorkers.set(runner, (openWorkers.get(runner) ?? new Set<Worker>()).add(this));
+    if (!this.#ended.signal.aborted) openWorkers.getOrInsert(runner, new Set()).add(this);
     this.#polling = this.#pollUntilEnded();
   }
 

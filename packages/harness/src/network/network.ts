@@ -54,9 +54,7 @@ export class Network implements Disposable {
 
   link(from: string, to: string): Link {
     const name = `${from}>${to}`;
-    const link = this.#links.get(name) ?? new Link(this.#random);
-    this.#links.set(name, link);
-    return link;
+    return this.#links.getOrInsertComputed(name, () => new Link(this.#random));
   }
 
   /** Sets the one-way delay between two nodes, in both directions. */

@@ -88,8 +88,7 @@ function findPreviousDuplicates<Input, Output>(optional: readonly Entry<Input, O
   return optional.map(({ input, output }, number) => {
     const bucket = bucketOf(input);
     if (bucket === undefined) return -1;
-    const others = buckets.get(bucket) ?? [];
-    buckets.set(bucket, others);
+    const others = buckets.getOrInsert(bucket, []);
     const at = others.findIndex((other) => {
       const entry = optional[other];
       return entry !== undefined && isDeepEqual(entry.input, input) && isDeepEqual(entry.output, output);

@@ -61,8 +61,7 @@ function listCommand(shell: Shell): Command {
     .action(async (options: Filter & { readonly stack?: true }) => {
       const filter = parseFilter(command, options);
       await runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
-        const failures: Failure[] = [];
-        for await (const failure of client.failures.list(filter)) failures.push(failure);
+        const failures = await Array.fromAsync(client.failures.list(filter));
         const columns = ["ID", "WORK", "FAILED AT", "COUNT", "REASON", "MESSAGE"];
         writeRows(shell.stdout, writeOut, { columns, rows: failures.map(failureToRow) }, { failures });
         if (options.stack === true && writeOut !== "json") shell.stdout.write(failures.map(formatTrace).join(""));

@@ -93,8 +93,7 @@ function listCommand(shell: Shell): Command {
     .option("--limit <count>", "the maximum number of instances", parseCountArgument)
     .action((condition: Condition, { machine, limit }: Omit<ListInstancesOptions, "condition">) =>
       runWithClient(command, shell, READ, "", async ({ client, writeOut }) => {
-        const instances: ListedInstance[] = [];
-        for await (const each of client.instances.list({ condition, machine, limit })) instances.push(each);
+        const instances = await Array.fromAsync(client.instances.list({ condition, machine, limit }));
         const fields = { MACHINE: "machine", ID: "id", ...details[condition] } as const;
         const rows = instances.map((each) => Object.values(fields).map((field) => formatCell(each[field])));
         writeRows(shell.stdout, writeOut, { columns: Object.keys(fields), rows }, { instances });

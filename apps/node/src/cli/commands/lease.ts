@@ -88,8 +88,7 @@ function timeToLiveCommand(shell: Shell): Command {
 function listCommand(shell: Shell): Command {
   const command = defineCommand("list", "list the IDs of all leases", ["lease list"]);
   return setReadAction(command, shell, async ({ client, writeOut }) => {
-    const ids: string[] = [];
-    for await (const id of client.leases.list()) ids.push(id);
+    const ids = await Array.fromAsync(client.leases.list());
     writeRows(shell.stdout, writeOut ?? "simple", { columns: ["ID"], rows: ids.map((id) => [id]) }, { leases: ids });
   });
 }

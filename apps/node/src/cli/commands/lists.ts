@@ -141,13 +141,8 @@ async function printCount({ shell, writeOut }: Session, listed: AsyncIterable<un
 }
 
 async function printTable({ client, shell }: Session, options: ListOptions, keysOnly: boolean): Promise<void> {
-  const entries: ListedEntry[] = [];
-  if (!keysOnly) {
-    for await (const entry of client.list(options)) entries.push(entry);
-    return writeTable(shell, entries);
-  }
-  const rows: string[][] = [];
-  for await (const key of client.listKeys(options)) rows.push([key]);
+  if (!keysOnly) return writeTable(shell, await Array.fromAsync(client.list(options)));
+  const rows = await Array.fromAsync(client.listKeys(options), (key) => [key]);
   writeRows(shell.stdout, "table", { columns: ["KEY"], rows });
 }
 

@@ -1,4 +1,3 @@
-import type { ListedInstance } from "@quorate/client";
 import { mapConcurrently } from "@quorate/primitives";
 import type { Command } from "commander";
 import { ExitCode } from "../../base/exit-code.ts";
@@ -27,8 +26,7 @@ export function retryAllCommand(shell: Shell): Command {
 }
 
 async function retryAll({ client: { instances }, shell, writeOut }: Session, filter: Filter): Promise<void> {
-  const listed: ListedInstance[] = [];
-  for await (const each of instances.list({ condition: "retrying", machine: filter.machine })) listed.push(each);
+  const listed = await Array.fromAsync(instances.list({ condition: "retrying", machine: filter.machine }));
   const skipped: Record<"machine" | "id" | "reason" | "message", string>[] = [];
   let [retried, fatal] = [0, undefined as Error | undefined];
   await mapConcurrently(listed, concurrency, async ({ machine, id }) => {

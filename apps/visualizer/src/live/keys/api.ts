@@ -1,7 +1,6 @@
 import type { Fields } from "../decode.ts";
 import { type ListPage, decodePage, toSearchParams } from "../machine-api.ts";
 import { type ApiResponse, type PageQuery, fetchJson } from "../node-api.ts";
-import type { Value } from "./value.ts";
 
 /** A key and its chosen value (`/v1/kv`). */
 export type KeyEntry = Readonly<ReturnType<typeof decodeEntry>>;
@@ -18,15 +17,11 @@ export function fetchKeys(
 
 function decodeEntry(fields: Fields) {
   const text = fields.optionalText("value");
-  const bytes = text === undefined ? decodeBase64(fields.text("valueBase64")) : new TextEncoder().encode(text);
+  const bytes = text === undefined ? Uint8Array.fromBase64(fields.text("valueBase64")) : new TextEncoder().encode(text);
   return {
     key: fields.text("key"),
     value: { bytes, text },
     revision: fields.text("revision"),
     version: fields.number("version"),
   };
-}
-
-function decodeBase64(base64: string): Value["bytes"] {
-  return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 }
