@@ -13,7 +13,8 @@ const dist = join(import.meta.dirname, "dist");
 const outdir = join(dist, "cli");
 
 /** The packages that every client command loads. All others stay external, and are loaded by the commands that use them. */
-const inClient = /^(commander|@quorate\/(client(\/tls)?|protos\/calls|machine|primitives|varint|services\/values))$/;
+const inClient =
+  /^(commander|@quorate\/(client(\/tls)?|protos\/calls|machine|membership(\/internal)?|primitives|synod|varint|services\/values))$/;
 /** Third-party packages stay external, so that users can update them. The visualizer locates its own files. */
 const inServer = /^(commander$|@quorate\/(?!visualizer$))/;
 

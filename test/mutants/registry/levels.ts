@@ -126,6 +126,19 @@ export const levels: readonly Mutant[] = [
     killer: byTest(migrationTest, "does not trust the ballots"),
   },
   {
+    name: "raise-aborts-bootstrap",
+    rule: "R26",
+    breaks: "a founder below level 7 aborts the change that adds the initial members, which retires them",
+    rewrites: [
+      {
+        file: "packages/replica/src/membership/membership-monitor.ts",
+        from: ' && stageOf(host.state).kind === "member"',
+        to: "",
+      },
+    ],
+    killer: byTest(migrationTest, "finishes a bootstrap that was stopped at reconfig-list"),
+  },
+  {
     name: "raise-waits-for-copy",
     rule: "R26",
     breaks: "a node that takes over a membership change finishes its copy while all writes wait",

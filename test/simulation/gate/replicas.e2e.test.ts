@@ -13,3 +13,7 @@ it("the replica simulator decides a history in which an outage left 25 outcomes 
 it("the replica simulator allows a change the time that its rate limit requires for large values", async () => {
   expect(await runChecks([{ by: "simulator", seed: 105000474 }])).toEqual([]);
 });
+
+it("a bootstrap below format level 7 finishes although its founder crashes in the joint configuration", async () => {
+  expect(await runChecks([{ by: "simulator", seed: 122001740 }])).toEqual([]);
+});
