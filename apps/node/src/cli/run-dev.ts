@@ -71,7 +71,8 @@ async function serve(options: StartOptions, isTemporary: boolean, log: ProcessLo
   const files = new MachineFiles({
     files: options.machineFiles,
     operationMs: options.requestTimeoutMs,
-    log,
+    // What machine code prints has the level `info`, and a developer needs to see it.
+    log: options.logLevel === "warn" ? createLogger(options.name, "info", options.logFormat) : log,
     failureLog,
   });
   const parts = await assembleNode(options, {
