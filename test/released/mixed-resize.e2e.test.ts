@@ -9,7 +9,8 @@ const valueOf = (key: string): string => key.padEnd(20_000, ".");
 it("coordinators of the previous release and of this one copy data between both, beside writes and a lagging voter", async () => {
   const { script } = await install(previousRelease);
   await withEmptyCluster({ flags: [] }, async (cluster) => {
-    await cluster.form({ name: "n1" }, { name: "n2", script }, { name: "n3", script });
+    // A cluster starts at the newest format level of its founder.
+    await cluster.form({ name: "n2", script }, { name: "n1" }, { name: "n3", script });
     const clientOf = (name: string) => openClient({ endpoints: cluster.endpoints(name), discovery: false });
     const startSpare = async (name: string, release?: string) =>
       (await cluster.start(name, ["--wait-to-join"], { script: release })).info.grpcUrl;

@@ -66,7 +66,7 @@ export class WatchChecker {
   }
 
   #pickNode(stream: Stream): SimNode | undefined {
-    const eligible = this.#options.cluster.nodes.filter((node) => node.isUp);
+    const eligible = this.#options.cluster.nodes.filter((node) => node.isUp && !node.isStray);
     return eligible.length === 0 ? undefined : stream.pick(eligible);
   }
 
