@@ -13,7 +13,7 @@ Runs random operations on the LevelDB store, and compares every result with a mo
 
   --seed N              the first seed (default: 1)
   --seeds N             the number of seeds (default: 1 with --seed, otherwise 100)
-  --release VERSION     test the store of a release in test/released, from 0.7.0 on
+  --release VERSION     test the store of the previous release, from test/released
   --step NAME           use only this fault or restart, such as "flip a bit and compact"
   --trace               print each step, and the tables after it`;
 

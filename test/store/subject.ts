@@ -24,11 +24,11 @@ export const currentStore: Subject = {
 /** Unpacks and loads the store of a release in test/released. */
 export async function loadReleasedStore(release: string): Promise<Subject> {
   // Loaded on demand, because its modules would make every garbage collection of a run slower.
-  const { createProject, releases } = await import("../released/support/release.ts");
-  // The packages of earlier releases are not kept.
-  const supported = releases.slice(releases.indexOf("0.7.0"));
-  if (!supported.includes(release)) {
-    throw new UsageError(`--release must be one of ${supported.join(", ")}, got ${JSON.stringify(release)}`);
+  const { createProject, previousRelease } = await import("../released/support/release.ts");
+  if (release !== previousRelease) {
+    throw new UsageError(
+      `--release must be ${previousRelease}, whose packages are archived, got ${JSON.stringify(release)}`,
+    );
   }
   const folder = join(await createProject(release), "node_modules", name);
   const released = (await import(pathToFileURL(join(folder, "dist/index.js")).href)) as {

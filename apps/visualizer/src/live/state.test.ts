@@ -50,7 +50,7 @@ const joint: Membership = {
 
 const statusText = {
   name: "n1",
-  version: "0.1.0",
+  version: "1.2.3",
   clusterId: "c",
   storeId: "store-n1",
   stage: "member",
