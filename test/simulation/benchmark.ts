@@ -125,7 +125,7 @@ async function measure(workload: Workload, { forMs, ...setting }: Setting & { re
         return process.spawn(() => repeat({ client: process.client, stream, index, lease, progress }));
       }),
     );
-    while (cluster.nodes.some(({ name }) => nodes.servicesOf(name).workCounters.messagesPending > 0))
+    while (cluster.nodes.some(({ name }) => nodes.servicesOf(name).workCounters.countMessages() > 0))
       await time.sleep(5);
     result.tookMs = time.nowMs - beganAtMs;
   });

@@ -17,7 +17,7 @@ export const reloads: readonly Mutant[] = [
     name: "reload-fails-calls",
     rule: "R30",
     breaks: "a call fails at a node that has staged the version of its instance but not yet activated it",
-    rewrites: [{ file: code, from: "await waitForCallback<void>(", to: "void waitForCallback<void>(" }],
+    rewrites: [{ file: code, from: "await waitAmong<void>(", to: "void waitAmong<void>(" }],
     killer: byTest(test, "wait for the activation"),
   },
   {

@@ -17,10 +17,8 @@ export function addWorkMetrics(
     "Messages between state machine instances that this node delivered",
     () => workCounters.messagesDelivered,
   );
-  registry.addGauge(
-    "quorate_machine_messages_pending",
-    "Undelivered messages in this node's store",
-    () => workCounters.messagesPending,
+  registry.addGauge("quorate_machine_messages_pending", "Undelivered messages in this node's store", () =>
+    workCounters.countMessages(),
   );
   registry.addScrapedCounter(
     "quorate_machine_effect_attempts_total",
@@ -28,10 +26,8 @@ export function addWorkMetrics(
     () => samplesOf("outcome", workCounters.effects),
     ["outcome"],
   );
-  registry.addGauge(
-    "quorate_machine_effects_pending",
-    "Effects in this node's store that are waiting or running",
-    () => workCounters.effectsPending,
+  registry.addGauge("quorate_machine_effects_pending", "Effects in this node's store that are waiting or running", () =>
+    workCounters.countEffects(),
   );
   registry.addGauge(
     "quorate_machine_effect_wait_seconds",

@@ -15,7 +15,6 @@ import { ttlEntries } from "../store/leases/ttl-expiry.ts";
 import { AlarmScheduler, alarmEntries } from "./alarms/alarm-scheduler.ts";
 import { fireAlarm } from "./alarms/fire.ts";
 import { DeploymentFollower, type DeploymentOptions } from "./deployment/follower.ts";
-import { type ReloadRetries, createReloadRetries } from "./deployment/retry-after-reload.ts";
 import { deploymentsRegister } from "./deployment/store.ts";
 import { announceEffects, serveAnnouncement } from "./effects/announcements.ts";
 import type { EffectContext } from "./effects/context.ts";
@@ -63,7 +62,6 @@ export interface ActorServices extends Pick<ActorOptions, "isSoleCode" | "record
   /** Replaces `machines` in a reload. */
   readonly code: MachineCode;
   readonly deployment: DeploymentFollower;
-  readonly reloadRetries: ReloadRetries;
   readonly alarms: AlarmScheduler;
   readonly messages: MessageDispatcher;
   readonly effects: EffectIndex;
@@ -97,7 +95,6 @@ export function createActors(
     isSoleCode,
     recordsHistory,
     deployment,
-    reloadRetries: createReloadRetries({ code, deployment }),
     alarms: new AlarmScheduler(clock),
     messages: new MessageDispatcher(clock),
     effects: new EffectIndex({ clock, random, machines, workCounters, leaseExpiry }),

@@ -7,8 +7,8 @@ const loggedMessages = new WeakMap<object, Set<string>>();
  * that the set of distinct messages stays bounded.
  */
 export function warnAboutIgnoredInput({ log }: Pick<Services, "log">, message: string): void {
-  const messages = loggedMessages.get(log) ?? new Set();
+  const messages = loggedMessages.getOrInsertComputed(log, () => new Set());
   if (messages.has(message)) return;
-  loggedMessages.set(log, messages.add(message));
+  messages.add(message);
   log.warn(message);
 }

@@ -86,7 +86,7 @@ export type ResponseOf<Method> = Method extends { responseSerialize(response: in
   ? Encodable<Response>
   : never;
 
-type Encodable<Value> = Value extends Uint8Array | string | number | boolean | null | undefined
+export type Encodable<Value> = Value extends Uint8Array | string | number | boolean | null | undefined
   ? Value
   : { readonly [Field in keyof Value]: Encodable<Value[Field]> | null | undefined };
 

@@ -8,6 +8,7 @@ import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../
 import { type ServiceError, invalidArgument } from "../store/base/error.ts";
 import { isPriorityCall } from "../store/base/priority.ts";
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
+import { isOutdated, retryAfterReload } from "../actors/deployment/retry-after-reload.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
 import { type AccessRule, type Call, type Operation, toClientError } from "./operation.ts";
 import { proxyToVoter } from "./proxied.ts";
@@ -85,13 +86,14 @@ export class Pipeline {
     this.#running.set(call, noShare);
     this.#services.inFlight.begin();
     if (!this.#isSweeping) this.#scheduleSweep();
-    const generation = context.reloadRetries.generation();
+    const { generation } = context.code;
     this.#runWithinBudgets(context, operation, input, call).then(
       (output) => {
         if (this.#finishCall(call)) call.resolve(output);
       },
       (error: unknown) => {
-        const isRetried = context.reloadRetries.retry(error, generation, {
+        if (!isOutdated(error)) return this.#failCall(call, error);
+        void retryAfterReload(context, error, generation, {
           deadline: call.deadline,
           run: () => {
             this.#throwIfAbandoned(call);
@@ -100,7 +102,6 @@ export class Pipeline {
           resolve: (output) => void (this.#finishCall(call) && call.resolve(output)),
           reject: (thrown) => this.#failCall(call, thrown),
         });
-        if (!isRetried) this.#failCall(call, error);
       },
     );
   }

@@ -7,17 +7,8 @@ const bytesPerCharacter = 8;
 const copiesPerValue = 4;
 
 /** The fields by which requests name registers. */
-interface Names {
-  readonly key?: unknown;
-  readonly id?: unknown;
-  readonly keys?: unknown;
-  readonly machine?: unknown;
-  readonly execute?: unknown;
-  readonly txn?: unknown;
-  readonly compare?: unknown;
-  readonly success?: unknown;
-  readonly failure?: unknown;
-}
+type NameField = "key" | "id" | "keys" | "machine" | "execute" | "txn" | "compare" | "success" | "failure";
+type Names = Partial<Record<NameField, unknown>>;
 
 /**
  * Estimates the memory that a request needs while it runs, from the registers that it names and the size of

@@ -18,13 +18,7 @@ interface RequestedMember {
 export type MembershipChange =
   | ({ readonly kind: "add" } & RequestedMember)
   | { readonly kind: "remove"; readonly name: string }
-  | {
-      readonly kind: "replace";
-      readonly oldName: string;
-      readonly newName: string;
-      readonly peerUrl: string;
-      readonly role?: string | undefined;
-    }
+  | ({ readonly kind: "replace"; readonly oldName: string; readonly newName: string } & Omit<RequestedMember, "name">)
   | { readonly kind: "set"; readonly members: readonly RequestedMember[] }
   /** The request sets none of the changes that this release knows. */
   | { readonly kind: "missing" }

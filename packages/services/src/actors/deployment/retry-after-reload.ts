@@ -15,27 +15,8 @@ interface RepeatableCall<Output> {
   reject(error: unknown): void;
 }
 
-/** Repeats the calls that fail only because the code of this node is about to be replaced. */
-export interface ReloadRetries {
-  /** Identifies the code with which a call begins. */
-  generation(): number;
-  /** Takes over a failed call, unless it returns false because other code would not help. */
-  retry<Output>(error: unknown, startGeneration: number, call: RepeatableCall<Output>): boolean;
-}
-
-export function createReloadRetries(node: ReloadContext): ReloadRetries {
-  return {
-    generation: () => node.code.generation,
-    retry(error, startGeneration, call) {
-      if (!isOutdated(error)) return false;
-      void retryAfterReload(node, error, startGeneration, call);
-      return true;
-    },
-  };
-}
-
 /** Whether a call changed nothing, because the code of this node is outdated or not yet known to be current (R42). */
-function isOutdated(error: unknown): error is ServiceError {
+export function isOutdated(error: unknown): error is ServiceError {
   if (!(error instanceof ServiceError) || error.outcome !== "not-applied") return false;
   return error.reason === "MACHINE_OUTDATED" || "unconfirmedCode" in error.metadata;
 }
@@ -44,7 +25,7 @@ function isOutdated(error: unknown): error is ServiceError {
  * Repeats a call that met the state of a newer machine version, if a reload has replaced the code that it began with
  * or is about to. It starts from the beginning, so that the new code validates its input (R30).
  */
-async function retryAfterReload<Output>(
+export async function retryAfterReload<Output>(
   node: ReloadContext,
   outdated: ServiceError,
   startGeneration: number,

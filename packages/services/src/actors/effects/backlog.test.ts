@@ -33,7 +33,7 @@ describe("R48: a backlog of effects that exceeds the window", () => {
     await jobs.nodes.cluster.stop("c");
     await jobs.nodes.cluster.start("c");
     await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("c").role.isServing);
-    expect(names.map((name) => jobs.nodes.node(name).workCounters.effectsPending)).toEqual([60, 60, 60]);
+    expect(names.map((name) => jobs.nodes.node(name).workCounters.countEffects())).toEqual([60, 60, 60]);
     expect(jobs.nodes.node("b").effects.ready.size).toBe(0);
     const drain = async (via: string): Promise<void> => {
       expect(jobs.nodes.node(via).effects.ready.size).toBeLessThan(16);
@@ -129,7 +129,7 @@ describe("R48: a backlog of effects that exceeds the window", () => {
     const first = jobs.claimOne();
     await read.promise;
     await jobs.startEffects("2", { x: hour });
-    await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("a").workCounters.effectsPending === 2);
+    await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("a").workCounters.countEffects() === 2);
     written.resolve();
     expect([await first, await jobs.claimOne("a", { waitMs: 500 })]).toMatchObject([{ id: "1" }, { id: "2" }]);
   });
@@ -146,7 +146,7 @@ describe("R48: a backlog of effects that exceeds the window", () => {
     }
     for (const name of names) await jobs.nodes.cluster.stop(name);
     for (const name of names) await jobs.nodes.cluster.start(name);
-    await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("a").workCounters.effectsPending === 0);
+    await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("a").workCounters.countEffects() === 0);
     for (const [prefix, code] of Object.entries({
       start: "START_TIMEOUT",
       slow: "EFFECT_TIMEOUT",

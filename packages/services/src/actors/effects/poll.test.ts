@@ -116,7 +116,7 @@ describe("polling for effects", () => {
     index.stored("machine/job/1", undefined, true);
     const polled = await jobs.poll("a", { running: [{ id: "1", claim }], waitMs: 2_000 });
     expect(polled).toMatchObject({ effects: [], cancelled: [] });
-    expect([workCounters.effectsPending, index.claimsOn("machine/job/1")]).toEqual([1, [claim]]);
+    expect([workCounters.countEffects(), index.claimsOn("machine/job/1")]).toEqual([1, [claim]]);
   });
 
   it("reports the cancellation of a running effect", async () => {

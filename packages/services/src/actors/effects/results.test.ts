@@ -166,7 +166,7 @@ describe("a failed effect attempt", () => {
     expect(endedAt - claimedAt).toBeGreaterThan(3_900);
     expect(await jobs.state("1")).toMatchObject([{ code: "EFFECT_TIMEOUT", attempts: 1 }]);
     expect(await jobs.failureCauses()).toMatchObject([{ reason: "EFFECT_TIMEOUT" }]);
-    await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("b").workCounters.effectsPending === 0);
+    await jobs.nodes.cluster.waitUntil(() => jobs.nodes.node("b").workCounters.countEffects() === 0);
   });
 
   it("times out when the clocks jump past its deadline", async () => {

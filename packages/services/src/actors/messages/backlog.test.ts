@@ -43,7 +43,7 @@ describe("R48: a backlog of messages that exceeds the window", () => {
       ],
     });
     await sendAndRestart(actors, names, () => Promise.all(senders.map((id) => actors.run(id, scriptOf(id)))));
-    expect(names.map((name) => actors.cluster.node(name).workCounters.messagesPending)).toEqual([60, 60, 60]);
+    expect(names.map((name) => actors.cluster.node(name).workCounters.countMessages())).toEqual([60, 60, 60]);
     await actors.waitUntilDelivered(...names);
     expect((await actors.readNotes("hot")).toSorted()).toEqual(senders.toSorted());
     for (const id of senders) expect(await actors.readNotes(`r${id}`)).toEqual(["1", "2"]);
@@ -58,7 +58,7 @@ describe("R48: a backlog of messages that exceeds the window", () => {
     await actors.cluster.sleep(3_000);
     expect(transact.mock.calls.flatMap(([registers]) => registers).length).toBeLessThan(80);
     expect(node.messages.size).toBeLessThan(10);
-    expect(node.workCounters.messagesPending).toBe(40);
+    expect(node.workCounters.countMessages()).toBe(40);
     await actors.run("s", { send: [["r", { note: "new" }]] });
     await actors.cluster.sleep(50);
     expect(await actors.readNotes("r")).toEqual(["new"]);

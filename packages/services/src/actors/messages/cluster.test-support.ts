@@ -138,7 +138,7 @@ export class ActorCluster {
   async waitUntilDelivered(...names: string[]): Promise<void> {
     await this.cluster.sleep(20);
     await this.cluster.waitUntil(() =>
-      names.every((name) => this.cluster.node(name).workCounters.messagesPending === 0),
+      names.every((name) => this.cluster.node(name).workCounters.countMessages() === 0),
     );
   }
 

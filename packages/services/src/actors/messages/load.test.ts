@@ -109,7 +109,7 @@ describe("R33: full instances that wait for each other", () => {
     const failures = await actors.failures();
     expect(failures[0]?.cause).toMatchObject({ reason: "OVERLOADED", message: expect.stringContaining("deadlock") });
     expect(failures.length).toBeLessThan(20);
-    expect(actors.cluster.node("a").workCounters.messagesPending).toBeLessThanOrEqual(2_000);
+    expect(actors.cluster.node("a").workCounters.countMessages()).toBeLessThanOrEqual(2_000);
   });
 });
 

@@ -12,10 +12,9 @@ const fingerprints = new WeakMap<AnyMachine, string>();
  * little of a schema.
  */
 export function fingerprintOf(machine: AnyMachine): string {
-  const found =
-    fingerprints.get(machine) ?? digest([machine.name, JSON.stringify(machine.initial), sourceTextOf(machine)]);
-  fingerprints.set(machine, found);
-  return found;
+  return fingerprints.getOrInsertComputed(machine, () =>
+    digest([machine.name, JSON.stringify(machine.initial), sourceTextOf(machine)]),
+  );
 }
 
 /** Records that a machine came from a file; `source` is the hash from {@link Sources}. */
@@ -40,8 +39,7 @@ export class Sources {
 
   /** Records an import. */
   imports(parent: string, child: string): void {
-    const children = this.#imports.get(parent) ?? new Set();
-    this.#imports.set(parent, children.add(child));
+    this.#imports.getOrInsertComputed(parent, () => new Set()).add(child);
   }
 
   /**

@@ -1,8 +1,9 @@
-import { messageOf, waitForCallback } from "@quorate/primitives";
+import { messageOf } from "@quorate/primitives";
 import type { Change } from "@quorate/replica";
 import type { BaseContext } from "../../store/base/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import { formatDurationMs } from "../../store/base/units.ts";
+import { waitAmong } from "../../store/base/waiters.ts";
 import { type CodeStatus, type MachineVersion, versionsOf } from "../../cluster/health/condition.ts";
 import type { HostedMachine, Machines, TransitionHost } from "./hosted-machine.ts";
 import type { Step } from "./job.ts";
@@ -236,10 +237,7 @@ export class MachineCode implements CodeStatus {
     const { clock, requestTimeoutMs } = this.#node;
     const isStaged = (this.#staged?.machines.get(name)?.version ?? 0) > (this.#active.get(name)?.version ?? 0);
     if (!isStaged && !this.#isReplacing && !this.isBrieflyWithheld) return;
-    await waitForCallback<void>(clock, Math.min(requestTimeoutMs, deadline - clock.now()) / 2, (wake) => {
-      this.#waiters.add(wake);
-      return () => void this.#waiters.delete(wake);
-    });
+    await waitAmong<void>(clock, Math.min(requestTimeoutMs, deadline - clock.now()) / 2, this.#waiters);
   }
 
   /** Discards any staged code. */
@@ -301,12 +299,7 @@ export class MachineCode implements CodeStatus {
  * would otherwise record the receiver's new version, and its input would not be migrated.
  */
 function bindToLoad(machine: HostedMachine, machines: Machines, isActive: () => boolean): HostedMachine {
-  const bind = (
-    change: Change<TransitionResult>,
-    id: string,
-    step: Step,
-    host: TransitionHost | undefined,
-  ): Change<TransitionResult> => {
+  const bind = (change: Change<TransitionResult>, id: string, step: Step, host?: TransitionHost): typeof change => {
     let bound: Change<TransitionResult> | undefined;
     return (current) => {
       if (isActive() || host === undefined) return change(current);

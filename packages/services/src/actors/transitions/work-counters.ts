@@ -18,17 +18,8 @@ export class WorkCounters {
   readonly effects: Record<EffectOutcome, number> = { done: 0, retried: 0, timeout: 0, failed: 0 };
   /** The failures that this node has recorded. */
   readonly failures: Record<WorkKind, number> = { alarm: 0, message: 0, effect: 0 };
-  /** Their services set these when they start. */
+  /** Counts the undelivered messages in the local store. Their service sets this when it starts. */
   countMessages = (): number => 0;
+  /** Counts the unfinished effects in the local store. Their service sets this when it starts. */
   countEffects = (): number => 0;
-
-  /** The undelivered messages in the local store. */
-  get messagesPending(): number {
-    return this.countMessages();
-  }
-
-  /** The unfinished effects in the local store. */
-  get effectsPending(): number {
-    return this.countEffects();
-  }
 }

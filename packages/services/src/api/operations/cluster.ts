@@ -20,7 +20,7 @@ import {
 import { type WireMember, headerOf, toWireMembers, describeMembers, membershipOf } from "../../cluster/header.ts";
 import { previewChange } from "../../cluster/change-preview.ts";
 import { currentHealth } from "../../cluster/health/checks.ts";
-import type { Operation, Service, StreamOperation } from "../operation.ts";
+import type { Encodable, Operation, Service, StreamOperation } from "../operation.ts";
 import { parseUint64 } from "./fields.ts";
 
 /** A membership change takes as long as copying the data does, so only the client's deadline and this limit bound it. */
@@ -28,6 +28,8 @@ const changeMsMax = 24 * 60 * 60 * 1000;
 
 /** Progress messages are dropped while this many wait for a slow client. */
 const unsentMax = 64;
+
+type WireProgress = Encodable<ChangeProgress>;
 
 interface MemberList extends Readonly<Record<"members" | "joining" | "standbys", readonly WireMember[]>> {
   readonly clusterId: string;
@@ -130,7 +132,7 @@ export const Cluster: Omit<Service<"Cluster">, "MemberWatch"> = {
 function membershipOperation<Request extends { readonly options: ChangeOptionsReceived | null }>(
   decode: (request: Request) => MembershipChange,
   validate?: (context: RequestContext, request: Request) => void,
-): StreamOperation<Request, never, ChangeProgress> {
+): StreamOperation<Request, never, WireProgress> {
   return {
     permission: () => administrator,
     auditSubject: (request) => auditSubjectOf(decode(request)),
@@ -196,11 +198,7 @@ function auditSubjectOf(change: MembershipChange): string | undefined {
   return "name" in change ? change.name : undefined;
 }
 
-function toWireProgress(progress: Progress): ChangeProgress {
+function toWireProgress(progress: Progress): WireProgress {
   const { phase, keysDone, keysTotal, bytesDone, bytesPerSecond, remainingMs, epoch } = progress;
-  const estimates = {
-    ...(bytesPerSecond !== undefined && { bytesPerSecond }),
-    ...(remainingMs !== undefined && { remainingMs }),
-  };
-  return { phase, keysDone, keysTotal, bytesDone, epoch, ...estimates };
+  return { phase, keysDone, keysTotal, bytesDone, bytesPerSecond, remainingMs, epoch };
 }

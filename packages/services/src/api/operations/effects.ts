@@ -1,5 +1,5 @@
 import type { Json } from "@quorate/machine";
-import { cutText } from "@quorate/protos/codecs";
+import { type EffectFailRequestReceived, cutText } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { machinePermission } from "../../store/auth/context.ts";
 import { invalidArgument } from "../../store/base/error.ts";
@@ -16,7 +16,7 @@ import { parseJson } from "../../store/base/parse-json.ts";
 import { attemptTimeoutMs } from "../../actors/transitions/tag.ts";
 import { decodeStamp } from "../../actors/transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
-import type { OutputOf } from "./fields.ts";
+import { type InputOf, type OutputOf, type Uint64, parseUint64 } from "./fields.ts";
 
 export { unstorableOutput } from "../../actors/effects/output.ts";
 
@@ -41,43 +41,16 @@ interface Versioned {
   readonly version: string | number;
 }
 
-interface PollRequest extends Versioned {
-  readonly machine: string;
-  readonly types: readonly string[];
-  readonly limit: number;
-  readonly waitMs: number;
-  readonly worker: string;
-  readonly ttlMs: number;
-  readonly running: readonly {
-    readonly id: string;
-    readonly claim: string;
-    readonly finished?: boolean | undefined;
-    readonly preparing?: boolean | undefined;
-  }[];
-  readonly sequence: string | number;
+interface PollRequest extends Omit<InputOf<"pollEffects">, "version" | "sequence" | "running">, Versioned {
+  readonly running: readonly (Pick<EffectClaim, "id" | "claim"> & Partial<EffectClaim>)[];
+  readonly sequence: Uint64;
 }
 
-interface WireEffect {
-  readonly id: string;
-  readonly effectId: string;
-  readonly claim: string;
-  readonly name: string;
-  readonly type: string;
-  readonly inputJson: string;
-  readonly attempt: number;
-  readonly timeoutMs: number;
-  readonly usesOutput: boolean;
-  readonly traceparent: string;
-  readonly version: number;
-}
-
-interface Instance {
-  readonly machine: string;
-  readonly id: string;
-}
+type EffectClaim = InputOf<"pollEffects">["running"][number];
+type WireEffect = OutputOf<"pollEffects">["effects"][number];
 
 /** The access rule for a request that names only the machine. */
-export const workerRule: AccessRule<Pick<Instance, "machine">> = {
+export const workerRule: AccessRule<{ readonly machine: string }> = {
   permission: ({ machine }) => workerPermission(machine),
 };
 
@@ -103,10 +76,7 @@ export const shortPoll: Operation<PollRequest, OutputOf<"pollEffects">> = {
   },
 };
 
-export const complete: Operation<
-  Instance & Versioned & { effectId: string; claim: string; outputJson: string },
-  OutputOf<"completeEffect">
-> = {
+export const complete: Operation<Omit<InputOf<"completeEffect">, "version"> & Versioned, OutputOf<"completeEffect">> = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
   async run(context, { machine, id, effectId, claim, outputJson, version }, { deadline }) {
     const register = registerOfInstance(requireMachine(context, machine), id);
@@ -119,19 +89,7 @@ export const complete: Operation<
   },
 };
 
-export const fail: Operation<
-  Instance &
-    Versioned & {
-      claim: string;
-      message: string;
-      code: string;
-      dataJson: string;
-      stack: string;
-      permanent: boolean;
-      retryAfterMs: number;
-    },
-  { accepted: boolean }
-> = {
+export const fail: Operation<Omit<EffectFailRequestReceived, "version"> & Versioned, { accepted: boolean }> = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
   async run(
     context,
@@ -194,9 +152,7 @@ function parsePollRequest(context: RequestContext, request: PollRequest, call: C
 }
 
 function parseWorkerVersion(given: Versioned["version"]): number | undefined {
-  const version = Number(given);
-  if (Number.isSafeInteger(version)) return version || undefined;
-  throw invalidArgument("version", `version must be at most ${Number.MAX_SAFE_INTEGER}, got ${given}`);
+  return parseUint64("version", given) || undefined;
 }
 
 function parseJsonField(context: RequestContext, field: string, text: string, bytesMax: number): Json | undefined {

@@ -1,4 +1,4 @@
-import { isMalformed, services as definitions } from "@quorate/protos/codecs";
+import { isMalformed, type lenient, services as definitions } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { smallBytes } from "../../store/base/byte-budget.ts";
 import { ServiceError } from "../../store/base/error.ts";
@@ -9,15 +9,8 @@ import type { ReceivedOperation } from "../proxied.ts";
 
 // Proxies gRPC calls to a voter. A call is sent as its own protobuf message (G2).
 
-/** The parts of an RPC's definition that proxying needs. */
-interface Codecs {
-  readonly path: string;
-  readonly requestStream: boolean;
-  requestSerialize(request: unknown): Buffer;
-  requestDeserialize(bytes: Buffer): unknown;
-  responseSerialize(response: unknown): Buffer;
-  responseDeserialize(bytes: Buffer): unknown;
-}
+/** The definition of an RPC, with its codecs. */
+export type Definition = (typeof lenient extends (service: Record<string, infer One>) => unknown ? One : never) & {};
 
 const { Effect, Failure, Instance, KV, Machine, Lease, Lock, Cluster, Maintenance, Watch } = definitions;
 
@@ -31,7 +24,7 @@ const reads: ReadonlySet<string> = new Set(
     .map(({ path }) => path),
 );
 
-export function encodeProxiedRpc(name: string, method: Codecs, request: unknown): ProxiedRequest<object> {
+export function encodeProxiedRpc(name: string, method: Definition, request: unknown): ProxiedRequest<object> {
   const { path } = method;
   const decode = (response: Buffer): object => withMemberName(name, method.responseDeserialize(response));
   // The claims of a poll whose response was lost are released or time out (R34).
@@ -41,7 +34,7 @@ export function encodeProxiedRpc(name: string, method: Codecs, request: unknown)
 
 /** The inverse of {@link encodeProxiedRpc}. `withHeader` adds the header to a response. */
 export function decodeProxiedRpc(
-  method: Codecs & { readonly operation: unknown },
+  method: Definition & { readonly operation: unknown },
   message: Buffer,
   withHeader: (output: object) => object,
 ): ReceivedOperation {
@@ -54,7 +47,7 @@ export function decodeProxiedRpc(
 /** Serves a streaming RPC through a voter. */
 export async function proxyStream(
   { access, relay, caller, name, watchers, answering }: RequestContext,
-  method: Codecs & { readonly operation: AccessRule<unknown> },
+  method: Definition & { readonly operation: AccessRule<unknown> },
   request: unknown,
   stream: Stream<unknown, unknown>,
 ): Promise<void> {

@@ -35,7 +35,7 @@ import { Maintenance } from "../operations/maintenance.ts";
 import { Standby } from "../operations/standby.ts";
 import { Pipeline, authorize, invalidRequestOperation } from "../pipeline.ts";
 import { type ReceivedOperation, isProxied } from "../proxied.ts";
-import { decodeProxiedRpc, proxyStream, encodeProxiedRpc } from "./proxied-rpc.ts";
+import { type Definition, decodeProxiedRpc, proxyStream, encodeProxiedRpc } from "./proxied-rpc.ts";
 import { MemberWatches } from "./member-watches.ts";
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
@@ -46,8 +46,6 @@ import { ProxiedClient, proxiedForKey } from "../../cluster/standby/identity.ts"
 export interface Method extends Definition {
   readonly operation: Operation<unknown, object> | StreamOperation<unknown, unknown, unknown>;
 }
-
-type Definition = (typeof lenient extends (service: Record<string, infer One>) => unknown ? One : never) & {};
 
 /** One call as its transport presents it. Unary calls do not use the methods that read and write. */
 export interface RpcCall extends Stream<unknown, unknown>, Pick<Call, "peer"> {

@@ -238,14 +238,5 @@ function toWireEvent(event: WatchNotification): WatchEvent {
   if (event.kind === "delete") return { kind: "DELETE", key: event.name, position, ...more };
   const { name: key, value, revision, version, outputJson } = event;
   const result = outputJson !== undefined && { outputJson };
-  return {
-    kind: "PUT",
-    key,
-    ...(value === undefined ? {} : { value }),
-    revision,
-    version,
-    position,
-    ...more,
-    ...result,
-  };
+  return { kind: "PUT", key, ...(value && { value }), revision, version, position, ...more, ...result };
 }

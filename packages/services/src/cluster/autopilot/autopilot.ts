@@ -64,7 +64,8 @@ export class Autopilot {
   readonly #node: AutopilotContext;
   /** The number of changes that this process has coordinated, by cause and outcome. */
   readonly changes: Map<`${AutopilotAction["cause"]} ${"done" | "failed"}`, number> = new Map();
-  #latest: AutopilotStatus | undefined;
+  /** The status as of the latest decision, without I/O. Undefined unless autopilot is on and this node is a voter. */
+  latest: AutopilotStatus | undefined;
   /** The local store's copy of the register. Its presence makes this node start to read the register from a quorum. */
   #stored: Uint8Array | undefined;
   #loggedReason: string | undefined;
@@ -87,11 +88,6 @@ export class Autopilot {
 
   constructor(node: AutopilotContext) {
     this.#node = node;
-  }
-
-  /** The status as of the latest decision, without I/O. Undefined unless autopilot is on and this node is a voter. */
-  get latest(): AutopilotStatus | undefined {
-    return this.#latest;
   }
 
   start(): void {
@@ -140,7 +136,7 @@ export class Autopilot {
       if (configuration === undefined || roleIn(configuration, store) !== "voter") return false;
       // Reads can time out while a change copies data. Stopping then could cost the cluster its quorum.
       const isChanging = configuration.kind === "joint" || this.#isChanging;
-      const canProgress = this.#latest !== undefined && !["blocked", "paused"].includes(this.#latest.state);
+      const canProgress = this.latest !== undefined && !["blocked", "paused"].includes(this.latest.state);
       if (isChanging || (canProgress && this.#hasPromotableStandby())) leaving.giveUpAtMs = clock.now() + giveUpMs;
       if (this.#phase === "stopped" || clock.now() >= Math.min(deadline, leaving.giveUpAtMs)) return false;
       await sleep(clock, leavingIntervalMs / 4);
@@ -171,7 +167,7 @@ export class Autopilot {
     if (phase === "woken") return this.#sleep(0);
     const isOn = this.#state !== undefined || decodeState(this.#stored, replica().status().cluster) !== undefined;
     const isUrgent = this.#leaving !== undefined || (this.#state?.leaving.length ?? 0) > 0;
-    const probesFaster = isUrgent && this.#latest?.state !== "blocked" && this.#latest?.state !== "paused";
+    const probesFaster = isUrgent && this.latest?.state !== "blocked" && this.latest?.state !== "paused";
     const intervalMs = probesFaster
       ? leavingIntervalMs
       : surveyIntervalMs(this.#state?.settings.replaceAfterMs ?? Infinity);
@@ -212,7 +208,7 @@ export class Autopilot {
 
   #reset(): void {
     this.#state = undefined;
-    this.#latest = undefined;
+    this.latest = undefined;
     this.#observations = [];
     this.#fullDiskStores = [];
     this.#stableMembership = { stores: "", sinceMs: 0 };
@@ -306,7 +302,7 @@ export class Autopilot {
       this.#loggedReason = reason;
       log[state === "blocked" ? "warn" : "info"]({ state, reason }, `autopilot: ${explanation}`);
     }
-    this.#latest = status;
+    this.latest = status;
     const rejected = view.candidates.flatMap((candidate): [StoreId, number][] => {
       const kind = findPromotionObstacle(view, candidate, [])?.kind;
       const atMs = kind === undefined || kind === "unobserved" ? this.#rejectedAtMs.get(candidate.store) : clock.now();

@@ -1,6 +1,6 @@
-import { waitForCallback } from "@quorate/primitives";
 import { type Replica, defaultReplicaLimits } from "@quorate/replica";
 import type { BaseContext } from "../../store/base/context.ts";
+import { waitAmong } from "../../store/base/waiters.ts";
 
 /** Shorter than a client's default timeout, which leaves it time to use another node. */
 const stalledMs = 3_000;
@@ -64,10 +64,7 @@ export class DiskCheck {
     }
     // A timer can fire slightly early, and the disk would then pass.
     for (const startedAt = this.#startedAt; this.#startedAt === startedAt && this.#pendingMs < limitMs;) {
-      await waitForCallback<void>(this.#clock, Math.ceil(limitMs - this.#pendingMs), (wake) => {
-        this.#waiters.add(wake);
-        return () => void this.#waiters.delete(wake);
-      });
+      await waitAmong<void>(this.#clock, Math.ceil(limitMs - this.#pendingMs), this.#waiters);
     }
   }
 

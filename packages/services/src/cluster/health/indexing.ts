@@ -12,12 +12,7 @@ export function describeIndexing(name: string, status: IndexStatus | undefined):
 }
 
 /** Returns a function that logs the progress and the end of a long build of the index. Call it periodically. */
-export function createIndexingLog({
-  name,
-  clock,
-  log,
-  replica,
-}: Pick<BaseContext, "name" | "clock" | "log" | "replica">): () => void {
+export function createIndexingLog({ name, clock, log, replica }: BaseContext): () => void {
   let loggedAtMs: number | undefined;
   return () => {
     const progress = describeIndexing(name, replica().status().index);

@@ -62,7 +62,7 @@ export class Registration {
   constructor(node: RegistrationContext, voters: Voters) {
     this.#node = node;
     this.#voters = voters;
-    voters.onUnregistered = () => this.#requestRegistration();
+    voters.onUnregistered = () => this.update();
     node.role.onChange(() => this.#checkEntry());
     node.directory.onChange(() => this.#checkEntry());
   }
@@ -81,7 +81,7 @@ export class Registration {
   becomeStandby(options: StandbyOptions): void {
     this.#standby = options;
     this.#node.role.becomeStandby();
-    this.#requestRegistration();
+    this.update();
   }
 
   /**
@@ -99,11 +99,6 @@ export class Registration {
     await this.#voters
       .run({ deadline, isCancelled: () => false, attempt })
       .catch((error: unknown) => log.debug({ err: error }, "failed to take this standby off the list"));
-  }
-
-  /** Registers again, because the node's state machines have changed. */
-  update(): void {
-    this.#requestRegistration();
   }
 
   stop(): void {
@@ -148,7 +143,7 @@ export class Registration {
   #checkEntry(): void {
     const { role } = this.#node;
     if (role.current === undefined) return;
-    if (!this.#isEntryCorrect || (role.relays && this.#entry === undefined)) this.#requestRegistration();
+    if (!this.#isEntryCorrect || (role.relays && this.#entry === undefined)) this.update();
   }
 
   get #entry(): DirectoryEntry | undefined {
@@ -171,7 +166,8 @@ export class Registration {
     return entry?.zone === this.#node.role.zone && entry?.tokenHash === this.#ownTokenHash;
   }
 
-  #requestRegistration(): void {
+  /** Registers again, for example because the node's state machines have changed. */
+  update(): void {
     this.#needsRegistration = true;
     if (this.#isBusy || this.#isStopped) return;
     this.#isBusy = true;
@@ -184,7 +180,7 @@ export class Registration {
       if (this.#isStopped) return;
       this.#cancelPause = this.#node.clock.after(retryMs, () => {
         this.#isBusy = false;
-        if (this.#needsRegistration) this.#requestRegistration();
+        if (this.#needsRegistration) this.update();
       });
     });
   }

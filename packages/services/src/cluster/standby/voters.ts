@@ -1,5 +1,4 @@
 import { votersIn } from "@quorate/membership/internal";
-import { waitForCallback } from "@quorate/primitives";
 import { type HeartbeatRequest, type HeartbeatResponseReceived, services } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
 import type { Access } from "../../store/auth/access.ts";
@@ -13,6 +12,7 @@ import type { Connect } from "./port.ts";
 import { type Callee, callUnary } from "./unary.ts";
 import { fromWireView, viewOf } from "./view.ts";
 import { type ConnectionOwner, VoterConnection } from "./voter-connection.ts";
+import { waitAmong } from "../../store/base/waiters.ts";
 
 /** The pause before a call goes to a voter that has already rejected it. */
 const pauseMs = 50;
@@ -55,7 +55,7 @@ export class Voters {
    * usable.
    */
   #current: VoterConnection | undefined;
-  readonly #waiters = new Set<() => void>();
+  readonly #heartbeatWaiters = new Set<() => void>();
   #users: Current | undefined;
   #isStopped = false;
 
@@ -122,9 +122,8 @@ export class Voters {
       if (voter === undefined || callee === undefined) {
         if (machineError !== undefined) throw machineError;
         tried.clear();
-        await this.#waitForHeartbeat(
-          Math.min(lastError === undefined ? call.deadline : clock.now() + pauseMs, call.deadline),
-        );
+        const until = Math.min(lastError === undefined ? call.deadline : clock.now() + pauseMs, call.deadline);
+        await waitAmong<void>(clock, Math.max(1, until - clock.now()), this.#heartbeatWaiters);
         continue;
       }
       tried.add(voter);
@@ -215,17 +214,8 @@ export class Voters {
     return this.#current;
   }
 
-  /** Resolves at `until`, or after the next heartbeat. */
-  #waitForHeartbeat(until: number): Promise<void> {
-    const { clock } = this.#node;
-    return waitForCallback<void>(clock, Math.max(1, until - clock.now()), (wake) => {
-      this.#waiters.add(wake);
-      return () => void this.#waiters.delete(wake);
-    });
-  }
-
   #wake(): void {
-    for (const wake of this.#waiters) wake();
+    for (const wake of this.#heartbeatWaiters) wake();
   }
 }
 

@@ -64,6 +64,8 @@ export class Access {
   readonly anonymous: Caller = this.callerWith(noCredentials);
   /** It must be set before the node listens. */
   listeners: Listeners = { grpc: "open", http: "open" };
+  /** The number of reads of the users register that this node has made. */
+  ownReads = 0;
   readonly #options: AccessOptions;
   #userIndex: UserIndex;
   /** The version of the users register in the latest quorum read. */
@@ -75,7 +77,6 @@ export class Access {
   #pass: string | undefined;
   #memberTokenHash: string | undefined;
   readonly #listeners = new Set<() => void>();
-  #ownReads = 0;
 
   constructor(options: AccessOptions) {
     this.#options = options;
@@ -107,11 +108,6 @@ export class Access {
   set pass(pass: string) {
     this.#pass = pass;
     this.#memberTokenHash = hashOf(pass);
-  }
-
-  /** The number of reads of the users register that this node has made. */
-  get ownReads(): number {
-    return this.#ownReads;
   }
 
   get userIndex(): UserIndex {
@@ -162,7 +158,7 @@ export class Access {
     const { clock, read } = this.#options;
     const [startedAt, startedAtWall] = [clock.now(), clock.wall?.() ?? 0];
     const current = await read(deadline);
-    this.#ownReads++;
+    this.ownReads++;
     this.heardOf(current, startedAt, startedAtWall);
   }
 

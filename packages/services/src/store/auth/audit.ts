@@ -23,7 +23,6 @@ export class Audit {
   readonly #clock: Clock;
   readonly #log: Logger;
   #lines = 0;
-  #suppressed = 0;
 
   constructor(clock: Clock, log: Logger) {
     this.#clock = clock;
@@ -38,17 +37,15 @@ export class Audit {
   refused(entry: AuditEntry, reason: string): void {
     if (this.#lines === 0) this.#clock.after(secondMs, () => this.#logSuppressedCount());
     if (this.#lines++ < linesMax) this.#log.warn({ audit: "refused", reason, ...toLogFields(entry) }, "request denied");
-    else this.#suppressed++;
   }
 
   #logSuppressedCount(): void {
-    if (this.#suppressed > 0)
+    if (this.#lines > linesMax)
       this.#log.warn(
-        { audit: "refused", more: this.#suppressed },
+        { audit: "refused", more: this.#lines - linesMax },
         "audit log rate limit reached; some denied requests of the last second were not logged",
       );
     this.#lines = 0;
-    this.#suppressed = 0;
   }
 }
 

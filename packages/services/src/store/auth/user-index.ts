@@ -83,11 +83,8 @@ export class UserIndex {
 
   #identityOf(user: User | undefined): Identity | undefined {
     if (user === undefined) return undefined;
-    const found = this.#known.get(user);
-    if (found !== undefined) return found;
-    const { name, id, roles } = user;
-    const known = { name, id, roles, rights: new Rights(grantsOf(this.users, user)) };
-    this.#known.set(user, known);
-    return known;
+    return this.#known.getOrInsertComputed(user, ({ name, id, roles }) => {
+      return { name, id, roles, rights: new Rights(grantsOf(this.users, user)) };
+    });
   }
 }

@@ -75,10 +75,7 @@ export function operationsOf({ success, failure }: Plan): readonly Operation[] {
 }
 
 /** The revision and version of a register, as the result of an operation reports them. */
-export function revisionAndVersionOf(current: Current | undefined): {
-  readonly revision: string;
-  readonly version: number;
-} {
+export function revisionAndVersionOf(current: Current | undefined): Pick<Current, "revision" | "version"> {
   return { revision: current?.revision ?? "", version: current?.version ?? 0 };
 }
 

@@ -1,7 +1,7 @@
-import { waitForCallback } from "@quorate/primitives";
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import type { Clock, Intent, Intents } from "@quorate/replica";
 import { placementTuning } from "@quorate/replica/internal";
+import { waitAmong } from "../base/waiters.ts";
 
 /** Identifies the attempts of one read-modify-write. */
 export type Retry = NonNullable<Txn<TxnStep>["retry"]>;
@@ -181,9 +181,8 @@ export class RetryPriorities {
     }
     priority.registers = registers;
     for (const register of registers) {
-      const queue = this.#byRegister.get(register) ?? [];
+      const queue = this.#byRegister.getOrInsertComputed(register, () => []);
       queue.splice(queue.findLastIndex(({ beganAtMs }) => beganAtMs <= priority.beganAtMs) + 1, 0, priority);
-      this.#byRegister.set(register, queue);
     }
   }
 
@@ -202,10 +201,7 @@ export class RetryPriorities {
 
   /** Resolves with undefined if the priority still exists at `untilMs`. */
   #waitForRelease({ waiters }: Priority, untilMs: number): Promise<true | undefined> {
-    return waitForCallback<true>(this.#clock, untilMs - this.#clock.now(), (wake) => {
-      waiters.add(wake);
-      return () => void waiters.delete(wake);
-    });
+    return waitAmong(this.#clock, untilMs - this.#clock.now(), waiters);
   }
 
   #retainFor(priority: Priority, forMs: number): void {

@@ -1,6 +1,6 @@
-import { waitForCallback } from "@quorate/primitives";
 import type { Clock } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
+import { waitAmong } from "../base/waiters.ts";
 
 /** The transactions that use one register at one member. */
 interface Users {
@@ -28,7 +28,8 @@ export class RunningTransactions {
     let hasWaited = false;
     for (let other = this.#findElsewhere(store, registers); other; other = this.#findElsewhere(store, registers)) {
       hasWaited = true;
-      if (!(await waitForEnd(clock, other, untilMs))) break;
+      other.waiters ??= new Set();
+      if (!(await waitAmong(clock, untilMs - clock.now(), other.waiters))) break;
     }
     for (const register of registers) this.#usersAt(store, register).count++;
     try {
@@ -61,13 +62,4 @@ export class RunningTransactions {
     else all.splice(all.indexOf(users), 1);
     for (const wake of users.waiters ?? []) wake(true);
   }
-}
-
-/** Resolves with undefined if the transactions are still running at `untilMs`. */
-function waitForEnd(clock: Clock, users: Users, untilMs: number): Promise<true | undefined> {
-  return waitForCallback<true>(clock, Math.max(0, untilMs - clock.now()), (wake) => {
-    const waiters = (users.waiters ??= new Set());
-    waiters.add(wake);
-    return () => void waiters.delete(wake);
-  });
 }

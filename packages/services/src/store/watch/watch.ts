@@ -1,6 +1,5 @@
 import type { KeyRange, Watch, WatchEvent, WatchFilter, WatchQuery } from "@quorate/replica";
 import { keyAfter, withPrefix } from "@quorate/replica/internal";
-import { unreachable } from "@quorate/synod";
 import type { AuthContext } from "../auth/context.ts";
 import { type BaseContext, keyBytesMax } from "../base/context.ts";
 import { invalidArgument } from "../base/error.ts";
@@ -138,28 +137,17 @@ function toNotification(
   keysOnly: boolean,
   watchers: Watchers,
 ): WatchNotification {
-  switch (event.kind) {
-    case "put": {
-      watchers.events++;
-      const { key, current, position } = event;
-      const { payload, revision, version } = current;
-      const value = keysOnly ? undefined : payload;
-      const put = { kind: "put", name: key.slice(namespace.length), value, revision, version, position } as const;
-      const whole = event.outputJson === undefined ? put : { ...put, outputJson: event.outputJson };
-      return event.more ? { ...whole, more: true } : whole;
-    }
-    case "delete": {
-      watchers.events++;
-      const deletion = { kind: "delete", name: event.key.slice(namespace.length), position: event.position } as const;
-      return event.more ? { ...deletion, more: true } : deletion;
-    }
-    case "reset":
-      watchers.resyncs++;
-      return event;
-    case "synced":
-    case "progress":
-      return event;
-    default:
-      return unreachable(event);
+  if (event.kind === "reset") watchers.resyncs++;
+  if (event.kind !== "put" && event.kind !== "delete") return event;
+  watchers.events++;
+  const { key, position } = event;
+  const name = key.slice(namespace.length);
+  if (event.kind === "delete") {
+    const deletion = { kind: "delete", name, position } as const;
+    return event.more ? { ...deletion, more: true } : deletion;
   }
+  const { payload, revision, version } = event.current;
+  const put = { kind: "put", name, value: keysOnly ? undefined : payload, revision, version, position } as const;
+  const whole = event.outputJson === undefined ? put : { ...put, outputJson: event.outputJson };
+  return event.more ? { ...whole, more: true } : whole;
 }
