@@ -21,10 +21,8 @@ export class DeadlineError extends Error {
 
 /** Awaits a promise with a timeout. Rejects with a {@link DeadlineError} that names `what`. */
 export async function withTimeout<Value>(what: string, afterMs: number, promise: Promise<Value>): Promise<Value> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new DeadlineError(what, afterMs)), afterMs);
-  });
+  const { promise: timeout, reject } = Promise.withResolvers<never>();
+  const timer = setTimeout(() => reject(new DeadlineError(what, afterMs)), afterMs);
   try {
     return await Promise.race([promise, timeout]);
   } finally {

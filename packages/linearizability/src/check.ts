@@ -1,4 +1,4 @@
-import { splitHistory, type ObjectHistory } from "./history.ts";
+import { splitHistory } from "./history.ts";
 import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
 import { toSearchEntry, buildSchedule } from "./search/schedule.ts";
@@ -35,36 +35,21 @@ export function checkHistory<State, Input, Output>(
   let undecided: Verdict<State, Input, Output> | undefined;
   let steps = 0;
   let count = 0;
-  for (const object of objects) {
-    const verdict = checkObject(model, object, statesMax);
-    if (verdict.kind === "violation") return verdict;
-    steps += verdict.steps;
-    count += object.operations.length;
-    if (verdict.kind === "undecided") undecided ??= verdict;
-  }
-  return undecided ?? { kind: "linearizable", operations: count, objects: objects.length, steps };
-}
-
-function checkObject<State, Input, Output>(
-  model: Model<State, Input, Output>,
-  { key, operations }: ObjectHistory<Input, Output>,
-  statesMax: number,
-): Verdict<State, Input, Output> {
-  const schedule = buildSchedule(model, operations.map(toSearchEntry));
-  const result = findLinearization(model, schedule, statesMax);
-  switch (result.kind) {
-    case "ordered":
-      return { kind: "linearizable", operations: operations.length, objects: 1, steps: result.steps };
-    case "exhausted":
-      return {
+  for (const [key, own] of objects) {
+    const schedule = buildSchedule(model, own.map(toSearchEntry));
+    const result = findLinearization(model, schedule, statesMax);
+    if (result.kind === "dead-end") return buildViolation(model, key, schedule, result, statesMax);
+    if (result.kind === "exhausted")
+      undecided ??= {
         kind: "undecided",
         key,
-        reason: explainUndecided(key, operations.length, statesMax),
+        reason: explainUndecided(key, own.length, statesMax),
         steps: result.steps,
       };
-    case "dead-end":
-      return buildViolation(model, key, schedule, result.deadEnd, { steps: result.steps, statesMax });
+    steps += result.steps;
+    count += own.length;
   }
+  return undecided ?? { kind: "linearizable", operations: count, objects: objects.size, steps };
 }
 
 function explainUndecided(key: string | undefined, count: number, statesMax: number): string {

@@ -2,20 +2,14 @@ import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
 import { formatValue } from "./text.ts";
 
-/** The operations on one object, in the order of the history. */
-export interface ObjectHistory<Input, Output> {
-  readonly key: string | undefined;
-  readonly operations: readonly Operation<Input, Output>[];
-}
-
 /**
- * Validates a history and splits it by object, omitting operations that were not applied. Throws a TypeError with the
- * index of the first operation that is malformed or that the model rejects.
+ * Validates a history and splits it by key, in order, omitting operations that were not applied. Throws a TypeError with
+ * the index of the first operation that is malformed or that the model rejects.
  */
 export function splitHistory<Input, Output>(
   { problem: problemOfModel }: Pick<Model<unknown, Input, Output>, "problem">,
   operations: readonly Operation<Input, Output>[],
-): readonly ObjectHistory<Input, Output>[] {
+): ReadonlyMap<string | undefined, readonly Operation<Input, Output>[]> {
   const objects = new Map<string | undefined, Operation<Input, Output>[]>();
   for (const [index, operation] of operations.entries()) {
     if (typeof operation !== "object" || operation === null) {
@@ -27,7 +21,7 @@ export function splitHistory<Input, Output>(
     if (operation.outcome === "not-applied") continue;
     objects.getOrInsert(operation.key, []).push(operation);
   }
-  return [...objects].map(([key, of]) => ({ key, operations: of }));
+  return objects;
 }
 
 function validateOperation(operation: Operation): string | undefined {

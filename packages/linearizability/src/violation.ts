@@ -1,15 +1,9 @@
 import type { Path } from "./search/configuration.ts";
-import type { DeadEnd } from "./search/furthest.ts";
+import type { SearchResult } from "./search/search.ts";
 import type { Model } from "./model.ts";
 import { compareCallTimes, type Entry, type Schedule } from "./search/schedule.ts";
 import { type ShrinkBounds, shrinkViolation } from "./search/shrink.ts";
 import type { Placed, Violation } from "./verdict.ts";
-
-/** The steps that a failed search took, and its limit. */
-export interface SearchCost {
-  readonly steps: number;
-  readonly statesMax: number;
-}
 
 /**
  * Caps the history length used to compute the shrink budget. The counterexample of a longer history may not be minimal.
@@ -21,14 +15,14 @@ export function buildViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   key: string | undefined,
   schedule: Schedule<Input, Output>,
-  deadEnd: DeadEnd<State>,
-  { steps, statesMax }: SearchCost,
+  { deadEnd, steps }: SearchResult<State> & { readonly kind: "dead-end" },
+  statesMax: number,
 ): Violation<State, Input, Output> {
   const stuck = schedule.required[deadEnd.decision];
   if (stuck === undefined)
     throw new Error(`internal error: the schedule has no required operation at index ${deadEnd.decision}`);
   const prefix = takeHistoryPrefix(schedule, deadEnd.decision, stuck.return);
-  const bounds = shrinkBoundsFor(prefix.length, { steps, statesMax });
+  const bounds = shrinkBoundsFor(prefix.length, steps, statesMax);
   const { part, isMinimal } = shrinkViolation(model, { entries: prefix, stuck, states: deadEnd.states }, bounds);
   return {
     kind: "violation",
@@ -47,7 +41,7 @@ export function buildViolation<State, Input, Output>(
  * Returns the step limits for shrinking a counterexample. Proving that a few writes conflict takes time quadratic in
  * the number of other writes, which are treated as unknown.
  */
-function shrinkBoundsFor(count: number, { steps, statesMax }: SearchCost): ShrinkBounds {
+function shrinkBoundsFor(count: number, steps: number, statesMax: number): ShrinkBounds {
   const square = 4 * Math.min(count, countMax) ** 2;
   const stepsPerAttempt = 1_000 + 2 * steps + square;
   return { stepsPerAttempt, stepsMax: Math.max(2 * stepsPerAttempt, Math.min(20 * stepsPerAttempt, statesMax)) };

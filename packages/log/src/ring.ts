@@ -22,7 +22,6 @@ export interface Ring {
 
 /** Returns the ring in the `size` keys that start with `prefix`. Nothing else may write or delete those keys. */
 export function openRing(client: Pick<Client, "get" | "compareAndSet">, prefix: string, size: number): Ring {
-  requirePositive("size", size);
   return new RegisterRing(client, prefix, size);
 }
 
@@ -40,7 +39,6 @@ export function openRingRepair(
   prefix: string,
   size: number,
 ): RingRepair {
-  requirePositive("size", size);
   return new RegisterRing(client, prefix, size);
 }
 
@@ -65,6 +63,7 @@ class RegisterRing implements Ring, RingRepair {
   readonly #lastSeen = new Map<string, Slot>();
 
   constructor(client: Pick<Client, "get" | "compareAndSet">, prefix: string, size: number) {
+    requirePositive("size", size);
     this.#client = client;
     this.#prefix = prefix;
     this.#size = size;

@@ -30,22 +30,15 @@ export class ClientProcess extends Owner {
   }
 }
 
-class VirtualTimer implements Timer {
-  cancel = (): void => {};
-
-  ref(): this {
-    return this;
-  }
-
-  unref(): this {
-    return this;
-  }
+function createTimer(cancel = (): void => {}): Timer & { cancel: () => void } {
+  const timer = { cancel, ref: () => timer, unref: () => timer };
+  return timer;
 }
 
 function createPlatform(time: Timeline, owner: Owner, stream: Stream): Platform {
-  const scheduleTimer = (timer: VirtualTimer, callback: () => void, delayMs: number, repeats: boolean): Timer => {
+  const scheduleTimer = (callback: () => void, delayMs: number, repeats: boolean, timer = createTimer()): Timer => {
     const fire = (): void => {
-      if (repeats) scheduleTimer(timer, callback, delayMs, true);
+      if (repeats) scheduleTimer(callback, delayMs, true, timer);
       callback();
     };
     // Like Node.js, which uses 1 ms for a delay that is out of range.
@@ -59,11 +52,10 @@ function createPlatform(time: Timeline, owner: Owner, stream: Stream): Platform 
     wall: () => startMs + time.nowMs,
     random: () => stream.uint32() / 2 ** 32,
     uuid: () => randomUuid(stream),
-    setTimeout: (callback, delayMs) => scheduleTimer(new VirtualTimer(), callback, delayMs, false),
-    setWaitTimeout: (callback, delayMs) =>
-      Object.assign(new VirtualTimer(), { cancel: time.afterElapsed(delayMs, callback) }),
-    setInterval: (callback, delayMs) => scheduleTimer(new VirtualTimer(), callback, delayMs, true),
-    clear: (timer) => (timer as VirtualTimer | undefined)?.cancel(),
+    setTimeout: (callback, delayMs) => scheduleTimer(callback, delayMs, false),
+    setWaitTimeout: (callback, delayMs) => createTimer(time.afterElapsed(delayMs, callback)),
+    setInterval: (callback, delayMs) => scheduleTimer(callback, delayMs, true),
+    clear: (timer) => (timer as ReturnType<typeof createTimer> | undefined)?.cancel(),
     defer: (callback) => time.defer(callback, owner),
   };
 }

@@ -134,7 +134,13 @@ export async function startCluster(world: World): Promise<TestCluster> {
       await world.sleep(1);
       await world.client.machines.reload(options);
     },
-    check: (machines) => findIncompatibilities(world, machines),
+    async check(machines) {
+      checkMachines(machines);
+      const problems: Incompatibility[] = [];
+      const { entries } = await world.client.backup();
+      await checkCompatibility(inlineMachines(machines), entries, (problem) => problems.push(problem));
+      return problems;
+    },
     partition(...participants) {
       checkOption(participants.length > 0, "partition needs at least one node or worker", participants);
       world.partition(participants.map(findParticipant));
@@ -143,12 +149,4 @@ export async function startCluster(world: World): Promise<TestCluster> {
     close: () => world.close(),
     [Symbol.asyncDispose]: () => world.close(),
   };
-}
-
-async function findIncompatibilities(world: World, machines: readonly AnyMachine[]): Promise<Incompatibility[]> {
-  checkMachines(machines);
-  const problems: Incompatibility[] = [];
-  const { entries } = await world.client.backup();
-  await checkCompatibility(inlineMachines(machines), entries, (problem) => problems.push(problem));
-  return problems;
 }

@@ -98,12 +98,11 @@ export class Driver {
    */
   async #waitForWake(): Promise<boolean> {
     const beganAtMs = performance.now();
-    let timer: NodeJS.Timeout | undefined;
-    await new Promise<void>((resolve) => {
-      this.#wake = resolve;
-      timer = setTimeout(resolve, idleStepMs - this.#idleMs);
-      if (this.#demands === 0 && !this.#options.isNeeded()) timer.unref();
-    });
+    const { promise: woken, resolve } = Promise.withResolvers<void>();
+    this.#wake = resolve;
+    const timer = setTimeout(resolve, idleStepMs - this.#idleMs);
+    if (this.#demands === 0 && !this.#options.isNeeded()) timer.unref();
+    await woken;
     this.#wake = () => {};
     clearTimeout(timer);
     this.#idleMs += performance.now() - beganAtMs;

@@ -1,4 +1,3 @@
-import type { Transport } from "@quorate/client/local";
 import { Network, type Owner, type Stream, noFaults } from "@quorate/simulator/services";
 import { ClientNetwork, type SimulatedConnection } from "./client-network.ts";
 import type { TestNode } from "./node.ts";
@@ -14,7 +13,7 @@ export class Networks {
   readonly peers: Network;
   /** The current latency, which an injected fault may change. */
   readonly latency: { delayMs: number; lateResponses: number };
-  readonly #clients: ClientNetwork;
+  readonly clients: ClientNetwork;
   readonly #nodes: () => readonly TestNode[];
   /** The targets that are cut off, each with an object that identifies its side of the partition. */
   readonly #sides = new Map<Target, object>();
@@ -35,21 +34,12 @@ export class Networks {
       onSent: ignore,
       die: ignore,
     });
-    this.#clients = new ClientNetwork({ time, stream }, this.latency, (url, client) => {
+    this.clients = new ClientNetwork({ time, stream }, this.latency, (url, client) => {
       const node = nodes().find((each) => each.url === url);
       return node === undefined || this.isPartitioned(node) || this.#isPartitionedWorker(client)
         ? undefined
         : node.running;
     });
-  }
-
-  /** The open connections between clients and nodes. */
-  get connections(): readonly SimulatedConnection[] {
-    return [...this.#clients.connections];
-  }
-
-  transportOf(client: Owner): Transport {
-    return this.#clients.transportOf(client);
   }
 
   isPartitioned(target: Target): boolean {
@@ -82,7 +72,7 @@ export class Networks {
 
   /** Breaks the selected connections, and loses their data in flight. */
   dropConnections(selects: (connection: SimulatedConnection) => boolean): void {
-    for (const connection of this.#clients.connections) if (selects(connection)) connection.drop();
+    for (const connection of this.clients.connections) if (selects(connection)) connection.drop();
   }
 
   #isPartitionedWorker(client: Owner): boolean {

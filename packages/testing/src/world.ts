@@ -161,7 +161,7 @@ export class World {
   }
 
   clientConnections(): readonly SimulatedConnection[] {
-    return this.networks.connections.filter(({ client }) => client === this.#main);
+    return [...this.networks.clients.connections].filter(({ client }) => client === this.#main);
   }
 
   /** Throws if the cluster was closed or has failed. */
@@ -269,12 +269,14 @@ export class World {
   }
 
   #hasPendingCalls(): boolean {
-    return this.#calls + this.#sleepers.size > 0 || this.networks.connections.some(({ isBusy }) => isBusy);
+    return (
+      this.#calls + this.#sleepers.size > 0 || this.networks.clients.connections.values().some(({ isBusy }) => isBusy)
+    );
   }
 
   #spawnClient(name: string): ClientProcess {
     const urls = this.stream.fork(`endpoints ${name}`).shuffled(this.nodes.map(({ url }) => url));
-    const transportOf = (process: ClientProcess) => this.networks.transportOf(process);
+    const transportOf = (process: ClientProcess) => this.networks.clients.transportOf(process);
     return new ClientProcess(name, { time: this.time, stream: this.stream, urls, transportOf });
   }
 

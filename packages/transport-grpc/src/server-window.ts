@@ -16,17 +16,14 @@ export function widenServerWindows(path: string, bytes: number = flowControlWind
       readonly stream: ServerHttp2Stream;
       readonly headers: IncomingHttpHeaders;
     };
-    if (headers[":path"] === path) raiseWindowSize(stream, bytes);
+    const { session } = stream;
+    if (headers[":path"] !== path || session === undefined || session.destroyed) return;
+    // Only once per connection: too many unacknowledged SETTINGS frames would close it.
+    if (widened.has(session)) return;
+    widened.add(session);
+    session.setLocalWindowSize(Math.max(bytes, session.state.effectiveLocalWindowSize ?? 0));
+    session.settings({ initialWindowSize: bytes });
   };
   subscribe(created, onStreamCreated);
   return () => void unsubscribe(created, onStreamCreated);
-}
-
-function raiseWindowSize({ session }: ServerHttp2Stream, bytes: number): void {
-  if (session === undefined || session.destroyed) return;
-  // Only once per connection: too many unacknowledged SETTINGS frames would close it.
-  if (widened.has(session)) return;
-  widened.add(session);
-  session.setLocalWindowSize(Math.max(bytes, session.state.effectiveLocalWindowSize ?? 0));
-  session.settings({ initialWindowSize: bytes });
 }

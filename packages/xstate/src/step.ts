@@ -16,14 +16,9 @@ export type Step = (
 /** The context for the state that an instance shows before it starts, which must be the same on every node. */
 export const previewContext: Parameters<Step>[1] = { now: 0, random: () => 0 };
 
-interface StepOptions {
-  readonly name: string;
-  readonly input: unknown;
-}
-
 /** Creates the function through which every transition of a machine runs its chart. */
-export function createStep(chart: Chart, policy: Policy, { name, ...defaults }: StepOptions): Step {
-  return (before, context, act, input = defaults.input) => {
+export function createStep(chart: Chart, policy: Policy, name: string, defaultInput: unknown): Step {
+  return (before, context, act, input = defaultInput) => {
     // The context is copied because reading its `id` throws if the caller has none.
     const { id = name, now, random, effect, isInternal = false }: typeof context & { id?: string } = { ...context };
     // A late event looks like the first event of a new instance, and would run the whole chart again.

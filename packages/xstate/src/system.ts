@@ -226,11 +226,8 @@ export class System {
   readonly #revive = (value: unknown): unknown =>
     revive(value, (reference) => {
       const { sessionId } = reference;
-      const found = this.#actors.get(sessionId)?.actor ?? this.#stopped.get(sessionId);
-      if (found !== undefined) return found;
-      const stub = { ...reference, send: () => undefined, getSnapshot: () => ({ status: "stopped" }) };
-      this.#stopped.set(sessionId, stub);
-      return stub;
+      const createStub = () => ({ ...reference, send: () => undefined, getSnapshot: () => ({ status: "stopped" }) });
+      return this.#actors.get(sessionId)?.actor ?? this.#stopped.getOrInsertComputed(sessionId, createStub);
     });
 
   /** Registers a new actor and wraps its logic, while its constructor runs. */

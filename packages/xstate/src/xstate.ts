@@ -162,7 +162,7 @@ export function fromXState<Machine extends AnyStateMachine>(
   const policy = resolvePolicy(chart, options as FromXStateOptions<AnyStateMachine>);
   requireImplementations(chart.checkSupported());
   const handlers = buildHandlers(chart, policy, onEmit);
-  const step = createStep(chart, policy, { name, input: options.input });
+  const step = createStep(chart, policy, name, options.input);
   const { initial, problem } = computeInitialState(machine, step, options.input !== undefined);
   return defineMachine({
     ...(version === undefined ? {} : { version }),
@@ -172,11 +172,7 @@ export function fromXState<Machine extends AnyStateMachine>(
     migrateEffectInput,
     history: options.history,
     initial,
-    transitions: createTransitions(step, {
-      problem,
-      migrateEvent,
-      startsOnEvent: policy.deletion === undefined,
-    }),
+    transitions: createTransitions(step, policy, problem, migrateEvent),
   } as never) as FromXState<Machine>;
 }
 
@@ -277,22 +273,14 @@ function readsInput({ config: { context } }: AnyStateMachine): boolean {
   return isRead;
 }
 
-function createTransitions(
-  step: Step,
-  given: {
-    readonly problem: string | undefined;
-    readonly migrateEvent: MigrateEvent | undefined;
-    readonly startsOnEvent: boolean;
-  },
-): object {
-  const { problem, migrateEvent, startsOnEvent } = given;
+function createTransitions(step: Step, policy: Policy, problem?: string, migrateEvent?: MigrateEvent): object {
   type Apply<Input> = (state: StoredSystem, input: Input, context: InstanceContext) => TransitionStep<StoredSystem>;
   const checkStartable = ({ isStarted }: StoredSystem): void => {
     if (isStarted || problem === undefined) return;
     reject("INPUT_REQUIRED", undefined, `call "start" with the machine's input first; without input: ${problem}`);
   };
   const send: Apply<AnyEventObject> = (state, event, context) => {
-    if (startsOnEvent) checkStartable(state);
+    if (policy.deletion === undefined) checkStartable(state);
     return step(state, context, (system) => system.send(event));
   };
   const start: Apply<unknown> = (state, input, context) => {

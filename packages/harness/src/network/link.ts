@@ -42,11 +42,11 @@ export class Link {
 
   /** Takes over a connection that was just accepted. */
   accept(inbound: Socket, port: number): void {
-    const connection = new Connection(inbound, port, this.#random, () => this.#connections.delete(connection));
+    const connection = new Connection(inbound, () => this.#connections.delete(connection));
     this.accepted++;
     this.#connections.add(connection);
     if (this.#fault !== undefined) connection.applyFault(this.#fault);
-    if (this.#fault?.kind !== "half-open" && this.#fault?.kind !== "refuse") connection.open();
+    if (this.#fault?.kind !== "half-open" && this.#fault?.kind !== "refuse") connection.open(port, this.#random);
   }
 
   close(): void {
@@ -57,8 +57,6 @@ export class Link {
 /** One proxied connection: the socket from the connecting side, and the socket to the node. */
 class Connection {
   readonly #inbound: Socket;
-  readonly #port: number;
-  readonly #random: () => number;
   readonly #onEnd: () => void;
   #outbound: Socket | undefined;
   #there: Pipe | undefined;
@@ -66,25 +64,23 @@ class Connection {
   #fault: Fault | undefined;
   #isFrozen = false;
 
-  constructor(inbound: Socket, port: number, random: () => number, onEnd: () => void) {
+  constructor(inbound: Socket, onEnd: () => void) {
     this.#inbound = inbound;
-    this.#port = port;
-    this.#random = random;
     this.#onEnd = onEnd;
     inbound.on("error", () => undefined);
     inbound.on("close", () => this.#onClose(inbound, this.#outbound));
   }
 
   /** Connects to the node. */
-  open(): void {
-    const outbound = connect({ port: this.#port, host: "127.0.0.1", allowHalfOpen: true, noDelay: true });
+  open(port: number, random: () => number): void {
+    const outbound = connect({ port, host: "127.0.0.1", allowHalfOpen: true, noDelay: true });
     this.#outbound = outbound;
     outbound.on("error", () => {
       if (!this.#isFrozen) resetSocket(this.#inbound);
     });
     outbound.on("close", () => this.#onClose(outbound, this.#inbound));
-    this.#there = new Pipe(this.#inbound, outbound, this.#random);
-    this.#back = new Pipe(outbound, this.#inbound, this.#random);
+    this.#there = new Pipe(this.#inbound, outbound, random);
+    this.#back = new Pipe(outbound, this.#inbound, random);
     if (this.#fault !== undefined) this.applyFault(this.#fault);
     // The socket has been paused since it was accepted, so no data arrived before the listeners were attached.
     this.#inbound.resume();

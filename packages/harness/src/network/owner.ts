@@ -19,8 +19,7 @@ interface Lookup {
  */
 export class OwnerResolver {
   readonly #pids: () => Iterable<number>;
-  #waiting: Lookup[] = [];
-  #isDue = false;
+  readonly #waiting: Lookup[] = [];
   #pausedUntil = 0;
 
   /** `pids` returns the candidate owners. */
@@ -32,17 +31,14 @@ export class OwnerResolver {
   findOwner(port: number, toPort: number): Promise<Owner> {
     return new Promise((resolve) => {
       this.#waiting.push({ port, toPort, resolve });
-      if (this.#isDue) return;
-      this.#isDue = true;
+      if (this.#waiting.length > 1) return;
       setTimeout(() => this.#runLookups(), Math.max(0, this.#pausedUntil - performance.now()));
     });
   }
 
   #runLookups(): void {
     const startedAt = performance.now();
-    const lookups = this.#waiting;
-    this.#waiting = [];
-    this.#isDue = false;
+    const lookups = this.#waiting.splice(0);
     const results = this.#findOwners(lookups);
     lookups.forEach(({ resolve }, at) => resolve(results[at]));
     const endedAt = performance.now();

@@ -2,9 +2,7 @@ import type { Model } from "../model.ts";
 import { formatValue } from "../text.ts";
 import { fieldsOf } from "./fields.ts";
 import {
-  checkInitialValue,
   type RegisterInput,
-  toStateKey,
   registerModel,
   validateRegisterOperation,
   type RegisterValue,
@@ -21,18 +19,16 @@ export type CompareAndSetInput<Value extends RegisterValue> =
 export function compareAndSetRegisterModel<Value extends RegisterValue>(
   initial: Value,
 ): Model<Value, CompareAndSetInput<Value>, Value | boolean | null> {
-  const register = registerModel<RegisterValue>(initial);
+  const register = registerModel(initial);
   return {
+    ...register,
     name: "compare-and-set register",
-    initial: checkInitialValue(initial),
     step: (state, input, output) => {
-      if (input.kind === "write") return [input.value];
-      if (input.kind === "read") return output === undefined || output === state ? [state] : [];
+      if (input.kind !== "compare-and-set") return register.step(state, input, output as Value);
       const isSet = state === input.expected;
       if (output !== undefined && output !== isSet) return [];
       return [isSet ? input.value : state];
     },
-    stateKey: toStateKey,
     problem: (input, output) => {
       const { kind, value, expected } = fieldsOf(input);
       if (kind === "read" || kind === "write") return validateRegisterOperation(input, output);
@@ -42,7 +38,7 @@ export function compareAndSetRegisterModel<Value extends RegisterValue>(
     },
     isReadOnly: ({ kind }, output) => kind === "read" || (kind === "compare-and-set" && output === false),
     describeOperation: (input, output) => {
-      if (input.kind !== "compare-and-set") return register.describeOperation?.(input, output) ?? "";
+      if (input.kind !== "compare-and-set") return register.describeOperation?.(input, output as Value) ?? "";
       const change = `${formatValue(input.expected)} to ${formatValue(input.value)}`;
       return `set ${change} → ${output === undefined ? "?" : formatValue(output)}`;
     },

@@ -16,14 +16,16 @@ export type RegisterInput<Value extends RegisterValue> =
 export function registerModel<Value extends RegisterValue>(
   initial: Value,
 ): Model<Value, RegisterInput<Value>, Value | null> {
+  const problem = validateRegisterValue("initial value", initial);
+  if (problem !== undefined) throw new TypeError(problem);
   return {
     name: "register",
-    initial: checkInitialValue(initial),
+    initial,
     step: (state, input, output) => {
       if (input.kind === "write") return [input.value];
       return output === undefined || output === state ? [state] : [];
     },
-    stateKey: toStateKey,
+    stateKey: (value) => (typeof value === "string" ? `"${value}` : String(value)),
     problem: validateRegisterOperation,
     isReadOnly: ({ kind }) => kind === "read",
     describeOperation: (input, output) => {
@@ -31,18 +33,6 @@ export function registerModel<Value extends RegisterValue>(
       return `read → ${output === undefined ? "?" : formatValue(output)}`;
     },
   };
-}
-
-/** Returns a string that uniquely identifies a register value. */
-export function toStateKey(value: RegisterValue): string {
-  return typeof value === "string" ? `"${value}` : String(value);
-}
-
-/** Returns the value. Throws a TypeError if a register cannot hold it. */
-export function checkInitialValue<Value extends RegisterValue>(value: Value): Value {
-  const problem = validateRegisterValue("initial value", value);
-  if (problem !== undefined) throw new TypeError(problem);
-  return value;
 }
 
 /** Returns an error message if `value` is not a register value. `what` names it in the message. */

@@ -100,7 +100,7 @@ function insertSorted(numbers: readonly number[], number: number): readonly numb
   const last = numbers.at(-1);
   if (last === undefined || last < number) return [...numbers, number];
   const at = numbers.findIndex((other) => other > number);
-  return [...numbers.slice(0, at), number, ...numbers.slice(at)];
+  return numbers.toSpliced(at, 0, number);
 }
 
 function isSubset(some: readonly number[], all: readonly number[]): boolean {

@@ -5,15 +5,9 @@
  */
 export function isDeepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (Array.isArray(a) && Array.isArray(b)) return haveEqualItems(a, b);
-  return isPlainObject(a) && isPlainObject(b) && haveEqualProperties(a, b);
-}
-
-function haveEqualItems(a: readonly unknown[], b: readonly unknown[]): boolean {
-  return a.length === b.length && a.every((item, index) => isDeepEqual(item, b[index]));
-}
-
-function haveEqualProperties(a: Readonly<Record<string, unknown>>, b: Readonly<Record<string, unknown>>): boolean {
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, index) => isDeepEqual(item, b[index]));
+  if (!isPlainObject(a) || !isPlainObject(b)) return false;
   const names = Object.keys(a);
   return (
     names.length === Object.keys(b).length &&

@@ -51,13 +51,12 @@ export function buildSchedule<State, Input, Output>(
   const isRequired = (entry: Entry<Input, Output>): boolean => entry.return !== Number.POSITIVE_INFINITY;
   const required = entries.filter(isRequired).toSorted((a, b) => a.return - b.return);
   const optional = entries.filter((entry) => !isRequired(entry) && !isReadOnly(entry)).toSorted(compareCallTimes);
+  const calls = required.map(({ call }) => call);
   return {
     required,
     optional,
     readOnly: required.map(isReadOnly),
-    callOrder: required
-      .map((_, number) => number)
-      .toSorted((a, b) => callTimeOf(required, a) - callTimeOf(required, b)),
+    callOrder: [...calls.keys()].toSorted((a, b) => (calls[a] ?? 0) - (calls[b] ?? 0)),
     optionalCount: countOptionalCalls(required, optional),
     previousDuplicate: findPreviousDuplicates(optional),
   };
@@ -66,10 +65,6 @@ export function buildSchedule<State, Input, Output>(
 /** Compares two operations by call time. */
 export function compareCallTimes(a: { readonly call: number }, b: { readonly call: number }): number {
   return a.call - b.call;
-}
-
-function callTimeOf(entries: readonly { readonly call: number }[], number: number): number {
-  return entries[number]?.call ?? Number.NaN;
 }
 
 function countOptionalCalls<Input, Output>(

@@ -1,6 +1,6 @@
 import type { Model } from "../model.ts";
 import { compareCallTimes, type Entry, buildSchedule } from "./schedule.ts";
-import { findLinearization } from "./search.ts";
+import { type SearchResult, findLinearization } from "./search.ts";
 
 /** The limits on shrinking a violation, in model steps per attempt and in total. */
 export interface ShrinkBounds {
@@ -26,6 +26,9 @@ export interface ShrinkResult<Input, Output> {
   readonly isMinimal: boolean;
 }
 
+/** The cost of an attempt per entry, for sorting and scheduling it again. */
+const stepsPerEntry = 4;
+
 /**
  * Relaxes operations, singly and in groups, as long as the rest still cannot be linearized. A relaxed operation is
  * treated as unknown: it takes effect at any time after its call, or never. That only weakens the history, so the
@@ -33,118 +36,69 @@ export interface ShrinkResult<Input, Output> {
  */
 export function shrinkViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
-  contradiction: Contradiction<State, Input, Output>,
-  bounds: ShrinkBounds,
+  { entries, stuck, states }: Contradiction<State, Input, Output>,
+  { stepsPerAttempt, stepsMax }: ShrinkBounds,
 ): ShrinkResult<Input, Output> {
-  return new Shrinker(model, contradiction, bounds).run();
-}
+  type Own = Entry<Input, Output>;
+  const { step } = model;
+  const isReadOnly = ({ input, output }: Own): boolean => model.isReadOnly?.(input, output) ?? false;
+  const isFixed = (entry: Own): boolean =>
+    entry.output !== undefined && entry !== stuck && !(entry.return === Number.POSITIVE_INFINITY && isReadOnly(entry));
+  /** The entries that keep their recorded output and return time, in call order, excluding `stuck`. */
+  let fixed = new Set(entries.filter(isFixed).toSorted(compareCallTimes));
+  let steps = 0;
+  let isMinimal = true;
 
-/** The cost of an attempt per entry, for sorting and scheduling it again. */
-const stepsPerEntry = 4;
-
-class Shrinker<State, Input, Output> {
-  readonly #model: Model<State, Input, Output>;
-  readonly #contradiction: Contradiction<State, Input, Output>;
-  readonly #bounds: ShrinkBounds;
-  /**
-   * The entries that keep their recorded output and return time, in call order, excluding the one that cannot be
-   * linearized.
-   */
-  #fixed: Set<Entry<Input, Output>>;
-  #steps = 0;
-  #isMinimal = true;
-
-  constructor(
-    model: Model<State, Input, Output>,
-    contradiction: Contradiction<State, Input, Output>,
-    bounds: ShrinkBounds,
-  ) {
-    this.#model = model;
-    this.#contradiction = contradiction;
-    this.#bounds = bounds;
-    const { entries, stuck } = contradiction;
-    const isFixed = (entry: Entry<Input, Output>): boolean =>
-      entry.output !== undefined &&
-      entry !== stuck &&
-      !(entry.return === Number.POSITIVE_INFINITY && this.#isReadOnly(entry));
-    this.#fixed = new Set(entries.filter(isFixed).toSorted(compareCallTimes));
+  /** Treats all entries except `kept` and `stuck` as unknown, and keeps them so if the violation remains. */
+  function tryKeeping(kept: Set<Own>): SearchResult<State>["kind"] | "no budget" {
+    steps += stepsPerEntry * entries.length;
+    const allowed = Math.min(stepsPerAttempt, stepsMax - steps);
+    if (allowed <= 0) return "no budget";
+    const weaker = entries.map((entry) => (entry === stuck || kept.has(entry) ? entry : relaxEntry(entry)));
+    const result = findLinearization(model, buildSchedule(model, weaker), allowed);
+    steps += result.steps;
+    if (result.kind === "dead-end") fixed = kept;
+    return result.kind;
   }
 
-  run(): ShrinkResult<Input, Output> {
-    // Drop the constraints of reads first: that makes the search cheaper, and a write explains a violation better than
-    // another read.
-    this.#relaxEntries([...this.#fixed].filter((entry) => this.#isReadOnly(entry)));
-    this.#tryLikelySubset();
-    this.#relaxEntries([...this.#fixed].filter((entry) => !this.#isReadOnly(entry)));
-    return { part: [...this.#fixed, this.#contradiction.stuck].toSorted(compareCallTimes), isMinimal: this.#isMinimal };
+  function relaxEntries(group: readonly Own[]): void {
+    if (group.length === 0) return;
+    const result = tryKeeping(fixed.difference(new Set(group)));
+    if (result === "no budget" || (result === "exhausted" && group.length === 1)) isMinimal = false;
+    else if (result !== "dead-end" && group.length > 1) {
+      const half = group.length >>> 1;
+      relaxEntries(group.slice(0, half));
+      relaxEntries(group.slice(half));
+    }
   }
+
+  /** Whether an operation leads from a possible state to one in which the non-linearizable operation would be valid. */
+  const couldExplain = ({ input }: Own): boolean =>
+    states.some((state) =>
+      step(state, input, undefined).some((after) => step(after, stuck.input, stuck.output).length > 0),
+    );
 
   /**
    * Most violations involve only the non-linearizable operation, the writes that could explain its output, and the last
    * write before it. Trying that set first is much faster than bisecting many writes.
    */
-  #tryLikelySubset(): void {
-    const { size } = this.#fixed;
+  function tryLikelySubset(): void {
     // The search tries every pair of the writes that are treated as unknown, so its cost is quadratic.
-    if (2 * size ** 2 > this.#bounds.stepsPerAttempt) return;
-    const isKept = (entry: Entry<Input, Output>) => this.#isReadOnly(entry) || this.#couldExplain(entry);
-    const certain = [...this.#fixed].filter(isKept);
-    const others = [...this.#fixed].filter((entry) => !isKept(entry));
-    for (let count = 1; count <= 16 && 4 * (certain.length + count) <= size; count *= 4) {
-      const kept = new Set([...certain, ...others.slice(-count)]);
-      if (this.#checkSubset(kept) !== "contradiction") continue;
-      this.#fixed = kept;
-      return;
+    if (2 * fixed.size ** 2 > stepsPerAttempt) return;
+    const isKept = (entry: Own) => isReadOnly(entry) || couldExplain(entry);
+    const certain = [...fixed].filter(isKept);
+    const others = [...fixed].filter((entry) => !isKept(entry));
+    for (let count = 1; count <= 16 && 4 * (certain.length + count) <= fixed.size; count *= 4) {
+      if (tryKeeping(new Set([...certain, ...others.slice(-count)])) === "dead-end") return;
     }
   }
 
-  #relaxEntries(group: readonly Entry<Input, Output>[]): void {
-    if (group.length === 0) return;
-    const relaxed = new Set(group);
-    const kept = new Set([...this.#fixed].filter((entry) => !relaxed.has(entry)));
-    const result = this.#checkSubset(kept);
-    if (result === "contradiction") {
-      this.#fixed = kept;
-    } else if (result === "no budget") {
-      this.#isMinimal = false;
-    } else if (group.length > 1) {
-      const half = group.length >>> 1;
-      this.#relaxEntries(group.slice(0, half));
-      this.#relaxEntries(group.slice(half));
-    } else if (result === "undecided") {
-      this.#isMinimal = false;
-    }
-  }
-
-  /**
-   * Checks whether the violation remains if all entries except `kept` and the non-linearizable one are treated as
-   * having unknown outcomes.
-   */
-  #checkSubset(kept: ReadonlySet<Entry<Input, Output>>): "contradiction" | "order" | "undecided" | "no budget" {
-    const { entries, stuck } = this.#contradiction;
-    const { stepsPerAttempt, stepsMax } = this.#bounds;
-    this.#steps += stepsPerEntry * entries.length;
-    const allowed = Math.min(stepsPerAttempt, stepsMax - this.#steps);
-    if (allowed <= 0) return "no budget";
-    const weaker = entries.map((entry) => (entry === stuck || kept.has(entry) ? entry : relaxEntry(entry)));
-    const result = findLinearization(this.#model, buildSchedule(this.#model, weaker), allowed);
-    this.#steps += result.steps;
-    if (result.kind === "dead-end") return "contradiction";
-    return result.kind === "ordered" ? "order" : "undecided";
-  }
-
-  /** Whether an operation leads from a possible state to one in which the non-linearizable operation would be valid. */
-  #couldExplain({ input }: Entry<Input, Output>): boolean {
-    const { stuck, states } = this.#contradiction;
-    const { step } = this.#model;
-    return states.some((state) =>
-      step(state, input, undefined).some((after) => step(after, stuck.input, stuck.output).length > 0),
-    );
-  }
-
-  #isReadOnly({ input, output }: Entry<Input, Output>): boolean {
-    return this.#model.isReadOnly?.(input, output) ?? false;
-  }
+  // Drop the constraints of reads first: that makes the search cheaper, and a write explains a violation better than
+  // another read.
+  relaxEntries([...fixed].filter(isReadOnly));
+  tryLikelySubset();
+  relaxEntries([...fixed].filter((entry) => !isReadOnly(entry)));
+  return { part: [...fixed, stuck].toSorted(compareCallTimes), isMinimal };
 }
 
 function relaxEntry<Input, Output>(entry: Entry<Input, Output>): Entry<Input, Output> {

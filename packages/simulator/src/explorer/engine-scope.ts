@@ -78,7 +78,7 @@ function checkPlainData<Slot>(slot: Slot, what: string): Slot {
   const invalid = findNonPlainValue(slot);
   if (invalid === undefined) return slot;
   throw new TypeError(
-    `${what} must contain only strings, finite numbers, booleans, null, arrays and plain objects, got ${invalid.text}`,
+    `${what} must contain only strings, finite numbers, booleans, null, arrays and plain objects, got ${invalid}`,
   );
 }
 
@@ -132,15 +132,14 @@ function formatValue(value: unknown): string {
   return typeof value === "bigint" ? `${value}n` : (JSON.stringify(value) ?? typeof value);
 }
 
-/** Finds the first nested value that is not plain data. */
-function findNonPlainValue(value: unknown): { readonly text: string } | undefined {
+/** Describes the first nested value that is not plain data. */
+function findNonPlainValue(value: unknown): string | undefined {
   if (value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value))
     return undefined;
-  if (typeof value !== "object")
-    return { text: typeof value === "number" ? `${value}` : `a value of type ${typeof value}` };
+  if (typeof value !== "object") return typeof value === "number" ? `${value}` : `a value of type ${typeof value}`;
   const prototype: unknown = Object.getPrototypeOf(value);
   const isPlain = Array.isArray(value) || prototype === Object.prototype || prototype === null;
-  if (!isPlain) return { text: `a ${value.constructor.name}` };
+  if (!isPlain) return `a ${value.constructor.name}`;
   for (const part of Object.values(value) as unknown[]) {
     // An undefined property is equivalent to a missing one.
     const invalid = part === undefined && !Array.isArray(value) ? undefined : findNonPlainValue(part);

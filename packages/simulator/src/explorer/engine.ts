@@ -1,3 +1,4 @@
+import { majority } from "@quorate/synod";
 import {
   type Engine,
   type EngineClient,
@@ -137,7 +138,8 @@ function emitClientSteps<Slot>(
   }
   if (asks === undefined) return;
   const answers = state.cells.flatMap(({ answers }) => answers[index] ?? []);
-  if (answers.length <= state.cells.length / 2) return;
+  const needed = majority(state.cells.length);
+  if (answers.length < needed) return;
   if (asks.value !== undefined) {
     const acknowledged = [...state.acknowledged, asks.value];
     emit(
@@ -147,13 +149,9 @@ function emitClientSteps<Slot>(
     return;
   }
   // The client may receive any majority of the responses, and each may yield a different highest value.
-  const found = new Set(
-    possibleHighestValues(
-      answers.filter((each) => each !== "accepted"),
-      state.cells.length,
-    ),
-  );
-  for (const value of found) {
+  // Sorted by ballot, each promise from position `needed` onward has the highest ballot in at least one majority.
+  const promises = answers.filter((each) => each !== "accepted").toSorted((a, b) => a.ballot - b.ballot);
+  for (const value of new Set(promises.slice(needed - 1).map((promise) => promise.value))) {
     const changed = checkString(client.change(value, asks.ballot), `change of client ${client.name}`);
     const proposal = { client: index, ballot: asks.ballot, value: changed };
     const label = `${client.name} finds "${value}" and sends accept ${asks.ballot} "${proposal.value}"`;
@@ -171,13 +169,4 @@ function withRequest<Slot>(
   const cells = state.cells.map((cell) => ({ ...cell, answers: cell.answers.with(index, undefined) }));
   const sent = asks === undefined ? state.sent : [...state.sent, asks];
   return { ...state, cells, sent, clients: state.clients.with(index, { used, asks }) };
-}
-
-function possibleHighestValues(promises: readonly EnginePromise[], acceptors: number): readonly string[] {
-  const needed = Math.floor(acceptors / 2) + 1;
-  // Sorted by ballot, each promise from position `needed` onward has the highest ballot in at least one majority.
-  return promises
-    .toSorted((a, b) => a.ballot - b.ballot)
-    .slice(needed - 1)
-    .map(({ value }) => value);
 }

@@ -124,12 +124,16 @@ class Search<State> {
       path.push(at);
       [number, at] = [this.#parents.at(number), this.#positions.at(number)];
     }
-    let state = this.#system.initial[at];
+    const { initial, expand } = this.#system;
+    let state = initial[at];
     const steps: string[] = [];
     for (const wanted of path.toReversed()) {
       assert(state !== undefined, "a counterexample must start at an initial state");
-      const taken = stepAt(this.#system, state, wanted);
-      steps.push(taken.label);
+      const successors: { next: State; label: Label }[] = [];
+      expand(state, (next, label) => void successors.push({ next, label }));
+      const taken = successors[wanted];
+      assert(taken !== undefined, "a system must emit the same successors each time a state is expanded");
+      steps.push(typeof taken.label === "string" ? taken.label : taken.label());
       state = taken.next;
     }
     return steps;
@@ -150,21 +154,6 @@ class Search<State> {
     const [states, transitions, depth] = [this.#table.size, this.#transitions, this.#depth];
     return { states, transitions, depth, ended, violation: this.#violation };
   }
-}
-
-function stepAt<State>(
-  { expand }: System<State>,
-  state: State,
-  wanted: number,
-): { readonly next: State; readonly label: string } {
-  let position = 0;
-  const found: { next: State; label: Label }[] = [];
-  expand(state, (next, label) => {
-    if (position++ === wanted) found.push({ next, label });
-  });
-  const [taken] = found;
-  assert(taken !== undefined, "a system must emit the same successors each time a state is expanded");
-  return { next: taken.next, label: typeof taken.label === "string" ? taken.label : taken.label() };
 }
 
 /** Marks every state that can reach a goal, by propagating backward over the edges to a fixpoint. */

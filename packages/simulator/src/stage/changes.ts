@@ -26,10 +26,6 @@ export class MembershipChanges {
     return [...this.#changes];
   }
 
-  get isWaiting(): boolean {
-    return this.#changes.some(({ state }) => state === "waiting");
-  }
-
   /** Requests a change without waiting for it. New nodes are started and retired ones reformatted first. */
   requestChange(by: SimNode, target: readonly string[], replace: readonly string[]): void {
     const id = this.#changes.length + 1;

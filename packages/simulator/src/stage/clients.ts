@@ -50,10 +50,6 @@ export class Clients {
     return [...this.#operations];
   }
 
-  get count(): number {
-    return this.#operations.length;
-  }
-
   /** Starts an operation without waiting for it. The outcome is recorded when it arrives. */
   startOperation(node: SimNode, command: ClientCommand): void {
     const { trace } = this.#options;

@@ -160,15 +160,11 @@ export function readRun(value: unknown): Run {
 /** Throws a TypeError if `value` is not a valid command. `where` names the value in the message. */
 export function checkCommand(value: unknown, where: string): asserts value is Command {
   const { kind } = fieldsOf(value, where);
-  const shape =
-    typeof kind === "string" && Object.hasOwn(commandValidators, kind)
-      ? commandValidators[kind as Command["kind"]]
-      : undefined;
-  if (shape === undefined)
+  if (typeof kind !== "string" || !Object.hasOwn(commandValidators, kind))
     throw new TypeError(
       `${where}.kind must be one of ${Object.keys(commandValidators).join(", ")}, got ${formatValue(kind)}`,
     );
-  checkFields(value, { kind: () => true, ...shape }, where);
+  checkFields(value, { kind: () => true, ...commandValidators[kind as Command["kind"]] }, where);
 }
 
 function checkFields(value: unknown, shape: FieldValidators, where: string): void {

@@ -95,11 +95,6 @@ export class StageNetwork {
     for (const { outcome } of this.#entries.values()) this.#outcomes.push(outcome);
   }
 
-  /** Puts a frame in flight. */
-  sendFrame(flight: Flight): void {
-    this.#addFrame(flight, false);
-  }
-
   /** Sets the delivery mode. Held frames keep their due time. */
   setMode(mode: NetworkMode): void {
     this.#mode = mode;
@@ -111,30 +106,19 @@ export class StageNetwork {
     }
   }
 
-  /** Delivers a frame now, before all others. */
-  deliver(id: number): string | undefined {
+  /** Delivers a frame now, before all others, drops it or sends a duplicate. Returns the reason if it cannot. */
+  applyToFrame(action: "deliver" | "lose" | "duplicate", id: number): string | undefined {
     const entry = this.#entries.get(id);
-    if (entry === undefined) return notInFlightMessage(id);
-    if (entry.view.isArriving) return `frame ${id} is already being delivered`;
-    entry.cancel?.();
-    entry.view.dueAtMs = this.#time.nowMs;
-    this.#scheduleDelivery(entry);
-    entry.view.isArriving = true;
-    return undefined;
-  }
-
-  dropFrame(id: number): string | undefined {
-    const entry = this.#entries.get(id);
-    if (entry === undefined) return notInFlightMessage(id);
-    this.#recordOutcome(entry, "lost");
-    return undefined;
-  }
-
-  /** Sends a duplicate of a frame. */
-  duplicate(id: number): string | undefined {
-    const entry = this.#entries.get(id);
-    if (entry === undefined) return notInFlightMessage(id);
-    this.#addFrame(entry.flight, true);
+    if (entry === undefined) return `frame ${id} is not in flight`;
+    if (action === "lose") this.#recordOutcome(entry, "lost");
+    else if (action === "duplicate") this.sendFrame(entry.flight, true);
+    else {
+      if (entry.view.isArriving) return `frame ${id} is already being delivered`;
+      entry.cancel?.();
+      entry.view.dueAtMs = this.#time.nowMs;
+      this.#scheduleDelivery(entry);
+      entry.view.isArriving = true;
+    }
     return undefined;
   }
 
@@ -158,7 +142,8 @@ export class StageNetwork {
     }
   }
 
-  #addFrame(flight: Flight, isCopy: boolean): void {
+  /** Puts a frame in flight. */
+  sendFrame(flight: Flight, isCopy: boolean = false): void {
     const sent = { id: ++this.#ids, frame: flight.frame, from: flight.from.node, to: flight.to.node, isCopy };
     const { nowMs } = this.#time;
     const entry: Entry = {
@@ -201,8 +186,4 @@ export class StageNetwork {
         (!wall.isOneWay && wall.to.includes(from) && wall.from.includes(to)),
     );
   }
-}
-
-function notInFlightMessage(id: number): string {
-  return `frame ${id} is not in flight`;
 }

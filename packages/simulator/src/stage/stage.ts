@@ -110,8 +110,8 @@ export class Stage {
 
   /** Whether the cluster is idle: no frame, operation, membership change, node startup or disk sync is pending. */
   get isQuiet(): boolean {
-    if (this.#flights.count > 0 || this.#changes.isWaiting) return false;
-    if (this.#clients.operations.some(({ state }) => state === "waiting")) return false;
+    if (this.#flights.count > 0) return false;
+    if ([...this.#changes.changes, ...this.#clients.operations].some(({ state }) => state === "waiting")) return false;
     return this.#run.cluster.nodes.every(
       (node) => !node.owner.alive || (node.replica !== undefined && node.disk.pending.length === 0),
     );
@@ -183,11 +183,9 @@ export class Stage {
         this.#flights.setMode(command.mode);
         return undefined;
       case "deliver":
-        return this.#flights.deliver(command.frame);
       case "lose":
-        return this.#flights.dropFrame(command.frame);
       case "duplicate":
-        return this.#flights.duplicate(command.frame);
+        return this.#flights.applyToFrame(command.kind, command.frame);
       case "heal":
         return this.#flights.removePartition(command.wall);
       case "wall": {
@@ -231,7 +229,7 @@ export class Stage {
         if (command.kind === "transfer" && command.from === command.to)
           return `a transfer must have two different keys, got ${command.from} twice`;
         if (node.replica === undefined) return `${name} is starting`;
-        if (this.#clients.count >= stageLimits.operations)
+        if (this.#clients.operations.length >= stageLimits.operations)
           return `a run can have at most ${stageLimits.operations} operations`;
         this.#clients.startOperation(node, command);
         return undefined;

@@ -98,13 +98,9 @@ function beginMessage(message: Message, expectedBytes: number, processes: Proces
 
 function toWireMessage(message: Message, processes: ProcessTable): wire.PeerMessage {
   const attempt = checkUint(message.attempt);
-  return message.kind === "question"
-    ? { attempt, ...encodeRequest(message.body as GeneratedRequest, processes) }
-    : {
-        attempt,
-        process: processes.position(message.process),
-        ...encodeResponse(message.body as GeneratedResponse, processes),
-      };
+  if (message.kind === "question") return { attempt, ...encodeRequest(message.body as GeneratedRequest, processes) };
+  const process = processes.position(message.process);
+  return { attempt, process, ...encodeResponse(message.body as GeneratedResponse, processes) };
 }
 
 type GeneratedRequest = Exclude<RequestBody, RunBody | CodedBody>;

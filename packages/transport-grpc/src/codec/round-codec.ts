@@ -84,11 +84,11 @@ function readPromised(reader: WireReader, processes: Processes): BodyOf<"promise
     else reader.skip();
   }
   reader.leave(outer);
-  const promised = {
-    kind: "promised",
-    ...checkAcceptedValue(accepted, value),
-    floor: requireField(floor, "floor"),
-  } as const;
+  const ballot = requireField(accepted, "ballot");
+  // A value must be present if and only if the accepted ballot is above zero (see `Register` in synod).
+  if (isZeroBallot(ballot) !== (value === undefined))
+    throw new DecodeError("an accepted ballot and its value must both be present or both be absent");
+  const promised = { kind: "promised", accepted: ballot, value, floor: requireField(floor, "floor") } as const;
   if (record === undefined) return promised;
   requireField(value, "value");
   return { ...promised, record };
@@ -121,16 +121,6 @@ export function checkBallot(ballot: Ballot): Ballot {
 export function checkDrawnBallot(ballot: Ballot): Ballot {
   if (ballot.counter > 0 && ballot.proposer !== "") return ballot;
   throw new DecodeError("malformed peer message: a transaction's ballot must have a proposer and a counter above 0");
-}
-
-/** A value must be present if and only if the accepted ballot is above zero (see `Register` in synod). */
-function checkAcceptedValue(
-  accepted: Ballot | undefined,
-  value: Uint8Array | undefined,
-): { readonly accepted: Ballot; readonly value: Uint8Array | undefined } {
-  const ballot = requireField(accepted, "ballot");
-  if (isZeroBallot(ballot) === (value === undefined)) return { accepted: ballot, value };
-  throw new DecodeError("an accepted ballot and its value must both be present or both be absent");
 }
 
 /** Whether this is the zero ballot, which means that nothing was accepted. */

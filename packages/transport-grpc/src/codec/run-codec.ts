@@ -1,7 +1,7 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
 import type { ResponseBody, Ballot, Message, RequestBody } from "@quorate/replica";
 import { copyShortLived, copyOf } from "@quorate/replica/internal";
-import { type Processes, type ProcessTable, processAt, retainValue } from "./body-codec.ts";
+import { type BodyOf, type Processes, type ProcessTable, processAt, retainValue } from "./body-codec.ts";
 import { checkBallot, isZeroBallot, checkEncodable } from "./round-codec.ts";
 
 /**
@@ -9,7 +9,6 @@ import { checkBallot, isZeroBallot, checkEncodable } from "./round-codec.ts";
  * a run of such messages is encoded as one `PeerMessage` with a column for each field that varies.
  */
 export type RunBody = Extract<RequestBody | ResponseBody, { readonly kind: keyof typeof bodyFields }>;
-type BodyOf<Kind extends RunBody["kind"]> = Extract<RunBody, { readonly kind: Kind }>;
 
 /** The field numbers of `PeerMessage`. */
 const bodyFields = { accept: 4, read: 5, accepted: 13, observed: 15, confirm: 34, confirmed: 35 } as const;
@@ -158,15 +157,8 @@ function readAccepts(reader: WireReader, processes: Processes): readonly RunBody
   });
 }
 
-/** The columns of one process's rounds. The last two are present only for accepts. */
-interface Rounds {
-  readonly keys: readonly string[];
-  readonly ballots: readonly Ballot[];
-  readonly nexts: readonly number[];
-  readonly values: readonly Uint8Array[];
-}
-
-function readRounds(reader: WireReader, processes: Processes): Rounds {
+/** Reads the columns of one process's rounds. `nexts` and `values` are present only for accepts. */
+function readRounds(reader: WireReader, processes: Processes) {
   let epoch = 0;
   let position = 0;
   const keys: string[] = [];

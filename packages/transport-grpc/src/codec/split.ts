@@ -7,8 +7,13 @@ import { encodeFrame } from "./encode.ts";
  * is too large by itself or cannot be encoded is dropped and reported.
  */
 export function encodeWithinLimit(frame: Frame, bytesMax: number, onLost: (reason: string) => void): readonly Buffer[] {
-  const bytes = tryEncode(frame, onLost);
-  if (bytes === undefined) return [];
+  let bytes: Buffer;
+  try {
+    bytes = encodeFrame(frame);
+  } catch (error) {
+    onLost(messageOf(error));
+    return [];
+  }
   if (bytes.length <= bytesMax) return [bytes];
   const { messages } = frame;
   if (messages.length <= 1) {
@@ -19,13 +24,4 @@ export function encodeWithinLimit(frame: Frame, bytesMax: number, onLost: (reaso
   return [messages.slice(0, half), messages.slice(half)].flatMap((part) =>
     encodeWithinLimit({ ...frame, messages: part }, bytesMax, onLost),
   );
-}
-
-function tryEncode(frame: Frame, onLost: (reason: string) => void): Buffer | undefined {
-  try {
-    return encodeFrame(frame);
-  } catch (error) {
-    onLost(messageOf(error));
-    return undefined;
-  }
 }

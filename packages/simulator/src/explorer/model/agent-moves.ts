@@ -43,12 +43,11 @@ export class AgentMoves {
     this.#agents = Array.from({ length: count }, () => new Interner<Agent>(keyOfAgent));
   }
 
-  internAgent(index: number, agent: Agent): number {
-    return this.#internerAt(index).intern(agent);
-  }
-
-  lookupAgent(index: number, number: number): Agent {
-    return this.#internerAt(index).lookup(number);
+  /** Returns the interned states of the agent with this index. */
+  statesOf(index: number): Interner<Agent> {
+    const found = this.#agents[index];
+    if (found === undefined) throw new Error(`a model has no agent ${index}`);
+    return found;
   }
 
   lookupRequest(number: number): ModelRequest {
@@ -68,14 +67,14 @@ export class AgentMoves {
 
   /** Returns every request that the agent has sent. */
   sentRequests(index: number, number: number): readonly SentRequest[] {
-    return ((this.#sentRequests[index] ??= [])[number] ??= this.#listSentRequests(this.lookupAgent(index, number)));
+    return ((this.#sentRequests[index] ??= [])[number] ??= this.#listSentRequests(this.statesOf(index).lookup(number)));
   }
 
   /** Returns the accept requests for the data register that the agent has sent. */
   sentProposals(index: number, number: number): readonly Proposal[] {
-    return ((this.#sentProposals[index] ??= [])[number] ??= this.lookupAgent(index, number).sent.flatMap(
-      (requestId) => proposalOf(requestId, this.lookupRequest(requestId)) ?? [],
-    ));
+    return ((this.#sentProposals[index] ??= [])[number] ??= this.statesOf(index)
+      .lookup(number)
+      .sent.flatMap((requestId) => proposalOf(requestId, this.lookupRequest(requestId)) ?? []));
   }
 
   /** Returns an agent's steps. `viewKey` is the cache key for the view that `buildView` returns. */
@@ -107,11 +106,11 @@ export class AgentMoves {
       },
       request: (id) => this.lookupRequest(id),
     };
-    const before = this.lookupAgent(index, number);
+    const before = this.statesOf(index).lookup(number);
     const moves = new Map<string, AgentMove>();
     for (const { agent, ...step } of stepsOfAgent(before, view)) {
       const { label, read, broken, taken } = step;
-      const next = this.internAgent(index, agent);
+      const next = this.statesOf(index).intern(agent);
       // Different sets of responses may lead to the same step.
       const name = `${next}/${read === undefined ? "" : label}/${broken}/${taken?.places.join()}`;
       if (moves.has(name) || (next === number && broken === undefined && taken === undefined)) continue;
@@ -144,11 +143,5 @@ export class AgentMoves {
       ),
     );
     return again ? "one ballot carries two values" : undefined;
-  }
-
-  #internerAt(index: number): Interner<Agent> {
-    const found = this.#agents[index];
-    if (found === undefined) throw new Error(`a model has no agent ${index}`);
-    return found;
   }
 }

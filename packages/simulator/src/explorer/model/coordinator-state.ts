@@ -156,10 +156,8 @@ export function applyEvents(agent: Coordinator, events: readonly ChangeEvent[], 
     const { state, effects } = view.core.stepChange(after.change, event, 0);
     const isNext = stepName(state) !== stepName(after.change);
     const before = isNext ? closeRequests(after, state) : after;
-    after = effects.reduce<Coordinator>((each, effect) => applyEffect(each, effect, view), {
-      ...before,
-      change: state,
-    });
+    after = { ...before, change: state };
+    for (const effect of effects) after = applyEffect(after, effect, view);
     if (isNext && after.wanted === undefined)
       after = { ...withoutRound(after, after.register), register: { kind: "none" } };
   }

@@ -79,7 +79,7 @@ function startPlannedChange(idle: Coordinator): Coordinator {
 
 /** Every step the coordinator may take next. */
 export function stepsOfCoordinator(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  if (awaitsStartEpoch(agent)) return [...startChangeSteps(agent, view), ...failoverSteps(agent, view)];
+  if (awaitsStartEpoch(agent)) return startSteps(agent, view);
   if (agent.isDone && agent.plan.startEpoch !== undefined) return [];
   return [
     ...configurationRoundSteps(agent, view),
@@ -98,14 +98,25 @@ function awaitsStartEpoch({ plan, change, wanted, isDone, incarnation }: Coordin
   return plan.startEpoch !== undefined && change === undefined && wanted === undefined && !isDone && incarnation === 0;
 }
 
-function startChangeSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  const { name, target, startEpoch } = agent.plan;
-  if (target === undefined) return [];
-  return view.histories.flatMap((history) => {
-    const from = history.at(-1)?.configuration;
-    if (from?.kind !== "stable" || from.epoch !== startEpoch) return [];
-    return [{ agent: startPlannedChange({ ...agent, history }), label: `${name} starts a change to ${target}` }];
-  });
+/**
+ * Starts the plan's change, or a failover to its survivor if the configuration of the plan's epoch allows one (W3, W8).
+ * The model has no failure detector, so a failover can happen at any time, also while the other voter is serving.
+ */
+function startSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+  const { name, target, survivor, startEpoch } = agent.plan;
+  const history = view.histories.find((each) => each.at(-1)?.configuration.epoch === startEpoch) ?? [];
+  const from = history.at(-1)?.configuration;
+  if (from?.kind !== "stable") return [];
+  const steps: AgentStep<Coordinator>[] = [];
+  if (target !== undefined)
+    steps.push({ agent: startPlannedChange({ ...agent, history }), label: `${name} starts a change to ${target}` });
+  if (survivor !== undefined && canFailOver(from.members) && roleIn(from, survivor as StoreId) === "voter") {
+    const to = failOver(from, survivor as StoreId, configurationIdsOf(agent).stable);
+    const wanted = { kind: "decide", from: from.id, to } as const;
+    const label = `${name} starts a failover to ${survivor}`;
+    steps.push({ agent: { ...agent, history, wanted, register: { kind: "due" } }, label });
+  }
+  return steps;
 }
 
 /** Receives a set of responses, if it is sufficient to make progress. */
@@ -204,27 +215,5 @@ function takeOverSteps(agent: Coordinator, view: View): readonly AgentStep<Coord
       const after = applyEffects({ ...agent, history, change: step.state }, step.effects, view);
       return { agent: after, label: `${plan.name} takes over ${abort ? "to abort" : "the change"}` };
     });
-  });
-}
-
-/**
- * Starts a failover to the plan's survivor, if the configuration of the plan's epoch allows one (W3, W8). The model has no
- * failure detector, so this can happen at any time, also while the other voter is serving.
- */
-function failoverSteps(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
-  const { name, survivor, startEpoch } = agent.plan;
-  if (survivor === undefined || agent.wanted !== undefined || agent.isDone) return [];
-  return view.histories.flatMap((history) => {
-    const from = history.at(-1)?.configuration;
-    if (from?.kind !== "stable" || from.epoch !== startEpoch || !canFailOver(from.members)) return [];
-    if (roleIn(from, survivor as StoreId) !== "voter") return [];
-    const to = failOver(from, survivor as StoreId, configurationIdsOf(agent).stable);
-    const after: Coordinator = {
-      ...agent,
-      history,
-      wanted: { kind: "decide", from: from.id, to },
-      register: { kind: "due" },
-    };
-    return [{ agent: after, label: `${name} starts a failover to ${survivor}` }];
   });
 }

@@ -1,11 +1,4 @@
-import {
-  type ChangeEvent,
-  type ChangeState,
-  type ChangeStep,
-  dataQuorum,
-  registerQuorum,
-  stepChange,
-} from "@quorate/membership";
+import { dataQuorum, registerQuorum, stepChange } from "@quorate/membership";
 import { type OperationsInput, type QueuedOperation, applyOperations } from "@quorate/replica/internal";
 import { acceptVerdict, prepareVerdict, readVerdict, unanimityOf } from "@quorate/synod";
 import { stepStore } from "./store.ts";
@@ -30,7 +23,7 @@ export interface Core {
     operations: readonly Omit<QueuedOperation, "transactionStep">[],
     input: OperationsInput,
   ) => ReturnType<typeof applyOperations>;
-  readonly stepChange: (state: ChangeState, event: ChangeEvent, now: number) => ChangeStep;
+  readonly stepChange: typeof stepChange;
 }
 
 /** The production implementations of the protocol functions. */

@@ -78,8 +78,8 @@ class RegisterTransitions {
       model.storeStates[storeIndex + 1]?.kind === kind ? [] : [storeIndex + 1],
     );
     this.initial = [
-      ...model.storeStates.map((storeState) => this.#stores.internState(storeState)),
-      ...model.agents.map((agent, index) => this.#agents.internAgent(index, agent)),
+      ...model.storeStates.map((storeState) => this.#stores.states.intern(storeState)),
+      ...model.agents.map((agent, index) => this.#agents.statesOf(index).intern(agent)),
       this.#chosen.intern({ proposals: this.#initialProposals, configurations: [] }),
     ];
   }
@@ -143,12 +143,12 @@ class RegisterTransitions {
       viewKey += ` ${this.#stores.observableStateId(state[storeIndex] ?? 0, index, isOwnRequest)}`;
     }
     const storeStates = (): readonly StoreState[] =>
-      stores.map((_, storeIndex) => this.#stores.lookupState(state[storeIndex] ?? 0));
+      stores.map((_, storeIndex) => this.#stores.states.lookup(state[storeIndex] ?? 0));
     const moves = this.#agents.possibleSteps(index, number, viewKey, () => ({ storeStates: storeStates(), highest }));
     for (const { next: agent, label, read, broken, taken } of moves) {
       const next = state.slice();
       next[stores.length + index] = agent;
-      const { open } = this.#agents.lookupAgent(index, agent);
+      const { open } = this.#agents.statesOf(index).lookup(agent);
       const isOpen = (requestId: number): boolean => !isOwnRequest(requestId) || open.includes(requestId);
       for (let storeIndex = 0; storeIndex < stores.length; storeIndex++) {
         next[storeIndex] = this.#stores.withoutClosedResponses(next[storeIndex] ?? 0, `${index}/${agent}`, isOpen);
@@ -194,7 +194,7 @@ class RegisterTransitions {
   #countVote(next: number[], vote: number): string | undefined {
     const { stores, core } = this.#model;
     const voters = stores.filter((_, storeIndex) =>
-      this.#stores.lookupState(next[storeIndex] ?? 0).votes.includes(vote),
+      this.#stores.states.lookup(next[storeIndex] ?? 0).votes.includes(vote),
     );
     const request = this.#agents.lookupRequest(vote);
     const chosen = this.chosenValuesOf(next);

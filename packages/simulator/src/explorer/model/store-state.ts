@@ -55,13 +55,12 @@ export function deliver(
   const isVote = response?.kind === "accepted";
   const given: SentResponse = { requestId, response: isOpen ? response : undefined, isVote };
   const sendsResponse = response !== undefined && (isOpen || isVote);
-  if (syncs) {
+  // A store with unsynced writes delays every response, even to a request that writes nothing.
+  if (syncs || (!isChanged && state.memory === state.durable)) {
     const after = isChanged ? { ...state, durable: store, memory: store } : state;
     return sendsResponse ? withSentResponses(after, [given]) : after;
   }
   const isHeld = state.held.some((each) => keyOfSentResponse(each) === keyOfSentResponse(given));
-  // A store with unsynced writes delays every response, even to a request that writes nothing.
-  if (!isChanged && state.memory === state.durable) return sendsResponse ? withSentResponses(state, [given]) : state;
   if (!isChanged && (!sendsResponse || isHeld)) return state;
   return {
     ...state,

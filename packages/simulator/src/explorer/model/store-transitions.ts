@@ -22,22 +22,21 @@ export interface StoreTransition {
   readonly broken: string | undefined;
 }
 
-/** The result of a step that leaves the store unchanged. */
-type Idle = undefined;
-
 export type LocalStep = "sync" | "crash" | "sweep";
+/** The memoized results of one step, by store state. Undefined if the step leaves the store unchanged. */
+type Transitions = Map<number, StoreTransition | undefined>;
 type Step = (before: StoreState) => StoreState;
 
 /**
  * The store side of a model. Interns store states and memoizes their steps, which is valid because every step is pure.
  */
 export class StoreTransitions {
+  readonly states: Interner<StoreState> = new Interner(keyOfStoreState);
   readonly #core: Core;
   readonly #syncs: boolean;
-  readonly #storeStates = new Interner<StoreState>(keyOfStoreState);
   readonly #observableStates = new Interner<string>((key) => key);
-  readonly #afterDelivery: (Map<number, StoreTransition | Idle> | undefined)[] = [];
-  readonly #afterLocalStep = new Map<string, Map<number, StoreTransition | Idle>>();
+  readonly #afterDelivery: (Transitions | undefined)[] = [];
+  readonly #afterLocalStep = new Map<string, Transitions>();
   readonly #withoutClosedResponses = new Map<string, Map<number, number>>();
   readonly #observableStateIds = new Map<number, number>();
 
@@ -46,25 +45,22 @@ export class StoreTransitions {
     this.#syncs = syncs;
   }
 
-  internState(state: StoreState): number {
-    return this.#storeStates.intern(state);
-  }
-
-  lookupState(number: number): StoreState {
-    return this.#storeStates.lookup(number);
-  }
-
   /** Returns the transition caused by delivering a request to a store. */
-  afterDelivery(number: number, requestId: number, isOpen: boolean, request: ModelRequest): StoreTransition | Idle {
+  afterDelivery(
+    number: number,
+    requestId: number,
+    isOpen: boolean,
+    request: ModelRequest,
+  ): StoreTransition | undefined {
     const index = requestId * 2 + (isOpen ? 1 : 0);
-    const moves = (this.#afterDelivery[index] ??= new Map<number, StoreTransition | Idle>());
+    const moves = (this.#afterDelivery[index] ??= new Map());
     return this.#cachedTransition(moves, number, (before) =>
       deliver(this.#core, before, { request, requestId, isOpen }, this.#syncs),
     );
   }
 
   /** Returns the transition caused by a local step: sync, crash or sweep. */
-  afterLocalStep(number: number, kind: LocalStep): StoreTransition | Idle {
+  afterLocalStep(number: number, kind: LocalStep): StoreTransition | undefined {
     const moves = this.#afterLocalStep.getOrInsertComputed(kind, () => new Map());
     return this.#cachedTransition(moves, number, localSteps[kind]);
   }
@@ -73,33 +69,33 @@ export class StoreTransitions {
   withoutClosedResponses(number: number, owner: string, isOpen: (requestId: number) => boolean): number {
     const known = this.#withoutClosedResponses.getOrInsertComputed(owner, () => new Map());
     return known.getOrInsertComputed(number, () =>
-      this.#storeStates.intern(pruneResponses(this.lookupState(number), isOpen)),
+      this.states.intern(pruneResponses(this.states.lookup(number), isOpen)),
     );
   }
 
   /** Returns the store without its votes for decided proposals. */
   withoutVotes(number: number, settled: readonly number[]): number {
-    const before = this.lookupState(number);
+    const before = this.states.lookup(number);
     if (before.votes.length === 0) return number;
     const after = withoutVotes(before, settled);
-    return after === before ? number : this.#storeStates.intern(after);
+    return after === before ? number : this.states.intern(after);
   }
 
   /** Returns an ID for the part of the store's state that a requester can observe. */
   observableStateId(number: number, requester: number, isOwnRequest: (requestId: number) => boolean): number {
     return this.#observableStateIds.getOrInsertComputed(number * 16 + requester, () => {
-      const { responses, durable } = this.lookupState(number);
+      const { responses, durable } = this.states.lookup(number);
       const given = responses.filter(({ requestId }) => isOwnRequest(requestId)).map(keyOfSentResponse);
       return this.#observableStates.intern(`${keyOfHistory(durable.state.history)}|${given.toSorted().join(";")}`);
     });
   }
 
-  #cachedTransition(cache: Map<number, StoreTransition | Idle>, number: number, step: Step): StoreTransition | Idle {
+  #cachedTransition(cache: Transitions, number: number, step: Step): StoreTransition | undefined {
     return cache.getOrInsertComputed(number, () => this.#computeTransition(number, step));
   }
 
-  #computeTransition(number: number, step: Step): StoreTransition | Idle {
-    const before = this.lookupState(number);
+  #computeTransition(number: number, step: Step): StoreTransition | undefined {
+    const before = this.states.lookup(number);
     let after: StoreState;
     try {
       after = step(before);
@@ -108,7 +104,7 @@ export class StoreTransitions {
       return { next: number, votes: [], broken: messageOf(error) };
     }
     if (after === before) return undefined;
-    const next = this.#storeStates.intern(after);
+    const next = this.states.intern(after);
     if (next === number) return undefined;
     return { next, votes: after.votes.filter((vote) => !before.votes.includes(vote)), broken: undefined };
   }

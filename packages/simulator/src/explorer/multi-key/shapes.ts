@@ -40,9 +40,7 @@ export class Shapes {
   }
 
   #numberOf(bytes: Uint8Array): number {
-    const number = this.#bytes.get(bytes) ?? this.#texts.intern(textOf(bytes));
-    this.#bytes.set(bytes, number);
-    return number;
+    return this.#bytes.getOrInsertComputed(bytes, () => this.#texts.intern(textOf(bytes)));
   }
 }
 

@@ -59,7 +59,7 @@ export function createSteps(core: MultiKeyCore): Steps {
   };
   const started = new Map<string, InternedStep>();
   const ordinary = new Map<number, Part<Request>>();
-  const concluded = new Map<string, { readonly step: InternedStep | undefined }>();
+  const concluded = new Map<string, InternedStep | undefined>();
   return {
     shapes,
     deliver: memoize((before: Store, request: Request) => {
@@ -87,8 +87,8 @@ export function createSteps(core: MultiKeyCore): Steps {
       const name = `${id} ${message.request.id} ${message.replies?.map((reply) => reply?.id).join()}`;
       return concluded.getOrInsertComputed(name, () => {
         const step = handleReplies(core, value, message.request.value, answersOf(message));
-        return { step: step && internStep(step) };
-      }).step;
+        return step && internStep(step);
+      });
     },
     timeOut: memoize((proposer: Proposer, request: Request) => timeOut(proposer, request).map(internProposer)),
     choose: memoize((history: History, request: Request) => internChecked(commitLogs(history, logsOf(request)))),
