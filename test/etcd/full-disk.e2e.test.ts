@@ -22,7 +22,8 @@ it.skipIf(!canMount())("etcdctl renews a lease while the disk is full", async (c
       await eventually(() => expect(client.run("put", "new", "v")).rejects.toThrow("space exceeded"));
 
       await eventually(async () => expect(await client.run("lease", "keep-alive", "--once", id)).toContain("TTL(600)"));
-      await expect(client.run("put", "new", "v")).rejects.toThrow("space exceeded");
+      // The disk is still full. If an attempt was in doubt before the refusal, the gateway reports an unknown outcome.
+      await expect(client.run("put", "new", "v")).rejects.toThrow(/space exceeded|request timed out/);
 
       await rm(join(disk, "others"));
       await eventually("a write", () => client.run("put", "new", "v"));

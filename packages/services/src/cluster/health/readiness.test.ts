@@ -10,7 +10,11 @@ function setUp(...stages: string[]) {
   const loggerAt = (level: string) => (msg: string) => void logged.push({ level, msg });
   const log = { ...silentLog, info: loggerAt("info"), warn: loggerAt("warn") };
   let [hasQuorum, next] = [true, (): void => undefined];
-  const replica = { status: () => ({ stage: { kind: stages.length > 1 ? stages.shift() : stages[0] } }) };
+  const status = () => {
+    const stage = stages.length > 1 ? stages.shift() : stages[0];
+    return stage === "founding" ? { stage: { kind: "member" } } : { stage: { kind: stage }, configuration: {} };
+  };
+  const replica = { status };
   const access = { ask: () => (hasQuorum ? Promise.resolve() : Promise.reject(new Error("no quorum"))) };
   const clock = { now: () => 0, after: (_: number, callback: () => void) => ((next = callback), () => undefined) };
   const node = {
@@ -47,6 +51,12 @@ describe("ReadinessMonitor", () => {
 
   it("logs nothing if the node became a member during a failed check", async () => {
     const { runCheck, lines: loggedLines } = setUp("forming", "member");
+    for (const quorum of [false, true]) await runCheck(quorum);
+    expect(loggedLines()).toEqual([]);
+  });
+
+  it("logs nothing before a founder's first configuration is durable", async () => {
+    const { runCheck, lines: loggedLines } = setUp("founding");
     for (const quorum of [false, true]) await runCheck(quorum);
     expect(loggedLines()).toEqual([]);
   });

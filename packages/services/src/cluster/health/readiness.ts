@@ -107,17 +107,22 @@ export class ReadinessMonitor {
     this.#setServing(false);
   }
 
+  /** A founder has the stage of a member before its first configuration is durable. */
+  get #isMember(): boolean {
+    const { stage, configuration } = this.#node.replica().status();
+    return stage.kind === "member" && configuration !== undefined;
+  }
+
   async #check(): Promise<void> {
     // A node that is not yet a member has no quorum to lose. It may become one while the check runs.
-    const isMember = this.#node.replica().status().stage.kind === "member";
+    const wasMember = this.#isMember;
     const hasQuorum = await this.#passes(checkQuorum);
     const serving = hasQuorum && (await this.#passes(checkIndex));
     if (this.#stopped) return;
     this.#isServing = serving;
     this.#setServing(serving);
     if (hasQuorum) this.#logIndexing();
-    if (hasQuorum || (isMember && this.#node.replica().status().stage.kind === "member"))
-      this.#logQuorumChange(hasQuorum);
+    if (hasQuorum || (wasMember && this.#isMember)) this.#logQuorumChange(hasQuorum);
     this.#cancel = this.#node.clock.after(serving ? intervalMs : unhealthyIntervalMs, () => void this.#check());
   }
 
