@@ -124,7 +124,7 @@ const chart = `import { fromXState } from "@quorate/xstate";
 import { createMachine, fromPromise } from "xstate";
 export default fromXState(createMachine({ id: "job", initial: "idle", states: {
   idle: { on: { go: "busy" } },
-  busy: { invoke: { src: fromPromise(async ({ input }) => [input].map((input) => input)), onDone: "done" } },
+  busy: { invoke: { src: fromPromise(async ({ input }) => [input].map((input) => input ?? null)), onDone: "done" } },
   done: {},
 } }));`;
 
