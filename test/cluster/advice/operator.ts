@@ -143,7 +143,10 @@ export class Operator {
   readonly #rebuildStep = (advice: string): Step | undefined => {
     const site = this.#site;
     const [, down] = /restart ([\w, ]+); if the data there is permanently lost/.exec(advice) ?? [];
-    if (down === undefined || !down.split(", ").every((name) => hasLostData(site.host(name)))) return undefined;
+    // Doctor offers no restart if the nodes themselves report that they have lost data.
+    const isLost =
+      down?.split(", ").every((name) => hasLostData(site.host(name))) ?? advice.startsWith("stop all nodes");
+    if (!isLost) return undefined;
     const followAdvice = async (): Promise<void> => {
       const [, save] = /`quorate (export FILE)`/.exec(advice) ?? [];
       if (save !== undefined) await this.#runAdvisedCommand(save.replace("FILE", site.file("keys.jsonl")));
