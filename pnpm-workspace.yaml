@@ -27,6 +27,8 @@ publicHoistPattern:
   - typescript
   - vite
   - vitest
+  - node-darwin-*
+  - node-linux-*
 allowBuilds:
   classic-level: false
   esbuild: false
