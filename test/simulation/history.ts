@@ -21,7 +21,10 @@ export class History {
   }
 
   /** Creates a request with a new id. */
-  createRequest(success: readonly Step[], rest: Partial<Pick<Request, "conditions" | "failure">> = {}): Request {
+  createRequest(
+    success: readonly Step[],
+    rest: Partial<Pick<Request, "conditions" | "failure" | "isFunction">> = {},
+  ): Request {
     return { id: ++this.#lastId, conditions: [], success, failure: [], ...rest };
   }
 

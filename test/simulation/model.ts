@@ -30,6 +30,8 @@ export interface Request {
   readonly conditions: readonly Condition[];
   readonly success: readonly Step[];
   readonly failure: readonly Step[];
+  /** Whether the steps run in a function, whose commit compares the keys that it has read. */
+  readonly isFunction?: boolean;
 }
 
 /** `["ok" | "failed", ...one result per step]`, or a single {@link Rejection}. */
@@ -136,7 +138,7 @@ function applyStep(
       return value ?? { rejection: "missing" };
     case "put": {
       if (step.lease !== undefined && step.lease in store) return { rejection: "no-lease" };
-      remove(store, subject);
+      if (!isCompared(request, subject)) remove(store, subject);
       store[subject] = seen.has(String(request.id)) ? String(request.id) : unseen;
       const lease = step.ttlMs === undefined ? step.lease : ttlLeaseOf(request, subject);
       if (lease !== undefined) store[`${subject}@`] = lease;
@@ -166,6 +168,12 @@ function applyStep(
       if (!subject.startsWith("ttl")) store[subject] = "ended";
       return done;
   }
+}
+
+/** Whether a request depends on a key's value, so that a put keeps the key's TTL or lease (R70). */
+function isCompared({ conditions, success, isFunction }: Request, key: string): boolean {
+  if (isFunction !== true) return conditions.some(({ subject }) => subject === key);
+  return readKinds.has(success.find(({ subject }) => subject === key)!.kind);
 }
 
 function remove(store: Record<string, string>, subject: string): void {

@@ -251,11 +251,15 @@ export class StoreWorkload {
       }
       case "function": {
         const kinds = ["get", "require", "put", "delete", "read", "deposit", "take", "drain", "drain"] as const;
-        return { send: sendAsTxnFunction, request: history.createRequest(this.#randomSteps(kinds)) };
+        return {
+          send: sendAsTxnFunction,
+          request: history.createRequest(this.#randomSteps(kinds), { isFunction: true }),
+        };
       }
       case "update": {
         const read = { kind: stream.pick(["get", "get", "require"] as const), subject: key };
-        return { send: sendUpdate, request: history.createRequest([read, { kind: "put", subject: key }]) };
+        const request = history.createRequest([read, { kind: "put", subject: key }], { isFunction: true });
+        return { send: sendUpdate, request };
       }
       case "snapshot":
         return {

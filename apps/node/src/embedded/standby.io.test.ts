@@ -167,8 +167,8 @@ it("a voter that autopilot replaced rejoins as a standby, and a voter that leave
   await a.close();
   await waitForRole(spare, "voter");
 
-  // The node's options would form a new cluster, and it has no administrator's token.
-  const returned = await start("a");
+  // The node's options would form a new cluster. Its own token was revoked, and it gets a new one when it registers.
+  const returned = await start("a", { token });
   await waitForRole(returned, "standby");
   await returned.close();
   await waitForRole(await start("a"), "standby");
