@@ -81,7 +81,7 @@ export const dueTimes: readonly Mutant[] = [
         to: "ttlMs",
       },
     ],
-    killer: byTest(keyTtlTest, "continues from the age"),
+    killer: byTest(keyTtlTest, "continues from an age"),
   },
   {
     name: "leases-not-found-at-start",
