@@ -1,6 +1,6 @@
 import { type Feature, supports } from "@quorate/membership";
+import type { DeadlineTimer } from "@quorate/primitives";
 import type { Clock, LocalIndex, Random, Replica, ReplicaStatus } from "@quorate/replica";
-import type { DeadlineTimer } from "./deadline-timer.ts";
 import { ServiceError } from "./error.ts";
 
 /** One log level: a message, optionally preceded by structured fields. */

@@ -1,4 +1,4 @@
-import { ignoreExpected } from "@quorate/primitives";
+import { DeadlineTimer, ignoreExpected } from "@quorate/primitives";
 import {
   type Clock,
   type Current,
@@ -11,7 +11,6 @@ import {
 } from "@quorate/replica";
 import type { CommandHandlers, PeerProtocol } from "./commands.ts";
 import type { BaseContext, Logger } from "./context.ts";
-import { DeadlineTimer } from "./deadline-timer.ts";
 import { ServiceError } from "./error.ts";
 
 /**
