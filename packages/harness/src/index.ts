@@ -1,3 +1,4 @@
+export { type Cgroup, createCpuCgroup, createMemoryCgroup } from "./cgroup.ts";
 export { atExit, cleanUpOnSignals, createTempDirectory } from "./cleanup.ts";
 export {
   type Cluster,

@@ -27,8 +27,6 @@ export interface NodeOptions extends ProcessOptions {
   readonly flags: readonly string[];
   /** The script of another `quorate`; by default that of this workspace. */
   readonly script?: string | undefined;
-  /** A wrapper command that execs the node, such as `nsenter` with its flags. */
-  readonly by?: readonly string[];
 }
 
 /** A node running as a child process. Its `logs` are the complete lines of its standard error. */
@@ -62,9 +60,8 @@ export function quorate(
 
 /** Starts a node and does not wait; for nodes that are expected not to become ready. */
 export function spawnNode(options: NodeOptions): NodeProcess {
-  const { name, directory, script = resolveCliScript(), by = [] } = options;
-  const [command = "", ...args] = [...by, process.execPath, script, "start", ...nodeFlags(options)];
-  const node = spawnProcess(command, args, options);
+  const { name, directory, script = resolveCliScript() } = options;
+  const node = spawnProcess(process.execPath, [script, "start", ...nodeFlags(options)], options);
   const ready = readReadyLine(node, timerMsMax).catch(async () => {
     throw new Error(
       `${name} exited before it was ready (${formatExit(await node.exited)})${formatLastLogLines(node.logs())}`,

@@ -12,6 +12,8 @@ export interface Exit {
 export interface ProcessOptions extends Pick<SpawnOptions, "cwd" | "stdio" | "uid" | "gid"> {
   /** The name in error messages. Default: that of the program. */
   readonly name?: string;
+  /** A wrapper command that execs the program, such as `nsenter` with its flags. */
+  readonly by?: readonly string[];
   /** Added to the inherited environment, which excludes `QUORATE_*`, `ETCD_*` and `NODE_OPTIONS`. */
   readonly env?: Readonly<NodeJS.ProcessEnv> | undefined;
   /** If false, `env` is the whole environment. */
@@ -58,7 +60,8 @@ export function spawnProcess(program: string, args: readonly string[], options: 
   const { name = basename(program), input, cwd, uid, gid, detached = false, inheritEnv = true } = options;
   const { stdio = [input === undefined ? "ignore" : "pipe", "pipe", "pipe"] } = options;
   const env = { ...(inheritEnv ? inheritedEnv() : {}), ...options.env };
-  const child = spawn(program, args, { cwd, env, stdio, detached, uid, gid });
+  const [command = program, ...rest] = [...(options.by ?? []), program, ...args];
+  const child = spawn(command, rest, { cwd, env, stdio, detached, uid, gid });
   // A program may exit without reading its input.
   if (input !== undefined) child.stdin?.on("error", () => undefined).end(input);
   const { text, match } = recordOutput(child, options.keptCharacters ?? 1_000_000);
