@@ -10,6 +10,7 @@ import { historySuite, retryingSuite } from "./scenarios/instances.ts";
 import { handoverSuite, reclaimSuite } from "./scenarios/locks.ts";
 import { memorySuite } from "./scenarios/memory.ts";
 import { idleSuite, messageSuites } from "./scenarios/messages.ts";
+import { overloadSuite } from "./scenarios/overload.ts";
 import { regionsSuite } from "./scenarios/regions.ts";
 import { repairSuite } from "./scenarios/repair.ts";
 import { replicationSuite } from "./scenarios/replication.ts";
@@ -75,6 +76,7 @@ export function listSuites({
     faultsSuite,
     repairSuite,
     transferSuite,
+    overloadSuite,
     replicationSuite,
     ...storageSuites,
     startSuite(1_000_000, "previous"),

@@ -13,6 +13,7 @@ import { readMachineFacts } from "./report/machine-facts.ts";
 import { contentionSuites } from "./scenarios/contention.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
 import { historySuite, retryingSuite } from "./scenarios/instances.ts";
+import { overloadSuite } from "./scenarios/overload.ts";
 import { nearestRoundTripMs, regions, regionsSuite } from "./scenarios/regions.ts";
 import { startSuite } from "./scenarios/start.ts";
 import { transferSuite } from "./scenarios/transfer.ts";
@@ -75,6 +76,18 @@ it("every growth step runs with correct results", async () => {
     expect(metrics[cell.step === "restart" ? "resumeMs" : "heapMiB"], cell.id).toBeGreaterThan(0);
   }
 });
+
+it.for(["go", "npm"])(
+  "a surge from %s below the capacity is served, and keeps its leases",
+  async (client, { skip }) => {
+    skip(client === "go" && tools.go === undefined, goRequirement);
+    const cell = overloadSuite.cells.find(({ id }) => id === `overload/${client}/link/2x`)!;
+    const deployment = await overloadSuite.deploy(contextFor("current"));
+    const { metrics } = await deployment.measure({ ...cell, factor: 0.25 as 2 }, run);
+    expect(metrics["goodput"]).toBeGreaterThan(0);
+    expect(metrics["lostLeases"]).toBe(0);
+  },
+);
 
 it("the Go client measures large puts on members", async ({ skip }) => {
   skip(tools.go === undefined, goRequirement);

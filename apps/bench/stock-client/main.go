@@ -1,4 +1,4 @@
-// Command stock-client sends a closed-loop load of unary calls to quorate or etcd through grpc-go with default options.
+// Command stock-client sends a load of unary calls to quorate or etcd through grpc-go with default options.
 // It reads the load from standard input and writes a report to standard output, both as JSON.
 package main
 
@@ -24,6 +24,7 @@ type load struct {
 	Value                          []byte
 	Seed                           int64
 	WarmUpMs, MeasureMs, TimeoutMs float64
+	Surge                          *surge // replaces the closed loops
 }
 
 func main() {
@@ -35,7 +36,7 @@ func main() {
 	if l.Operation != "get" && l.Operation != "put" && l.Operation != "create" {
 		log.Fatalf("the operation must be get, put or create, got %q", l.Operation)
 	}
-	if len(l.Addresses) == 0 || l.Callers < 1 || l.Keys < 1 || l.MeasureMs <= 0 {
+	if len(l.Addresses) == 0 || l.Surge == nil && (l.Callers < 1 || l.Keys < 1 || l.MeasureMs <= 0) {
 		log.Fatal("a load needs an address, a caller, a key and a duration")
 	}
 	var connections []*grpc.ClientConn
@@ -48,7 +49,13 @@ func main() {
 		defer connection.Close()
 		connections = append(connections, connection)
 	}
-	if err := json.NewEncoder(os.Stdout).Encode(l.run(connections)); err != nil {
+	var result interface{}
+	if l.Surge != nil {
+		result = l.runSurge(connections)
+	} else {
+		result = l.run(connections)
+	}
+	if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
 		log.Fatalf("cannot write the report: %v", err)
 	}
 }

@@ -10,6 +10,8 @@ export interface EtcdMethods {
   readonly Put: Method<Rpc.IPutRequest, object>;
   readonly Txn: Method<Rpc.ITxnRequest, Rpc.ITxnResponse>;
   readonly Watch: Method<Rpc.IWatchRequest, Rpc.IWatchResponse>;
+  readonly LeaseGrant: Method<Rpc.ILeaseGrantRequest, Rpc.ILeaseGrantResponse>;
+  readonly LeaseKeepAlive: Method<Rpc.ILeaseKeepAliveRequest, object>;
   readonly MemberAdd: Method<Rpc.IMemberAddRequest, Rpc.IMemberAddResponse>;
   readonly MemberList: Method<object, Rpc.IMemberListResponse>;
   readonly MemberPromote: Method<Rpc.IMemberPromoteRequest, object>;
@@ -21,10 +23,11 @@ export interface EtcdMethods {
 const file = createRequire(import.meta.url).resolve("etcd3/proto/rpc.proto");
 const loaded = loadSync(file, { keepCase: true, longs: String, enums: String, defaults: true, oneofs: true });
 
-/** The methods of etcd's services KV, Watch, Cluster and Maintenance. */
+/** The methods of etcd's services KV, Watch, Lease, Cluster and Maintenance. */
 export const etcd: EtcdMethods = {
   ...getServiceDefinition("etcdserverpb.KV"),
   ...getServiceDefinition("etcdserverpb.Watch"),
+  ...getServiceDefinition("etcdserverpb.Lease"),
   ...getServiceDefinition("etcdserverpb.Cluster"),
   ...getServiceDefinition("etcdserverpb.Maintenance"),
 } as unknown as EtcdMethods;

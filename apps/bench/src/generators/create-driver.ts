@@ -12,13 +12,14 @@ export async function createDriver({
   clientModule,
   markerTtlSeconds,
   discovery = true,
+  timeoutMs = OPERATION_TIMEOUT_MS,
 }: DriverOptions): Promise<Driver> {
   const [first] = endpoints;
   if (first === undefined) throw new Error("at least one endpoint is required");
   if (kind === "unary") return createUnaryDriver(first);
   if (kind === "etcd") return createEtcdDriver(first);
-  if (kind === "etcd3") return createEtcd3Driver(endpoints, markerTtlSeconds);
+  if (kind === "etcd3") return createEtcd3Driver(endpoints, timeoutMs, markerTtlSeconds);
   const { connect } = await importClient(clientModule);
   const directWrites = kind === "direct";
-  return createSessionDriver(connect({ endpoints, timeoutMs: OPERATION_TIMEOUT_MS, directWrites, discovery }));
+  return createSessionDriver(connect({ endpoints, timeoutMs, directWrites, discovery }));
 }

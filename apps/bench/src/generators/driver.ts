@@ -14,6 +14,8 @@ export interface Driver {
   readonly leases?: {
     grant(): Promise<string>;
     put(key: string, value: Buffer, lease: string): Promise<void>;
+    /** Grants a lease with another TTL, and renews it. The returned function tells whether it is still held. */
+    hold(ttlMs: number): Promise<() => boolean>;
   };
   /** Acquires a free lock and releases it. Only the client library drivers have it. */
   readonly lockAndUnlock?: (name: string) => Promise<void>;
@@ -79,6 +81,8 @@ export interface DriverOptions {
   readonly clientModule: string | undefined;
   /** For `@quorate/client`: whether it may move to other nodes than the endpoints. Default: true. */
   readonly discovery?: boolean;
+  /** For the client libraries. Default: {@link OPERATION_TIMEOUT_MS}. */
+  readonly timeoutMs?: number;
   /** For `etcd3`: the lifetime of the marker keys of idempotent puts. By default they never expire. */
   readonly markerTtlSeconds?: number;
 }

@@ -1,5 +1,5 @@
 import { Etcd3 } from "etcd3";
-import { type Driver, OPERATION_TIMEOUT_MS, TTL_SECONDS } from "./driver.ts";
+import { type Driver, TTL_SECONDS } from "./driver.ts";
 import { applyTransfer } from "./transfer.ts";
 
 /**
@@ -9,10 +9,10 @@ import { applyTransfer } from "./transfer.ts";
 const SERIALIZABLE = 1;
 
 /** etcd through the `etcd3` npm client, as a TypeScript application would use it. */
-export function createEtcd3Driver(endpoints: readonly string[], markerTtlSeconds?: number): Driver {
+export function createEtcd3Driver(endpoints: readonly string[], timeoutMs: number, markerTtlSeconds?: number): Driver {
   const client = new Etcd3({
     hosts: [...endpoints],
-    defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + OPERATION_TIMEOUT_MS }),
+    defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + timeoutMs }),
   });
   const put = async (key: string, value: Buffer): Promise<void> => {
     await client.put(key).value(value);
@@ -26,7 +26,7 @@ export function createEtcd3Driver(endpoints: readonly string[], markerTtlSeconds
   };
   /** Runs a software transaction on these keys, and resolves with the number of retries. */
   const update = async (keys: readonly string[], change: (values: Buffer[]) => readonly Buffer[]): Promise<number> => {
-    const deadline = performance.now() + OPERATION_TIMEOUT_MS;
+    const deadline = performance.now() + timeoutMs;
     let runs = 0;
     // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- the enum has no value at run time
     await client.stm({ retries: Number.POSITIVE_INFINITY, isolation: SERIALIZABLE }).transact(async (tx) => {
@@ -80,10 +80,17 @@ function createLeaseOperations(client: Etcd3): Pick<Driver, "putWithTtl" | "leas
   const putWithLease = async (key: string, value: Buffer, lease: string): Promise<void> => {
     await client.put(key).value(value).lease(lease);
   };
+  const hold = async (ttlMs: number): Promise<() => boolean> => {
+    let isHeld = true;
+    const lease = client.lease(ttlMs / 1_000);
+    lease.on("lost", () => (isHeld = false));
+    await lease.grant();
+    return () => isHeld;
+  };
   let lockLease: Promise<string> | undefined;
   return {
     putWithTtl: async (key, value) => await putWithLease(key, value, await grant()),
-    leases: { grant, put: putWithLease },
+    leases: { grant, put: putWithLease, hold },
     // The library's own lock also grants and revokes a lease each time.
     async lockAndUnlock(name) {
       const [key, lease] = [`locks/${name}`, await (lockLease ??= grant())];

@@ -1,7 +1,18 @@
 import { hangMs, withTimeout } from "@quorate/harness/wait";
 import { forkModule, nextMessage } from "../fork.ts";
 import { type DriverOptions, OPERATION_TIMEOUT_MS } from "./driver.ts";
-import type { Keys, Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";
+import {
+  durationMsOf,
+  type Keys,
+  type Preload,
+  type Load,
+  type LoadReport,
+  type Request,
+  type Response,
+  type Surge,
+  type SurgeReport,
+  type Watching,
+} from "./load.ts";
 
 /** A process that runs loads, one at a time, over persistent connections. */
 export type Generator = Awaited<ReturnType<typeof startGenerator>>;
@@ -15,12 +26,12 @@ const PRELOAD_PER_SECOND_MIN = 500;
 export async function startGenerator(drivers: readonly DriverOptions[]) {
   const worker = forkModule("generators/worker");
   const close = async (): Promise<void> => void (await worker.kill());
-  const sendRequest = async (what: string, withinMs: number, request: Request): Promise<readonly LoadReport[]> => {
+  const sendRequest = async (what: string, withinMs: number, request: Request): Promise<Response> => {
     const pendingResponse = nextMessage(worker) as Promise<Response>;
     worker.child.send(request);
     const response = await withTimeout(what, withinMs, pendingResponse);
     if (response.kind === "failed") throw new Error(`${what}: ${response.message}`);
-    return response.kind === "done" ? response.reports : [];
+    return response;
   };
   try {
     await sendRequest("a load generator to start", hangMs, { kind: "open", drivers });
@@ -33,9 +44,16 @@ export async function startGenerator(drivers: readonly DriverOptions[]) {
     async run(load: Load): Promise<readonly [LoadReport, ...LoadReport[]]> {
       const { warmUpMs, measureMs, lastMs = 0 } = load;
       const withinMs = warmUpMs + measureMs + lastMs + SLACK_MS;
-      const [first, ...rest] = await sendRequest("the load run", withinMs, { kind: "run", load });
+      const response = await sendRequest("the load run", withinMs, { kind: "run", load });
+      const [first, ...rest] = response.kind === "done" ? response.reports : [];
       if (first === undefined) throw new Error("the load generator returned no result");
       return [first, ...rest];
+    },
+    /** Runs a surge to completion. */
+    async surge(surge: Surge): Promise<SurgeReport> {
+      const response = await sendRequest("the surge", durationMsOf(surge) + SLACK_MS, { kind: "surge", surge });
+      if (response.kind !== "surged") throw new Error("the load generator returned no result");
+      return response.report;
     },
     /** Writes every key once, by default with a put. */
     async preload(keys: Keys, valueBytes: number, what: Preload["what"] = "put") {

@@ -108,10 +108,33 @@ export interface LoadReport {
   readonly cpuSeconds?: number;
 }
 
+/** Puts of new keys at fixed rates, however many are pending, while each client holds a lease. */
+export interface Surge {
+  readonly phases: readonly { readonly perSecond: number; readonly ms: number }[];
+  readonly valueBytes: number;
+  readonly leaseTtlMs: number;
+  /** A generator that is further behind skips puts, so that a phase does not extend into the next. */
+  readonly lagMsMax: number;
+}
+
+/** The times are since the start of the surge. The failure is empty after a success. */
+export type Call = readonly [sentMs: number, endedMs: number, failure: string];
+
+export interface SurgeReport {
+  readonly calls: readonly Call[];
+  readonly lostLeases: number;
+}
+
+/** The total of a surge's phases. */
+export function durationMsOf({ phases }: Pick<Surge, "phases">): number {
+  return phases.reduce((sum, { ms }) => sum + ms, 0);
+}
+
 /** A message from the parent to a generator process. */
 export type Request =
   | { readonly kind: "open"; readonly drivers: readonly DriverOptions[] }
   | { readonly kind: "run"; readonly load: Load }
+  | { readonly kind: "surge"; readonly surge: Surge }
   | { readonly kind: "fill"; readonly preload: Preload }
   | { readonly kind: "watch"; readonly watching: Watching }
   /** Starts a new measurement interval in the running load. */
@@ -123,4 +146,5 @@ export type Request =
 export type Response =
   | { readonly kind: "opened" }
   | { readonly kind: "done"; readonly reports: readonly LoadReport[] }
+  | { readonly kind: "surged"; readonly report: SurgeReport }
   | { readonly kind: "failed"; readonly message: string };

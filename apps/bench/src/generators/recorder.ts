@@ -90,7 +90,8 @@ export function errorLabel(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { reason, outcome, code } = error as { reason?: string; outcome?: string; code?: string | number };
   if (reason !== undefined && outcome !== undefined) return `${reason} (${outcome})`;
-  return code === undefined ? error.message : `gRPC ${code}`;
+  // The message of a timeout in grpc-js ends with details that differ for every call.
+  return code === undefined ? error.message.replace(/ after [\d.]+s,.*/, "") : `gRPC ${code}`;
 }
 
 function newInterval(startedAt: number): Interval {

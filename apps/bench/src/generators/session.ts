@@ -21,6 +21,12 @@ export function createSessionDriver(client: Client): Driver {
     leases: {
       grant: async () => (await client.leases.grant(TTL_SECONDS * 1_000)).id,
       put: async (key, value, lease) => void (await client.put(key, value, { lease })),
+      hold: (ttlMs) =>
+        client.lease({ ttlMs }).then(
+          ({ signal }) =>
+            () =>
+              !signal.aborted,
+        ),
     },
     async lockAndUnlock(name) {
       await (await client.lock(name)).release();

@@ -4,9 +4,10 @@ import { hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos";
 import type { StoreNode } from "../clusters/cluster.ts";
 import { etcd } from "../etcd/api.ts";
+import { connectGrpc } from "../grpc.ts";
 import type { System } from "../systems.ts";
 import { OPERATION_TIMEOUT_MS } from "./driver.ts";
-import type { Load, LoadReport } from "./load.ts";
+import { durationMsOf, type Load, type LoadReport, type Surge, type SurgeReport } from "./load.ts";
 import { formatKey, randomValue } from "./loops.ts";
 
 /** Makes Go use the installed sources of grpc-go, by default Debian's, so that the build downloads nothing. */
@@ -18,7 +19,7 @@ export const goEnv = {
 
 /** Tells the user what to install. */
 export const goRequirement =
-  "the stock/* cells need Go and grpc-go (Debian packages: golang-go golang-google-grpc-dev)";
+  "the cells with grpc-go need Go and grpc-go (Debian packages: golang-go golang-google-grpc-dev)";
 
 let build: Promise<string> | undefined;
 
@@ -46,8 +47,7 @@ export async function runStockLoad(
   { operation, pace, keys, valueBytes, seed, warmUpMs, measureMs }: Load & { readonly pace: { kind: "closed" } },
 ): Promise<readonly [LoadReport]> {
   const [get, put] = kind === "quorate" ? [services.KV.Get, services.KV.Put] : [etcd.Range, etcd.Put];
-  const input = JSON.stringify({
-    addresses: nodes.map(({ endpoint }) => new URL(endpoint).host),
+  const report = await runProgram(program, nodes, warmUpMs + measureMs, {
     method: (operation === "get" ? get : put).path,
     operation,
     callers: pace.inFlight,
@@ -59,7 +59,48 @@ export async function runStockLoad(
     measureMs,
     timeoutMs: OPERATION_TIMEOUT_MS,
   });
-  const { code, stdout, stderr } = await runCommand(program, [], { input, timeoutMs: warmUpMs + measureMs + hangMs });
+  return [report as LoadReport];
+}
+
+/** Runs a surge through the Go client, with one connection and one lease per node. */
+export async function runStockSurge(
+  program: string,
+  { kind }: Pick<System, "kind">,
+  nodes: readonly Pick<StoreNode, "endpoint">[],
+  { valueBytes, timeoutMs, ...surge }: Surge & { readonly timeoutMs: number },
+): Promise<SurgeReport> {
+  const { Grant, KeepAlive } = services.Lease;
+  const [put, renew] = kind === "quorate" ? [services.KV.Put, KeepAlive] : [etcd.Put, etcd.LeaseKeepAlive];
+  const grantAndEncodeRenewal = async ({ endpoint }: Pick<StoreNode, "endpoint">): Promise<string> => {
+    const connection = connectGrpc(endpoint);
+    const renewal =
+      kind === "quorate"
+        ? connection.call(Grant, { ttlMs: surge.leaseTtlMs }, hangMs).then(KeepAlive.requestSerialize)
+        : connection
+            .call(etcd.LeaseGrant, { TTL: surge.leaseTtlMs / 1_000 }, hangMs)
+            .then(etcd.LeaseKeepAlive.requestSerialize);
+    return Buffer.from(await renewal.finally(() => connection.close())).toString("base64");
+  };
+  const renewals = await Promise.all(nodes.map(grantAndEncodeRenewal));
+  const report = await runProgram(program, nodes, durationMsOf(surge), {
+    method: put.path,
+    operation: "create",
+    prefix: "surge/",
+    value: randomValue(valueBytes).toString("base64"),
+    timeoutMs,
+    surge: { ...surge, renewalMethod: renew.path, renewals },
+  });
+  return report as SurgeReport;
+}
+
+async function runProgram(
+  program: string,
+  nodes: readonly Pick<StoreNode, "endpoint">[],
+  durationMs: number,
+  load: object,
+): Promise<unknown> {
+  const input = JSON.stringify({ ...load, addresses: nodes.map(({ endpoint }) => new URL(endpoint).host) });
+  const { code, stdout, stderr } = await runCommand(program, [], { input, timeoutMs: durationMs + hangMs });
   if (code !== 0) throw new Error(`the grpc-go client failed: ${stderr}`);
-  return [JSON.parse(stdout) as LoadReport];
+  return JSON.parse(stdout);
 }

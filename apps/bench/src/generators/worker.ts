@@ -3,6 +3,7 @@ import { createDriver } from "./create-driver.ts";
 import { type Driver, type DriverOptions } from "./driver.ts";
 import type { Load, LoadReport, Request, Response, Watching } from "./load.ts";
 import { preloadKeys, runLoad, type RunningLoad } from "./loops.ts";
+import { runSurge } from "./surge.ts";
 import { startWatchers, type Watchers } from "./watchers.ts";
 
 // A load generator. It is a separate process so that it shares no event loop with the harness, and exits with its
@@ -35,6 +36,10 @@ async function handleRequest(request: Request): Promise<Response | undefined> {
       return { kind: "opened" };
     case "run":
       return { kind: "done", reports: await run(request.load) };
+    case "surge":
+      // The stacks of thousands of errors per second would slow the generator.
+      Error.stackTraceLimit = 0;
+      return { kind: "surged", report: await runSurge(drivers, request.surge) };
     case "fill":
       return { kind: "done", reports: [await preloadKeys(drivers, request.preload)] };
     case "watch":

@@ -2,6 +2,7 @@ import { actorSuite } from "../actors/suite.ts";
 import { limitMiB } from "../growth/sized-cluster.ts";
 import { growthSizes, growthSuite } from "../growth/suite.ts";
 import { messageSuites } from "../scenarios/messages.ts";
+import { overloadSuite } from "../scenarios/overload.ts";
 import { nearestRoundTripMs, regions, regionsSuite } from "../scenarios/regions.ts";
 import { storageSuites } from "../scenarios/storage.ts";
 import { transferSuite } from "../scenarios/transfer.ts";
@@ -79,6 +80,15 @@ const transferGoals = transferSuite.cells.flatMap(({ id: cell, megabits, replace
   { cell, metric: "slowestPutMs", max: 1_000 },
 ]);
 
+const overloadGoals = overloadSuite.cells.flatMap(({ id: cell, factor }): Goal[] => [
+  // Below this, the generator has not kept up, and the other figures describe a milder overload.
+  { cell, metric: "offered", min: 0.9 * factor },
+  { cell, metric: "goodput", min: { 2: 0.8, 5: 0.6, 20: 0.3 }[factor] },
+  { cell, metric: "unknownPercent", max: 2 },
+  { cell, metric: "lostLeases", max: 0 },
+  { cell, metric: "recoveryMs", max: 2_000 },
+]);
+
 /** Bounds the mean latency in each region, relative to etcd's with its leader in the best one. */
 function regionGoals(maxOf: (cell: string, region: (typeof regions)[number]) => number): Goal[] {
   return regionsSuite.cells.flatMap(({ id: cell }) =>
@@ -140,6 +150,7 @@ export const goals: readonly Goal[] = [
   { cell: "change/1000000", metric: "copyPerSecond", min: 50_000 },
   { cell: "change/1000000", metric: "duringP99Ms", over: { metric: "beforeP99Ms" }, max: 2 },
   ...transferGoals,
+  ...overloadGoals,
   { cell: "failover", metric: "longestPauseMs" },
   { cell: "core/transfers-3000", metric: "nodeMicros", over: { cell: "cost/gets-and-puts" } },
   { cell: "core/transfers-3000", metric: "nodeMicros", over: { cell: "cost/transfers-one-node" } },

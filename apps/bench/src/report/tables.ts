@@ -22,10 +22,11 @@ const columns = {
 const comparedMetrics = ["perSecond", "p99Ms", "nodeMicros", "residentMiB"] as const;
 /** Metrics that have no row or column of their own. */
 const minorMetrics = ["failed", "retries", "generatorCores", "meanMs", "p90Ms", "maxMs", "anonymousMiB", "largestMiB"];
+const progressMetrics = ["perSecond", "p50Ms", "p99Ms", "longestPauseMs", "capacity", "offered", "goodput"];
 
 /** Formats a sample as a progress line. */
 export function formatSample(cell: string, { contender, repetition, metrics, errors }: Sample): string {
-  const shown = Object.entries(metrics).filter(([name]) => /^(perSecond|p50Ms|p99Ms|longestPauseMs)$/.test(name));
+  const shown = Object.entries(metrics).filter(([name]) => progressMetrics.includes(name));
   const figures = [...shown, ...Object.entries(errors)].map(([name, value]) => `${name} ${formatNumber(value)}`);
   return [`${cell} ${repetition}`, contender, ...figures].join("  ");
 }
