@@ -48,13 +48,13 @@ export class CongestionWindow {
   record(size: number, inFlight: number, tookMs: number): number {
     this.#learn(size, inFlight, tookMs);
     const allowedMs = Math.max(this.#limits.delayMsMax, this.#baselineMs / 4);
-    const lateMs = Math.max(0, tookMs - this.#baselineMs) - allowedMs;
+    const queuedMs = Math.max(0, tookMs - this.#baselineMs);
     // Behind a queue, the duration is proportional to the size, so a larger step would overshoot and oscillate.
-    const gain = -lateMs / Math.max(allowedMs, tookMs);
-    if (lateMs > 0) this.#resize(size, inFlight, gain);
-    // A window that is mostly unused has not been tested. While the queue is nearly empty, the size may double.
-    else if (2 * inFlight >= this.#size) this.#resize(size, inFlight, Math.max(gain, (lateMs / allowedMs) ** 4));
-    return Math.max(0, lateMs);
+    const scaleMs = queuedMs < allowedMs / 2 ? allowedMs : Math.max(allowedMs, tookMs);
+    const gain = (allowedMs - queuedMs) / scaleMs;
+    // A window that is mostly unused has not been tested.
+    if (gain < 0 || 2 * inFlight >= this.#size) this.#resize(size, inFlight, gain);
+    return Math.max(0, queuedMs - allowedMs);
   }
 
   /** Records work that has timed out. Work that failed for another reason says nothing about the queue. */

@@ -1,4 +1,4 @@
-import type { ReplicaLimits } from "./api/replica.ts";
+import type { RepairRate, ReplicaLimits } from "./api/replica.ts";
 
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
@@ -33,3 +33,10 @@ export const defaultReplicaLimits: ReplicaLimits = Object.freeze({
   settleMs: 2_000,
   watchMs: 1_000,
 });
+
+/**
+ * Ranges are small because reading and hashing them takes event loop time from clients. An urgent pass compares about
+ * 20,000 registers per second and uses a third of a core on each of two members. The background pass compares 256 per
+ * second, or a million in about an hour.
+ */
+export const defaultRepairRate: RepairRate = { entriesMax: 512, everyMs: 2_000, hurryMs: 22 };

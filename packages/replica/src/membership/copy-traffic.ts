@@ -1,6 +1,6 @@
 import type { Copies, Effect, Member, ScanPage } from "@quorate/membership";
+import { CongestionWindow } from "@quorate/primitives";
 import type { Quorum, StoreId } from "@quorate/synod";
-import { CopyThrottle } from "../peers/copy-throttle.ts";
 import type { FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import { cursorBefore } from "../encoding/keys.ts";
@@ -31,20 +31,28 @@ interface SentBatch {
   isMeasured: boolean;
 }
 
+/**
+ * The registers in a page. Reading, merging and writing it each block a node. Its request queues behind votes, so its
+ * latency is what clients see: pages are small and infrequent while a store is busy.
+ */
+const pageLimits = { sizeMin: 128, sizeMax: 1_024, delayMsMax: 10, isBackground: true };
+
 /** Measures the pages, copies and rounds of a membership change, and sizes them to their links and stores (R54). */
 export class CopyTraffic {
   readonly #options: CopyTrafficOptions;
-  readonly #throttle: CopyThrottle;
+  readonly #pauseMaxMs: number;
+  readonly #pageEntries = new Map<StoreId, CongestionWindow>();
   readonly #window: TransferWindow;
   /** Pages come from other stores, and in the other direction, than copies go. */
   readonly #pageWindow: TransferWindow;
   readonly #batches = new Map<number, SentBatch>();
   /** The time that each store needs for a sync. Without it, a slow disk would look like a narrow link. */
   readonly #syncMs = new Map<StoreId, number>();
+  #lateMs = 0;
 
   constructor(options: CopyTrafficOptions, pauseMaxMs: number) {
     this.#options = options;
-    this.#throttle = new CopyThrottle(pauseMaxMs);
+    this.#pauseMaxMs = pauseMaxMs;
     this.#window = new TransferWindow(options.clock, options);
     this.#pageWindow = new TransferWindow(options.clock, options);
   }
@@ -54,9 +62,9 @@ export class CopyTraffic {
     return this.#window.bytes;
   }
 
-  /** The pause before the next page is requested. */
+  /** The pause before the next page is requested: the time by which the last one was late, up to a limit. */
   get pauseMs(): number {
-    return this.#throttle.pauseMs;
+    return Math.min(this.#pauseMaxMs, this.#lateMs);
   }
 
   /** Records the response to a request that the store had to sync. The first is small: the joint configuration. */
@@ -89,7 +97,8 @@ export class CopyTraffic {
 
   /** Builds the request for the ballots that a recipient has from this key on. */
   requestBallots(key: string): FencedBody {
-    const [{ entriesMax }, { bytes }] = [this.#throttle, this.#pageWindow];
+    const entriesMax = Math.floor(Math.min(pageLimits.sizeMax, ...this.#pageEntries.values().map(({ size }) => size)));
+    const { bytes } = this.#pageWindow;
     return { kind: "scan", after: cursorBefore(key), values: false, entriesMax, bytesMax: bytes, isPassing: true };
   }
 
@@ -129,11 +138,12 @@ export class CopyTraffic {
     const isLocal = member.store === self;
     const [sentAtMs, end] = [clock.now(), this.#pageWindow.begin(0)];
     const bytesMax = isLocal ? pageBytesMax : this.#pageWindow.bytes;
+    const entries = this.#pageEntries.getOrInsertComputed(member.store, () => new CongestionWindow(pageLimits));
+    const entriesMax = Math.floor(entries.size);
     const onPage = (page: ScanPage): void => {
-      this.#throttle.recordPage(member.store, clock.now() - sentAtMs);
+      this.#lateMs = entries.record(entriesMax, entriesMax, clock.now() - sentAtMs);
       if (!isLocal) end({ idleMs: this.#roundTripMsOf(member.store), bytes: sizeOf(page) });
     };
-    const { entriesMax } = this.#throttle;
     return { body: { kind: "scan", after, values, entriesMax, bytesMax, isPassing: true }, onPage };
   }
 

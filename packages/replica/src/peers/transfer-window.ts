@@ -1,3 +1,4 @@
+import { CongestionWindow } from "@quorate/primitives";
 import type { Clock } from "../api/ports.ts";
 import { transferMs } from "./weight.ts";
 
@@ -25,34 +26,33 @@ export interface Delivery {
 export type EndTransfer = (delivery?: Delivery) => void;
 
 /**
- * Limits the bytes that a background transfer has in flight (R54). Votes share its links, so the window grows while
- * nothing queues, and shrinks when something does. A value that exceeds the window travels alone.
+ * Counts and queues the bytes that a background transfer has in flight, because votes share its links (R54). A value
+ * that exceeds the window travels alone.
  */
 export class TransferWindow {
   readonly #clock: Pick<Clock, "now">;
   readonly #roundMs: number;
-  readonly #bytesMax: number;
+  readonly #window: CongestionWindow;
   readonly #waiting: (() => void)[] = [];
-  #bytes = bytesMin;
   #inFlightBytes = 0;
   #deliveredAtMs = 0;
-  /** The time that the receiver needs for a transfer, such as that of a sync. A smaller window would not shorten it. */
-  #serviceMs: number | undefined;
 
   constructor(clock: Pick<Clock, "now">, limits: WindowLimits) {
     this.#clock = clock;
     this.#roundMs = limits.roundMs;
     // A receiver with the same limits drops the requests that exceed its queue.
-    this.#bytesMax = Math.max(bytesMin, Math.min(bytesMax, (limits.waitingBytesMax ?? Number.POSITIVE_INFINITY) / 2));
+    const sizeMax = Math.max(bytesMin, Math.min(bytesMax, (limits.waitingBytesMax ?? Number.POSITIVE_INFINITY) / 2));
+    const delayMsMax = queueShare * limits.roundMs;
+    this.#window = new CongestionWindow({ sizeMin: bytesMin, sizeMax, delayMsMax, isBackground: true });
   }
 
   get bytes(): number {
-    return this.#isOutdated ? bytesMin : Math.floor(this.#bytes);
+    return this.#isOutdated ? bytesMin : Math.floor(this.#window.size);
   }
 
   /** Counts a transfer that its sender has already fitted to the window. */
   begin(bytes: number): EndTransfer {
-    if (this.#isOutdated) this.#bytes = bytesMin;
+    if (this.#isOutdated) this.#window.restart();
     const startedAtMs = this.#clock.now();
     const inFlightBytes = (this.#inFlightBytes += bytes);
     return (delivery) => {
@@ -60,7 +60,11 @@ export class TransferWindow {
         this.#deliveredAtMs = this.#clock.now();
         const actualBytes = delivery.bytes ?? bytes;
         const usedBytes = Math.max(inFlightBytes, this.#inFlightBytes) - bytes + actualBytes;
-        this.#resize(actualBytes, usedBytes, Math.max(0, this.#clock.now() - startedAtMs - delivery.idleMs));
+        const extraMs = Math.max(0, this.#deliveredAtMs - startedAtMs - delivery.idleMs);
+        // The first transfer meets no queue, but a large one may have spent its time on a narrow link.
+        if (this.#window.baselineMs === Number.POSITIVE_INFINITY)
+          this.#window.record(0, 0, Math.max(0, extraMs - transferMs(actualBytes)));
+        this.#window.record(actualBytes, usedBytes, extraMs);
       }
       this.#inFlightBytes -= bytes;
       while (this.#hasRoom && this.#waiting.length > 0) this.#waiting.shift()?.();
@@ -79,16 +83,6 @@ export class TransferWindow {
   }
 
   get #hasRoom(): boolean {
-    return this.#inFlightBytes < this.#bytes;
-  }
-
-  /** In one round trip, the window doubles if nothing queues, and halves at most. */
-  #resize(bytes: number, usedBytes: number, extraMs: number): void {
-    // The first transfer meets no queue, but a large one may have spent its time on a narrow link.
-    this.#serviceMs = Math.min(extraMs, this.#serviceMs ?? Math.max(0, extraMs - transferMs(bytes)));
-    const gain = Math.max(-0.5, 1 - (extraMs - this.#serviceMs) / (queueShare * this.#roundMs));
-    // A window that is mostly unused has not been tested.
-    if (gain > 0 && 2 * usedBytes < this.#bytes) return;
-    this.#bytes = Math.min(this.#bytesMax, Math.max(bytesMin, this.#bytes + gain * Math.min(bytes, this.#bytes)));
+    return this.#inFlightBytes < this.#window.size;
   }
 }

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from "vitest";
+import { defaultRepairRate } from "../default-limits.ts";
 import { type TestNode, testLimits } from "../test-support/cluster.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 import { isStoredOn } from "./repair.test-support.ts";
-import { defaultRepairRate } from "./throttle.ts";
 
 /** Starts three nodes, of which c has been restarted without the last key, "z". Each range holds two keys. */
 async function startWithLaggingNode(keyCount: number) {

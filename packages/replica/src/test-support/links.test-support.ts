@@ -6,13 +6,15 @@ import { wrapConnections } from "./latency.test-support.ts";
 export class Links {
   bytesPerMs: number = Number.POSITIVE_INFINITY;
   roundTripMs = 0;
+  /** Whether all frames that a node sends share one link, whatever their recipient. */
+  isUplinkShared = false;
   /** The size of the values that were sent. The rest of a frame is negligible. */
   sentBytes = 0;
   readonly #freeAtMs = new Map<string, number>();
 
   readonly transport = (transport: Transport, clock: Clock): Transport =>
     wrapConnections(transport, (connection, peer) => (frame) => {
-      const link = `${frame.from.node} ${peer}`;
+      const link = this.isUplinkShared ? frame.from.node : `${frame.from.node} ${peer}`;
       const bytes = frame.messages.flatMap(({ body }) => valuesOf(body)).reduce((sum, { length }) => sum + length, 0);
       const sentAtMs = Math.max(clock.now(), this.#freeAtMs.get(link) ?? 0) + bytes / this.bytesPerMs;
       this.#freeAtMs.set(link, sentAtMs);
