@@ -812,6 +812,9 @@ importers:
       pngjs:
         specifier: 'catalog:'
         version: 7.0.0
+      protobufjs:
+        specifier: 'catalog:'
+        version: 8.8.1
       xstate:
         specifier: 'catalog:'
         version: 5.33.5

@@ -1,11 +1,10 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Cluster, createMemoryProbe } from "@quorate/harness";
+import type { Cluster } from "@quorate/harness";
 import { hangMs } from "@quorate/harness/wait";
 import { messageOf } from "@quorate/primitives";
 import { expect, it } from "vitest";
-import { readMemory } from "../../apps/bench/src/clusters/process.ts";
-import { sameUrlFlags, withClient, withCluster } from "../cluster/support/cluster-fixture.ts";
+import { sameUrlFlags, withClient, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import {
   type Burst,
   type Item,
@@ -15,14 +14,14 @@ import {
   machineBursts,
   otherKeyBursts,
 } from "./support/memory/bursts.ts";
+import { MemoryLimits } from "./support/memory/limits.ts";
 import { waitForRepair } from "./support/repair.ts";
 
 // Select a part by its name, as in `npm run rehearse -- memory -t "alarms at 512 MiB with a voter down"`.
-// The nodes write several GB to one disk. If it is slow, set `TMPDIR=/dev/shm`.
+// The nodes write several GB. `TMPDIR` must be on a disk, because files in memory count against a cgroup's limit.
 
 const names = ["n1", "n2", "n3"];
 const machineFlags = ["--machines", join(import.meta.dirname, "support/memory/document.ts")];
-const sampleIntervalMs = 20;
 const putIntervalMs = 100;
 
 // A node needs 128 MiB, or 320 MiB with state machines.
@@ -41,10 +40,13 @@ for (const { bursts, sizes, votersDown } of groups) {
       // The large values are a quarter of the memory, and a node makes several copies of each.
       const items = createItems(sizeMiB / 4, small);
       for (const hasVoterDown of votersDown) {
-        it(`${name} at ${sizeMiB} MiB with ${hasVoterDown ? "a voter down" : "all voters"}`, ({ task }) =>
-          withCluster({ names, flags, env: createMemoryProbe(sizeMiB).env }, (cluster) =>
-            rehearse(cluster, { title: task.name, burst, items, sizeMiB, hasVoterDown }),
-          ));
+        it(`${name} at ${sizeMiB} MiB with ${hasVoterDown ? "a voter down" : "all voters"}`, async ({ task }) => {
+          using limits = new MemoryLimits(sizeMiB);
+          await withEmptyCluster({ flags }, async (cluster) => {
+            await cluster.form(...names.map((node) => ({ name: node, ...limits.settingsOf(node) })));
+            await rehearse(cluster, { title: task.name, burst, items, limits, hasVoterDown });
+          });
+        });
       }
     }
   }
@@ -54,25 +56,19 @@ interface Part {
   readonly title: string;
   readonly burst: Burst;
   readonly items: readonly Item[];
-  readonly sizeMiB: number;
+  readonly limits: MemoryLimits;
   readonly hasVoterDown: boolean;
 }
 
-async function rehearse(cluster: Cluster, { title, burst, items, sizeMiB, hasVoterDown }: Part): Promise<void> {
+async function rehearse(cluster: Cluster, { title, burst, items, limits, hasVoterDown }: Part): Promise<void> {
   const endpoints = cluster.endpoints().slice(0, 2);
   const report: string[] = [];
-  const measure = async <Result>(step: string, run: () => Promise<Result>): Promise<Result> => {
-    const startMs = performance.now();
-    let peakMiB = 0;
-    const timer = setInterval(() => (peakMiB = Math.max(peakMiB, readLargestNodeMiB(cluster))), sampleIntervalMs);
-    try {
-      return await run();
-    } finally {
-      clearInterval(timer);
-      report.push(`${step} ${Math.ceil(peakMiB)} MiB in ${Math.round((performance.now() - startMs) / 1_000)} s`);
-      expect.soft(peakMiB, `the peak memory of a node in the ${step}`).toBeLessThanOrEqual(sizeMiB);
-    }
-  };
+  const measure = <Result>(step: string, run: () => Promise<Result>): Promise<Result> =>
+    limits.check(
+      () => cluster.runningNodes(),
+      run,
+      (peaks) => report.push(`${step} ${peaks}`),
+    );
   try {
     await withClient({ endpoints, timeoutMs: hangMs }, async (client) => {
       const run = await measure("preparation", () => burst(client, items));
@@ -83,27 +79,14 @@ async function rehearse(cluster: Cluster, { title, burst, items, sizeMiB, hasVot
     });
     if (hasVoterDown) {
       await measure("repair", async () => {
-        await cluster.start("n3", sameUrlFlags(cluster, "n3"));
+        await cluster.start("n3", sameUrlFlags(cluster, "n3"), limits.settingsOf("n3"));
         await waitForRepair(cluster);
       });
     }
     expect(cluster.runningNodes().map(({ name }) => name)).toEqual(names);
   } finally {
-    console.log(`${title}: ${report.join(", ")}`);
+    console.log(`${title} (${limits.method}): ${report.join(", ")}`);
   }
-}
-
-/** Includes a node's child processes, but not mapped files, which the kernel can reclaim. */
-function readLargestNodeMiB(cluster: Cluster): number {
-  const sizes = cluster.runningNodes().map(({ pid = 0 }) => {
-    try {
-      return readMemory([pid], 1).anonymousMiB;
-    } catch {
-      // The node or one of its children has just exited.
-      return 0;
-    }
-  });
-  return Math.max(0, ...sizes);
 }
 
 /** Puts a small value through each endpoint, with the default timeout, until `run` has finished. */

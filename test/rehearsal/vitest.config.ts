@@ -13,6 +13,8 @@ export default defineConfig({
     // Run the files sequentially, because each starts a full cluster.
     maxWorkers: 1,
     bail: 0,
+    // It also shows the figures that the passing tests print.
+    reporters: ["verbose"],
     testTimeout: 600_000,
     hookTimeout: 600_000,
   },

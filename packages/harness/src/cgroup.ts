@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { atExit } from "./cleanup.ts";
 
@@ -105,7 +105,8 @@ function openUnifiedParent(controller: string, own: string): Parent {
 }
 
 function createChild(steps: DisposableStack, parent: string, home: string): string {
-  const path = join(parent, `quorate-${randomUUID()}`);
+  const path = join(parent, `quorate-${process.pid}-${randomUUID()}`);
+  removeAbandoned(parent);
   mkdirSync(path);
   steps.defer(() => {
     // A killed process stays in its cgroup for a moment, and cannot be moved.
@@ -119,6 +120,18 @@ function createChild(steps: DisposableStack, parent: string, home: string): stri
     }
   });
   return path;
+}
+
+/** Removes the empty cgroups that a killed process has left. */
+function removeAbandoned(parent: string): void {
+  for (const name of readdirSync(parent)) {
+    const [, pid] = /^quorate-(\d+)-[\da-f-]{36}$/.exec(name) ?? [];
+    try {
+      if (pid !== undefined && !existsSync(`/proc/${pid}`)) rmdirSync(join(parent, name));
+    } catch {
+      // It still has processes, or another process has removed it.
+    }
+  }
 }
 
 function moveProcesses(from: string, to: string): void {

@@ -1,0 +1,157 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, QuorateError, connect } from "@quorate/client";
+import { hangMs } from "@quorate/harness/wait";
+import { services } from "@quorate/protos";
+import protobuf from "protobufjs";
+import { expect } from "vitest";
+import { schema } from "../../../../protos/src/gen/schema.ts";
+import { withClient } from "../../../cluster/support/cluster-fixture.ts";
+import { type Encoding, type Http2Call, callHttp2, encodeBody } from "../../../cluster/support/http2-calls.ts";
+import type { RawMethod } from "../../../cluster/support/raw.ts";
+import {
+  type Api,
+  type Load,
+  type Target,
+  callAll,
+  callMs,
+  commonLoads,
+  flood,
+  floodHttp,
+  largeValue,
+  mebibyte,
+  open,
+  repeatCall,
+} from "./loads.ts";
+
+const { KV, Session } = services;
+const root = protobuf.Root.fromJSON(schema).resolveAll();
+
+function callOf<Request>(
+  method: RawMethod<Request, unknown>,
+  request: Request,
+  encoding: Encoding = "plain",
+): Http2Call {
+  return { path: method.path, body: encodeBody(method.requestSerialize(request), encoding) };
+}
+
+export const nodeApi: Api = {
+  messageBytes: 4 * mebibyte,
+  valueBytes: mebibyte,
+  elements: 4_096,
+  // A node reads no frame of a caller that is not a peer.
+  methods: Object.keys(services)
+    .filter((service) => service !== "Peer")
+    .flatMap((service) =>
+      root.lookupService(`quorate.v1.${service}`).methodsArray.map(({ name, resolvedRequestType }) => ({
+        path: `/quorate.v1.${service}/${name}`,
+        type: resolvedRequestType as protobuf.Type,
+      })),
+    ),
+  put: (key, value, encoding) => callOf(KV.Put, { key, value }, encoding),
+  get: (key) => callOf(KV.Get, { key }),
+};
+
+/** Each client has its own connection to the first node. */
+async function floodWithClients(
+  target: Target,
+  length: number,
+  call: (client: Client, key: string) => Promise<unknown>,
+) {
+  using stack = new DisposableStack();
+  const describe = (error: unknown): string =>
+    error instanceof QuorateError ? `${error.reason} ${error.outcome}` : String(error);
+  const callers = Array.from({ length }, (_, index) => {
+    const options = { endpoints: target.urls.slice(0, 1), discovery: false, timeoutMs: 2 * callMs };
+    const client = stack.adopt(connect(options), (own) => own.close());
+    return repeatCall(target, () => call(client, `client-${index}`).then(() => "ok", describe));
+  });
+  await Promise.all(callers);
+}
+
+/** The puts cannot finish during the pause, so those that wait for memory are refused. */
+const putsWithoutQuorum: Load = async ({ urls: [url], servers, count }) => {
+  using stack = new DisposableStack();
+  const [session, prefix] = [open(stack, url), `paused-${Date.now()}-`];
+  const keys = Array.from({ length: 100 }, (_, index) => prefix + index);
+  await withClient({ endpoints: [url], discovery: false, timeoutMs: hangMs }, async (client) => {
+    await Promise.all(keys.map((key) => client.put(key, "old")));
+    for (const server of servers.slice(1)) server.pause();
+    const puts = keys.map((key) => callHttp2(session, nodeApi.put(key, Buffer.from("new"), "gzip"), hangMs));
+    await sleep(callMs);
+    for (const server of servers.slice(1)) server.resume();
+    const labels = await Promise.all(puts);
+    labels.forEach(count);
+    const refused = keys.filter((_, index) => labels[index]?.endsWith("not-applied"));
+    const entries = await Promise.all(refused.map((key) => client.get(key)));
+    const stored = entries.filter((entry) => Buffer.from(entry?.value ?? []).toString() !== "old");
+    expect(stored.length, "the refused puts that were stored").toBe(0);
+  });
+};
+
+/** The requests are small, and their results far exceed the limit. */
+const readsOfLargeKeys: Load = async (target) => {
+  const keys = Array.from({ length: 128 }, (_, index) => `read-${index}`);
+  await callAll(
+    target.urls[0],
+    keys.map((key) => nodeApi.put(key, largeValue)),
+  );
+  const calls = [
+    callOf(KV.Txn, { success: keys.map((key) => ({ get: { key } })) }),
+    callOf(KV.Txn, { compare: keys.map((key) => ({ key, version: 1 })) }),
+    callOf(KV.List, { keys }),
+    callOf(KV.List, { prefix: "read-", snapshot: true }),
+    callOf(Session.Operate, { requests: keys.map((key, id) => ({ id, get: { key } })) }),
+  ];
+  await flood(target, { streams: 2 * calls.length }, (caller) => calls.at(caller % calls.length)!);
+};
+
+const largeTransactions: Load = (target) =>
+  flood(target, { streams: 16, urls: target.urls }, (caller) => {
+    const value = largeValue.subarray(0, 20_000);
+    const success = Array.from({ length: 128 }, (_, index) => ({ put: { key: `txn-${caller}-${index}`, value } }));
+    return callOf(KV.Txn, { success });
+  });
+
+const unreadSessions: Load = async (target) => {
+  await callAll(target.urls[0], [nodeApi.put("large", largeValue)]);
+  const requests = Array.from({ length: 64 }, (_, id) => ({ id, get: { key: "large" } }));
+  const call = { ...callOf(Session.Operate, { requests }), stall: "unread" } as const;
+  await flood(target, { connections: target.connections }, () => call);
+};
+
+/** What a node sends to a peer that does not read stays in its queues. */
+const putsBesidePausedVoter: Load = async (target) => {
+  using stack = new DisposableStack();
+  stack.adopt(target.servers.at(-1), (server) => server?.resume())?.pause();
+  await floodWithClients(target, 16, (client, key) => client.put(key, largeValue));
+};
+
+export const fewLargePuts: Readonly<Record<string, Load>> = {
+  "four npm clients with large puts": (target) =>
+    floodWithClients(target, 4, (client, key) => client.put(key, largeValue)),
+};
+
+/** The loads that need a third voter to pause. */
+export const pausingLoads: Readonly<Record<string, Load>> = {
+  "refused gzip puts while two voters pause": putsWithoutQuorum,
+  "large puts while a voter pauses": putsBesidePausedVoter,
+};
+
+export const nodeLoads: Readonly<Record<string, Load>> = {
+  ...commonLoads(nodeApi),
+  ...fewLargePuts,
+  "all connections with npm clients that put 100 kB": (target) =>
+    floodWithClients(target, target.connections, (client, key) => client.put(key, largeValue.subarray(0, 100_000))),
+  "500 npm clients with large puts": (target) =>
+    floodWithClients(target, 500, (client, key) => client.put(key, largeValue)),
+  "refused: all connections with unread sessions": unreadSessions,
+  "transactions of 2.5 MB": largeTransactions,
+  "REST puts of large values": floodHttp(200, "PUT", "/v1/kv/large", () => largeValue),
+  "refused REST transactions at their widest": floodHttp(
+    16,
+    "POST",
+    "/v1/txn",
+    () => `{"then":[${"{},".repeat(240_000)}{}]}`,
+  ),
+  "refused reads of 128 large keys": readsOfLargeKeys,
+};
