@@ -4,11 +4,12 @@ import { messageOf } from "@quorate/primitives";
 import type { Frame, PeerConnection, ProposerId, StoreId } from "@quorate/replica";
 import { type Hello, codecProtocol, handshakeMetadataOf, readHello, highestProtocolOf, storeIdOf } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
-import { SendQueue } from "./send-queue.ts";
+import { type QueueGroup, SendQueue } from "./send-queue.ts";
 import { encodeWithinLimit } from "./codec/split.ts";
 
 /** A link's callbacks to its transport. */
 export interface IncomingHooks {
+  readonly queues: QueueGroup;
   receive(bytes: Buffer, from: IncomingLink): void;
   /** Called once. */
   ended(link: IncomingLink): void;
@@ -53,7 +54,13 @@ export class IncomingLink implements PeerConnection {
     const onDropped = (frames: number): void =>
       this.#reportDropped(frames, "the peer is disconnected or reads too slowly");
     const { clock, limits } = options;
-    this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, resendsUnanswered: false });
+    this.#queue = new SendQueue({
+      group: hooks.queues,
+      bytesMax: limits.queueBytesMax,
+      clock,
+      onDropped,
+      resendsUnanswered: false,
+    });
     this.#queue.attach(call);
     // Without a listener, a stream error would crash the process.
     call.on("error", (error) => this.#end(messageOf(error)));

@@ -12,6 +12,8 @@ export interface TransportLimits {
    * The maximum bytes queued for one peer, including those buffered by gRPC. Beyond it, the oldest frames are dropped.
    */
   readonly queueBytesMax: number;
+  /** The maximum bytes waiting for all peers together. Beyond it, the longest queue drops its oldest frames. Default: unlimited. */
+  readonly queuesBytesMax?: number;
   /** The timeout for the handshake of a new stream. */
   readonly handshakeMs: number;
   /** The lower bound of the jittered exponential backoff between connection attempts. */

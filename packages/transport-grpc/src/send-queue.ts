@@ -21,7 +21,14 @@ interface Entry {
   readonly atMs: number;
 }
 
+/** The queues of one transport that have waiting frames. */
+export interface QueueGroup {
+  readonly bytesMax: number;
+  readonly queues: Set<SendQueue>;
+}
+
 export interface SendQueueOptions {
+  readonly group?: QueueGroup;
   /** The maximum bytes queued, including those passed to gRPC. */
   readonly bytesMax: number;
   readonly clock: { now(): number };
@@ -48,13 +55,14 @@ export class SendQueue {
   }
 
   push(frame: Buffer): void {
-    const { bytesMax, clock, onDropped } = this.#options;
+    const { bytesMax, clock, onDropped, group } = this.#options;
     this.#waiting.push({ frame, atMs: clock.now() });
     this.#waitingBytes += memorySizeOf(frame);
     let dropped = 0;
     while (this.#waitingBytes + this.#inFlightBytes > bytesMax && this.#shift() !== undefined) dropped++;
     if (dropped > 0) onDropped(dropped);
     this.#flush();
+    if (group !== undefined && !this.isEmpty) this.#trimGroup(group);
   }
 
   /** Attaches a newly opened stream. Frames that the previous stream left unanswered are sent first. */
@@ -112,6 +120,22 @@ export class SendQueue {
 
   get isEmpty(): boolean {
     return this.#waiting.length === 0;
+  }
+
+  #trimGroup({ bytesMax, queues }: QueueGroup): void {
+    queues.add(this);
+    for (;;) {
+      let [total, longest]: [number, SendQueue] = [0, this];
+      for (const queue of queues) {
+        if (queue.isEmpty) queues.delete(queue);
+        total += queue.#waitingBytes;
+        if (queue.#waitingBytes > longest.#waitingBytes) longest = queue;
+      }
+      // A value that goes to many peers must reach each of them.
+      if (total <= bytesMax || longest.#waiting.length <= 1) return;
+      longest.#shift();
+      longest.#options.onDropped(1);
+    }
   }
 
   #flush(): void {
