@@ -161,3 +161,7 @@ export const missedHeartbeatsMax = 3;
 
 /** The delay before retrying a watch that a node rejected with a transient error. */
 export const watchRetryMs = 500;
+
+/** How many operations that a node has refused as overloaded are retried at a time, and how many may wait for that. */
+export const overloadRetriesMax = 128;
+export const overloadWaitersMax = 4_096;

@@ -4,6 +4,8 @@ import { isIdempotent } from "../connection/session-call.ts";
 import { QuorateError } from "../error.ts";
 import { type OperationKind, classifyFailure } from "../classify-failure.ts";
 import { deadlineMarginMs, sleepWithBackoff, type Interruption } from "./operation.ts";
+import { retryAfterMsOf } from "./overload-retries.ts";
+import { sleep } from "../wait.ts";
 import { type ResponseTo, type CallOptions, type Operator, type Runner, wrongResponseKindError } from "./runner.ts";
 import { SentAttempts } from "./sent-attempts.ts";
 
@@ -66,6 +68,11 @@ export class LocalOperator implements Operator {
       sent?.add({ kind: "refused", error: result });
       const { error, shouldRetry } = classifyFailure(result, kind, this.node.url);
       if (!shouldRetry || this.runner.platform.now() >= startBy) throw error;
+      await sleep(
+        this.runner.platform,
+        Math.min(retryAfterMsOf(error) ?? 0, startBy - this.runner.platform.now()),
+        stop,
+      );
       await sleepWithBackoff(this.runner.platform, round, startBy, stop);
       if (this.runner.platform.now() >= startBy) throw error;
     }

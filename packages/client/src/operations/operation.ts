@@ -15,6 +15,7 @@ import { connectMs, backoffMsMax, backoffMsMin, readAttemptMs, silenceMs, writeR
 import type { Platform, Timer } from "../platform.ts";
 import { sleep, waitWithTimeout } from "../wait.ts";
 import type { Discovery } from "./discovery.ts";
+import { type RetryTurn, retryAfterMsOf } from "./overload-retries.ts";
 import type { EndpointPool } from "./pool.ts";
 
 /** An operation that is retried across endpoints. */
@@ -73,6 +74,20 @@ export async function runWithFailover<Response>(
   interruption: Interruption,
   firstAttempt?: FirstAttempt<Response>,
 ): Promise<Response> {
+  const pacing: Pacing = {};
+  try {
+    return await retry(network, operation, { stop, interruption, pacing }, firstAttempt);
+  } finally {
+    pacing.turn?.end();
+  }
+}
+
+async function retry<Response>(
+  network: Network,
+  operation: RetriedOperation<Response>,
+  { stop, interruption, pacing }: Pick<AttemptContext, "stop" | "interruption"> & { readonly pacing: Pacing },
+  firstAttempt: FirstAttempt<Response> | undefined,
+): Promise<Response> {
   const { platform } = network.pool;
   const startedAt = firstAttempt?.startedAt ?? platform.now();
   const deadline = startedAt + operation.timeoutMs;
@@ -118,7 +133,7 @@ export async function runWithFailover<Response>(
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
       failures.push(last);
       if (last.kind !== "refused") continue;
-      if (last.classification.pause) await sleepWithBackoff(platform, round, startBy, stop);
+      if (last.classification.pause) await pause(network.pool, pacing, last.classification.error, round, context);
       if (isMachineMissing(last.classification.error) && network.pool.nextUntriedEndpoint(tried) === undefined)
         await waitWithTimeout(platform, network.directory.refreshMembers(endpoint), startBy - platform.now(), stop);
     }
@@ -129,6 +144,28 @@ export async function runWithFailover<Response>(
       void network.pool.transport.diagnose(network.pool.urls()).then((found) => (diagnosis = found));
     await sleepWithBackoff(platform, round, startBy, stop);
   }
+}
+
+interface Pacing {
+  turn?: RetryTurn | undefined;
+}
+
+/** Waits before a node is tried again after contention or overload. Throws the error if the operation must give up. */
+async function pause(
+  { platform, overloadRetries }: EndpointPool,
+  pacing: Pacing,
+  error: QuorateError,
+  round: number,
+  { startBy, stop }: AttemptContext,
+): Promise<void> {
+  const delayMs = retryAfterMsOf(error);
+  if (delayMs === undefined) return await sleepWithBackoff(platform, round, startBy, stop);
+  // A renewal must not wait for the retries of other operations.
+  if (error.metadata["lane"] === "control")
+    return await sleep(platform, Math.min(delayMs, startBy - platform.now()), stop);
+  pacing.turn ??= overloadRetries.begin();
+  if (pacing.turn === undefined) throw error;
+  await pacing.turn.wait(delayMs, startBy, stop);
 }
 
 /**

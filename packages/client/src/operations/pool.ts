@@ -4,11 +4,13 @@ import type { Transport } from "../connection/transport.ts";
 import { failbackIntervalMs, endpointsMax } from "../limits.ts";
 import { type Platform, nodePlatform } from "../platform.ts";
 import { isDowngrade } from "../input/url.ts";
+import { OverloadRetries } from "./overload-retries.ts";
 
 /** The endpoints of a client, and the order in which operations try them. */
 export class EndpointPool {
   readonly transport: Transport;
   readonly platform: Platform;
+  readonly overloadRetries: OverloadRetries;
   /** Whether URLs that the cluster advertises are used in addition to the configured ones. */
   readonly discovery: boolean;
   readonly cluster: ExpectedCluster;
@@ -27,6 +29,7 @@ export class EndpointPool {
     this.discovery = discovery;
     this.transport = transport;
     this.platform = transport.platform ?? nodePlatform;
+    this.overloadRetries = new OverloadRetries(this.platform);
     this.seeds = [...new Set(seeds)];
     this.rebuild();
     this.preferred = this.firstSeed;
