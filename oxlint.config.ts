@@ -79,12 +79,18 @@ function importRule(
   };
 }
 
+const impureProperties = [
+  { object: "Math", property: "random", message: "Randomness is passed in." },
+  { object: "AbortSignal", property: "timeout", message: "Time is passed in." },
+];
+
+const admissionProperties = ["gate", "heap"].map((property) => ({
+  property,
+  message: "Declare the operation's lane and cost instead. The pipeline admits it.",
+}));
+
 const purity: NonNullable<OxlintOverride["rules"]> = {
-  "eslint/no-restricted-properties": [
-    "error",
-    { object: "Math", property: "random", message: "Randomness is passed in." },
-    { object: "AbortSignal", property: "timeout", message: "Time is passed in." },
-  ],
+  "eslint/no-restricted-properties": ["error", ...impureProperties],
   "eslint/no-restricted-globals": [
     "error",
     { name: "Date", message: "Time is passed in." },
@@ -245,6 +251,11 @@ const config: OxlintConfig = {
       }),
     ),
     ...perFolder,
+    {
+      files: ["packages/services/src/api/operations/*.ts"],
+      excludeFiles: ["**/*.test.ts"],
+      rules: { "eslint/no-restricted-properties": ["error", ...impureProperties, ...admissionProperties] },
+    },
   ],
 };
 

@@ -124,6 +124,7 @@ const libraries: readonly Folder[] = [
     pure: true,
     layers: [
       "store/base",
+      "store/admission",
       "store/auth",
       "store/kv",
       "store/leases",

@@ -98,6 +98,11 @@ const forbidden: readonly (readonly [file: string, source: string, rule: string]
   ["apps/demo/src/a.ts", `import "@quorate/replica";`, "no-restricted-imports"],
   ["packages/synod/src/g.ts", `export const now: number = Date.now();`, "no-restricted-globals"],
   ["packages/membership/src/b.ts", `export const chance: number = Math.random();`, "no-restricted-properties"],
+  [
+    "packages/services/src/api/operations/h.ts",
+    `export const use = ({ gate }: { gate: number }): number => gate;`,
+    "no-restricted-properties",
+  ],
   ["packages/machine/src/c.ts", `export const now: unknown = new Date();`, "no-restricted-globals"],
   [
     "packages/replica/src/d.ts",

@@ -120,12 +120,6 @@ export const leastReplicaLimits = {
   windowEntriesMax: 300,
 };
 
-/** The budgets of a node that has memory for one of the largest values at a time. */
-export function leastBudgets({ valueBytesMax }: Sizes) {
-  const budget = { bytesMax: Math.max(mebibyte, valueBytesMax), waitingMax: 1_000 };
-  return { arriving: budget, answering: budget, queuedBytesMax: 8 * mebibyte };
-}
-
 /** The one-way latency between two nodes. */
 export function latencyOf({ distance }: Dimensions, from: string, to: string): number {
   if (distance === undefined) return 0;

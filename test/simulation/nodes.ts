@@ -6,6 +6,7 @@ import { withPrefix } from "@quorate/replica/internal";
 import { type Services, createServices, inlineMachines, withCaller } from "@quorate/services";
 import {
   RpcServer,
+  ServiceError,
   decodeRequest,
   inProcessConnection,
   leasePrefix,
@@ -13,11 +14,12 @@ import {
   peerProtocol,
   registerOfKey,
 } from "@quorate/services/internal";
+import { minimumMemoryBytes, planMemory } from "@quorate/services/plan";
 import { payloadLimits } from "@quorate/services/values";
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
 import type { ClientNetwork, Server } from "@quorate/testing/internal";
 import { sleep } from "@quorate/primitives";
-import { callBytes } from "../../packages/services/src/store/base/heap-budget.ts";
+import { callBytes } from "../../packages/services/src/store/admission/heap.ts";
 import { article, order } from "../actors/machines.ts";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
@@ -26,7 +28,7 @@ import { journal } from "./workloads/repairs.ts";
 import { workflow } from "./workloads/results.ts";
 import { throttled } from "./workloads/effect-limits.ts";
 import { metronome } from "./workloads/recurring-alarms.ts";
-import { leastBudgets, leastReplicaLimits } from "./dimensions.ts";
+import { leastReplicaLimits } from "./dimensions.ts";
 import { type Plan, zoneOf } from "./plan.ts";
 import { simulateSandbox } from "./sandbox.ts";
 import { runStandbyLifecycle } from "./standbys.ts";
@@ -111,7 +113,9 @@ export class Nodes {
       machineSource: { load: async () => loadMachines() },
       requestTimeoutMs,
       ...(sizes && { valueBytesMax: sizes.valueBytesMax }),
-      ...(sizes?.hasLeastMemory && { budgets: leastBudgets(sizes) }),
+      ...(sizes?.hasLeastMemory && {
+        memory: planMemory({ memoryBytes: minimumMemoryBytes(sizes.valueBytesMax, false) }),
+      }),
       zone: layout && zoneOf(layout, name),
       connect: (url) => network.transportOf(process, () => this.#count("standby call")).connect(url),
     });
@@ -191,14 +195,10 @@ export class Nodes {
       if (!process.alive) continue;
       const { inFlight, watchers, priorities, relay } = services;
       if (relay.pending > 0) return `${process.name} is relaying ${relay.pending} calls`;
-      const budgets = [
-        services.heap.calls,
-        services.heap.sessions,
-        services.bulk.requests,
-        services.bulk.machineRequests,
-      ];
-      const callMemory = budgets.reduce((sum, { usage }) => sum + usage.bytes, 0);
-      if (callMemory !== 0) return `${process.name} counts ${callMemory} bytes for calls`;
+      const lane = services.gate.usages.find(({ bytes, waiting }) => bytes !== 0 || waiting !== 0);
+      if (lane !== undefined) return `${process.name} counts ${lane.bytes} bytes in the lane ${lane.name}`;
+      if (callBytesOf(services) + services.heap.sessionUsage.bytes !== 0)
+        return `${process.name} counts memory for calls`;
       if (priorities.size > 0) return `${process.name} has ${priorities.size} priorities`;
       if (inFlight.count > 0) return `${process.name} has ${inFlight.count} requests in flight`;
       if (watchers.streams > 0 || watchers.watches !== 0)
@@ -257,8 +257,17 @@ function serveRestLock({ services, pipeline }: RpcServer, events: CallEvents): C
 }
 
 /** The limit ends, because a watch stream that holds the only slot would keep the other workloads from finishing. */
-function limitCallsAtFirst({ heap: { calls }, clock }: Services, callsMax: number): void {
-  const { bytesMax } = calls.usage;
-  calls.resize(callsMax * callBytes);
-  clock.after(3_000, () => calls.resize(bytesMax));
+function limitCallsAtFirst({ heap, clock }: Services, callsMax: number): void {
+  const openCall = heap.openCall.bind(heap);
+  heap.openCall = (hasPriority) => {
+    if (callBytesOf({ heap }) < (hasPriority ? 9 / 8 : 1) * callsMax * callBytes) return openCall(hasPriority);
+    throw new ServiceError("OVERLOADED", "waiting calls have reached their limit", {
+      limit: String(callsMax * callBytes),
+    });
+  };
+  clock.after(3_000, () => void (heap.openCall = openCall));
+}
+
+function callBytesOf({ heap }: Pick<Services, "heap">): number {
+  return heap.usages.find(({ use }) => use.endsWith("waiting calls"))?.bytes ?? Number.NaN;
 }

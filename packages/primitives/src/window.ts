@@ -1,7 +1,9 @@
 /** The limits of a {@link CongestionWindow}. Sizes are in the caller's unit, such as bytes. */
 export interface CongestionLimits {
-  /** The first and smallest size. This much work should cause little queueing. */
+  /** The smallest size. This much work should cause little queueing. */
   readonly sizeMin: number;
+  /** The size at the start. Default: the smallest. */
+  readonly sizeFirst?: number;
   readonly sizeMax: number;
   /** The queueing delay that the work may cause. Slow work varies more, and may add a quarter of its duration. */
   readonly delayMsMax: number;
@@ -28,7 +30,7 @@ export class CongestionWindow {
 
   constructor(limits: CongestionLimits) {
     this.#limits = limits;
-    this.#size = limits.sizeMin;
+    this.#size = limits.sizeFirst ?? limits.sizeMin;
   }
 
   /** How much work may be in flight. Not an integer. */
@@ -62,9 +64,9 @@ export class CongestionWindow {
     this.#resize(size, inFlight, -1);
   }
 
-  /** Returns to the smallest size, for when the measurements are outdated. */
+  /** Returns to the first size, for when the measurements are outdated. */
   restart(): void {
-    this.#size = this.#limits.sizeMin;
+    this.#size = this.#limits.sizeFirst ?? this.#limits.sizeMin;
   }
 
   #learn(size: number, inFlight: number, tookMs: number): void {

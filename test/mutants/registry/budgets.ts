@@ -30,34 +30,34 @@ export const budgets: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/api/pipeline.ts",
-        from: "if (operation.blocks) release",
-        to: "if (false) release",
+        from: "if (!operation.blocks) return this",
+        to: "if (true) return this",
       },
     ],
-    killer: byTest("packages/services/src/api/heap-budget.test.ts", "warns of waiting calls"),
+    killer: byTest("packages/services/src/api/heap.test.ts", "warns of waiting calls"),
   },
   {
     name: "held-locks-unlimited",
     rule: "R28",
     breaks: "one lease may hold any number of locks",
     rewrites: [{ file: "packages/services/src/store/locks/lock.ts", from: "node.heap.checkLock(register);", to: "" }],
-    killer: byTest("packages/services/src/api/heap-budget.test.ts", "limits the held locks"),
+    killer: byTest("packages/services/src/api/heap.test.ts", "limits the held locks"),
   },
   {
     name: "heap-limits-separate",
     rule: "R28",
     breaks: "leases, locks and calls together may exceed the heap",
-    rewrites: [{ file: "packages/services/src/store/base/heap-budget.ts", from: " - otherBytes", to: "" }],
-    killer: byTest("packages/services/src/api/heap-budget.test.ts", "limits leases and calls together"),
+    rewrites: [{ file: "packages/services/src/store/admission/heap.ts", from: " - otherBytes", to: "" }],
+    killer: byTest("packages/services/src/api/heap.test.ts", "limits leases and calls together"),
   },
   {
     name: "lease-limit-local",
     rule: "R28",
     breaks: "an idle voter grants leases that a busy one cannot hold",
     rewrites: [
-      { file: "packages/services/src/store/base/heap-budget.ts", from: ", this.#stored.bytesMaxElsewhere()", to: "" },
+      { file: "packages/services/src/store/admission/heap.ts", from: ", this.#stored.bytesMaxElsewhere()", to: "" },
     ],
-    killer: byTest("packages/services/src/api/heap-budget.test.ts", "another voter lacks the memory"),
+    killer: byTest("packages/services/src/api/heap.test.ts", "another voter lacks the memory"),
   },
   {
     name: "lease-limit-of-witness",
@@ -66,7 +66,7 @@ export const budgets: readonly Mutant[] = [
     rewrites: [
       { file: "packages/services/src/cluster/health/condition.ts", from: 'replica().role() === "voter"', to: "true" },
     ],
-    killer: byTest("packages/services/src/api/heap-budget.test.ts", "the witness has little memory"),
+    killer: byTest("packages/services/src/api/heap.test.ts", "the witness has little memory"),
   },
   {
     name: "workers-without-reserve",
@@ -79,14 +79,14 @@ export const budgets: readonly Mutant[] = [
         to: "leaseBytesMax",
       },
     ],
-    killer: byTest("packages/services/src/api/heap-budget.test.ts", "keeps a bounded reserve"),
+    killer: byTest("packages/services/src/api/heap.test.ts", "keeps a bounded reserve"),
   },
   {
     name: "limiters-without-reserve",
     rule: "R28",
     breaks: "the leases of clients stop limited effects",
     rewrites: [{ file: "packages/services/src/actors/effects/permits.ts", from: "= 1_024", to: "= 0" }],
-    killer: byTest("packages/services/src/api/heap-budget.test.ts", "keeps a bounded reserve"),
+    killer: byTest("packages/services/src/api/heap.test.ts", "keeps a bounded reserve"),
   },
   {
     name: "watch-creation-unpaced",
@@ -138,22 +138,6 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("packages/services/src/cluster/health/change-assessor.test.ts", "allows for the time to connect"),
   },
   {
-    name: "running-requests-unlimited",
-    rule: "R28",
-    breaks: "any number of small requests may run at once",
-    rewrites: [
-      { file: "packages/services/src/api/pipeline.ts", from: "share.budget?.tryTake(share.bytes) ?? true", to: "true" },
-    ],
-    killer: byTest("packages/services/src/api/request-memory.test.ts", "the others wait"),
-  },
-  {
-    name: "timed-out-request-frees-memory",
-    rule: "R28",
-    breaks: "new requests replace those that have timed out, whose rounds are still in memory",
-    rewrites: [{ file: "packages/services/src/api/pipeline.ts", from: "share?.budget?.lend(share.bytes);", to: ";" }],
-    killer: byTest("packages/services/src/api/request-memory.test.ts", "keeps its memory for a second"),
-  },
-  {
     name: "delayed-frame-frees-disk",
     rule: "R55",
     breaks: "a delayed frame makes a full disk seem to have space, so a change fills its reserve",
@@ -172,56 +156,6 @@ export const budgets: readonly Mutant[] = [
       },
     ],
     killer: byTest("packages/replica/src/peers/peers.test.ts", "then reports space"),
-  },
-  {
-    name: "late-poll-rejected",
-    rule: "R28",
-    breaks: "a busy session rejects a worker's heartbeat, so its running effects are claimed again",
-    rewrites: [{ file: "packages/services/src/api/rpc/session.ts", from: " && !isPriorityCall(call.name)", to: "" }],
-    killer: byTest("packages/services/src/api/rpc/session.test.ts", "starts a late poll"),
-  },
-  {
-    name: "late-backlog-started",
-    rule: "R28",
-    breaks: "a session starts requests that have no time left, and their outcomes become unknown",
-    rewrites: [{ file: "packages/services/src/api/rpc/session.ts", from: "clock.now() > call.startBy", to: "false" }],
-    killer: byTest("packages/services/src/api/rpc/session.test.ts", "half of its time"),
-  },
-  {
-    name: "budgets-taken-in-reverse",
-    rule: "R28",
-    breaks: "a large request holds the memory for running while it waits for that of its input",
-    rewrites: [
-      {
-        file: "packages/services/src/api/pipeline.ts",
-        from: "const { arriving, bulk, clock } = this.#services;",
-        to: "const { arriving, bulk, clock } = this.#services; if (share.budget?.tryTake(share.bytes)) { this.#running.set(call, share); share = noShare; }",
-      },
-    ],
-    killer: byTest("packages/services/src/api/request-memory.test.ts", "do not keep the upload from running"),
-  },
-  {
-    name: "renewal-waits-for-requests",
-    rule: "R28",
-    breaks: "a renewal waits for the memory of other requests",
-    rewrites: [
-      { file: "packages/services/src/api/pipeline.ts", from: "if (isPriorityCall(call.name)) return noShare;", to: "" },
-    ],
-    killer: byTest("packages/services/src/api/request-memory.test.ts", "a renewal does not wait"),
-  },
-  {
-    name: "transitions-fill-request-memory",
-    rule: "R30",
-    breaks: "slow transitions use up the memory for requests on keys",
-    rewrites: [{ file: "packages/services/src/api/pipeline.ts", from: "namesMachine(input) ?", to: "false ?" }],
-    killer: byTest("packages/services/src/api/request-memory.test.ts", "does not wait for many"),
-  },
-  {
-    name: "overwrites-unbudgeted",
-    rule: "R47",
-    breaks: "any number of puts may load the large values that they replace",
-    rewrites: [{ file: "packages/services/src/api/operations/kv.ts", from: "deletionBudget.isUnneeded", to: "true" }],
-    killer: byTest("packages/services/src/actors/instances/register-budget.test.ts", "small values replace them"),
   },
   {
     name: "batch-loads-all-registers",

@@ -42,12 +42,12 @@ export const dueTimes: readonly Mutant[] = [
     breaks: "work on large registers starts without memory for them",
     rewrites: [
       {
-        file: `${services}/store/base/register-budget.ts`,
-        from: "bytesMax / 2, waitingMax }",
-        to: "Infinity, waitingMax }",
+        file: `${services}/store/admission/gate.ts`,
+        from: "if (bytes <= smallBytes) return await task();",
+        to: "return await task();",
       },
     ],
-    killer: byTest(`${services}/actors/instances/register-budget.test.ts`, "alarms are due together"),
+    killer: byTest(`${services}/actors/instances/large-registers.test.ts`, "alarms are due together"),
   },
   {
     name: "alarm-fires-by-older-entry",

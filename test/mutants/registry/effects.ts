@@ -114,8 +114,8 @@ export const effects: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/api/operations/effects.ts",
-        from: 'machinePermission("write", machine, id),\n  async run(context, { machine, id, effectId',
-        to: 'machinePermission("execute", machine, id),\n  async run(context, { machine, id, effectId',
+        from: 'machinePermission("write", machine, id),\n  lane: "machines",\n  cost: (request) => instanceWriteCost(request, request.outputJson',
+        to: 'machinePermission("execute", machine, id),\n  lane: "machines",\n  cost: (request) => instanceWriteCost(request, request.outputJson',
       },
     ],
     killer: byTest(

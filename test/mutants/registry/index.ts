@@ -7,6 +7,7 @@ import { ballots } from "./ballots.ts";
 import { batchedExpiry } from "./batched-expiry.ts";
 import { busyReads } from "./busy-reads.ts";
 import { busyTransfers } from "./busy-transfers.ts";
+import { admission } from "./admission.ts";
 import { budgets } from "./budgets.ts";
 import { changeHealth } from "./change-health.ts";
 import { chosenValues } from "./chosen-values.ts";
@@ -83,6 +84,7 @@ export const mutants: readonly Mutant[] = [
   ...configurations,
   ...copies,
   ...newcomers,
+  ...admission,
   ...budgets,
   ...changeHealth,
   ...levels,

@@ -166,17 +166,4 @@ export const outcomes: readonly Mutant[] = [
     ],
     killer: byTest("packages/services/src/actors/effects/poll-outcome.test.ts", "after it has claimed"),
   },
-  {
-    name: "waiting-request-runs",
-    rule: "R16",
-    breaks: "a compressed request runs while it waits for memory, and is then refused as not applied",
-    rewrites: [
-      {
-        file: "apps/node/src/grpc/admission.ts",
-        from: "call.startRead = () => void (isWanted = true);",
-        to: "",
-      },
-    ],
-    killer: byTest("apps/node/src/grpc/admission.io.test.ts", "is not applied if it is refused"),
-  },
 ];

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { hangMs } from "@quorate/harness/wait";
+import { planMemory } from "@quorate/services/plan";
 import { expect, it } from "vitest";
 import { heapFlags } from "../start/memory/heap.ts";
 
@@ -42,10 +43,12 @@ it.each([
 });
 
 it.each([false, true])("sizes the value cache for a lowered heap limit (machines: %s)", (allowsDeploy) => {
-  const cache = `${importOf("../start/settings/limits.ts")}.nodeMemoryBudget({ machineFiles: [], allowsDeploy: ${allowsDeploy} }).cachedRegisters`;
+  const cache = `${importOf("../start/settings/limits.ts")}.nodeMemoryPlan({ machineFiles: [], allowsDeploy: ${allowsDeploy} }).parts.cachedRegisters`;
   const flags = ["--max-old-space-size=64", "--max-semi-space-size=32"];
-  // This heap corresponds to 200 MiB of memory, and the cache gets 1/20 of what exceeds 64 MiB.
-  expect(evaluateMebibytes(cache, flags)).toBeCloseTo(6.8, 5);
+  // This heap corresponds to 200 MiB of memory.
+  expect(evaluateMebibytes(cache, flags) * mebibyte).toBe(
+    planMemory({ memoryBytes: 200 * mebibyte }).parts.cachedRegisters,
+  );
 });
 
 it.each([
@@ -54,6 +57,6 @@ it.each([
   [512, "--max-old-space-size=400", 224],
 ])("at %i MiB with NODE_OPTIONS=%s, gives leases and watches %i MiB", (memory, nodeOptions, budget) => {
   const limit = `process.constrainedMemory = () => ${memory * mebibyte}`;
-  const expression = `(${limit}, ${importOf("../start/settings/limits.ts")}.heapBudgetBytes())`;
+  const expression = `(${limit}, ${importOf("../start/settings/limits.ts")}.nodeMemoryPlan({ machineFiles: [] }).stateBytes)`;
   expect(evaluateMebibytes(expression, heapFlags(memory * mebibyte, nodeOptions), nodeOptions)).toBe(budget);
 });

@@ -1,6 +1,7 @@
 import { totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
+import { minimumMemoryBytes } from "@quorate/services/plan";
 import { tryReadFile } from "./try.ts";
 
 const workerLimitKey = "quorate.workerMemoryBytes";
@@ -43,4 +44,16 @@ export function cgroupMemoryLimit(root: string): number {
     }
   }
   return Math.min(...limits.filter((bytes) => bytes > 0), Number.POSITIVE_INFINITY);
+}
+
+/** Advice for a node that has less than its {@link minimumMemoryBytes}. It names only the flag that is the cause. */
+export function memoryShortageAdvice(memory: number, minimum: number): string {
+  const raise = "raise the memory limit";
+  const machinesMinimum = minimumMemoryBytes(0, true);
+  // No permitted value size needs as much memory as state machines do.
+  const hasMachines = minimum >= machinesMinimum;
+  if (memory >= minimumMemoryBytes(0, hasMachines)) return `${raise} or lower --max-value-bytes`;
+  return hasMachines
+    ? `${raise} (--machines or --allow-deploy requires at least ${machinesMinimum / 2 ** 20} MiB)`
+    : raise;
 }

@@ -1,5 +1,5 @@
 import type { CertificateFacts, HostFacts } from "@quorate/client";
-import { memoryShortageAdvice } from "../base/memory-budget.ts";
+import { memoryShortageAdvice } from "../base/memory-limit.ts";
 import { formatSize } from "../base/text.ts";
 import { expiresSoon } from "../net/tls/expiry.ts";
 

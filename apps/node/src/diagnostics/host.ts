@@ -5,7 +5,7 @@ import type { HostFacts } from "@quorate/client";
 import { messageOf, withTimeout } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { fileDescriptorLimit } from "../net/descriptors.ts";
-import { minimumMemoryBytes } from "../base/memory-budget.ts";
+import { minimumMemoryBytes } from "@quorate/services/plan";
 import { processMemoryBytes } from "../base/memory-limit.ts";
 import { tryOrUndefined, tryReadFile } from "../base/try.ts";
 

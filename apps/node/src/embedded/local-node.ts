@@ -7,19 +7,17 @@ import {
   type WatchableNode,
   http2Transport,
 } from "@quorate/client/local";
+import { Semaphore } from "@quorate/primitives";
 import {
   type RequestContext,
   type Subscription,
   type WatchNotification,
-  ByteBudget,
   Pipeline,
   RpcServer,
-  ServiceError,
   deadlineOf,
   inProcessConnection,
   operationFor,
   operationsMax,
-  requestSizeOf,
   startAuthorizedWatch,
   toWireError,
 } from "@quorate/services/internal";
@@ -30,36 +28,28 @@ const isClosed = (): boolean => false;
 
 /** Runs the operations and watches of a session for a client in the same process, without encoding them. */
 export function createLocalNode(context: RequestContext, url: string): LocalNode & WatchableNode {
-  const { clock, requestTimeoutMs } = context;
+  const { clock, deadlines, gate, requestTimeoutMs } = context;
   const pipeline = new Pipeline(context);
-  // The budget serves as a semaphore with one unit per operation. The client bounds the number of waiters.
-  const slots = new ByteBudget(clock, { bytesMax: operationsMax, waitingMax: Number.POSITIVE_INFINITY });
+  // As in a session, a burst waits in order instead of being refused. The client bounds the number of waiters.
+  const slots = new Semaphore(operationsMax);
   return {
     url,
     watch: (target, after) => openLocalWatch(context, target, after),
-    async operate(request, timeoutMs) {
-      const deadline = clock.now() + timeoutMs;
-      const slot = slots.take(1, deadline)?.then(
-        () => true,
-        () => false,
-      );
-      if (slot !== undefined && !(await slot)) {
-        const detail = `the request timed out in the queue behind ${operationsMax} running operations; start fewer at a time`;
-        return toWireError(context, request.kind, new ServiceError("OVERLOADED", detail));
-      }
-      try {
-        const call = {
-          name: request.kind,
-          deadline: deadlineOf(clock, requestTimeoutMs, deadline - clock.now()),
-          isClosed,
-        };
-        return await pipeline.invoke(context, operationFor(request), request, call, requestSizeOf(request));
-      } catch (error) {
-        return toWireError(context, request.kind, error);
-      } finally {
-        slots.give(1);
-      }
-    },
+    operate: (request, timeoutMs) =>
+      new Promise((resolve) => {
+        const endsAt = clock.now() + timeoutMs;
+        const fail = (error: unknown): void => resolve(toWireError(context, request.kind, error));
+        const wait = deadlines.add(endsAt - timeoutMs / 4, () => fail(gate.refuseMessage()), undefined);
+        void slots.run(async () => {
+          if (!wait.cancel()) return;
+          const call = {
+            name: request.kind,
+            deadline: deadlineOf(clock, requestTimeoutMs, endsAt - clock.now()),
+            isClosed,
+          };
+          await pipeline.invoke(context, operationFor(request), request, call).then(resolve, fail);
+        });
+      }),
   };
 }
 

@@ -1,4 +1,3 @@
-import type { Http2Stream } from "node:http2";
 import type { TLSSocket } from "node:tls";
 import {
   Metadata,
@@ -20,7 +19,7 @@ import {
 } from "@quorate/services/internal";
 import { catchListenerErrors } from "../net/isolate.ts";
 import { cachedCommonName } from "../net/tls/certified-name.ts";
-import { warnOfMissingField } from "./private-fields.ts";
+import { abortStream, limitReadAhead, streamOf } from "./private-fields.ts";
 
 /**
  * The most general call type of grpc-js. The other types lack the members for the direction that they do not stream.
@@ -52,7 +51,7 @@ function createUnaryHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"
 function createStreamHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
   return (call: LibraryCall): void => {
     const stream = openStream(rpc.services, call, peer);
-    if (method.requestStream) limitReadAhead(rpc.services, call);
+    if (method.requestStream) limitReadAhead(call);
     const end = (error?: ServerErrorResponse): void => {
       if (!stream.isClosed()) void (error === undefined ? call.end() : call.emit("error", error));
       // A stream emits its end only if it is being read.
@@ -82,6 +81,8 @@ export function toErrorResponse(services: Services, method: string, thrown: unkn
   const metadata = new Metadata();
   metadata.set("quorate-reason", reason);
   metadata.set("quorate-outcome", outcome);
+  // A stock client with a retry policy honors this.
+  if (facts["retryAfterMs"] !== undefined) metadata.set("grpc-retry-pushback-ms", facts["retryAfterMs"]);
   metadata.set(errorDetailsKey, encodeErrorDetails({ code, message, reason, metadata: facts }));
   // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- the services hold gRPC status codes as plain numbers
   return { name: reason, message, code, details: message, metadata };
@@ -110,16 +111,6 @@ function openStream(services: Services, call: LibraryCall, peer: RpcCall["peer"]
   const fail = createFailureHandler(services, call, (error) => emit("error", error));
   catchListenerErrors(call, (error) => fail(toUnexpectedError(error)));
   return new GrpcCall(services, call, peer, fail);
-}
-
-/**
- * Limits read-ahead to one message. A paused object stream reads 16 messages ahead, each of up to a megabyte, and
- * grpc-js does not expose the option that controls this.
- */
-function limitReadAhead(services: Services, call: LibraryCall): void {
-  const { _readableState: state } = call as unknown as { readonly _readableState?: { highWaterMark: number } };
-  if (state !== undefined) state.highWaterMark = 1;
-  if (call.readableHighWaterMark !== 1) warnOfMissingField(services, "the read-ahead of a Node.js stream");
 }
 
 class GrpcCall implements RpcCall {
@@ -151,8 +142,8 @@ class GrpcCall implements RpcCall {
   credentials(): Credentials {
     const call = this.#call;
     const getCertificate = () => call.getAuthContext().sslPeerCertificate;
-    // grpc-js does not expose the HTTP/2 session, which is the cache key for the client certificate's common name.
-    const { stream } = (call as { readonly call?: { readonly stream?: Http2Stream } }).call ?? {};
+    // The HTTP/2 session is the cache key for the client certificate's common name.
+    const stream = streamOf(call);
     const isCertified = (stream?.session?.socket as TLSSocket | undefined)?.authorized === true;
     return {
       authorization: this.metadata("authorization")[0],
@@ -188,6 +179,11 @@ class GrpcCall implements RpcCall {
 
   write(response: unknown, onSent?: () => void): void {
     if (!this.isClosed()) this.#guard(() => this.#call.write(response, onSent && (() => this.#guard(onSent))));
+  }
+
+  abort(): void {
+    const stream = streamOf(this.#call);
+    if (stream !== undefined) abortStream(stream);
   }
 
   /** Writes and their callbacks run from timers and sockets, where nothing else would catch an exception. */

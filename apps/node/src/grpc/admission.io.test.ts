@@ -4,7 +4,8 @@ import { gzipSync } from "node:zlib";
 import { status } from "@grpc/grpc-js";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { services } from "@quorate/protos/codecs";
-import { ByteBudget } from "@quorate/services/store/base/byte-budget";
+import { laneOf, planWith } from "@quorate/services/store/admission/gate.test-support";
+import { Permit } from "@quorate/services/internal";
 import { ManualClock } from "@quorate/services/store/base/manual-clock.test-support";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -20,10 +21,15 @@ const bytesMax = 4 * bytes;
 /** Connects to a node whose timers fire only when the test advances the clock. */
 async function start() {
   const clock = new ManualClock();
-  const arriving = new ByteBudget(clock, { bytesMax, waitingMax: 10 });
-  const changes = { clock, arriving, valueBytesMax: bytes, requestTimeoutMs: 100 * hangMs };
+  const changes = {
+    clock,
+    memory: planWith({ receiving: bytesMax }),
+    valueBytesMax: bytes,
+    requestTimeoutMs: 100 * hangMs,
+  };
   const replica = new MemoryReplica();
-  const { port } = await startGrpcServer(memoryNode(replica, changes));
+  const node = memoryNode(replica, changes);
+  const { port } = await startGrpcServer(node);
   const connection = connect(`http://127.0.0.1:${port}`);
   onTestFinished(() => connection.destroy());
   await once(connection, "connect");
@@ -46,9 +52,9 @@ async function start() {
   const expectHeld = (held: number) =>
     eventually(async () => {
       await clock.settle();
-      expect([arriving.usage.bytes, arriving.hasWaiters]).toEqual([held, false]);
+      expect(laneOf(node, "receiving")).toMatchObject({ bytes: held, waiting: 0 });
     });
-  return { clock, replica, arriving, open, expectHeld };
+  return { clock, replica, node, open, expectHeld };
 }
 
 /** Returns a function that expires the deadline of a call with a timeout of an hour. grpc-js uses a global timer. */
@@ -71,15 +77,15 @@ describe("the memory of a large unary request whose stream stays open", () => {
   });
 
   it("is not kept if the call ended while it waited", async () => {
-    const { arriving, open, expectHeld } = await start();
+    const { node, open, expectHeld } = await start();
     const expire = interceptDeadline();
-    arriving.tryTake(bytesMax);
+    const busy = node.gate.retain(bytesMax);
     const { code, send } = open({ "grpc-timeout": "1H" });
     await send(frame.subarray(0, 100));
-    await eventually(() => expect(arriving.hasWaiters).toBe(true));
+    await eventually(() => expect(laneOf(node, "receiving").waiting).toBe(1));
     expire();
     expect(await code).toBe(status.DEADLINE_EXCEEDED);
-    arriving.give(bytesMax);
+    busy.release();
     await expectHeld(0);
   });
 
@@ -131,24 +137,24 @@ describe("the memory of a large unary request whose stream stays open", () => {
 });
 
 describe("a request that is complete while it waits for memory", () => {
-  const compressed = gzipSync(Put.requestSerialize({ key: "k", value: Buffer.from("v") }));
+  const compressed = gzipSync(Put.requestSerialize({ key: "k", value: Buffer.alloc(30_000) }));
   const whole = Buffer.concat([Buffer.of(1, 0, 0, 0, compressed.length), compressed]);
 
   async function startWaiting() {
     const started = await start();
-    const { arriving, open } = started;
-    arriving.tryTake(bytesMax);
+    const { node, open } = started;
+    const busy = node.gate.retain(bytesMax);
     const { stream, code } = open({ "grpc-encoding": "gzip" });
     stream.end(whole);
-    await eventually(() => expect(arriving.hasWaiters).toBe(true));
-    // Messages are inflated on the thread pool, so the request would have run by the time that two later ones are inflated and refused.
+    await eventually(() => expect(laneOf(node, "receiving").waiting).toBe(1));
+    // The request would have run by the time that two later ones are rejected.
     for (let count = 0; count < 2; count++) {
       const later = open({ "grpc-encoding": "gzip" });
       later.stream.end(Buffer.of(1, 0, 0, 0, 1, 0));
       expect(await later.code).toBe(status.INTERNAL);
     }
     await started.clock.settle();
-    return { ...started, code };
+    return { ...started, busy, code };
   }
 
   it("is not applied if it is refused", async () => {
@@ -159,11 +165,24 @@ describe("a request that is complete while it waits for memory", () => {
   });
 
   it("is applied once it is admitted", async () => {
-    const { arriving, replica, code, expectHeld } = await startWaiting();
+    const { busy, replica, code, expectHeld } = await startWaiting();
     expect(replica.deadlines).toEqual([]);
-    arriving.give(bytesMax);
+    busy.release();
     await expectHeld(0);
     expect(await code).toBe(status.OK);
     expect(replica.deadlines).toHaveLength(1);
   });
+});
+
+it("refuses a call whose lane is full before grpc-js reads it, with the time to retry, and serves renewals", async () => {
+  const { node, replica, open } = await start();
+  const permits = Array.from({ length: 30_000 }, () => new Permit(1e9, () => {}));
+  for (const permit of permits) node.gate.enter(permit, "keys");
+  const { stream, code } = open();
+  const [headers] = await once(stream.end(frame), "response");
+  expect([await code, replica.deadlines, laneOf(node, "receiving").bytes]).toEqual([status.RESOURCE_EXHAUSTED, [], 0]);
+  expect(headers).toMatchObject({ "quorate-outcome": "not-applied", "grpc-retry-pushback-ms": "250" });
+  const renewal = open({ ":path": services.Lease.KeepAlive.path });
+  renewal.stream.end(Buffer.alloc(5));
+  expect(await renewal.code).toBe(status.INVALID_ARGUMENT);
 });

@@ -1,34 +1,31 @@
-import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session } from "node:http2";
+import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
 import type { Server } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/calls";
-import type { Services } from "@quorate/services/internal";
 import { timerMsMax } from "@quorate/primitives";
 import { streamResetLimits } from "../net/stream-resets.ts";
-import { warnOfMissingField } from "./private-fields.ts";
-import { renewStreamTables } from "./stream-tables.ts";
+import { customizeHttp2Servers, renewStreamTables } from "./private-fields.ts";
 
-/** grpc-js exposes neither its HTTP/2 servers nor their options. */
-interface Internals {
-  readonly commonServerOptions?: object;
-  createHttp2Server?: (...args: unknown[]) => Http2Server;
-}
+/** Handles a new stream instead of grpc-js, if it returns true. */
+type Answer = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => boolean;
 
 /**
  * Corrects how grpc-js uses HTTP/2, and passes each of its HTTP/2 servers to `onCreated`. Call it before the server
  * accepts connections.
  */
-export function adjustHttp2Servers(node: Services, server: Server, onCreated: (created: Http2Server) => void): void {
-  const internals = server as unknown as Internals;
-  const create = internals.createHttp2Server?.bind(server);
-  if (create === undefined)
-    return warnOfMissingField(node, "the HTTP/2 server of grpc-js", "the isolation of errors in gRPC calls");
-  Object.assign(internals.commonServerOptions ?? {}, streamResetLimits);
-  internals.createHttp2Server = (...args) => {
-    const created = create(...args);
+export function adjustHttp2Servers(server: Server, answer: Answer, onCreated: (created: Http2Server) => void): void {
+  customizeHttp2Servers(server, streamResetLimits, (created) => {
     created.prependListener("stream", (_, headers) => dropDistantTimeout(headers));
+    interceptStreams(created, answer);
     onCreated(created.on("session", skipUnanswerablePings).on("session", renewStreamTables));
-    return created;
-  };
+  });
+}
+
+function interceptStreams(server: Http2Server, answer: Answer): void {
+  const emit = server.emit.bind(server) as (event: string, ...args: unknown[]) => boolean;
+  const emitUnanswered = (event: string, ...args: unknown[]): boolean =>
+    (event === "stream" && answer(args[0] as ServerHttp2Stream, args[1] as IncomingHttpHeaders)) ||
+    emit(event, ...args);
+  server.emit = emitUnanswered as typeof server.emit;
 }
 
 /**

@@ -10,7 +10,6 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
-import { createAdmissionInterceptor } from "./admission.ts";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import { bindFreePort, startGrpcServer } from "./server.test-support.ts";
@@ -49,11 +48,11 @@ describe("memory limits that depend on private fields of grpc-js and Node.js", (
     ["mutual TLS", setUpMutualTls],
   ])("count large unary requests and unsent responses over %s", async (_, security) => {
     const { node, kv } = await startServer(await security());
-    const [admitted, unsent] = [vi.spyOn(node.arriving, "take"), vi.spyOn(node.answering, "lend")];
+    const [admitted, unsent] = [vi.spyOn(node.gate, "receive"), vi.spyOn(node.gate.responses, "open")];
     await promisify((done: (error: Error | null) => void) => kv.put({ key: "a", value }, done))();
-    expect(admitted.mock.calls.map(([bytes]) => bytes >= value.length)).toEqual([true]);
+    expect(admitted.mock.calls.map(([, , bytes]) => bytes >= value.length)).toEqual([true]);
     await promisify((done: (error: Error | null) => void) => kv.get({ key: "a" }, done))();
-    expect(unsent.mock.calls.map(([bytes]) => bytes >= value.length)).toEqual([true]);
+    expect(unsent).toHaveBeenCalledOnce();
   });
 
   it("limit the read-ahead of a session to one message", async () => {
@@ -74,13 +73,5 @@ describe("memory limits that depend on private fields of grpc-js and Node.js", (
     const { path, requestSerialize, responseDeserialize } = operateMethod;
     client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize).on("error", () => undefined);
     expect(await readAhead.promise).toBe(1);
-  });
-
-  it("log one warning if a field is missing", () => {
-    const node = memoryNode(new MemoryReplica());
-    const warn = vi.spyOn(node.log, "warn");
-    const method = { path: "/quorate.v1.KV/Put", requestStream: false, responseStream: false };
-    for (let calls = 0; calls < 2; calls++) createAdmissionInterceptor(node)(method as never, {} as never);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining("memory limit")]]);
   });
 });

@@ -6,7 +6,7 @@ import { eventually } from "@quorate/harness/wait";
 import { clients, exchangeMethod, services } from "@quorate/protos/contract";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import * as memoryLimit from "../base/memory-limit.ts";
+import { planMemory } from "@quorate/services/plan";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import type { RequestContext } from "@quorate/services/assembly/services";
 import { startGrpcServer } from "./server.test-support.ts";
@@ -25,9 +25,12 @@ afterEach(() => {
  * Starts a server that accepts this many client connections and two spare ones. Its peer service ends every stream
  * immediately.
  */
-async function startServer(clientsMax: number): Promise<string> {
+async function startServer(clientsMax: number, memoryBytes = 1024 * mebibyte): Promise<string> {
   // Timers never fire, so that a failed heartbeat cannot be what releases a stream.
-  node = memoryNode(new MemoryReplica(), { clock: { ...realClock, after: () => () => {} } });
+  node = memoryNode(new MemoryReplica(), {
+    memory: planMemory({ memoryBytes }),
+    clock: { ...realClock, after: () => () => {} },
+  });
   const { port } = await startGrpcServer(node, undefined, clientsMax);
   return `127.0.0.1:${port}`;
 }
@@ -48,8 +51,7 @@ describe("the flow control window of a session", () => {
     { memory: 1024 * mebibyte, window: mebibyte },
     { memory: 512 * mebibyte, window: 65_535 },
   ])("is $window bytes on a node with $memory bytes of memory", async ({ memory, window }) => {
-    vi.spyOn(memoryLimit, "memoryLimitBytes").mockReturnValueOnce(memory);
-    const connection = connect(`http://${await startServer(1)}`);
+    const connection = connect(`http://${await startServer(1, memory)}`);
     try {
       const { path } = services.Session.Operate;
       const stream = connection.request({ ":method": "POST", ":path": path, "content-type": "application/grpc" });

@@ -67,7 +67,8 @@ async function startServer(node: RequestContext) {
   /** Completes a request on another session, which gives the node time to process pending work. */
   const waitForRoundTrip = async (): Promise<void> => {
     const other = new SessionClient(client.operate());
-    other.send({ id: 0, get: { key: "other" } });
+    // A poll does not wait for other requests.
+    other.send({ id: 0, pollEffects: { machine: "absent" } });
     await other.waitForResponses(1);
     other.stream.cancel();
   };
@@ -229,17 +230,18 @@ describe("a gRPC session stream", () => {
     expect(await caller.ended).toMatchObject({ code: status.RESOURCE_EXHAUSTED });
   });
 
-  it("runs at most 4,096 operations concurrently and completes all of 10,000", async () => {
+  it("admits at most 4,096 operations concurrently and completes all of 10,000", async () => {
     const replica = new MemoryReplica();
     const blocked = blockOperations(replica);
-    const { caller, roundTrip } = await startServer(memoryNode(replica));
+    const node = memoryNode(replica);
+    const { caller, roundTrip } = await startServer(node);
     for (let message = 0; message < 10; message++) {
       caller.send(...Array.from({ length: 1_000 }, (_, index) => putRequest(message * 1_000 + index)));
     }
-    await eventually(() => expect(blocked.started).toBe(4_096));
+    await eventually(() => expect(node.inFlight.count).toBe(4_096));
     caller.send({ id: 1, get: { key: "a" } });
     await roundTrip();
-    expect(blocked.started).toBe(4_096);
+    expect(node.inFlight.count).toBe(4_096);
     blocked.release();
     const answers = await caller.waitForResponses(10_001);
     expect(answers.size).toBe(10_000);
@@ -358,18 +360,19 @@ describe("a gRPC session stream", () => {
     const node = memoryNode(replica);
     const { sessions, caller, client } = await startServer(node);
     caller.send(...Array.from({ length: 5_000 }, (_, id) => putRequest(id)));
-    await eventually(() => expect(blocked.started).toBe(4_096));
+    await eventually(() => expect(node.inFlight.count).toBe(4_096));
     sessions.close();
     expect(await caller.ended).toBeUndefined();
     expect(caller.responses).toHaveLength(4_096);
     expect(new Set(caller.responses.map(({ error }) => error?.outcome))).toEqual(new Set(["unknown"]));
     await node.inFlight.idle();
+    const { started } = blocked;
     blocked.release();
     const late = new SessionClient(client.operate());
     late.send(putRequest(1));
     expect(await late.ended).toBeUndefined();
     expect(late.responses).toEqual([]);
-    expect(blocked.started).toBe(4_096);
+    expect(blocked.started).toBe(started);
   });
 
   it("keeps counting the running operations of a cancelled client as in flight", async () => {

@@ -1,7 +1,6 @@
 import { once } from "node:events";
 import { type ServerHttp2Session, connect } from "node:http2";
 import { Server, type ServerDuplexStream } from "@grpc/grpc-js";
-import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { adjustHttp2Servers } from "./http2-server.ts";
 import { bindFreePort } from "./server.test-support.ts";
@@ -16,7 +15,11 @@ it("moves the open calls of a busy connection to a new table, where they go on a
   const server = new Server();
   onTestFinished(() => server.forceShutdown());
   const accepted = Promise.withResolvers<ServerHttp2Session>();
-  adjustHttp2Servers(memoryNode(new MemoryReplica()), server, (created) => created.on("session", accepted.resolve));
+  adjustHttp2Servers(
+    server,
+    () => false,
+    (created) => created.on("session", accepted.resolve),
+  );
   const cancelled = Promise.withResolvers<void>();
   const asIs = (bytes: Buffer): Buffer => bytes;
   const echo = (call: ServerDuplexStream<Buffer, Buffer>) =>

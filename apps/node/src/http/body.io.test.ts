@@ -1,14 +1,14 @@
 import type { IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import { eventually, hangMs } from "@quorate/harness/wait";
-import { ByteBudget } from "@quorate/services/store/base/byte-budget";
+import { laneOf, planWith } from "@quorate/services/store/admission/gate.test-support";
 import { ManualClock } from "@quorate/services/store/base/manual-clock.test-support";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { createRestFixture } from "./rest.test-support.ts";
 import { createRoutes } from "./server.ts";
 
 const bytes = 20_000;
-const bytesMax = 5 * bytes;
+const bytesMax = 20 * bytes;
 const head = (key: string, framing = `content-length: ${bytes}`) =>
   `PUT /v1/kv/${key} HTTP/1.1\r\nhost: localhost\r\n${framing}\r\n\r\n`;
 const put = (key: string) => head(key) + "x".repeat(bytes);
@@ -16,8 +16,12 @@ const put = (key: string) => head(key) + "x".repeat(bytes);
 /** Connects to a node whose timers fire only when the test advances the clock. */
 async function start() {
   const clock = new ManualClock();
-  const arriving = new ByteBudget(clock, { bytesMax, waitingMax: 10 });
-  const changes = { clock, arriving, valueBytesMax: 2 * bytes, requestTimeoutMs: 100 * hangMs };
+  const changes = {
+    clock,
+    memory: planWith({ receiving: bytesMax }),
+    valueBytesMax: 2 * bytes,
+    requestTimeoutMs: 100 * hangMs,
+  };
   const { node, options, replica } = createRestFixture(changes);
   const server = createRoutes(node, options);
   const requests: IncomingMessage[] = [];
@@ -34,13 +38,13 @@ async function start() {
   const statuses = () => [...received.matchAll(/HTTP\/1\.1 (\d+)/g)].map(([, status]) => status);
   const until = (assert: () => void) => eventually(() => clock.settle().then(assert));
   const expectHeld = (held: number) =>
-    until(() => expect([arriving.usage.bytes, arriving.hasWaiters]).toEqual([held, false]));
+    until(() => expect(laneOf(node, "receiving")).toMatchObject({ bytes: held, waiting: 0 }));
   /** Sends a request while the budget is exhausted. Returns a function that frees the budget. */
   const sendQueued = async (text: string) => {
-    arriving.tryTake(bytesMax);
+    const busy = node.gate.retain(bytesMax);
     socket.write(text);
-    await until(() => expect(arriving.hasWaiters).toBe(true));
-    return () => arriving.give(bytesMax);
+    await until(() => expect(laneOf(node, "receiving").waiting).toBe(1));
+    return () => busy.release();
   };
   return { clock, replica, requests, socket, statuses, until, expectHeld, sendQueued };
 }

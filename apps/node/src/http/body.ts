@@ -1,11 +1,13 @@
 import type { IncomingMessage } from "node:http";
 import type { FastifyRequest } from "fastify";
-import { type Services, smallBytes } from "@quorate/services/internal";
-import { isPriorityCall } from "@quorate/services/values";
+import { type LaneName, type Services, Permit, fixedLaneOf, smallBytes } from "@quorate/services/internal";
 import { StallTimer, longStallMsMax, stallMsMax } from "../net/stall-timer.ts";
+import { routeOf } from "./adapter.ts";
 import { type Exchange, connectionOf } from "./connection.ts";
 import { HttpError } from "./problem.ts";
 import { onceResponseClosed } from "../net/response-close.ts";
+
+const chunkBytes = 128 * 1024;
 
 /** Reads the whole body. Rejects with an {@link HttpError} if it is too large, incomplete or stalled. */
 export async function readBody(node: Services, request: FastifyRequest, payload: IncomingMessage): Promise<Buffer> {
@@ -17,8 +19,9 @@ export async function readBody(node: Services, request: FastifyRequest, payload:
   const earlierError = payload.destroyed ? disconnectedError() : connection.bodyErrorOf(request.raw);
   if (earlierError !== undefined) throw earlierError;
   const exchange = connection.exchangeOf(request.raw);
-  const admit = (bytes: number): Promise<void> | undefined =>
-    reserveMemory(node, bytes, exchange, isPriorityCall(`${request.method} ${request.routeOptions.url}`));
+  const route = routeOf(request);
+  const lane = route !== undefined && "operation" in route ? fixedLaneOf(route.operation) : undefined;
+  const admit = (bytes: number): Promise<void> | undefined => reserveMemory(node, bytes, exchange, lane);
   return await collectBody(node, payload, exchange, { limit, contentLength, admit });
 }
 
@@ -27,20 +30,20 @@ export async function readBody(node: Services, request: FastifyRequest, payload:
  * is available now; rejects with OVERLOADED on timeout.
  */
 function reserveMemory(
-  { arriving, clock, requestTimeoutMs }: Services,
+  { gate, clock, requestTimeoutMs }: Services,
   bytes: number,
   exchange: Exchange | undefined,
-  hasPriority: boolean,
+  lane: LaneName | undefined,
 ): Promise<void> | undefined {
-  const release = (): void => arriving.give(bytes);
-  const releaseOnClose = (): void => {
-    if (exchange === undefined) release();
-    else onceResponseClosed(exchange.request.socket, exchange.response, release);
-  };
-  const admission = arriving.take(bytes, clock.now() + requestTimeoutMs, hasPriority);
-  if (admission !== undefined) return admission.then(releaseOnClose);
-  releaseOnClose();
-  return undefined;
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  const permit = new Permit(clock.now() + requestTimeoutMs / 2, (refusal) => (refusal ? reject(refusal) : resolve()));
+  // A paused request has read a chunk from its socket.
+  permit.waitingBytes += Math.min(bytes, chunkBytes);
+  gate.receive(permit, lane, bytes);
+  const isAdmitted = permit.lane !== undefined && permit.wait === undefined;
+  if (exchange === undefined) permit.release();
+  else onceResponseClosed(exchange.request.socket, exchange.response, () => permit.release());
+  return isAdmitted ? undefined : promise;
 }
 
 interface BodyLimits {

@@ -18,6 +18,7 @@ import { allRoutes } from "./routes/all.ts";
 import type { OperatorOptions } from "./routes/operator.ts";
 import { createDrainer } from "./drain.ts";
 import { HttpError, malformedPathError } from "./problem.ts";
+import { onceResponseClosed } from "../net/response-close.ts";
 import { normalizeTarget, splitTarget } from "./target.ts";
 import { missingFileMessage, addUiRoutes } from "./routes/ui.ts";
 import { type OriginOptions, OriginChecks } from "./origin-checks.ts";
@@ -161,7 +162,11 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
   );
   server.addHook("onSend", (_, reply, payload, done) => {
     const bytes = Buffer.isBuffer(payload) || typeof payload === "string" ? payload.length : 0;
-    if (bytes > smallBytes) reply.raw.once("close", node.answering.lend(bytes));
+    if (bytes > smallBytes) {
+      const unsent = node.gate.responses.open(() => reply.raw.destroy());
+      unsent.add(bytes);
+      onceResponseClosed(reply.request.raw.socket, reply.raw, () => unsent.close());
+    }
     done(null, payload);
   });
   server.setErrorHandler((error, _, reply) => {

@@ -6,19 +6,19 @@ import { connect } from "@quorate/client";
 import type { Change } from "@quorate/replica";
 import { clients } from "@quorate/protos/contract";
 import { hangMs } from "@quorate/harness/wait";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import { createHttpServer } from "../http/server.ts";
 import { createIdleMetrics } from "../telemetry/metrics.test-support.ts";
-import { ByteBudget } from "@quorate/services/store/base/byte-budget";
+import { planWith } from "@quorate/services/store/admission/gate.test-support";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
-import { systemClock } from "@quorate/transport-grpc/system";
 import { startGrpcServer } from "../grpc/server.test-support.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 const value: Bytes = new Uint8Array(200_000).fill(1);
 const count = 8;
 /** Enough memory for two large values. */
-const bytesMax = 450_000;
+const bytesMax = 9 * value.length;
+const memory = planWith({ receiving: bytesMax, largeKeys: bytesMax, unmeasured: 1 });
 
 /** Delays each operation on a large value, and records how many of them run concurrently. */
 class SlowReplica extends MemoryReplica {
@@ -48,15 +48,9 @@ afterEach(async () => {
 });
 
 /** Starts one node, and returns a client for each of its interfaces. */
-async function startNode(budgetClock = systemClock) {
+async function startNode(requestTimeoutMs = hangMs) {
   const replica = new SlowReplica();
-  const createBudget = () => new ByteBudget(budgetClock, { bytesMax, waitingMax: 1_000 });
-  const changes = {
-    valueBytesMax: value.length,
-    requestTimeoutMs: hangMs,
-    arriving: createBudget(),
-    answering: createBudget(),
-  };
+  const changes = { valueBytesMax: value.length, requestTimeoutMs, memory };
   const node = memoryNode(replica, changes);
   const { limiter, port } = await startGrpcServer(node);
   const metrics = createIdleMetrics();
@@ -132,20 +126,13 @@ describe.each(["a call", "a session", "REST", "REST in chunks"] as const)(
   },
 );
 
-describe.each(["a call", "REST"] as const)("an exhausted memory budget over %s", (transport) => {
+describe.each(["a call", "REST"] as const)("exhausted memory over %s", (transport) => {
   it("rejects a large value at the timeout, and accepts it once memory is free", async () => {
-    // Only the waits for memory time out early.
-    const after = vi.fn<typeof systemClock.after>((_, task) => systemClock.after(0, task));
-    const { node, edges } = await startNode({ ...systemClock, after });
-    const { put, get } = edges[transport];
-    void node.arriving.take(bytesMax, 0);
-    await expect(put("k", value)).rejects.toThrow(/memory budget/);
-    node.arriving.give(bytesMax);
+    const { node, edges } = await startNode(400);
+    const { put } = edges[transport];
+    const busy = node.gate.retain(bytesMax);
+    await expect(put("k", value)).rejects.toThrow(/overloaded \(lane receiving\)/);
+    busy.release();
     await put("k", value);
-    void node.answering.take(bytesMax, 0);
-    await expect(get("k")).rejects.toThrow(/memory budget/);
-    node.answering.give(bytesMax);
-    await expect(get("k")).resolves.toHaveLength(value.length);
-    for (const [delayMs] of after.mock.calls) expect(delayMs).toBeLessThanOrEqual(hangMs);
   });
 });

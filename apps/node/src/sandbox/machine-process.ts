@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { waitForCallback } from "@quorate/primitives";
 import { systemClock } from "@quorate/transport-grpc/system";
 import type { Logger } from "../base/log.ts";
-import { computeMemoryBudget } from "../base/memory-budget.ts";
+import { planMemory } from "@quorate/services/plan";
 import { memoryLimitBytes } from "../base/memory-limit.ts";
 import type { Done, Job, MachineFacts } from "@quorate/services/runner";
 import { formatDurationMs } from "@quorate/services/values";
@@ -24,7 +24,7 @@ const heapMebibytes = 384;
 
 /** A quarter of the node's own: 8 MiB from 1 GiB of memory on. Each process uses three times this size. */
 function semiSpaceMebibytes(): number {
-  return Math.ceil(computeMemoryBudget(memoryLimitBytes(), true).young / 4 / 2 ** 20);
+  return Math.ceil(planMemory({ memoryBytes: memoryLimitBytes() }).parts.youngGeneration / 12 / 2 ** 20);
 }
 
 /**

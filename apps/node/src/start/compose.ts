@@ -40,14 +40,7 @@ import { allRoutes } from "../http/routes/all.ts";
 import { announceDeparture } from "./standby/depart.ts";
 import { ShutdownController } from "./shutdown-controller.ts";
 import type { Host } from "./host.ts";
-import {
-  needsSandbox,
-  nodeMemoryBudget,
-  byteBudgets,
-  connectionLimits,
-  heapBudgetBytes,
-  transportLimits,
-} from "./settings/limits.ts";
+import { needsSandbox, nodeMemoryPlan, connectionLimits, transportLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { systemRandom } from "@quorate/transport-grpc/system";
 import type { Caller } from "./joining/peer-client.ts";
@@ -116,19 +109,20 @@ export function composeNode(
     reauthenticate: () => transport.reauthenticate(),
   });
   const { identity, identifyAs } = createIdentityProvider(options.name);
+  const limits = transportLimits(node.gate.plan);
   const transport: GrpcTransport = createGrpcTransport({
     authentication: peerSecurity.authenticator,
     encrypt: createPeerEncrypter(certificates),
     identity,
     clock,
     random: systemRandom,
-    limits: transportLimits,
+    limits,
     onEvent: (event) => peers.observe(event),
   });
-  const limiter = new ConnectionLimiter(connectionLimits(), log);
+  const limiter = new ConnectionLimiter(connectionLimits(node.gate.plan), log);
   const [atGrpc, atHttp] = [options.listen, options.listenHttp].map((url) => url?.secure && certificates);
   const operator = { metrics, draining: () => node.health.stopped };
-  const [peerOptions, receiveHttp] = [peerServerOptions(transportLimits), createRequestDecoder(allRoutes(operator))];
+  const [peerOptions, receiveHttp] = [peerServerOptions(limits), createRequestDecoder(allRoutes(operator))];
   const grpc: GrpcServer = createGrpcServer(node, transport.service(), limiter, peerOptions, atGrpc, receiveHttp);
   const httpOptions = { ...operator, pageFolder, limiter, certificates: atHttp, ...originOptionsOf(options) };
   const http = createHttp(node, httpOptions);
@@ -151,10 +145,9 @@ export function composeNode(
     peerSecurity.refresh();
   };
   const slow = new SlowLog({ slowMs: options.slowMs, clock, log, status });
-  const diagnose = (url: string): Promise<string> => network.diagnose([url]);
   const parts = { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node };
   const caller = { signal: exits.stopping, encryptionFor: createStartupEncryption(certificates) };
-  return { ...parts, caller, diagnose, identifyAs, attachReplica };
+  return { ...parts, caller, diagnose: (url) => network.diagnose([url]), identifyAs, attachReplica };
 }
 
 function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" | "log"> {
@@ -167,10 +160,9 @@ function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" 
     requestTimeoutMs,
     reconfigTimeoutMs,
     valueBytesMax,
-    ttlBytesMax: heapBudgetBytes(),
     version: packageVersion(),
     random: systemRandom,
-    budgets: byteBudgets(nodeMemoryBudget(options)),
+    memory: nodeMemoryPlan(options),
   };
 }
 

@@ -12,7 +12,7 @@ import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { requireRestored, restoreIfRequested } from "./joining/restore.ts";
 import { type Founding, explainClaim, findOtherCluster } from "./joining/second-cluster.ts";
 import type { NodeComponents } from "./compose.ts";
-import { nodeMemoryBudget, replicaLimits } from "./settings/limits.ts";
+import { nodeMemoryPlan, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { firstLineOf } from "../base/text.ts";
@@ -178,7 +178,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
   await persistLeaseAges(dataDirectory, leaseExpiry.ages, log);
   const store = openLevelStore({
     directory: dataDirectory,
-    writeBufferBytesMax: nodeMemoryBudget(options).writeBuffer,
+    writeBufferBytesMax: Math.floor(nodeMemoryPlan(options).parts.writeBuffers / 2),
     onFailure: (error) => onReplicaEvent({ kind: "fatal", error }),
     onRoom: (room) => logDiskSpace(room, log),
     onHealed: (records) => log.warn({ records }, describeHealedRecords(records)),

@@ -162,10 +162,10 @@ function startSchedulers(node: ActorContext & AuthContext): void {
     time: () => node.replica().time(),
     phaseMs: () => phaseLatencyMs(node),
     hasSeveralMachines: () => node.machines.size > 1,
-    load: (register) => node.registerBudget.load(register),
+    load: (register) => node.gate.sizes.load(register),
     fire: (register, alarm, bytes) => {
       node.upkeep.sampleTime();
-      const firing = node.registerBudget.runInBackground(bytes, () => fireAlarm(node, register, alarm));
+      const firing = node.gate.runMeasured("machines", bytes, undefined, () => fireAlarm(node, register, alarm));
       return node.taskErrors.observe("fire an alarm", firing, { register });
     },
   });
@@ -195,8 +195,8 @@ function createEffectTasks(node: EffectContext, errors: TaskErrors): EffectTasks
     phaseMs: () => phaseLatencyMs(node),
     time: () => clusterTime(node),
     rolloutLeftMs: (at) => remainingRolloutMs(node, at),
-    expire: async (register) =>
-      await node.registerBudget.runInBackground(await node.registerBudget.measure([register]), () =>
+    expire: (register) =>
+      node.gate.run("machines", [register], undefined, () =>
         errors.observe("time out an effect", expireAttempts(node, register), { register }),
       ),
     onError: (error) => errors.report("check the backlog of effects", error),

@@ -23,6 +23,7 @@ export const backlogOperation: Operation<
   { machines: ReturnType<typeof versionsOf>; effects: readonly Backlog[]; ageMs: number }
 > = {
   permission: () => ({ kind: "some", right: "read", within: machinePrefix }),
+  lane: "machines",
   async run(node, _, { deadline }) {
     const { caller, clock, effects, machines } = node;
     const index = localIndex(node);

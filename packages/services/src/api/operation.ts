@@ -1,4 +1,7 @@
 import type { SessionFailure, services } from "@quorate/protos/codecs";
+import type { Cost } from "../store/admission/cost.ts";
+import type { Gate, LaneName } from "../store/admission/gate.ts";
+import type { Unsent } from "../store/admission/responses.ts";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import type { ProxiedRequest } from "../cluster/standby/voter-proxy.ts";
 import type { RequiredPermission } from "../store/auth/rights.ts";
@@ -19,9 +22,13 @@ export interface AccessRule<Input> {
 
 /** An operation with one request and one response. The pipeline runs it for every interface. */
 export interface Operation<Input, Output> extends AccessRule<Input> {
+  /** The lane of the gate in which it runs. Default: `keys`. */
+  readonly lane?: LaneName | ((cost: Cost) => LaneName);
+  /** What its memory depends on. Must not throw: admission precedes validation. Default: it handles no large values. */
+  readonly cost?: (input: Input) => Cost;
   /** The longest that the operation may take; `requestTimeoutMs` by default. */
   readonly timeoutMs?: (services: Services) => number;
-  /** The operation can block for a long time, so its call gets a cancellation signal. */
+  /** The operation can block for a long time, so its call gets a cancellation signal, and counts as state instead of in its lane. */
   readonly blocks?: true;
   /** Waits within the memory of sessions, so that the waiting calls of clients cannot prevent it. */
   readonly isAdministrative?: true;
@@ -53,6 +60,11 @@ export interface Call extends Partial<TraceHeaders> {
   isClosed(): boolean;
 }
 
+/** The lane of an operation, if it does not depend on the input. */
+export function fixedLaneOf({ lane = "keys" }: Pick<Operation<never, unknown>, "lane">): LaneName | undefined {
+  return typeof lane === "string" ? lane : undefined;
+}
+
 /** An RPC that streams its responses. If it also streams its requests, its input is undefined. */
 export interface StreamOperation<Input, Request, Response> extends AccessRule<Input> {
   /** The stream ends when the promise settles. */
@@ -74,6 +86,15 @@ export interface Stream<Request, Response> {
   pause(): void;
   resume(): void;
   write(response: Response, onSent?: () => void): void;
+  /** Ends the call at once, and discards the unsent responses. */
+  abort(): void;
+}
+
+/** Counts the unsent responses of a stream until it closes. */
+export function countUnsent(gate: Gate, stream: Pick<Stream<never, never>, "abort" | "onClose">): Unsent {
+  const unsent = gate.responses.open(() => stream.abort());
+  stream.onClose(() => unsent.close());
+  return unsent;
 }
 
 type Definitions = typeof services;
@@ -110,7 +131,8 @@ export function toWireError(services: Reporter, method: string, thrown: unknown)
   return toSessionFailure(toClientError(services, method, thrown));
 }
 
-/** Creates the error for a request message that cannot be decoded. */
-export function malformedError({ message }: Error): ServiceError {
-  return new ServiceError("INVALID_ARGUMENT", `the request message cannot be decoded: ${message}`);
+/** Creates the error for a request message that cannot be decoded, or passes on that of a message that was refused. */
+export function malformedError(error: Error): ServiceError {
+  if (error instanceof ServiceError) return error;
+  return new ServiceError("INVALID_ARGUMENT", `the request message cannot be decoded: ${error.message}`);
 }

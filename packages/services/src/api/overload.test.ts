@@ -1,4 +1,3 @@
-import { services as definitions } from "@quorate/protos/codecs";
 import { defaultReplicaLimits } from "@quorate/replica";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { startVirtualCluster } from "@quorate/replica/test-support/virtual-cluster.test-support";
@@ -6,12 +5,13 @@ import { streamOf } from "@quorate/simulator/services";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { renewWorkerLease } from "../actors/effects/worker-lease.ts";
 import { createServices } from "../assembly/services.ts";
-import { isPriorityCall, isPriorityRegister } from "../store/base/priority.ts";
+import { isPriorityRegister } from "../store/base/limits.ts";
 import { checkReady } from "../cluster/health/readiness.ts";
 import { grantLease, renewLease } from "../store/leases/lease.ts";
 import { startServices } from "../testing/memory-cluster.test-support.ts";
 import { silentLog as log } from "../testing/platform.test-support.ts";
 import { compareAndSet, get, list, put, txn } from "./operations/kv.ts";
+import { Pipeline } from "./pipeline.ts";
 
 const value = new Uint8Array(100_000);
 
@@ -41,7 +41,7 @@ async function startNode(pendingOperationsMax = 1_000) {
       renewWorkerLease(node, { key: "worker", ttlMs: 5_000 }, clock.now() + 1_000),
       checkReady(node, clock.now() + 1_000),
     ]);
-  return { cluster, node, call, keepAlive };
+  return { cluster, node, pipeline: new Pipeline(node), call, keepAlive };
 }
 
 function bytesIn(item: unknown): number {
@@ -54,12 +54,18 @@ function bytesIn(item: unknown): number {
 const keys = (count: number): string[] => Array.from({ length: count }, (_, index) => `k${index}`);
 
 it.for(["put", "compareAndSet", "txn"] as const)("renews leases promptly behind 300 large writes: %s", async (kind) => {
-  const { cluster, node, call, keepAlive } = await startNode();
+  const { cluster, node, pipeline, call, keepAlive } = await startNode();
   const write: (key: string) => Promise<unknown> = {
-    put: (key: string) => put.run(node, { key, value }, call),
-    compareAndSet: (key: string) => compareAndSet.run(node, { key, value, expected: { kind: "absent" } }, call),
+    put: (key: string) => pipeline.invoke(node, put, { key, value }, call),
+    compareAndSet: (key: string) =>
+      pipeline.invoke(node, compareAndSet, { key, value, expected: { kind: "absent" } }, call),
     txn: (key: string) =>
-      txn.run(node, { compare: [], success: [{ kind: "put", key, value }], failure: [], preview: false }, call),
+      pipeline.invoke(
+        node,
+        txn,
+        { compare: [], success: [{ kind: "put", key, value }], failure: [], preview: false },
+        call,
+      ),
   }[kind];
   const load = Promise.allSettled(keys(300).map(write));
   await cluster.pause(100);
@@ -68,7 +74,7 @@ it.for(["put", "compareAndSet", "txn"] as const)("renews leases promptly behind 
 });
 
 it("queues a burst of lists in front of the replica, where they hold no memory that a read needs", async () => {
-  const { cluster, node, call } = await startNode();
+  const { cluster, node, pipeline, call } = await startNode();
   const scan = vi.spyOn(node.replica(), "list");
   scan.mockImplementation(() => cluster.pause(100).then(() => ({ entries: [], next: undefined })));
   const query = {
@@ -81,8 +87,8 @@ it("queues a burst of lists in front of the replica, where they hold no memory t
     reverse: false,
     snapshot: false,
   };
-  const load = Promise.all(keys(200).map(() => list.run(node, query, call)));
-  await get.run(node, { key: "absent" }, call);
+  const load = Promise.all(keys(200).map(() => pipeline.invoke(node, list, query, call)));
+  await pipeline.invoke(node, get, { key: "absent" }, call);
   expect(scan).toHaveBeenCalledTimes(4);
   await load;
 });
@@ -97,12 +103,4 @@ it("renews leases and stays ready at the limit of pending operations, within a b
   for (const results of [writes, reads, renewals]) {
     expect((await results).at(-1)).toMatchObject({ reason: { reason: "OVERLOADED" } });
   }
-});
-
-it("admits a worker's large heartbeat while the memory budget is exhausted, within a bounded reserve", async () => {
-  const { arriving } = (await startNode()).node;
-  const hasPriority = isPriorityCall(definitions.Effect.Poll.path);
-  void arriving.take(64 * 1024 * 1024, 0);
-  expect(arriving.take(100_000, 0, hasPriority)).toBeUndefined();
-  await expect(arriving.take(8 * 1024 * 1024, 0, hasPriority)).rejects.toMatchObject({ reason: "OVERLOADED" });
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { nothing, withCaller } from "../store/auth/context.ts";
-import { ByteBudget } from "../store/base/byte-budget.ts";
+import { costOfWrite } from "../store/admission/cost.ts";
+import { busyLanes, planWith } from "../store/admission/gate.test-support.ts";
 import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import type { Call, Operation } from "./operation.ts";
 import { Pipeline } from "./pipeline.ts";
@@ -8,27 +9,26 @@ import { Pipeline } from "./pipeline.ts";
 const large = 100_000;
 
 function setUp() {
-  const { clock } = memoryNode(new MemoryReplica());
-  const arriving = new ByteBudget(clock, { bytesMax: large, waitingMax: 10 });
-  const node = memoryNode(new MemoryReplica(), { arriving });
+  const node = memoryNode(new MemoryReplica(), { memory: planWith({ sending: large }) });
+  const { clock } = node;
   const run = vi.fn<Operation<object, object>["run"]>(async (_, input) => input);
-  const operation: Operation<object, object> = { permission: () => nothing, run };
+  const operation: Operation<object, object> = { permission: () => nothing, cost: () => costOfWrite([], large), run };
   const call = (more: Partial<Call> = {}): Call => ({
     name: "test",
     deadline: clock.now() + 60_000,
     isClosed: () => false,
     ...more,
   });
-  const isMemoryFree = (): boolean => arriving.take(large, clock.now() + 60_000) === undefined;
-  return { node, arriving, pipeline: new Pipeline(node), run, operation, call, isMemoryFree };
+  const isMemoryFree = (): boolean => busyLanes(node).length === 0;
+  return { node, pipeline: new Pipeline(node), run, operation, call, isMemoryFree };
 }
 
 describe("Pipeline", () => {
   it("does not start a call that was cancelled while it waited for memory, and releases the memory", async () => {
-    const { node, arriving, pipeline, run, operation, call, isMemoryFree } = setUp();
-    void arriving.take(large, 0);
-    const result = pipeline.invoke(node, operation, {}, call({ isClosed: () => true }), large);
-    arriving.give(large);
+    const { node, pipeline, run, operation, call, isMemoryFree } = setUp();
+    const onSent = node.gate.responses.open(() => {}).add(large);
+    const result = pipeline.invoke(node, operation, {}, call({ isClosed: () => true }));
+    onSent();
     await expect(result).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN" });
     expect([run.mock.calls, node.inFlight.count, isMemoryFree()]).toEqual([[], 0, true]);
   });
@@ -52,7 +52,7 @@ describe("Pipeline", () => {
     run.mockImplementation(() => {
       throw new TypeError("bug");
     });
-    await expect(pipeline.invoke(node, operation, {}, call(), large)).rejects.toMatchObject({ reason: "INTERNAL" });
+    await expect(pipeline.invoke(node, operation, {}, call())).rejects.toMatchObject({ reason: "INTERNAL" });
     expect([node.inFlight.count, isMemoryFree()]).toEqual([0, true]);
   });
 

@@ -1,11 +1,9 @@
 import type { SessionOperation } from "@quorate/protos/codecs";
 import type { RequestContext } from "../assembly/services.ts";
-import { isPriorityCall } from "../store/base/priority.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 import { Deployment } from "./operations/deployment.ts";
 import { Maintenance, registers, status } from "./operations/maintenance.ts";
-import { runsMachineCode } from "./operations/request-size.ts";
-import { operationFor, requestSizeOf } from "./operations/session.ts";
+import { operationFor } from "./operations/session.ts";
 import { Standby } from "./operations/standby.ts";
 
 // Decides which operations a node that is not a voter proxies to a voter (G2).
@@ -54,20 +52,13 @@ export function proxyToVoter<Input, Output>(
 ): Promise<Output> | undefined {
   if (!isProxied(context, operation, input)) return undefined;
   operation.beforeProxying?.(context);
-  const { access, caller, relay, bulk } = context;
-  // All clients share one connection to the voter, so large requests must queue before it.
-  const queue = (bytes: number, task: () => Promise<unknown>, runsCode: boolean) =>
-    (isPriorityCall(call.name) || operation.blocks
-      ? task()
-      : bulk.write(bytes, call, task, runsCode)) as Promise<Output>;
-  const send: typeof queue = (...given) =>
-    access
-      .checkGuard({ caller, call: call.name, required: operation.permission(input) })
-      ?.then(() => queue(...given)) ?? queue(...given);
+  const { access, caller, relay } = context;
+  const send = (task: () => Promise<unknown>) =>
+    (access.checkGuard({ caller, call: call.name, required: operation.permission(input) })?.then(task) ??
+      task()) as Promise<Output>;
   const relayed = call.toRelayed?.();
-  if (relayed !== undefined)
-    return send(relayed.request.length, () => relay.call(caller, relayed, call), "transition" in Object(input));
+  if (relayed !== undefined) return send(() => relay.call(caller, relayed, call, operation.lane === "control"));
   const request = input as SessionOperation | undefined;
   if (request?.kind === undefined || operationFor(request) !== (operation as unknown)) return undefined;
-  return send(requestSizeOf(request), () => relay.operate(caller, request, call), runsMachineCode(request));
+  return send(() => relay.operate(caller, request, call));
 }

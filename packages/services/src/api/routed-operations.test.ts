@@ -5,7 +5,7 @@ import { type UsersChange, operator } from "../store/auth/change.ts";
 import { withCaller } from "../store/auth/context.ts";
 import { updateUsers } from "../store/auth/update-users.ts";
 import { getKey } from "../store/kv/kv.ts";
-import { pageBytesMax } from "../store/kv/list.ts";
+import { pageBytesMax } from "../store/admission/cost.ts";
 import { grantLease } from "../store/leases/lease.ts";
 import { startRoutedCluster } from "../testing/routed-cluster.test-support.ts";
 import { readKeys } from "../store/txn/txn.ts";

@@ -1,17 +1,16 @@
 import type { Current } from "@quorate/replica";
+import { Gate } from "./admission/gate.ts";
+import { HeapBudget } from "./admission/heap.ts";
+import { type MemoryPlan, planMemory } from "./admission/plan.ts";
 import { serveUsersChange } from "./auth/announce-users.ts";
 import { system } from "./auth/caller.ts";
 import { accessRegister } from "./auth/content.ts";
 import { withCaller } from "./auth/context.ts";
 import { type UserSource, createAccess } from "./auth/create-access.ts";
-import { BulkWindows } from "./base/bulk-window.ts";
-import { ByteBudget } from "./base/byte-budget.ts";
 import { type CommandHandlers, peerProtocol } from "./base/commands.ts";
-import { type BaseContext, localIndex, phaseLatencyMs } from "./base/context.ts";
-import { HeapBudget } from "./base/heap-budget.ts";
+import { localIndex, phaseLatencyMs } from "./base/context.ts";
 import { InFlight } from "./base/in-flight.ts";
 import { type Layer, type LayerIndexer, type LocalNode, startupEntry } from "./base/layer.ts";
-import { RegisterBudget } from "./base/register-budget.ts";
 import { TaskErrors } from "./base/task-errors.ts";
 import type { Tracing } from "./base/tracing.ts";
 import { runForwardedTxn } from "./idempotency/coordinator.ts";
@@ -40,15 +39,8 @@ import { DelayedWrites } from "./writes/delayed-writes.ts";
 export interface StoreOptions {
   /** The maximum size of a value. Default: 1 MiB. */
   readonly valueBytesMax?: number;
-  /** The memory for leases, from which the limits on watches, waiting calls and locks follow. Default: 1 GiB. */
-  readonly ttlBytesMax?: number;
-  /** The memory for large values in requests and in responses. Default: 64 MiB and 1,000 waiting requests each. */
-  readonly budgets?: Readonly<Record<"arriving" | "answering", ConstructorParameters<typeof ByteBudget>[1]>> & {
-    /** The memory for running requests, for queued writes of up to 16 KiB, and for queued transitions. Default: unlimited. */
-    readonly queuedBytesMax?: number;
-    /** The memory for work on large instances, and the same again for large keys. Default: the same as for `arriving`. */
-    readonly registerBytesMax?: number;
-  };
+  /** Default: the plan for 2 GiB. */
+  readonly memory?: MemoryPlan;
   readonly tracing?: Tracing | undefined;
 }
 
@@ -65,8 +57,6 @@ export interface StoreServices extends Omit<TxnContext & WatchContext, "caller">
   readonly inFlight: InFlight;
   readonly taskErrors: TaskErrors;
   readonly delayedWrites: DelayedWrites;
-  /** Bounds the memory of large values between their arrival and the response. */
-  readonly arriving: ByteBudget;
   readonly tracing: Tracing | undefined;
 }
 
@@ -105,7 +95,8 @@ export function createStore(node: LocalNode, options: StoreOptions, above: Store
 function createStoreServices(node: LocalNode, options: StoreOptions, above: StoreDependencies): StoreServices {
   const { base, attached } = node;
   const { clock } = base;
-  const { valueBytesMax = 1024 * 1024, ttlBytesMax = 1024 ** 3 } = options;
+  const { valueBytesMax = 1024 * 1024, memory = planMemory({ memoryBytes: 2 * 1024 ** 3 }) } = options;
+  const ttlBytesMax = memory.stateBytes;
   const leaseExpiry = new LeaseExpiry(clock);
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const lockMaintenance = new LockMaintenance(clock, hasLease, undefined, ttlBytesMax / 4);
@@ -113,7 +104,7 @@ function createStoreServices(node: LocalNode, options: StoreOptions, above: Stor
     ...base,
     valueBytesMax,
     ttlBytesMax,
-    ...createBudgets(base, options.budgets, valueBytesMax),
+    gate: new Gate(base, attached, memory, valueBytesMax),
     heap: new HeapBudget(base, ttlBytesMax, {
       leaseBytes: () => leaseExpiry.ages.bytes,
       heldLocks: lockMaintenance.held,
@@ -133,20 +124,6 @@ function createStoreServices(node: LocalNode, options: StoreOptions, above: Stor
     instanceSteps: above.instanceSteps,
     delayedWrites: new DelayedWrites(clock, () => attached()?.internal.intents),
     watchers: new Watchers(),
-  };
-}
-
-const defaultBudget = { bytesMax: 64 * 1024 * 1024, waitingMax: 1_000 };
-
-/** Creates the budgets for large values. */
-function createBudgets(base: BaseContext, budgets: StoreOptions["budgets"], valueBytesMax: number) {
-  const { arriving = defaultBudget, answering = defaultBudget, registerBytesMax = arriving.bytesMax } = budgets ?? {};
-  return {
-    bulk: new BulkWindows(base.clock, budgets?.queuedBytesMax),
-    arriving: new ByteBudget(base.clock, arriving),
-    answering: new ByteBudget(base.clock, answering),
-    registerBudget: new RegisterBudget(base, registerBytesMax, valueBytesMax),
-    deletionBudget: new RegisterBudget(base, registerBytesMax, valueBytesMax),
   };
 }
 

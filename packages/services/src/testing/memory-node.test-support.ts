@@ -12,7 +12,9 @@ import type { StoreId } from "@quorate/synod";
 import { type Mock, vi } from "vitest";
 import { Access } from "../store/auth/access.ts";
 import { accessRegister } from "../store/auth/content.ts";
-import { RegisterBudget } from "../store/base/register-budget.ts";
+import { DeadlineTimer } from "@quorate/primitives";
+import type { MemoryPlan } from "../store/admission/plan.ts";
+import { Gate } from "../store/admission/gate.ts";
 import { Autopilot } from "../cluster/autopilot/autopilot.ts";
 import { Directory } from "../cluster/directory/directory.ts";
 import { forwardableMachines } from "../actors/transitions/inline.test-support.ts";
@@ -81,10 +83,11 @@ export const hostFacts: HostReport = {
 /** The options and parts of a node that a test replaces. Its machines run in the test process. */
 export type NodeChanges = Partial<Omit<RequestContext, "machines">> & {
   readonly machines?: ReadonlyMap<string, AnyMachine>;
+  readonly memory?: MemoryPlan;
 };
 
 /** The services around a replica, without background work, for a caller without credentials. */
-export function memoryNode(replica: Replica, { machines, ...changes }: NodeChanges = {}): RequestContext {
+export function memoryNode(replica: Replica, { machines, memory, ...changes }: NodeChanges = {}): RequestContext {
   const services = createServices({
     ...memoryNodeOptions,
     machines: forwardableMachines([...(machines?.values() ?? [])]),
@@ -95,7 +98,19 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
   services.role.isServing = true;
   const autopilot = new Autopilot({ ...services, replica: () => replica, directory });
   const [failureIndex, instanceSteps] = [new FailureIndex(() => replica.index), createInstanceSteps(() => node)];
-  const node: RequestContext = { ...store, failureIndex, instanceSteps, directory, autopilot, ...changes };
+  const base = { ...store, ...changes };
+  const deadlines = new DeadlineTimer(base.clock);
+  const gate = new Gate({ ...base, deadlines }, () => replica, memory ?? store.gate.plan, base.valueBytesMax);
+  const node: RequestContext = {
+    ...store,
+    failureIndex,
+    instanceSteps,
+    directory,
+    autopilot,
+    deadlines,
+    gate,
+    ...changes,
+  };
   return node;
 }
 
@@ -136,8 +151,7 @@ export function bindStore<Services extends StoreServices>(
     ...services,
     ttlExpiry,
     replica: () => replica,
-    registerBudget: new RegisterBudget({ ...services, replica: () => replica }, 1024 ** 2, services.valueBytesMax),
-    deletionBudget: new RegisterBudget({ ...services, replica: () => replica }, 1024 ** 2, services.valueBytesMax),
+    gate: new Gate({ ...services, replica: () => replica }, () => replica, services.gate.plan, services.valueBytesMax),
     access,
     caller: access.anonymous,
   };

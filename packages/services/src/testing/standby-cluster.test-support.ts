@@ -143,9 +143,9 @@ export class StandbyCluster {
 function withNodeCertificate(node: RequestContext): RpcServer {
   const server = new RpcServer(node);
   const unary = server.unary.bind(server);
-  server.unary = (method, request, rpc, bytes) => {
+  server.unary = (method, request, rpc) => {
     const credentials = rpc.credentials();
-    return unary(method, request, Object.assign(rpc, { credentials: () => ({ ...credentials, isNode: true }) }), bytes);
+    return unary(method, request, Object.assign(rpc, { credentials: () => ({ ...credentials, isNode: true }) }));
   };
   return server;
 }

@@ -120,6 +120,7 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
       result: v.object({ status: v.literal(state) }),
       operation: {
         permission: publicAccess,
+        lane: "control",
         // The quorum read has its own deadline. A survey of the members takes up to twice as long.
         timeoutMs: () => 2 * readyMsMax,
         async run(context, _: undefined, { deadline }) {

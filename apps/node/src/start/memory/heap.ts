@@ -1,6 +1,6 @@
 import { setFlagsFromString } from "node:v8";
 import { givenFlags } from "../../base/heap-limit.ts";
-import { computeMemoryBudget } from "../../base/memory-budget.ts";
+import { planMemory } from "@quorate/services/plan";
 import { processMemoryBytes } from "../../base/memory-limit.ts";
 import { hasInheritedDescriptors } from "./inherited-descriptors.ts";
 import { canReplaceProcess, replaceProcess } from "./replace-process.ts";
@@ -44,7 +44,7 @@ export function nodeHeapProfile(memory: number): HeapProfile {
   const oldShare = Math.floor(mebibytes * (mebibytes < smallMebibytes ? 0.4 : 0.5));
   return {
     oldMebibytesMax: mebibytes < largeMebibytes ? Math.max(busyOldMebibytes, oldShare) : undefined,
-    semiSpaceMebibytes: computeMemoryBudget(memory, false).young / mebibyte,
+    semiSpaceMebibytes: planMemory({ memoryBytes: memory }).parts.youngGeneration / 3 / mebibyte,
     // New buffers count toward the old generation's limit. By default that is so close to a node's small heap that
     // every value of 1 MB causes a full collection, which doubles its CPU time.
     initialOldMebibytes: memory >= mediumMebibytes * mebibyte ? oldMebibytesMin : undefined,

@@ -1,6 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { ampleMemoryBytes, computeMemoryBudget } from "../../base/memory-budget.ts";
+import { ampleMemoryBytes, planMemory } from "@quorate/services/plan";
 
 /** Runs a garbage collection synchronously. */
 type Collect = (options: { readonly type: "minor" | "major" }) => void;
@@ -20,7 +20,7 @@ export function collectUnusedBuffers(
   hasMachines = false,
 ): void {
   const isSmall = memory < ampleMemoryBytes;
-  const bytesMax = isSmall ? computeMemoryBudget(memory, hasMachines).unused : youngBytesMax;
+  const bytesMax = isSmall ? planMemory({ memoryBytes: memory, hasSandbox: hasMachines }).parts.garbage : youngBytesMax;
   let baseline = bufferBytes();
   let needsMajor = false;
   const poll = (): void => {

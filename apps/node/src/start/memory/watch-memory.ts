@@ -1,6 +1,6 @@
 import type { Logger } from "../../base/log.ts";
-import { memoryShortageAdvice, minimumMemoryBytes } from "../../base/memory-budget.ts";
-import { memoryLimitBytes } from "../../base/memory-limit.ts";
+import { minimumMemoryBytes } from "@quorate/services/plan";
+import { memoryLimitBytes, memoryShortageAdvice } from "../../base/memory-limit.ts";
 import { needsSandbox } from "../settings/limits.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { checkHeapSettings, nodeHeapProfile } from "./heap.ts";

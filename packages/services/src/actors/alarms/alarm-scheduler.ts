@@ -2,7 +2,7 @@ import { BoundedMap, fnv1a } from "@quorate/primitives";
 import type { Clock, Current, IndexItem, LocalIndex } from "@quorate/replica";
 import { DueQueue } from "../../store/base/due-queue.ts";
 import { instanceOf } from "../../store/base/instance-register.ts";
-import { registerBytes } from "../../store/base/register-budget.ts";
+import { registerBytes } from "../../store/admission/sizes.ts";
 import { type SchedulerOptions, failureRetryMs } from "../../store/base/scheduler.ts";
 import { type NamedAlarm, type Tag, activeWorkOf, parseActiveWork } from "../transitions/tag.ts";
 

@@ -3,7 +3,7 @@ import { askOtherVoters, decodeJson, encodeJson, encodeTagged, peerProtocol } fr
 import { phaseLatencyMs } from "../../store/base/context.ts";
 import type { EffectContext } from "./context.ts";
 import type { WaitingEffect } from "./effect-entries.ts";
-import { readEffects } from "./store.ts";
+import { admitAndReadEffects } from "./store.ts";
 
 // A node whose store missed a write does not know its effects, and may be the only one with a worker. The nodes that
 // know them therefore announce the effects that stay unclaimed (R34). An announcement only prompts a read.
@@ -43,5 +43,5 @@ function readTimeoutMs(node: EffectContext): number {
 
 async function readInstances(node: EffectContext, registers: readonly string[]): Promise<void> {
   const deadline = node.clock.now() + readTimeoutMs(node);
-  await Promise.allSettled([...new Set(registers)].map((register) => readEffects(node, register, deadline)));
+  await Promise.allSettled([...new Set(registers)].map((register) => admitAndReadEffects(node, register, deadline)));
 }

@@ -178,7 +178,7 @@ async function claimFromInstance(node: EffectContext, quota: Quota): Promise<Cla
       .map((effect, index) => withClaim(effect, quota.claimAt(index), now));
   };
   const deadline = claimDeadline(node);
-  const claimed = await node.registerBudget.run(register, deadline, () =>
+  const claimed = await node.gate.run("machines", [register], (node.clock.now() + deadline) / 2, () =>
     updateEffects(node, register, update, deadline),
   );
   return claimed.map((effect) => ({ register, effect }));

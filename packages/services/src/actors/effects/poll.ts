@@ -11,7 +11,7 @@ import type { EffectContext } from "./context.ts";
 import type { LocalWorker, Receiver, WorkerLease } from "./local-workers.ts";
 import { reconcilePermits } from "./permits.ts";
 import type { ReadyQueue } from "./ready-queues.ts";
-import { readEffects } from "./store.ts";
+import { admitAndReadEffects } from "./store.ts";
 import type { WaitingPoll } from "./waiting-polls.ts";
 import { renewWorkerLease } from "./worker-lease.ts";
 
@@ -200,7 +200,9 @@ async function findEndedClaims(node: EffectContext, running: ReadonlyMap<string,
   for (const [claim, register] of running) {
     if (rights?.allows("write", register) !== true) ended.push(claim);
     else if (!node.effects.claimsOn(register).includes(claim)) {
-      const read = reads.getOrInsertComputed(register, () => readEffects(node, register, requestDeadline(node)));
+      const read = reads.getOrInsertComputed(register, () =>
+        admitAndReadEffects(node, register, requestDeadline(node)),
+      );
       confirmations.push(read.then((all) => void (all.some((each) => each.claim === claim) || ended.push(claim))));
     }
   }

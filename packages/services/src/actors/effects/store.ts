@@ -1,5 +1,4 @@
 import { type Change, PendingDecision } from "@quorate/replica";
-import { readRegister } from "../../store/kv/kv.ts";
 import { type PendingEffect, activeWorkOf, parseActiveWork, parseTag, writeWithTag } from "../transitions/tag.ts";
 import { describeLimitExcess } from "../transitions/work-limits.ts";
 import type { EffectContext } from "./context.ts";
@@ -14,9 +13,18 @@ export async function readEffects(
   deadline: number,
 ): Promise<readonly PendingEffect[]> {
   const updateIndex = node.effects.observe(register);
-  const tag = (await readRegister(node, register, deadline))?.tag;
+  const tag = (await node.replica().read(register, deadline))?.tag;
   updateIndex(tag, false);
   return parseActiveWork(tag).effects ?? [];
+}
+
+/** Like {@link readEffects}, for work that has no permit for the register. */
+export function admitAndReadEffects(
+  node: EffectContext,
+  register: string,
+  deadline: number,
+): Promise<readonly PendingEffect[]> {
+  return node.gate.run("machines", [register], deadline, () => readEffects(node, register, deadline));
 }
 
 /**

@@ -5,14 +5,7 @@ import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
 import { workKinds } from "../transitions/work-counters.ts";
 import { checkText, quoteForMessage } from "../../store/kv/kv.ts";
-import {
-  type Page,
-  checkPageLimit,
-  defaultEntries,
-  maxKey,
-  pageBytesMax,
-  withPageMemory,
-} from "../../store/kv/list.ts";
+import { type Page, checkPageLimit, defaultEntries, maxKey } from "../../store/kv/list.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import {
   type FailureLocation,
@@ -23,6 +16,7 @@ import {
   failurePrefix,
   parseFailureRegister,
 } from "./content.ts";
+import { pageBytesMax } from "../../store/admission/cost.ts";
 import { redactFailure } from "./redact.ts";
 
 /** The minimum number of entries per read. A smaller read would cost the same, and a filter may skip most entries. */
@@ -55,14 +49,12 @@ export async function listFailures(
   const { machine, after } = query;
   const { rights } = node.caller;
   if (rights === undefined) throw new ServiceError("UNAUTHENTICATED", "listing failures requires valid credentials");
-  return await withPageMemory(node, deadline, async () => {
-    const page = await scanFailures(node, rights, query, deadline);
-    // A misspelt name must not look like a machine without failures.
-    if (page.entries.length === 0 && after === "" && machine !== "" && !node.code.reported.has(machine)) {
-      await checkHasFailures(node, machine, deadline);
-    }
-    return page;
-  });
+  const page = await scanFailures(node, rights, query, deadline);
+  // A misspelt name must not look like a machine without failures.
+  if (page.entries.length === 0 && after === "" && machine !== "" && !node.code.reported.has(machine)) {
+    await checkHasFailures(node, machine, deadline);
+  }
+  return page;
 }
 
 async function checkHasFailures(node: MachineContext, machine: string, deadline: number): Promise<void> {

@@ -95,11 +95,11 @@ export class OrphanCollector {
 
   async #collect(register: string): Promise<void> {
     const [node, instance] = [this.#node, parseFailureRegister(register)?.instance ?? ""];
-    const { registerBudget } = node;
+    const { gate } = node;
     // The local store only saves the transaction, which decides.
-    const [stored, current] = await Promise.all([register, instance].map((each) => registerBudget.load(each)));
+    const [stored, current] = await Promise.all([register, instance].map((each) => gate.sizes.load(each)));
     if (stored === undefined || !isOrphaned(decodeFailure(stored.payload), current)) return;
-    await registerBudget.runOnAll([instance, register], undefined, () =>
+    await gate.run("machines", [instance, register], undefined, () =>
       deleteIfOrphaned(node, instance, register, requestDeadline(node)),
     );
   }

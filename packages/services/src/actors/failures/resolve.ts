@@ -4,7 +4,7 @@ import { clusterTime } from "../../store/base/cluster-time.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { instanceRegister } from "../../store/base/instance-register.ts";
 import { randomId } from "../../store/base/random.ts";
-import { checkText, readRegister, quoteForMessage } from "../../store/kv/kv.ts";
+import { checkText, quoteForMessage } from "../../store/kv/kv.ts";
 import { decodeStamp, encodeStamp } from "../transitions/code-stamp.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import {
@@ -85,7 +85,7 @@ export async function retryFailure(
   takesOver = false,
 ): Promise<boolean> {
   const { register, instance, machine, nonce } = requireFailureId(failureId);
-  const work = decodeMatchingFailure(await readRegister(node, register, deadline), nonce)?.work;
+  const work = decodeMatchingFailure(await node.replica().read(register, deadline), nonce)?.work;
   if (work === undefined) return false;
   const { actor } = node.caller;
   const by = await authorizeRetry(node, instance, work, takesOver);

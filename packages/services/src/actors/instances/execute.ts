@@ -5,7 +5,7 @@ import { keyBytesMax } from "../../store/base/context.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { instancePrefix, instanceRegister } from "../../store/base/instance-register.ts";
 import { parseJson } from "../../store/base/parse-json.ts";
-import { checkSize, checkText, readRegister } from "../../store/kv/kv.ts";
+import { checkSize, checkText } from "../../store/kv/kv.ts";
 import { type Page, type PageQuery, listPage } from "../../store/kv/list.ts";
 import { AlarmsDue, runAfterDueAlarms } from "../alarms/catch-up.ts";
 import type { EffectContext } from "../effects/context.ts";
@@ -109,7 +109,7 @@ export async function readState(
 ): Promise<MachineState> {
   const machine = requireMachine(node, name);
   const register = registerOfInstance(machine, id);
-  const current = unlessStateless(await readRegister(node, register, deadline));
+  const current = unlessStateless(await node.replica().read(register, deadline));
   const state = decodeState(machine, await migratedPayload(node, machine, id, current));
   return { state, revision: current?.revision, version: current?.version ?? 0 };
 }

@@ -1,7 +1,7 @@
+import { mapConcurrently } from "@quorate/primitives";
 import type { Current } from "@quorate/replica";
 import { clusterTime } from "../../store/base/cluster-time.ts";
 import { instanceRegister } from "../../store/base/instance-register.ts";
-import { readRegister } from "../../store/kv/kv.ts";
 import { heldAlarmError } from "../alarms/catch-up.ts";
 import { stackOf } from "../effects/stacks.ts";
 import { redactInput } from "../failures/redact.ts";
@@ -38,7 +38,7 @@ export async function readPendingWork(
   id: string,
   deadline: number,
 ): Promise<PendingWork> {
-  const tag = (await readRegister(node, registerOfInstance(requireMachine(node, machine), id), deadline))?.tag;
+  const tag = (await node.replica().read(registerOfInstance(requireMachine(node, machine), id), deadline))?.tag;
   return await pendingWorkOf(node, machine, tag, deadline);
 }
 
@@ -105,12 +105,13 @@ async function explainMessages(
   const receivers = new Set(outbox.map(({ machine, id }) => instanceRegister(machine, id)));
   const contents = new Map<string, Current | undefined>();
   // A receiver that cannot be read must not hide the sender's pending work.
-  await Promise.allSettled(
-    [...receivers].slice(0, receiversMax).map(async (register) => {
-      const current = await readRegister(node, register, readBy);
-      // Only the metadata is needed, and the states may be large.
-      contents.set(register, current && { ...current, payload: new Uint8Array(0) });
-    }),
+  const read = async (register: string): Promise<void> => {
+    const current = await node.replica().read(register, readBy);
+    // Only the metadata is needed, and the states may be large.
+    contents.set(register, current && { ...current, payload: new Uint8Array(0) });
+  };
+  await mapConcurrently([...receivers].slice(0, receiversMax), node.gate.sizes.readsPerPage, (register) =>
+    read(register).catch(node.ignoreOperationError),
   );
   return outbox.map((message) => {
     const receiver = contents.get(instanceRegister(message.machine, message.id));

@@ -1,10 +1,10 @@
 import { MultiMap, backoffMs } from "@quorate/primitives";
 import type { Clock, Current } from "@quorate/replica";
 import { placementTuning } from "@quorate/replica/internal";
-import { smallBytes } from "../../store/base/byte-budget.ts";
+import { smallBytes } from "../../store/admission/cost.ts";
 import { localIndex, phaseLatencyMs } from "../../store/base/context.ts";
 import { peerProtocol } from "../../store/base/commands.ts";
-import { registerBytes } from "../../store/base/register-budget.ts";
+import { registerBytes } from "../../store/admission/sizes.ts";
 import { Scheduler } from "../../store/base/scheduler.ts";
 import { TaskErrors } from "../../store/base/task-errors.ts";
 import { recordFailure } from "../failures/record.ts";
@@ -262,17 +262,19 @@ export class MessageDispatcher {
     this.#committing += routes.length;
     this.#active += routes.length;
     this.#activeBytes += routes.length * bytesPerRoute;
-    const { isTooLarge, reservedPerRoute } = await reserveMemory(node, routes);
     const handleOutcome = (route: Route, outcome: Outcome): void => {
-      node.registerBudget.give(reservedPerRoute);
       if (this.#receiving.get(route.receiver) === route) this.#receiving.delete(route.receiver);
       this.#active--;
       this.#activeBytes -= bytesPerRoute;
       if (route.stage === "active" && !this.#isStopped) this.#handleOutcome(node, route, outcome);
       this.#scheduleDispatch();
     };
-    if (isTooLarge) for (const route of routes) handleOutcome(route, { kind: "too-large" });
-    else await new BatchDelivery(node, { routes: this.#routes, settle: handleOutcome }).run(routes);
+    const bytes = await node.gate.sizes.measure(new Set(routes.flatMap(({ sender, receiver }) => [sender, receiver])));
+    const deliver = () => new BatchDelivery(node, { routes: this.#routes, settle: handleOutcome }).run(routes);
+    // Receivers that were not cached when the batch was built can turn out to be large.
+    if (routes.length > 1 && bytes > node.valueBytesMax)
+      for (const route of routes) handleOutcome(route, { kind: "too-large" });
+    else await node.gate.runMeasured("machines", bytes > smallBytes * routes.length ? bytes : 0, undefined, deliver);
     this.#committing -= routes.length;
     this.#ready.release(batch);
     this.#scheduleDispatch();
@@ -337,19 +339,6 @@ export class MessageDispatcher {
     route.mayOverfill = false;
     this.#blocked.delete(route.sender, route.receiver);
   }
-}
-
-/**
- * Waits for the memory for the registers of a batch, unless they are small on average. A batch is too large if receivers
- * that were not cached when it was built turn out to be large.
- */
-async function reserveMemory({ registerBudget, valueBytesMax }: MachineContext, routes: readonly Route[]) {
-  const bytes = await registerBudget.measure(new Set(routes.flatMap(({ sender, receiver }) => [sender, receiver])));
-  const isTooLarge = routes.length > 1 && bytes > valueBytesMax;
-  if (isTooLarge || bytes <= smallBytes * routes.length) return { isTooLarge, reservedPerRoute: 0 };
-  const reservedPerRoute = Math.ceil(bytes / routes.length);
-  await registerBudget.takeInBackground(reservedPerRoute * routes.length);
-  return { isTooLarge, reservedPerRoute };
 }
 
 /** A route that waits for code or for space is not being delivered: another node may have the code, or see a deadlock. */

@@ -1,6 +1,6 @@
 import { BoundedMap, Timer, WeightedMap } from "@quorate/primitives";
 import type { Clock, IndexEntry, IndexItem, IndexQuery, LocalIndex } from "@quorate/replica";
-import { registerBytes } from "../../store/base/register-budget.ts";
+import { registerBytes } from "../../store/admission/sizes.ts";
 import type { TaskErrors } from "../../store/base/task-errors.ts";
 import { type PendingMessage, type Tag, activeWorkOf, parseActiveWork } from "../transitions/tag.ts";
 import { type Route, type Routes, receiverOf, routeName, routeQueueOf, routeQueuePrefix } from "./routes.ts";

@@ -95,7 +95,7 @@ export class ClockRecovery {
 
   async #check(register: string): Promise<void> {
     const node = this.#node;
-    const tag = parseTag((await node.registerBudget.load(register))?.tag);
+    const tag = parseTag((await node.gate.sizes.load(register))?.tag);
     const now = this.#settledTime();
     if (now === undefined) return this.#sweep.request(settleMs);
     const corrected = withCorrectedTimes(tag, Math.floor(now), this.#hasSteppedBack);
@@ -117,7 +117,7 @@ export class ClockRecovery {
         ? { ...writeWithTag(current, tag), output: undefined }
         : { kind: "keep", output: undefined };
     };
-    await node.registerBudget.runOnAll([register], undefined, () =>
+    await node.gate.run("machines", [register], undefined, () =>
       node.replica().change(register, change, requestDeadline(node)),
     );
   }

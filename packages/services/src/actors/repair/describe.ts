@@ -1,7 +1,6 @@
 import type { InstanceHistory } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
 import { ServiceError } from "../../store/base/error.ts";
-import { readRegister } from "../../store/kv/kv.ts";
 import { decodeCrashes } from "../history/crash-record.ts";
 import { decodeHistory, incarnationOf } from "../history/format.ts";
 import { redactionOf } from "../history/redact.ts";
@@ -33,7 +32,7 @@ export async function describeInstance(
   deadline: number,
 ): Promise<InstanceDescription> {
   const machine = requireMachine(node, name);
-  const current = await readRegister(node, registerOfInstance(machine, id), deadline);
+  const current = await node.replica().read(registerOfInstance(machine, id), deadline);
   const { revision = "", version = 0 } = unlessStateless(current) ?? {};
   return {
     status: statusOf(current),
@@ -56,7 +55,7 @@ export async function readHistory(
   const register = registerOfInstance(machine, id);
   const isRecording = historyOptionsOf(machine, node) !== undefined;
   const [current, crashed] = await Promise.all([
-    readRegister(node, register, deadline),
+    node.replica().read(register, deadline),
     isRecording ? node.crashLog.read(node, name, id, deadline) : undefined,
   ]);
   const nameOfUser = (user: string): string => node.access.userIndex.ofId(user)?.name ?? `deleted user ${user}`;

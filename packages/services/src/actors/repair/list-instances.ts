@@ -2,7 +2,7 @@ import { mapConcurrently } from "@quorate/primitives";
 import { invalidArgument } from "../../store/base/error.ts";
 import { instanceOf, instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
 import { awaitLocalRead, localIndex } from "../../store/base/context.ts";
-import { checkText, quoteForMessage, readRegister } from "../../store/kv/kv.ts";
+import { checkText, quoteForMessage } from "../../store/kv/kv.ts";
 import { rootCauseOf } from "../effects/stacks.ts";
 import { type Page, checkPageLimit } from "../../store/kv/list.ts";
 import { failureIdBytesMax, failurePrefix, parseFailureRegister } from "../failures/content.ts";
@@ -38,7 +38,6 @@ export interface ListedInstance {
 
 /** Each entry takes a quorum read, and a page must finish within the request timeout on a slow link too. */
 const pageEntriesMax = 128;
-const concurrentReads = 32;
 
 /** Lists the instances with a condition that the caller may read. The cost does not depend on the other instances. */
 export async function listInstances(
@@ -67,12 +66,16 @@ export async function listInstances(
     count: count + 1,
   });
   const candidates = await awaitLocalRead(node, finding, deadline);
-  const confirmed = await mapConcurrently(candidates.slice(0, count), concurrentReads, async (register) => {
-    const tag = parseTag((await readRegister(node, register, deadline))?.tag);
-    return hasCondition(tag, condition)
-      ? [{ ...instanceOf(register), ...detailsOf(node, register, tag, condition) }]
-      : [];
-  });
+  const confirmed = await mapConcurrently(
+    candidates.slice(0, count),
+    node.gate.sizes.readsPerPage,
+    async (register) => {
+      const tag = parseTag((await node.replica().read(register, deadline))?.tag);
+      return hasCondition(tag, condition)
+        ? [{ ...instanceOf(register), ...detailsOf(node, register, tag, condition) }]
+        : [];
+    },
+  );
   const next = candidates.length > count ? candidates[count - 1]?.slice(machinePrefix.length) : undefined;
   return { entries: confirmed.flat(), next };
 }

@@ -7,8 +7,7 @@ import type { Operation } from "../operation.ts";
 type Target = { readonly key: string } | { readonly machine: string; readonly id: string };
 
 /**
- * Makes a write wait for the retried transactions that it would invalidate (R39). It waits outside the bulk window,
- * where it would delay the writes of other keys.
+ * Makes a write wait for the retried transactions that it would invalidate (R39).
  */
 export function afterIntents<Input extends Target, Output>(
   run: Operation<Input, Output>["run"],

@@ -14,10 +14,12 @@ import type { Service } from "../operation.ts";
 export const Auth: Service<"Auth"> = {
   Status: {
     permission: () => nothing,
+    lane: "control",
     run: async ({ access }) => ({ enabled: access.userIndex.users.isEnabled }),
   },
   WhoAmI: {
     permission: () => anyUser,
+    lane: "control",
     isLocal: () => true,
     needsCaller: true,
     async run({ access, caller }) {
@@ -28,6 +30,7 @@ export const Auth: Service<"Auth"> = {
   },
   List: {
     permission: () => administrator,
+    lane: "control",
     async run(context, _, { deadline }) {
       const { users, roles } = decodeUsers((await context.replica().read(accessRegister, deadline))?.payload);
       return {
@@ -43,6 +46,7 @@ export const Auth: Service<"Auth"> = {
   Change: {
     // The change authorizes its author atomically, against the user table that it replaces.
     permission: () => anyUser,
+    lane: "control",
     needsCaller: true,
     async run(context, request, { deadline }) {
       const { access, caller } = context;

@@ -6,6 +6,7 @@ import { parseUint64 } from "./fields.ts";
 
 export const autopilotStatus: Operation<unknown, AutopilotStatus> = {
   permission: () => anyUser,
+  lane: "control",
   run: ({ autopilot }, _, { deadline }) => autopilot.status(deadline),
 };
 
@@ -27,6 +28,7 @@ export const Autopilot: Service<"Autopilot"> = {
 function settingsOperation<Request>(decode: (request: Request) => SettingsChange): Operation<Request, AutopilotStatus> {
   return {
     permission: () => administrator,
+    lane: "control",
     run: async ({ autopilot }, request, { deadline }) => await autopilot.configure(decode(request), deadline),
   };
 }

@@ -45,6 +45,7 @@ export const listMembers: Operation<unknown, MemberList> = {
   // Any user may list the members, because every client discovers the other nodes that way.
   permission: () => anyUser,
   isLocal: () => true,
+  lane: "control",
   async run(context) {
     const { clusterId, epoch } = headerOf(context);
     const { failuresTolerated = null, unreachable } = currentHealth(context);
@@ -102,6 +103,7 @@ export const Cluster: Omit<Service<"Cluster">, "MemberWatch"> = {
   ReconfigurationStatus: {
     permission: () => anyUser,
     isLocal: () => true,
+    lane: "control",
     async run(context) {
       const running = runningChange(context.replica());
       const { lastChange: lastEnd = "" } = context.replica().status();
@@ -118,6 +120,7 @@ export const Cluster: Omit<Service<"Cluster">, "MemberWatch"> = {
   },
   Abort: {
     permission: () => administrator,
+    lane: "control",
     timeoutMs: ({ requestTimeoutMs, reconfigTimeoutMs }) => requestTimeoutMs + reconfigTimeoutMs,
     async run(context, _, { deadline }) {
       const { configuration } = await context.replica().abort(deadline);

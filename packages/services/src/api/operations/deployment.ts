@@ -1,3 +1,4 @@
+import { costOfRead } from "../../store/admission/cost.ts";
 import { stageMsMax } from "../../actors/transitions/machine-code.ts";
 import { type MachineVersion, versionsOf } from "../../cluster/health/condition.ts";
 import type { RequestContext } from "../../assembly/services.ts";
@@ -21,11 +22,16 @@ interface Report {
   readonly deployments: Deployments;
 }
 
-const reloadRule = { permission: () => administrator, auditSubject: ({ reloadId }: Reload) => `reload ${reloadId}` };
+const reloadRule = {
+  permission: () => administrator,
+  auditSubject: ({ reloadId }: Reload) => `reload ${reloadId}`,
+  lane: "control",
+} as const;
 
 export const deploymentStatus: Operation<unknown, Report> = {
   permission: () => anyUser,
   isLocal: () => true,
+  lane: "control",
   run: async (context) => reportOf(context),
 };
 
@@ -69,6 +75,8 @@ export const Deployment: Service<"Deployment"> = {
   Rollback: rollBackDeployment,
   Fetch: {
     permission: () => everything,
+    lane: "machines",
+    cost: () => costOfRead([], 1),
     async run(context, { hash }, { deadline }) {
       if (hash !== "") checkText("hash", hash, idBytesMax);
       return { content: await readStored(context, hash, deadline) };

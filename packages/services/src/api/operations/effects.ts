@@ -16,6 +16,7 @@ import { parseJson } from "../../store/base/parse-json.ts";
 import { attemptTimeoutMs } from "../../actors/transitions/tag.ts";
 import { decodeStamp } from "../../actors/transitions/code-stamp.ts";
 import type { AccessRule, Call, Operation, Service } from "../operation.ts";
+import { instanceWriteCost } from "./costs.ts";
 import { type InputOf, type OutputOf, type Uint64, parseUint64 } from "./fields.ts";
 
 export { unstorableOutput } from "../../actors/effects/output.ts";
@@ -56,6 +57,7 @@ export const workerRule: AccessRule<{ readonly machine: string }> = {
 
 export const poll: Operation<PollRequest, { effects: readonly WireEffect[]; cancelled: readonly string[] }> = {
   ...workerRule,
+  lane: "control",
   needsCaller: true,
   blocks: true,
   timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 3 * requestTimeoutMs,
@@ -68,6 +70,7 @@ export const poll: Operation<PollRequest, { effects: readonly WireEffect[]; canc
 /** A poll in a session, which costs a busy worker less than a unary call. */
 export const shortPoll: Operation<PollRequest, OutputOf<"pollEffects">> = {
   ...workerRule,
+  lane: "control",
   needsCaller: true,
   async run(context, request, call) {
     // The wait is short because an operation in a session cannot be cancelled.
@@ -78,19 +81,22 @@ export const shortPoll: Operation<PollRequest, OutputOf<"pollEffects">> = {
 
 export const complete: Operation<Omit<InputOf<"completeEffect">, "version"> & Versioned, OutputOf<"completeEffect">> = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
+  lane: "machines",
+  cost: (request) => instanceWriteCost(request, request.outputJson.length),
   async run(context, { machine, id, effectId, claim, outputJson, version }, { deadline }) {
     const register = registerOfInstance(requireMachine(context, machine), id);
     checkText("effect_id", effectId, nameBytesMax);
     if (claim !== "") checkText("claim", claim, nameBytesMax);
     const output = parseOutput(() => parseJsonField(context, "output", outputJson, outputBytesMax));
     const report = { effectId, claim: claim || undefined, ...output, version: parseWorkerVersion(version) };
-    const run = () => completeEffect(context, register, report, deadline);
-    return { kind: "completeEffect", accepted: await context.registerBudget.run(register, deadline, run) };
+    return { kind: "completeEffect", accepted: await completeEffect(context, register, report, deadline) };
   },
 };
 
 export const fail: Operation<Omit<EffectFailRequestReceived, "version"> & Versioned, { accepted: boolean }> = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
+  lane: "machines",
+  cost: (request) => instanceWriteCost(request, request.dataJson.length),
   async run(
     context,
     { machine, id, claim, message, code, dataJson, stack, permanent, retryAfterMs, version },
@@ -110,8 +116,7 @@ export const fail: Operation<Omit<EffectFailRequestReceived, "version"> & Versio
       retryAfterMs: Math.min(retryAfterMs, retryAfterMsMax) || undefined,
     };
     const report = { claim, error, version: parseWorkerVersion(version) };
-    const run = () => failEffect(context, register, report, deadline);
-    return { accepted: await context.registerBudget.run(register, deadline, run) };
+    return { accepted: await failEffect(context, register, report, deadline) };
   },
 };
 

@@ -1,3 +1,4 @@
+import { leastCost } from "../../store/admission/cost.ts";
 import { anyUser, machinePermission } from "../../store/auth/context.ts";
 import type { Right } from "../../store/auth/rights.ts";
 import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
@@ -6,6 +7,7 @@ import { type FailedWork, parseFailureId } from "../../actors/failures/content.t
 import { type FailureQuery, type ListedFailure, listFailures as list } from "../../actors/failures/list.ts";
 import * as failures from "../../actors/failures/resolve.ts";
 import type { Operation, Service } from "../operation.ts";
+import { instanceWriteCost, pageCost } from "./costs.ts";
 
 /** The wire form of a failure record. A field that does not apply to its kind is undefined. */
 export interface WireFailure extends WireWork {
@@ -37,6 +39,8 @@ export const listFailures: Operation<FailureQuery, { failures: readonly WireFail
     machine !== "" && id !== ""
       ? machinePermission("read", machine, id)
       : { kind: "some", right: "read", within: machine === "" ? machinePrefix : instancePrefix(machine) },
+  lane: "machines",
+  cost: pageCost,
   async run(context, query, { deadline }) {
     const { entries, next = "" } = await list(context, query, deadline);
     return { failures: entries.map(toWireFailure), next };
@@ -55,6 +59,11 @@ function failureOperation(right: Right, resolve: typeof failures.retryFailure): 
       const location = parseFailureId(failureId);
       // A malformed id needs no permission, because the operation rejects it.
       return location === undefined ? anyUser : machinePermission(right, location.machine, location.id);
+    },
+    lane: "machines",
+    cost({ failureId }) {
+      const location = parseFailureId(failureId);
+      return location === undefined ? leastCost : instanceWriteCost(location);
     },
     run: async (context, { failureId, takeOver }, { deadline }) => ({
       found: await resolve(context, failureId, deadline, takeOver),

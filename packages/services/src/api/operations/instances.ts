@@ -5,6 +5,7 @@ import type { RequestContext } from "../../assembly/services.ts";
 import { machinePermission } from "../../store/auth/context.ts";
 import { instancePrefix, machinePrefix } from "../../store/base/instance-register.ts";
 import type { Operation, Service } from "../operation.ts";
+import { instanceReadCost, instanceWriteCost, pageCost, pendingWorkCost } from "./costs.ts";
 import { type WireWork, toWireWork } from "./machines.ts";
 
 type Named = { readonly machine: string; readonly id: string };
@@ -12,6 +13,8 @@ type Repair<Fields = unknown> = Operation<Named & Fields, repairs.RepairResult>;
 
 export const describe: Operation<Named, Omit<InstanceDescription, "work"> & WireWork> = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
+  lane: "machines",
+  cost: pendingWorkCost,
   async run(context, { machine, id }, { deadline }) {
     const { work, ...description } = await describeInstance(context, machine, id, deadline);
     return { ...description, ...toWireWork(work) };
@@ -20,6 +23,8 @@ export const describe: Operation<Named, Omit<InstanceDescription, "work"> & Wire
 
 export const history: Operation<Named, { historyJson: string }> = {
   permission: describe.permission,
+  lane: "machines",
+  cost: instanceReadCost,
   async run(context, { machine, id }, { deadline }) {
     return { historyJson: JSON.stringify(await readHistory(context, machine, id, deadline)) };
   },
@@ -31,6 +36,8 @@ export const list: Operation<InstanceQuery, { instances: readonly ListedInstance
     right: "read",
     within: machine === "" ? machinePrefix : instancePrefix(machine),
   }),
+  lane: "machines",
+  cost: pageCost,
   async run(context, query, { deadline }) {
     const { entries, next = "" } = await listInstances(context, query, deadline);
     return { instances: entries, next };
@@ -56,11 +63,13 @@ export const Instance: Service<"Instance"> = {
   ReplaceState: replaceState,
 };
 
-function repairOperation<Request extends Named>(
+function repairOperation<Request extends Named & { readonly stateJson?: string }>(
   run: (context: RequestContext, request: Request, deadline: number) => Promise<repairs.RepairResult>,
 ): Operation<Request, repairs.RepairResult> {
   return {
     permission: ({ machine, id }) => machinePermission("admin", machine, id),
+    lane: "machines",
+    cost: (request) => instanceWriteCost(request, request.stateJson?.length),
     run: (context, request, { deadline }) => run(context, request, deadline),
   };
 }

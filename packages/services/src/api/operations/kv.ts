@@ -1,22 +1,23 @@
 import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
-import type { RequestContext } from "../../assembly/services.ts";
+import { leastCost } from "../../store/admission/cost.ts";
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../store/auth/context.ts";
 import type { RequiredPermission } from "../../store/auth/rights.ts";
-import { type WriteResult, getKey, registerOfKey } from "../../store/kv/kv.ts";
+import { type WriteResult, getKey } from "../../store/kv/kv.ts";
 import { listKeys } from "../../store/kv/list.ts";
 import { listKeysWithTtl } from "../../store/leases/lease.ts";
 import { readKeys } from "../../store/txn/txn.ts";
 import * as writes from "../../store/writes/write.ts";
-import type { Call, Operation, Service } from "../operation.ts";
+import type { Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
-import { requestSizeOf, runsMachineCode } from "./request-size.ts";
+import { keyReadCost, keyWriteCost, pageCost, txnCost, txnLane } from "./costs.ts";
 import { invalidArgument } from "../../store/base/error.ts";
 
 export const get: Operation<InputOf<"get">, OutputOf<"get">> = {
   permission: ({ key }) => keyPermission("read", key),
+  cost: keyReadCost,
   run: (context, { key }, { deadline }) => getKey(context, key, deadline).then(toGetResponse),
 };
 
@@ -27,22 +28,16 @@ function toGetResponse(current: Current | undefined): OutputOf<"get"> {
 
 export const put: Operation<writes.Put, OutputOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),
+  cost: keyWriteCost,
   acceptsIdempotencyKey: true,
   // This is not an `async` function, because that would cost several more allocations per put.
-  run: afterIntents((context, input, call) => putWithinBudgets(context, input, call).then(toPutResponse)),
+  run: afterIntents((context, input, { deadline }) => writes.put(context, input, deadline).then(toPutResponse)),
 };
-
-/** A put needs memory for its own value, and for the one that it replaces. */
-function putWithinBudgets(context: RequestContext, input: writes.Put, call: Call): Promise<WriteResult> {
-  const { bulk, deletionBudget } = context;
-  const { length } = input.value;
-  const run = () => bulk.write(length, call, () => writes.put(context, input, call.deadline));
-  return deletionBudget.isUnneeded ? run() : deletionBudget.run(registerOfKey(input.key), call.deadline, run, length);
-}
 
 /** A put whose condition comes from a `WriteRequest`. */
 export const write: Operation<writes.Put & { readonly condition?: ExpectedContent | undefined }, OutputOf<"put">> = {
   permission: put.permission,
+  cost: keyWriteCost,
   run(context, input, call) {
     const { condition } = input;
     if (condition?.kind === "revision" && condition.revision === "") {
@@ -58,20 +53,21 @@ function toPutResponse({ revision, version, created }: WriteResult): OutputOf<"p
 
 export const remove: Operation<DeleteOptions & { key: string }, OutputOf<"delete">> = {
   permission: ({ key }) => keyPermission("write", key),
+  cost: keyWriteCost,
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, input, { deadline }) => {
-    const run = () => writes.remove(context, withCondition(input), deadline);
-    return { kind: "delete", deleted: await context.deletionBudget.run(registerOfKey(input.key), deadline, run) };
+    return { kind: "delete", deleted: await writes.remove(context, withCondition(input), deadline) };
   }),
 };
 
 export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compareAndSet">> = {
   permission: ({ key }) => keyPermission("write", key),
+  cost: keyWriteCost,
   run: afterIntents(async (context, { key, expected, value }, call) => {
     if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
       throw invalidArgument("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
     }
-    const { revision, version } = await putWithinBudgets(context, { key, value, condition: expected }, call);
+    const { revision, version } = await writes.put(context, { key, value, condition: expected }, call.deadline);
     return { kind: "compareAndSet", revision, version };
   }),
 };
@@ -81,6 +77,7 @@ export const list: Operation<InputOf<"list">, OutputOf<"list">> = {
     keys.length === 0
       ? rangePermission(undefined, prefix)
       : combinePermissions(keys.map((key) => get.permission({ key }))),
+  cost: pageCost,
   async run(context, query, { deadline }) {
     const read = query.withTtl === true ? listKeysWithTtl : query.keys.length > 0 ? readKeys : listKeys;
     const { entries, next = "", mark = "" } = await read(context, query, deadline);
@@ -102,11 +99,10 @@ export const txn: Operation<InputOf<"txn">, OutputOf<"txn">> = {
       ),
     ]),
   acceptsIdempotencyKey: true,
-  run(context, { idempotencyKey, ...input }, call) {
-    const request = { txn: { ...input, kind: "txn" }, idempotencyKey } as const;
-    const run = () => writes.runTxn(context, request, call.deadline);
-    return context.bulk.write(requestSizeOf(request.txn), call, run, runsMachineCode(request.txn));
-  },
+  lane: txnLane,
+  cost: txnCost,
+  run: (context, { idempotencyKey, ...input }, { deadline }) =>
+    writes.runTxn(context, { txn: { ...input, kind: "txn" }, idempotencyKey }, deadline),
 };
 
 export const KV: Service<"KV"> = {
@@ -116,11 +112,13 @@ export const KV: Service<"KV"> = {
   List: list,
   CompareAndSet: {
     permission: ({ key, value }) => put.permission({ key, value }),
+    cost: keyWriteCost,
     run: (context, { key, value, ...request }, call) =>
       compareAndSet.run(context, { key, value, expected: conditionOf(request) }, call),
   },
   Write: {
     permission: ({ key, value }) => put.permission({ key, value }),
+    cost: keyWriteCost,
     run(context, { key, value, idempotencyKey, ...request }, call) {
       const [condition, expiry] = [conditionOf(request), expiryOf(request)];
       return write.run(context, { key, value, condition, expiry, idempotencyKey }, call);
@@ -128,10 +126,14 @@ export const KV: Service<"KV"> = {
   },
   Txn: {
     permission: (request) => txn.permission(txnOf(request)),
+    lane: txnLane,
+    cost: (request) => txnCost(txnOf(request)),
     run: async (context, request, call) => txnResponseOf(await txn.run(context, txnOf(request), call)),
   },
   TxnOnce: {
     permission: (request) => (request.txn === null ? anyUser : txn.permission(txnOf(request.txn))),
+    lane: txnLane,
+    cost: (request) => (request.txn === null ? leastCost : txnCost(txnOf(request.txn))),
     async run(context, { idempotencyKey, txn: request }, call) {
       if (request === null) throw invalidArgument("txn", "txn is required");
       return txnResponseOf(await txn.run(context, { ...txnOf(request), idempotencyKey }, call));

@@ -1,4 +1,5 @@
 import type { LeasePutRequestReceived } from "@quorate/protos/codecs";
+import { leastCost } from "../../store/admission/cost.ts";
 import { administrator, anyUser, anyWriter } from "../../store/auth/context.ts";
 import {
   type LeaseStatus,
@@ -10,6 +11,7 @@ import {
 } from "../../store/leases/lease.ts";
 import type { Put } from "../../store/writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
+import { keyWriteCost, pageCost } from "./costs.ts";
 import { expiryOf, type Uint64, parseUint64 } from "./fields.ts";
 import { put } from "./kv.ts";
 import { invalidArgument } from "../../store/base/error.ts";
@@ -22,6 +24,7 @@ export const grant: Operation<{ id: string; ttlMs: Uint64 }, { id: string; ttlMs
 
 export const keepAlive: Operation<{ id: string }, { ttlMs: number }> = {
   permission: () => anyWriter,
+  lane: "control",
   run: async (context, { id }, { deadline }) => ({ ttlMs: await renewLease(context, id, deadline) }),
 };
 
@@ -35,11 +38,13 @@ export const timeToLive: Operation<{ id: string }, LeaseStatus> = {
   permission: () => anyUser,
   // The keys are filtered after the read, by which time authentication may be enabled.
   needsCaller: true,
+  cost: () => pageCost({ limit: 0 }),
   run: (context, { id }, { deadline }) => readLeaseStatus(context, id, deadline),
 };
 
 export const list: Operation<{ after: string; limit: number }, { ids: readonly string[]; next: string }> = {
   permission: () => administrator,
+  cost: pageCost,
   run: (context, query, { deadline }) => listLeases(context, query, deadline),
 };
 
@@ -51,10 +56,12 @@ export const Lease: Service<"Lease"> = {
   List: list,
   Put: {
     permission: ({ key, value }) => put.permission({ key, value }),
+    cost: keyWriteCost,
     run: (context, request, call) => put.run(context, parseLeasedPut(request), call),
   },
   PutOnce: {
     permission: (request) => (request.put === null ? anyUser : put.permission(request.put)),
+    cost: (request) => (request.put === null ? leastCost : keyWriteCost(request.put)),
     async run(context, { idempotencyKey, put: request }, call) {
       if (request === null) throw invalidArgument("put", "put is required");
       return await put.run(context, { ...parseLeasedPut(request), idempotencyKey }, call);

@@ -5,11 +5,11 @@ import * as machines from "../../actors/instances/execute.ts";
 import { type StateEntry, listStates as listInstances } from "../../actors/instances/execute.ts";
 import { readPendingWork, type PendingWork } from "../../actors/instances/pending-work.ts";
 import { executeTransition, removeState } from "../../actors/instances/write.ts";
-import { instanceRegister } from "../../store/base/instance-register.ts";
 import { type MatchedState, type WaitRequest, waitForState, waitMsMax } from "../../actors/watches/wait.ts";
 import type { WriteOptions } from "../../store/writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
+import { instanceReadCost, instanceWriteCost, pageCost, pendingWorkCost } from "./costs.ts";
 import { type OutputOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
 import { rootCauseOf } from "../../actors/effects/stacks.ts";
 
@@ -31,20 +31,21 @@ type Counts = Record<"alarms" | "messages" | "effects", number>;
 
 export const execute: Operation<InputOf<"execute"> & WriteOptions, OutputOf<"execute">> = {
   permission: ({ machine, id }) => machinePermission("execute", machine, id),
+  lane: "machines",
+  cost: (request) => instanceWriteCost(request, request.inputJson.length),
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, { machine, id, transition, inputJson, condition, idempotencyKey }, call) => {
     const input = machines.parseInput(context, inputJson);
     const request = { machine, id, transition, input, condition, idempotencyKey };
-    const run = () => executeTransition(context, request, call.deadline);
-    const write = () => context.bulk.write(inputJson.length, call, run, true);
-    const register = instanceRegister(machine, id);
-    const { output, revision, version } = await context.registerBudget.run(register, call.deadline, write);
+    const { output, revision, version } = await executeTransition(context, request, call.deadline);
     return { kind: "execute", outputJson: JSON.stringify(output), revision: revision ?? "", version };
   }),
 };
 
 export const readState: Operation<Instance, OutputOf<"readState">> = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
+  lane: "machines",
+  cost: instanceReadCost,
   async run(context, { machine, id }, { deadline }) {
     const { state, revision, version } = await machines.readState(context, machine, id, deadline);
     return { kind: "readState", stateJson: JSON.stringify(state), revision: revision ?? "", version };
@@ -62,16 +63,18 @@ export const wait: Operation<WaitRequest, MatchedState> = {
 
 export const deleteState: Operation<Instance & DeleteOptions, OutputOf<"deleteState">> = {
   permission: ({ machine, id }) => machinePermission("write", machine, id),
+  lane: "machines",
+  cost: instanceWriteCost,
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, input, { deadline }) => {
-    const run = () => removeState(context, withCondition(input), deadline);
-    const register = instanceRegister(input.machine, input.id);
-    return { kind: "deleteState", deleted: await context.registerBudget.run(register, deadline, run) };
+    return { kind: "deleteState", deleted: await removeState(context, withCondition(input), deadline) };
   }),
 };
 
 export const listStates: Operation<InputOf<"listStates">, OutputOf<"listStates">> = {
   permission: ({ machine, prefix }) => rangePermission(machine, prefix),
+  lane: "machines",
+  cost: pageCost,
   async run(context, query, { deadline }) {
     const { entries, next = "", mark = "" } = await listInstances(context, query, deadline);
     return { kind: "listStates", states: entries.map(toWireState), next, mark };
@@ -86,6 +89,8 @@ export const listStatesWithWork: Operation<
   { states: readonly (WireState & { pending: Counts | undefined })[]; next: string; mark: string }
 > = {
   permission: listStates.permission,
+  lane: "machines",
+  cost: pageCost,
   async run(context, { pending, ...query }, { deadline }) {
     const { entries, next = "", mark = "" } = await listInstances(context, query, deadline);
     const states = entries.map((entry) => ({
@@ -98,6 +103,8 @@ export const listStatesWithWork: Operation<
 
 export const listAlarms: Operation<Instance, { alarms: readonly Alarm[] }> = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
+  lane: "machines",
+  cost: pendingWorkCost,
   async run(context, { machine, id }, { deadline }) {
     const { alarms } = await readPendingWork(context, machine, id, deadline);
     return { alarms: alarms.map(toWireAlarm) };
@@ -106,6 +113,8 @@ export const listAlarms: Operation<Instance, { alarms: readonly Alarm[] }> = {
 
 export const listPending: Operation<Instance, WireWork> = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
+  lane: "machines",
+  cost: pendingWorkCost,
   run: async (context, { machine, id }, { deadline }) =>
     toWireWork(await readPendingWork(context, machine, id, deadline)),
 };

@@ -12,16 +12,19 @@ import { listStoredMachines } from "../../cluster/stored-machines.ts";
 import { putState } from "../../actors/instances/put-state.ts";
 import type { Operation, Service } from "../operation.ts";
 import { backup } from "./backup.ts";
+import { instanceReadCost, instanceWriteCost, keyReadCost, pageCost } from "./costs.ts";
 
 export const status: Operation<unknown, NodeStatus> = {
   permission: () => anyUser,
   isLocal: () => true,
+  lane: "control",
   run: async (context) => buildNodeStatus(context),
 };
 
 export const registers: Operation<RegistersRequest, RegistersPage> = {
   permission: ({ prefix }) => ({ kind: "each", wanted: [{ right: "admin", on: prefix, isWhole: true }] }),
   isLocal: () => true,
+  cost: pageCost,
   run: (context, query) => listRegisters(context, query),
 };
 
@@ -42,12 +45,14 @@ export const Maintenance: Service<"Maintenance"> = {
       key === "" ? machinePermission("read", machine, id) : keyPermission("read", key),
     isLocal: ({ withValue }) => !withValue,
     needsCaller: true,
+    cost: (subject) => (subject.key === "" ? instanceReadCost(subject) : keyReadCost(subject)),
     run: (context, { withValue, ...subject }) => inspectLocalRegister(context, subject, withValue),
   },
   Examine: {
     // Only administrators may call this, because it puts load on the disk and reveals details of the host.
     permission: () => administrator,
     isLocal: () => true,
+    lane: "control",
     async run(context) {
       const { clock, host, access } = context;
       const beganAt = clock.now();
@@ -85,6 +90,8 @@ export const Maintenance: Service<"Maintenance"> = {
     // Restoring a state needs the admin permission, because it bypasses the transitions and can set alarms that run
     // them.
     permission: ({ machine, id }) => machinePermission("admin", machine, id),
+    lane: "machines",
+    cost: (request) => instanceWriteCost(request, request.state.length + request.pendingWork.length),
     run: (context, request, { deadline }) => putState(context, request, deadline),
   },
 };

@@ -5,8 +5,6 @@ import type { OutputOf, InputOf } from "./fields.ts";
 import { compareAndSet, get, list, remove, txn, write } from "./kv.ts";
 import { deleteState, execute, listStates, readState } from "./machines.ts";
 
-export { requestSizeOf } from "./request-size.ts";
-
 const operations: { readonly [Kind in SessionOperation["kind"]]: Operation<InputOf<Kind>, OutputOf<Kind>> } = {
   get,
   put: write,

@@ -22,6 +22,7 @@ export const Standby: Service<"Standby"> = {
   Register: {
     permission: () => nothing,
     needsCaller: true,
+    lane: "control",
     async run(context, request, { deadline }) {
       const { access, directory } = context;
       const { cluster } = localClusterView(context);
@@ -44,6 +45,7 @@ export const Standby: Service<"Standby"> = {
   Heartbeat: {
     permission: () => nothing,
     needsCaller: true,
+    lane: "control",
     async run(context, { storeId, token, directoryVersion, usersVersion, readUsers }, { deadline }) {
       const { access, directory, role, clock } = context;
       const { cluster } = localClusterView(context);
@@ -87,6 +89,8 @@ export const Standby: Service<"Standby"> = {
   // RpcServer handles proxied calls itself. This entry only rejects a call whose metadata names no client.
   Call: {
     permission: () => anyUser,
+    // A proxied call may be a renewal. Once it is decoded, it takes the lane of its own operation.
+    lane: "control",
     run: () =>
       Promise.reject(
         invalidArgument("quorate-relayed-for", "a relayed call must have the metadata quorate-relayed-for"),

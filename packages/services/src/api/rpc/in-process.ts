@@ -107,7 +107,7 @@ class InProcessCall implements RpcCall {
       end: () => void send(undefined),
       pause: () => setPaused(true),
       resume: () => setPaused(false),
-      cancel: () => this.abort(transportFailure(1, "Call cancelled")),
+      cancel: () => this.abort(),
     };
     const method = server.methods.get(path);
     this.#method = method;
@@ -177,7 +177,7 @@ class InProcessCall implements RpcCall {
   }
 
   /** Ends the call immediately and discards the queued responses. */
-  abort(ending: Ending): void {
+  abort(ending: Ending = transportFailure(1, "Call cancelled")): void {
     this.finish(ending);
     // The client must not see a complete stream if a response is missing.
     if (this.#responses.length > 0) this.#ending = ending;
@@ -189,7 +189,7 @@ class InProcessCall implements RpcCall {
     try {
       const request: unknown = bytes && method.requestDeserialize(bytes);
       if (method.responseStream) await this.#server.stream(method, request, this);
-      else this.write(await this.#server.unary(method, request, this, bytes?.length));
+      else this.write(await this.#server.unary(method, request, this));
       this.finish({ kind: "ok" });
     } catch (error) {
       this.finish(toWireError(this.#server.services, method.path, error));

@@ -44,7 +44,7 @@ export class MemberWatches {
     const { heap, name } = context;
     requireMembership(context);
     // These streams share the memory of sessions, and no request depends on them.
-    if (2 * heap.sessions.usage.bytes > heap.sessions.usage.bytesMax)
+    if (2 * heap.sessionUsage.bytes > heap.sessionUsage.bytesMax)
       throw new ServiceError("OVERLOADED", `${name} has no memory for another watch of the members; retry later`);
     const watch: Watch = { context, stream, ending: Promise.withResolvers(), sentEpoch: 0 };
     this.#watches.add(watch);

@@ -1,10 +1,9 @@
 import { isMalformed, type lenient, services as definitions } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
-import { smallBytes } from "../../store/base/byte-budget.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import type { ProxiedRequest } from "../../cluster/standby/voter-proxy.ts";
 import type { Downstream } from "../../cluster/standby/stream.ts";
-import { type AccessRule, type Operation, type Stream, malformedError } from "../operation.ts";
+import { type AccessRule, type Operation, type Stream, countUnsent, malformedError } from "../operation.ts";
 import type { ReceivedOperation } from "../proxied.ts";
 
 // Proxies gRPC calls to a voter. A call is sent as its own protobuf message (G2).
@@ -46,7 +45,7 @@ export function decodeProxiedRpc(
 
 /** Serves a streaming RPC through a voter. */
 export async function proxyStream(
-  { access, relay, caller, name, watchers, answering }: RequestContext,
+  { access, relay, caller, name, watchers, gate }: RequestContext,
   method: Definition & { readonly operation: AccessRule<unknown> },
   request: unknown,
   stream: Stream<unknown, unknown>,
@@ -55,6 +54,7 @@ export async function proxyStream(
   if (guard !== undefined) await guard;
   const ended = new AbortController();
   let failure: ServiceError | undefined;
+  const unsent = countUnsent(gate, stream);
   const client: Downstream = {
     timeoutMs: stream.timeoutMs,
     request: method.requestStream ? undefined : method.requestSerialize(request),
@@ -67,9 +67,9 @@ export async function proxyStream(
       }, onEnd),
     resume: () => stream.resume(),
     write(response, onSent) {
-      const release = response.length > smallBytes ? answering.lend(response.length) : undefined;
+      const release = unsent.add(response.length);
       stream.write(withMemberName(name, method.responseDeserialize(response)), () => {
-        release?.();
+        release();
         onSent();
       });
     },

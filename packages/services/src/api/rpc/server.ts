@@ -111,20 +111,20 @@ export class RpcServer {
     });
   }
 
-  /** Serves a unary call. `bytes` is the size of the request, unless the transport has reserved memory for it. */
-  async unary(method: Method, request: unknown, rpc: RpcCall, bytes = 0): Promise<object> {
+  /** Serves a unary call. */
+  async unary(method: Method, request: unknown, rpc: RpcCall): Promise<object> {
     this.#checkCluster(rpc);
     const error = validateRequest(method, request, rpc);
     const { services, pipeline } = this;
     if (error === undefined && method.operation === Standby.Call && rpc.metadata(proxiedForKey).length > 0) {
-      return await this.#serveProxied(request as RelayCallRequestReceived, rpc, bytes);
+      return await this.#serveProxied(request as RelayCallRequestReceived, rpc);
     }
     const operation = (error === undefined ? method.operation : invalidRequestOperation) as Operation<unknown, object>;
     const canProxy = error === undefined && method.operation !== Standby.Call;
     const toRelayed = canProxy ? () => encodeProxiedRpc(services.name, method, request) : undefined;
     const context = pipeline.contextFor(operation, rpc);
     const call = { name: method.path, toRelayed };
-    const output = await this.#invoke(context, operation, error ?? request, call, rpc, bytes);
+    const output = await this.#invoke(context, operation, error ?? request, call, rpc);
     return { header: headerOf(services), ...output };
   }
 
@@ -133,10 +133,10 @@ export class RpcServer {
   }
 
   /** Runs an operation for the client of a node that is not a voter (G2). */
-  async #serveProxied({ form, request }: RelayCallRequestReceived, rpc: RpcCall, bytes: number): Promise<object> {
+  async #serveProxied({ form, request }: RelayCallRequestReceived, rpc: RpcCall): Promise<object> {
     const context = this.#proxiedClientContext(rpc);
     const { operation, input, encode, ...call } = this.#decodeProxied(form, request);
-    return { response: encode(await this.#invoke(context, operation, input, call, rpc, bytes)) };
+    return { response: encode(await this.#invoke(context, operation, input, call, rpc)) };
   }
 
   #decodeProxied(form: string, request: Buffer): ReceivedOperation {
@@ -168,7 +168,6 @@ export class RpcServer {
     input: unknown,
     { name, idempotencyKey, toRelayed }: Pick<Call, "name" | "idempotencyKey" | "toRelayed">,
     rpc: RpcCall,
-    bytes: number,
   ): Promise<Output> {
     const { services, pipeline } = this;
     const cancellation = operation.blocks && new AbortController();
@@ -185,7 +184,6 @@ export class RpcServer {
       isClosed: () => rpc.isClosed(),
       traceparent: services.tracing && rpc.metadata("traceparent"),
       tracestate: services.tracing && rpc.metadata("tracestate"),
-      bytes,
       resolve,
       reject,
     });

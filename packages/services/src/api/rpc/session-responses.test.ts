@@ -22,14 +22,15 @@ function send(address: string | undefined, results: readonly SessionResult[]): r
   const replica = {
     internal: { membership: () => ({}), dominantOwner: () => (address === undefined ? undefined : { address }) },
   };
-  const answering = { usage: { bytesMax: 2 ** 20 }, lend: () => () => {} };
+  const unsent = { bytes: 0, add: (bytes: number) => void (unsent.bytes += bytes) };
+  const gate = { plan: { parts: { sending: 2 ** 20 } }, responses: { open: () => unsent } };
   const services = {
     name: "n1",
-    answering,
+    gate,
     replica: () => replica,
     clock: { defer: (task: () => void) => deferred.push(task) },
   };
-  const stream = { isClosed: () => false, write: (message: Buffer) => messages.push(message) };
+  const stream = { isClosed: () => false, onClose() {}, write: (message: Buffer) => messages.push(message) };
   const responses = new SessionResponses(
     services as unknown as Services,
     stream as unknown as Stream<unknown, Buffer>,

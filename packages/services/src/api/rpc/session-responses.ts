@@ -7,20 +7,21 @@ import {
   writeOwnerUrl,
   writeResponse,
 } from "@quorate/protos/codecs";
+import type { Unsent } from "../../store/admission/responses.ts";
 import type { Services } from "../../assembly/services.ts";
-import { smallBytes } from "../../store/base/byte-budget.ts";
 import { ServiceError, toSessionFailure } from "../../store/base/error.ts";
 import { resultSizeOf } from "../../store/txn/txn.ts";
-import type { Stream } from "../operation.ts";
+import { type Stream, countUnsent } from "../operation.ts";
 import { headerIfReady } from "./header.ts";
 
 /** A message is sent once it reaches this size, so it exceeds it by at most one large result. */
 const messageBytesMax = 1024 * 1024;
 
-/** The range of the limit on unread responses, beyond which a large result is replaced by an error. */
-const unreadRange = { min: 8 * 1024 * 1024, max: 64 * 1024 * 1024 };
-/** The budget for responses counts each once, and the node has memory for this many copies. */
-const copiesPerResponse = 4;
+/**
+ * Beyond this many unread bytes, or the node's limit if that is higher, a large result is replaced by an error. The gate
+ * prevents that unless it could not know the size, as on a standby.
+ */
+const unreadBytesMin = 8 * 1024 * 1024;
 const largeBytes = 1024;
 
 /** Batches the results of one event loop tick into one message, and counts the bytes that the client has not read. */
@@ -30,7 +31,7 @@ export class SessionResponses {
   readonly #onSent: () => void;
   readonly #writer = new WireWriter();
   readonly #unreadMax: number;
-  #unread = 0;
+  readonly #unsent: Unsent;
   /**
    * Whether the current message contains a successful write of a key. Only such a message tells the client which node
    * to prefer for writes.
@@ -44,13 +45,13 @@ export class SessionResponses {
     this.#services = services;
     this.#stream = stream;
     this.#onSent = onSent;
-    const { bytesMax } = services.answering.usage;
-    this.#unreadMax = Math.max(unreadRange.min, Math.min(unreadRange.max, copiesPerResponse * bytesMax));
+    this.#unsent = countUnsent(services.gate, stream);
+    this.#unreadMax = Math.max(unreadBytesMin, services.gate.plan.parts.sending);
   }
 
   /** The bytes that are batched or written, and not sent yet. */
   get unreadBytes(): number {
-    return this.#unread + this.#writer.length;
+    return this.#unsent.bytes + this.#writer.length;
   }
 
   add(id: number | string, result: SessionResult): void {
@@ -94,11 +95,9 @@ export class SessionResponses {
     if (this.#writer.length === 0) return;
     const message = this.#writer.finish();
     if (this.#stream.isClosed()) return;
-    this.#unread += message.length;
-    const release = message.length > smallBytes ? this.#services.answering.lend(message.length) : undefined;
+    const release = this.#unsent.add(message.length);
     this.#stream.write(message, () => {
-      release?.();
-      this.#unread -= message.length;
+      release();
       this.#onSent();
     });
   }

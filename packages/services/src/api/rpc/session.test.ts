@@ -4,17 +4,16 @@ import { expect, it } from "vitest";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
 import type { Stream } from "../operation.ts";
 import { Pipeline } from "../pipeline.ts";
-import { estimateRequestMemory } from "../request-memory.ts";
+import { planWith } from "../../store/admission/gate.test-support.ts";
+import { Permit } from "../../store/admission/lane.ts";
 import { Session } from "./session.ts";
 
 const put = { kind: "put", key: "k", value: Buffer.of(1) } as const;
 
 /** Sends requests in one message to a node that has memory for one put, and that is busy for `busyMs`. */
 async function sendWhileBusy(timeoutsMs: readonly number[], busyMs: number, last: SessionOperation = put) {
-  const budget = { bytesMax: 2 ** 20, waitingMax: 1_000 };
-  const queuedBytesMax = estimateRequestMemory({ key: "k" }, 0);
-  const budgets = { arriving: budget, answering: budget, queuedBytesMax };
-  const cluster = await VirtualCluster.of(["a"], { optionsOf: () => ({ budgets }) });
+  const memory = planWith({ keys: 1 });
+  const cluster = await VirtualCluster.of(["a"], { optionsOf: () => ({ memory }) });
   const node = cluster.node("a");
   const writer = new WireWriter();
   for (const [id, timeoutMs] of timeoutsMs.entries())
@@ -34,16 +33,18 @@ async function sendWhileBusy(timeoutsMs: readonly number[], busyMs: number, last
     },
     pause() {},
     resume() {},
+    abort() {},
     write(message, onSent) {
       for (const { id, result } of readResponses(message).responses) results[id] = result;
       node.clock.defer(() => onSent?.());
     },
   };
   const session = new Session(new Pipeline(node), node, stream);
-  node.bulk.requests.tryTake(queuedBytesMax);
+  const busy = new Permit(Infinity, () => {});
+  node.gate.enter(busy, "keys");
   receive();
   await cluster.sleep(busyMs);
-  node.bulk.requests.give(queuedBytesMax);
+  busy.release();
   await session.ended;
   return results;
 }
@@ -53,7 +54,7 @@ it("runs a backlog of requests in their order", async () => {
   expect(await sendWhileBusy(timeoutsMs, 10)).toMatchObject(timeoutsMs.map((_, id) => ({ version: id + 1 })));
 });
 
-it("R28: does not start a request that has spent half of its time in the session's backlog", async () => {
+it("R89: does not start a request that has spent half of its time in the session's backlog", async () => {
   const rejected = { reason: "OVERLOADED", outcome: "not-applied" };
   const results = await sendWhileBusy([5_000, 1_000, 300, 5_000], 600);
   expect(results).toMatchObject([{ version: 1 }, rejected, rejected, { version: 2 }]);

@@ -2,30 +2,34 @@ import {
   type ReceivedRequest,
   type SessionAnswer,
   type SessionResult,
+  isMalformed,
   readRequests,
   splitRequests,
 } from "@quorate/protos/codecs";
+import type { Permit } from "../../store/admission/lane.ts";
 import type { RequestContext } from "../../assembly/services.ts";
 import { timeoutOf } from "../../store/base/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
-import { isPriorityCall } from "../../store/base/priority.ts";
 import { type Stream, malformedError, toWireError } from "../operation.ts";
-import { operationFor, requestSizeOf } from "../operations/session.ts";
+import { operationFor } from "../operations/session.ts";
 import { type PendingCall, type Pipeline, invalidRequestOperation } from "../pipeline.ts";
 import { SessionResponses } from "./session-responses.ts";
 
-/** How many operations of one session run concurrently. At the limit, the session stops reading. */
+/** How many operations of one session run concurrently. The others wait in its backlog. */
 export const operationsMax = 4_096;
 
-/** The session also stops reading while the client leaves this many bytes of responses unread. */
+/** The session stops reading while the client leaves this many bytes of responses unread. */
 const unreadBytesMax = 4 * 1024 * 1024;
+
+/** The heap of a message in the backlog, apart from its bytes. */
+const messageBytes = 1024;
 
 /** One request of a session. It omits the operation, so that a stale reference to the call does not retain a value. */
 class SessionCall implements PendingCall<SessionAnswer> {
   readonly session: Session;
+  readonly message: Message;
   readonly id: number | string;
   readonly name: string;
-  readonly bytes: number;
   readonly deadline: number;
   readonly startBy: number;
   readonly traceparent: string | undefined;
@@ -34,13 +38,14 @@ class SessionCall implements PendingCall<SessionAnswer> {
   constructor(
     session: Session,
     { id, operation, traceparent, tracestate }: Request,
-    receivedAt: number,
+    message: Message,
     timeoutMs: number,
   ) {
+    const { receivedAt } = message;
     this.session = session;
+    this.message = message;
     this.id = id;
     this.name = operation?.kind ?? "unknown";
-    this.bytes = operation === undefined ? 0 : requestSizeOf(operation);
     this.deadline = receivedAt + timeoutMs;
     this.startBy = receivedAt + timeoutMs / 2;
     this.traceparent = traceparent;
@@ -48,19 +53,19 @@ class SessionCall implements PendingCall<SessionAnswer> {
   }
 
   resolve(answer: SessionAnswer): void {
-    this.session.respond(this.id, answer);
+    this.session.respond(this, answer);
   }
 
   reject(error: ServiceError): void {
-    this.session.respond(this.id, toWireError(this.session.context, this.name, error));
+    this.session.respond(this, toWireError(this.session.context, this.name, error));
   }
 
   isClosed(): boolean {
     return this.session.isEnded;
   }
 
-  waitsForMemory(admission: Promise<void>): void {
-    this.session.blockUntil(admission);
+  holdBack(): () => void {
+    return this.session.holdBack();
   }
 }
 
@@ -76,9 +81,8 @@ export class Session {
   readonly #responses: SessionResponses;
   readonly #ending = Promise.withResolvers<void>();
   #running = 0;
-  /** Whether a request waits for memory. No later request starts before it. */
-  #isBlocked = false;
-  #isPaused = false;
+  /** The requests that wait in a long queue. No later request starts before them. */
+  #blocking = 0;
   /** The state of the request stream. An error means that a message could not be decoded. */
   #input: "open" | "ended" | Error = "open";
 
@@ -113,8 +117,9 @@ export class Session {
     this.#end();
   }
 
-  respond(id: number | string, result: SessionResult): void {
+  respond({ id, message }: SessionCall, result: SessionResult): void {
     this.#running--;
+    releaseUse(message);
     try {
       this.#responses.add(id, result);
     } catch (error) {
@@ -122,22 +127,25 @@ export class Session {
       this.#responses.discard();
       this.#end(new Error("failed to encode a session response", { cause: error }));
     }
-    if (this.#isPaused || this.#input !== "open") this.#processQueue();
+    if (!this.#requests.isEmpty || this.#input !== "open") this.#processQueue();
   }
 
-  blockUntil(admission: Promise<void>): void {
-    this.#isBlocked = true;
-    const unblock = (): void => {
-      this.#isBlocked = false;
+  holdBack(): () => void {
+    this.#blocking++;
+    return () => {
+      this.#blocking--;
       this.context.clock.defer(() => this.#processQueue());
     };
-    admission.then(unblock, unblock);
   }
 
   #receive(message: Buffer): void {
     if (this.isEnded || this.#input !== "open") return;
+    const { gate, clock } = this.context;
     try {
-      this.#requests.add(message, this.context.clock.now());
+      if (isMalformed(message)) throw message.malformed;
+      // The session keeps reading, because a request that waited in the connection would seem to have all its time left.
+      if (this.#requests.isEmpty || gate.isReceiving) this.#requests.add(message, clock.now(), gate);
+      else for (const { id } of decodeOnDemand(splitRequests(message))) this.#responses.add(id, this.#refusal());
     } catch (error) {
       // No request of this message has started; earlier ones are still answered.
       this.#input = error as Error;
@@ -145,29 +153,28 @@ export class Session {
     this.#processQueue();
   }
 
+  #refusal(): SessionResult {
+    return toWireError(this.context, "session", this.context.gate.refuseMessage());
+  }
+
   /** Starts queued requests, applies backpressure, and ends the stream after the last response. */
   #processQueue(): void {
     if (this.isEnded) return;
     while (!this.#isFull() && this.#requests.take(this.#start));
-    this.#isPaused = this.#isFull();
-    if (this.#isPaused) return this.#stream.pause();
+    if (this.#responses.unreadBytes >= unreadBytesMax) return this.#stream.pause();
     if (this.#input === "open") this.#stream.resume();
     else if (this.#running === 0) this.#end(this.#input === "ended" ? undefined : malformedError(this.#input));
   }
 
   #isFull(): boolean {
-    return this.#isBlocked || this.#running >= operationsMax || this.#responses.unreadBytes >= unreadBytesMax;
+    return this.#blocking > 0 || this.#running >= operationsMax || this.#responses.unreadBytes >= unreadBytesMax;
   }
 
-  readonly #start = (request: Request, receivedAt: number): void => {
+  readonly #start = (request: Request, message: Message): void => {
     const { operation, malformed, timeoutMs } = request;
     const clientMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs;
-    const { clock, requestTimeoutMs } = this.context;
-    const call = new SessionCall(this, request, receivedAt, timeoutOf(requestTimeoutMs, clientMs));
-    if (this.#isPaused && clock.now() > call.startBy && !isPriorityCall(call.name)) {
-      const detail = "the request was queued for half of its timeout; retry, or send fewer concurrently";
-      return this.#responses.add(call.id, toWireError(this.context, call.name, new ServiceError("OVERLOADED", detail)));
-    }
+    const call = new SessionCall(this, request, message, timeoutOf(this.context.requestTimeoutMs, clientMs));
+    message.uses++;
     this.#running++;
     if (operation !== undefined) return this.#pipeline.start(this.context, operationFor(operation), operation, call);
     const error =
@@ -195,8 +202,14 @@ interface Request extends Omit<ReceivedRequest, "id"> {
 }
 
 interface Message {
-  readonly requests: Iterator<Request, undefined>;
   readonly receivedAt: number;
+  /** Values are views of their message, so it stays in memory while the backlog or any of its requests uses it. */
+  readonly permit: Permit;
+  uses: number;
+}
+
+function releaseUse(message: Message): void {
+  if (--message.uses === 0) message.permit.release();
 }
 
 /**
@@ -204,31 +217,38 @@ interface Message {
  * its size on the heap, and every session of an overloaded node has a backlog.
  */
 class SessionRequests {
-  /** There can be several, because a message that was in flight still arrives after a pause. */
-  #messages: Message[] = [];
+  readonly #backlog: { readonly message: Message; readonly requests: Iterator<Request, undefined> }[] = [];
+
+  get isEmpty(): boolean {
+    return this.#backlog.length === 0;
+  }
 
   /** Throws, and adds nothing, if the message cannot be split into requests with ids. */
-  add(message: Buffer, receivedAt: number): void {
-    const parts = splitRequests(message);
-    const requests = parts.length === 1 ? decode(message).values() : decodeOnDemand(parts);
-    this.#messages.push({ requests, receivedAt });
+  add(bytes: Buffer, receivedAt: number, gate: RequestContext["gate"]): void {
+    const parts = splitRequests(bytes);
+    const requests = parts.length === 1 && this.isEmpty ? decode(bytes).values() : decodeOnDemand(parts);
+    this.#backlog.push({
+      message: { receivedAt, permit: gate.retain(messageBytes + bytes.length), uses: 1 },
+      requests,
+    });
   }
 
   /** Passes the oldest request to `start`. Returns false if there is none. */
-  take(start: (request: Request, receivedAt: number) => void): boolean {
-    for (let [oldest] = this.#messages; oldest !== undefined; [oldest] = this.#messages) {
+  take(start: (request: Request, message: Message) => void): boolean {
+    for (let [oldest] = this.#backlog; oldest !== undefined; [oldest] = this.#backlog) {
       const { value: request } = oldest.requests.next();
       if (request !== undefined) {
-        start(request, oldest.receivedAt);
+        start(request, oldest.message);
         return true;
       }
-      this.#messages.shift();
+      this.#backlog.shift();
+      releaseUse(oldest.message);
     }
     return false;
   }
 
   clear(): void {
-    this.#messages = [];
+    for (const { message } of this.#backlog.splice(0)) releaseUse(message);
   }
 }
 

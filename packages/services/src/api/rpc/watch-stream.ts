@@ -6,12 +6,12 @@ import {
   type WatchTold,
   isMalformed,
 } from "@quorate/protos/codecs";
+import type { Unsent } from "../../store/admission/responses.ts";
 import type { RequestContext } from "../../assembly/services.ts";
-import { smallBytes } from "../../store/base/byte-budget.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
 import { startAuthorizedWatch } from "../watch.ts";
 import type { Subscription, WatchNotification } from "../../store/watch/watch.ts";
-import { type Stream, malformedError, toWireError } from "../operation.ts";
+import { type Stream, countUnsent, malformedError, toWireError } from "../operation.ts";
 import { headerIfReady } from "./header.ts";
 
 /** A message is sent once it reaches about this size, so it exceeds it by at most one large value. */
@@ -37,6 +37,7 @@ export class WatchStream {
   readonly ended: Promise<void>;
   readonly #context: RequestContext;
   readonly #stream: Stream<WatchRequestReceived, WatchResponse>;
+  readonly #unsent: Unsent;
   readonly #watches = new Map<number, Subscription>();
   /**
    * The watches whose client requested progress. The replica also reports progress periodically for all watches, and
@@ -48,7 +49,6 @@ export class WatchStream {
   #cancelHeartbeat: () => void = () => {};
   #batch: WatchTold[] = [];
   #batchBytes = 0;
-  #unreadBytes = 0;
   #creates = 0;
   /** Callbacks that resume the paused watches once the client has read enough. */
   readonly #blocked: (() => void)[] = [];
@@ -62,6 +62,7 @@ export class WatchStream {
     this.ended = this.#ending.promise;
     this.#context = context;
     this.#stream = stream;
+    this.#unsent = countUnsent(context.gate, stream);
     this.#unregister = context.watchers.addStream(() => this.#announceDraining());
     stream.onClose(() => this.#end());
     stream.read(
@@ -126,7 +127,8 @@ export class WatchStream {
   }
 
   readonly #waitForSpace = (): Promise<void> | undefined => {
-    if (this.#isEnded || this.#unreadBytes + this.#batchBytes < unreadBytesMax) return undefined;
+    if (this.#isEnded) return undefined;
+    if (this.#unsent.bytes + this.#batchBytes < unreadBytesMax) return this.#context.gate.responses.waitForRoom();
     return new Promise((resolve) => this.#blocked.push(resolve));
   };
 
@@ -183,12 +185,10 @@ export class WatchStream {
     const [watches, bytes] = [this.#batch, this.#batchBytes];
     this.#batch = [];
     this.#batchBytes = 0;
-    this.#unreadBytes += bytes;
-    const release = bytes > smallBytes ? this.#context.answering.lend(bytes) : undefined;
+    const release = this.#unsent.add(bytes);
     this.#write({ watches }, () => {
-      release?.();
-      this.#unreadBytes -= bytes;
-      if (this.#unreadBytes < unreadBytesMax) for (const resume of this.#blocked.splice(0)) resume();
+      release();
+      if (this.#unsent.bytes < unreadBytesMax) for (const resume of this.#blocked.splice(0)) resume();
     });
   }
 

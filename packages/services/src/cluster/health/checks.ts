@@ -1,6 +1,6 @@
 import type { ReplicaStatus } from "@quorate/replica";
 import { ServiceError } from "../../store/base/error.ts";
-import type { HeapBudget, HeapUsage } from "../../store/base/heap-budget.ts";
+import type { HeapBudget, HeapUsage } from "../../store/admission/heap.ts";
 import type { TaskErrors } from "../../store/base/task-errors.ts";
 import { type ClusterContext, currentMembership } from "../header.ts";
 import { type ConditionContext, conditionOf } from "./condition.ts";

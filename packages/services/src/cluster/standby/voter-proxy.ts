@@ -2,7 +2,6 @@ import { type SessionAnswer, type SessionOperation, services } from "@quorate/pr
 import type { Current } from "@quorate/replica";
 import type { Caller } from "../../store/auth/caller.ts";
 import { ServiceError, withUnknownOutcome } from "../../store/base/error.ts";
-import { isPriorityCall } from "../../store/base/priority.ts";
 import type { TraceHeaders } from "../../store/base/tracing.ts";
 import { ProxiedClient, proxyMetadata } from "./identity.ts";
 import type { Metadata } from "./port.ts";
@@ -78,7 +77,12 @@ export class VoterProxy {
   }
 
   /** Runs a unary RPC or a REST request on a voter. Rejects with a ServiceError. */
-  async call<Output>(caller: Caller, proxied: ProxiedRequest<Output>, call: ProxiedCall): Promise<Output> {
+  async call<Output>(
+    caller: Caller,
+    proxied: ProxiedRequest<Output>,
+    call: ProxiedCall,
+    hasPriority = false,
+  ): Promise<Output> {
     const { form, request, isRead, isRepeatable = false } = proxied;
     if (request.length > requestBytesMax) throw requestTooLargeError(request.length);
     const { deadline, signal } = call;
@@ -102,7 +106,7 @@ export class VoterProxy {
     };
     const isCancelled = (): boolean => signal?.aborted === true || call.isClosed();
     try {
-      return proxied.decode(await this.#run(caller, { deadline, isCancelled, attempt }, isPriorityCall(call.name)));
+      return proxied.decode(await this.#run(caller, { deadline, isCancelled, attempt }, hasPriority));
     } catch (error) {
       throw isInDoubt ? withUnknownOutcome(error) : error;
     }

@@ -32,3 +32,11 @@ export const bundleBytesMax: number = 1024 * 1024;
 export function registerBytesMax({ valueBytesMax }: { readonly valueBytesMax: number }): number {
   return Math.max(valueBytesMax, internalBytesMax);
 }
+
+/**
+ * Whether the replica admits operations on a register beyond its limit: the leases of clients and workers, but not those
+ * that implement the TTL of one key, and the users, which readiness checks and authorization read.
+ */
+export function isPriorityRegister(register: string): boolean {
+  return /^(time\/lease\/([^~]|~worker\.)|access\/users$)/.test(register);
+}

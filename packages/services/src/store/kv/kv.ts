@@ -2,9 +2,7 @@ import { type Expected, compareAndSetChange, deleteChange, putChange } from "@qu
 import type { Applied, Change, Current } from "@quorate/replica";
 import { copyShortLived } from "@quorate/replica/internal";
 import { cutText } from "@quorate/protos/codecs";
-import type { BulkWindows } from "../base/bulk-window.ts";
-import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
-import type { RegisterBudget } from "../base/register-budget.ts";
+import type { Gate } from "../admission/gate.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
 import { changeKeepingExpiry, changeWithTtl, commandKeepingExpiry, commandWithTtl } from "./ttl.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
@@ -15,14 +13,8 @@ export interface KvContext extends BaseContext {
   readonly valueBytesMax: number;
   /** No further key gets a TTL while the expiry timers of keys and leases use this much memory. */
   readonly ttlBytesMax: number;
-  /** Bounds the memory of large values between their read and the response. */
-  readonly answering: ByteBudget;
-  /** Bounds the memory of the large registers that transitions work on. */
-  readonly registerBudget: RegisterBudget;
-  /** The same for overwrites, deletions and expiries, which must not wait for slow machine code (R30). */
-  readonly deletionBudget: RegisterBudget;
-  /** Bounds the delay that large writes and lists cause for other work. */
-  readonly bulk: BulkWindows;
+  /** Requests have passed it before they reach a service. Other work on large registers must pass it itself. */
+  readonly gate: Gate;
 }
 
 /** The result of a successful write. */
@@ -44,30 +36,7 @@ export interface Condition {
 
 /** Reads one key; undefined if it is missing. */
 export function getKey(node: KvContext, key: string, deadline: number): Promise<Current | undefined> {
-  return readRegister(node, registerOfKey(key), deadline);
-}
-
-/** Reads one register. If it is large or its size is unknown, the read first waits for the memory budget. */
-export function readRegister(node: KvContext, register: string, deadline: number): Promise<Current | undefined> {
-  const replica = node.replica();
-  const bytes = replica.internal.sizeAtHand(register) ?? node.valueBytesMax;
-  return bytes <= smallBytes ? replica.read(register, deadline) : readWithinBudget(node, register, bytes, deadline);
-}
-
-async function readWithinBudget(
-  node: KvContext,
-  register: string,
-  bytes: number,
-  deadline: number,
-): Promise<Current | undefined> {
-  const replica = node.replica();
-  await node.answering.take(bytes, deadline);
-  try {
-    return await replica.read(register, deadline);
-  } finally {
-    // The adapter that sends the response counts its actual size.
-    node.answering.give(bytes);
-  }
+  return node.replica().read(registerOfKey(key), deadline);
 }
 
 /** Writes a key unconditionally. `ttlMs` must have been validated. */

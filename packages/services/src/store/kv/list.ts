@@ -1,6 +1,7 @@
 import type { ListPart, ListedKey } from "@quorate/protos/codecs";
 import type { KeyRange, ListedEntry } from "@quorate/replica";
 import { compareKeys, keyAfter, withPrefix } from "@quorate/replica/internal";
+import { pageBytesMax } from "../admission/cost.ts";
 import { type RangePart, listReadable, type MarkedListing } from "../auth/readable-ranges.ts";
 import { invalidArgument } from "../base/error.ts";
 import { checkText, type KvContext } from "./kv.ts";
@@ -13,8 +14,6 @@ export const keyPrefix = "kv/";
 /** The default and maximum page sizes of every listing. */
 export const defaultEntries = 1_000;
 export const entriesMax = 10_000;
-/** The size limit of a page. A single larger entry is returned alone. */
-export const pageBytesMax: number = 1024 * 1024;
 
 const noBytes = new Uint8Array(0);
 
@@ -61,13 +60,10 @@ export async function listPage<Entry>(
   checkPageQuery(query);
   const { caller, clock } = node;
   const limit = query.limit || defaultEntries;
-  const found = await withPageAdmission(node, deadline, () => {
-    const readPart = (part: RangePart) => listPart(node, { ...query, limit, ...part }, deadline);
-    const limits = { limit, bytesMax: pageBytesMax, softDeadline: (clock.now() + deadline) / 2 };
-    return listReadable(caller, { ...query, ...limits }, () => clock.now(), readPart);
-  });
-  // This may run state machine code, so it must not occupy the window (R30).
-  const entries = await withPageMemory(node, deadline, async () => await convert(found.entries));
+  const readPart = (part: RangePart) => listPart(node, { ...query, limit, ...part }, deadline);
+  const limits = { limit, bytesMax: pageBytesMax, softDeadline: (clock.now() + deadline) / 2 };
+  const found = await listReadable(caller, { ...query, ...limits }, () => clock.now(), readPart);
+  const entries = await convert(found.entries);
   return { entries, next: found.next?.slice(query.namespace.length), mark: found.mark };
 }
 
@@ -110,21 +106,6 @@ function rangeOf({ namespace, prefix, after, reverse, range }: RegisterQuery & R
   // A position outside the prefix is clamped to it.
   if (!reverse) return { from: maxKey(from, keyAfter(namespace + after)), end };
   return { from, end: end === undefined || compareKeys(namespace + after, end) < 0 ? namespace + after : end };
-}
-
-/** Runs the scan for one page as bulk work. It reserves no memory while it is queued. */
-function withPageAdmission<T>(node: KvContext, deadline: number, run: () => Promise<T>): Promise<T> {
-  return node.bulk.pages.run(pageBytesMax, deadline, () => withPageMemory(node, deadline, run));
-}
-
-/** Reserves memory for one page while it is read. */
-export async function withPageMemory<T>(node: KvContext, deadline: number, run: () => Promise<T>): Promise<T> {
-  await node.answering.take(pageBytesMax, deadline);
-  try {
-    return await run();
-  } finally {
-    node.answering.give(pageBytesMax);
-  }
 }
 
 export function maxKey(one: string, other: string): string {

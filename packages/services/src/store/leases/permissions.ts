@@ -5,7 +5,7 @@ import { ServiceError } from "../base/error.ts";
 import { keyPrefix } from "../kv/list.ts";
 import type { Lease } from "./content.ts";
 import type { KvContext } from "../kv/kv.ts";
-import type { HeapBudget } from "../base/heap-budget.ts";
+import type { HeapBudget } from "../admission/heap.ts";
 import type { LeaseExpiry } from "./expiry.ts";
 import type { TtlExpiry } from "./ttl-expiry.ts";
 

@@ -1,12 +1,12 @@
 import type { ListedKey, SessionResult, Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import type { Contents, Current, ListedEntry, Resolution, Transform } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { smallBytes } from "../base/byte-budget.ts";
+import { pageBytesMax } from "../admission/cost.ts";
 import { keyBytesMax, phaseLatencyMs } from "../base/context.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { machinePrefix } from "../base/instance-register.ts";
 import { checkText } from "../kv/kv.ts";
-import { type Page, type PageQuery, keyPrefix, pageBytesMax, toListedKey, withPageMemory } from "../kv/list.ts";
+import { type Page, type PageQuery, keyPrefix, toListedKey } from "../kv/list.ts";
 import { LeaseChanges } from "../leases/attach.ts";
 import { recordPrefix } from "../leases/content.ts";
 import { isRestricted } from "../leases/permissions.ts";
@@ -167,37 +167,27 @@ async function runAttempt(
   const registers = [...namedRegisters, ...leaseRegistersOf(plan)];
   if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
   const replica = node.replica();
-  const bytes = namedRegisters.reduce(
-    (sum, register) => sum + (replica.internal.sizeAtHand(register) ?? node.valueBytesMax),
-    0,
-  );
-  const isLarge = bytes > smallBytes;
-  if (isLarge) await node.answering.take(bytes, deadline);
-  try {
-    const snapshot = await readWithoutLocks(node, plan, readsOnly, registers, deadline, recorder);
-    if (snapshot !== undefined) return (await evaluatePlan(node, plan, snapshot, check)).output;
-    const transform: Transform<TxnOutcome> = async (contents, nextRevisionOf) => {
-      const resolution = await evaluatePlan(node, plan, contents, check);
-      if (readsOnly) return { writes: new Map(), output: resolution.output, prefersLatest: true };
-      if (plan.needsRevisions !== true || nextRevisionOf === undefined) return resolution;
-      // The revisions are part of the recorded result, so that a sender that gets no response still learns them.
-      return { ...resolution, output: withRevisions(plan, resolution.output, nextRevisionOf) };
-    };
-    const keys = recorder === undefined ? registers : [...registers, ...recorder.registers];
-    // An idempotency record exists only if the request is a retry.
-    const newKeys = recorder?.registers.filter((register) => register.startsWith(recordPrefix));
-    const recorded = recorder?.around(transform) ?? transform;
-    // A transaction on one register learns its revision only from the commit.
-    let revision = "";
-    const onPrimary = (applied: { readonly revision: string | undefined }) => void (revision = applied.revision ?? "");
-    const commit = (each: Transform<TxnOutcome>) =>
-      replica.transact(keys, each, deadline, { onPrimary, shouldYield: plan.shouldYield, newKeys });
-    const hasInstances = namedRegisters.some((register) => register.startsWith(machinePrefix));
-    const outcome = await (hasInstances ? node.instanceSteps.commit(recorded, commit) : commit(recorded));
-    return plan.needsRevisions === true && keys.length === 1 ? withRevisions(plan, outcome, () => revision) : outcome;
-  } finally {
-    if (isLarge) node.answering.give(bytes);
-  }
+  const snapshot = await readWithoutLocks(node, plan, readsOnly, registers, deadline, recorder);
+  if (snapshot !== undefined) return (await evaluatePlan(node, plan, snapshot, check)).output;
+  const transform: Transform<TxnOutcome> = async (contents, nextRevisionOf) => {
+    const resolution = await evaluatePlan(node, plan, contents, check);
+    if (readsOnly) return { writes: new Map(), output: resolution.output, prefersLatest: true };
+    if (plan.needsRevisions !== true || nextRevisionOf === undefined) return resolution;
+    // The revisions are part of the recorded result, so that a sender that gets no response still learns them.
+    return { ...resolution, output: withRevisions(plan, resolution.output, nextRevisionOf) };
+  };
+  const keys = recorder === undefined ? registers : [...registers, ...recorder.registers];
+  // An idempotency record exists only if the request is a retry.
+  const newKeys = recorder?.registers.filter((register) => register.startsWith(recordPrefix));
+  const recorded = recorder?.around(transform) ?? transform;
+  // A transaction on one register learns its revision only from the commit.
+  let revision = "";
+  const onPrimary = (applied: { readonly revision: string | undefined }) => void (revision = applied.revision ?? "");
+  const commit = (each: Transform<TxnOutcome>) =>
+    replica.transact(keys, each, deadline, { onPrimary, shouldYield: plan.shouldYield, newKeys });
+  const hasInstances = namedRegisters.some((register) => register.startsWith(machinePrefix));
+  const outcome = await (hasInstances ? node.instanceSteps.commit(recorded, commit) : commit(recorded));
+  return plan.needsRevisions === true && keys.length === 1 ? withRevisions(plan, outcome, () => revision) : outcome;
 }
 
 function withRevisions({ success }: Plan, outcome: TxnOutcome, revisionOf: (register: string) => string): TxnOutcome {
@@ -320,7 +310,7 @@ export async function readKeys(
     node.replica().readTogether(registers, pageBytesMax, deadline, shouldYield);
   const forward = (coordinator: StoreId) => forwardRead(node, coordinator, registers, deadline);
   const operation = { registers, mayWrite: false, followsOwner: false, runHere, forward };
-  const entries = await withPageMemory(node, deadline, () => node.router.route(node, operation, deadline));
+  const entries = await node.router.route(node, operation, deadline);
   return { entries: entries.map((entry) => toListedKey(entry, keysOnly)), next: undefined };
 }
 

@@ -2,15 +2,21 @@ import { defineMachine } from "@quorate/machine";
 import { services } from "@quorate/protos/codecs";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
+import { planWith } from "../../store/admission/gate.test-support.ts";
 import { execute, readState } from "./execute.ts";
 import { inlineMachines } from "../transitions/inline.ts";
+import { deleteState } from "../../api/operations/machines.ts";
+import { Pipeline } from "../../api/pipeline.ts";
 import { callUnary } from "../../cluster/standby/unary.ts";
 import { StandbyCluster } from "../../testing/standby-cluster.test-support.ts";
 
 const stateBytes = 100_000;
-/** Half of it is for registers of known size, which is enough for two. */
-const budget = { bytesMax: 5 * stateBytes, waitingMax: 1_000 };
+/** Enough for the copies of two large registers. */
+const laneBytes = 18 * stateBytes;
+const memory = planWith({ largeKeys: laneBytes, largeMachines: laneBytes, unmeasured: 20 * stateBytes });
 const ids = Array.from({ length: 24 }, (_, index) => `d${index}`);
+
+const callBy = (deadline: number) => ({ name: "test", deadline, isClosed: () => false });
 
 const doc = defineMachine({
   name: "doc",
@@ -30,7 +36,7 @@ async function start(isCached: boolean, work: object = {}) {
   const optionsOf = () => ({
     machines: inlineMachines([doc]),
     valueBytesMax: 2.4 * stateBytes,
-    budgets: { arriving: budget, answering: { ...budget, bytesMax: 2 ** 30 } },
+    memory,
   });
   const nodes = await StandbyCluster.of(["a"], { optionsOf });
   const [{ cluster }, node] = [nodes, nodes.node("a")];
@@ -56,8 +62,8 @@ async function start(isCached: boolean, work: object = {}) {
   return { cluster, node, run, call, peak, waitForTicks };
 }
 
-describe.each([true, false])("R47: work on large registers (cached: %s) stays within the budget", (isCached) => {
-  /** The budget for registers of unknown size has room for one more. */
+describe.each([true, false])("R47: work on large registers (cached: %s) stays within its lane", (isCached) => {
+  /** The lane for registers of unknown size has room for one more. */
   const requestsMax = isCached ? 2 : 3;
 
   it("when their alarms are due together", async () => {
@@ -122,9 +128,11 @@ describe.each([true, false])("R47: work on large registers (cached: %s) stays wi
 
 it("requests on one large register share its memory, but yield it when another waits", async () => {
   const { cluster, node } = await start(true);
-  const [budgetOf, started] = [node.registerBudget, [] as string[]];
-  const use = (id: string, ms: number) =>
-    budgetOf.run(`machine/doc/${id}`, Infinity, () => (started.push(id), cluster.sleep(ms)));
+  const [pipeline, started] = [new Pipeline(node), [] as string[]];
+  const use = (id: string, ms: number) => {
+    const run = () => (started.push(id), cluster.sleep(ms));
+    return pipeline.invoke(node, { ...deleteState, run }, { machine: "doc", id }, callBy(Infinity));
+  };
   const first = [use("d0", 100), use("d0", 100), use("d0", 100), use("d1", 1_000), use("d2", 100)];
   await cluster.sleep(50);
   expect(started).toEqual(["d0", "d0", "d0", "d1"]);
@@ -139,7 +147,7 @@ it("deletions and expiries do not wait for slow transitions", async () => {
   const options = { deleted: {}, expiring: { ttlMs: 5_000 }, leased: { lease } };
   for (const [key, option] of Object.entries(options)) await call(services.KV.Write, { key, value, ...option });
   let isOver = false;
-  const slow = node.registerBudget.runInBackground(budget.bytesMax, () => cluster.sleep(60_000));
+  const slow = node.gate.runMeasured("machines", laneBytes, undefined, () => cluster.sleep(60_000));
   void slow.then(() => (isOver = true));
   await call(services.KV.Delete, { key: "deleted" });
   for (const key of Object.keys(options))
@@ -155,7 +163,7 @@ it("a lease expires during a backlog of other expiries", async () => {
   let done = 0;
   const keepBusy = async (): Promise<void> => {
     while (done < 12)
-      await node.deletionBudget.runInBackground(budget.bytesMax, () => cluster.sleep(4_000).then(() => done++));
+      await node.gate.runMeasured("keys", laneBytes, undefined, () => cluster.sleep(4_000).then(() => done++));
   };
   const backlog = Promise.all([keepBusy(), keepBusy()]);
   await cluster.waitUntil(async () => (await node.replica().read("kv/leased", Infinity)) === undefined);
@@ -167,9 +175,10 @@ it("a request waits for at most one task of a backlog, and is not applied if it 
   const { cluster, node } = await start(true);
   let done = 0;
   const work = () => cluster.sleep(1_000).then(() => done++);
-  const backlog = ids.map(() => node.registerBudget.runInBackground(budget.bytesMax, work));
+  const backlog = ids.map(() => node.gate.runMeasured("machines", laneBytes, undefined, work));
   await cluster.sleep(10);
-  const request = (ms: number) => node.registerBudget.run("machine/doc/d0", node.clock.now() + ms, async () => done);
+  const request = (ms: number) =>
+    node.gate.run("machines", ["machine/doc/d0"], node.clock.now() + ms / 2, async () => done);
   await expect(request(200)).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
   expect(await request(10_000)).toBe(2);
   await Promise.all(backlog);

@@ -1,6 +1,6 @@
-import { ByteBudget, reserveShare } from "./byte-budget.ts";
-import type { BaseContext } from "./context.ts";
-import { ServiceError } from "./error.ts";
+import type { BaseContext } from "../base/context.ts";
+import { ServiceError } from "../base/error.ts";
+import { reserveShare } from "./cost.ts";
 
 /** One use of the heap, and the limit beyond which it is rejected. */
 export interface HeapUsage {
@@ -45,17 +45,15 @@ const programBytes = 26_000_000;
 
 /** Divides the heap among the state that grows with clients and outlasts a request timeout. */
 export class HeapBudget {
-  /** The watch streams, and the calls that wait for a lock, an effect or a state. */
-  readonly calls: ByteBudget;
-  /** The sessions and administrative streams. They carry deletions and results, so waiting calls must not displace them. */
-  readonly sessions: ByteBudget;
+  /** The memory of the watch streams, and of the calls that wait for a lock, an effect or a state. */
+  #callBytes = 0;
+  /** That of the sessions and administrative streams. They carry deletions and results, so waiting calls must not displace them. */
+  #sessionBytes = 0;
   readonly #name: string;
   readonly #bytesMax: number;
   readonly #stored: StoredState;
 
-  constructor({ name, clock }: Pick<BaseContext, "name" | "clock">, bytesMax: number, stored: StoredState) {
-    this.calls = new ByteBudget(clock, { bytesMax: Math.floor(shares.calls * bytesMax), waitingMax: 0 });
-    this.sessions = new ByteBudget(clock, { bytesMax: Math.floor(shares.sessions * bytesMax), waitingMax: 0 });
+  constructor({ name }: Pick<BaseContext, "name">, bytesMax: number, stored: StoredState) {
     this.#name = name;
     this.#bytesMax = bytesMax;
     this.#stored = stored;
@@ -63,15 +61,14 @@ export class HeapBudget {
 
   /** Returns the memory that the other uses currently leave for watches. */
   readonly watchBytesMax = (): number => {
-    const others =
-      this.#stored.leaseBytes() + this.#stored.heldLocks.bytes + this.calls.usage.bytes + this.sessions.usage.bytes;
+    const others = this.#stored.leaseBytes() + this.#stored.heldLocks.bytes + this.#callBytes + this.#sessionBytes;
     const spare = Math.max(shares.watchesSmall * this.#bytesMax, this.#bytesMax - programBytes);
     return Math.max(shares.watchesMin * this.#bytesMax, Math.min(shares.watchesMax * this.#bytesMax, spare) - others);
   };
 
   /** The memory that this node's calls currently leave for leases and held locks. */
   get storedBytesMax(): number {
-    return this.#bytesLeftBy(this.calls.usage.bytes);
+    return this.#bytesLeftBy(this.#callBytes);
   }
 
   /** The memory that calls and held locks currently leave for leases. */
@@ -91,7 +88,7 @@ export class HeapBudget {
     const leases = { use: "leases", bytes: this.#stored.leaseBytes(), bytesMax, isLimitedElsewhere };
     return [
       this.#callUsage,
-      this.#sessionUsage,
+      this.sessionUsage,
       this.#lockUsage,
       { ...leases, advice: "use fewer leases or shorter TTLs" },
     ];
@@ -99,15 +96,19 @@ export class HeapBudget {
 
   /** Counts a stream or a waiting call until the returned function is called, exactly once. Throws OVERLOADED. */
   openCall(hasPriority = false): () => void {
-    const hasRoom = this.calls.usage.bytes < (hasPriority ? 1 + reserveShare : 1) * this.#bytesLeftForCalls;
-    if (!hasRoom || !this.calls.tryTake(callBytes, hasPriority)) throw this.#overloadedError(this.#callUsage);
-    return () => this.calls.give(callBytes);
+    const usage = this.#callUsage;
+    if (usage.bytes + callBytes > (hasPriority ? 1 + reserveShare : 1) * usage.bytesMax)
+      throw this.#overloadedError(usage);
+    this.#callBytes += callBytes;
+    return () => void (this.#callBytes -= callBytes);
   }
 
   /** Like {@link openCall}, for a session or an administrative stream. */
   openSession(): () => void {
-    if (!this.sessions.tryTake(callBytes)) throw this.#overloadedError(this.#sessionUsage);
-    return () => this.sessions.give(callBytes);
+    const usage = this.sessionUsage;
+    if (usage.bytes + callBytes > usage.bytesMax) throw this.#overloadedError(usage);
+    this.#sessionBytes += callBytes;
+    return () => void (this.#sessionBytes -= callBytes);
   }
 
   /** Throws OVERLOADED unless the lock is already held, or there is memory for another held lock. */
@@ -136,14 +137,15 @@ export class HeapBudget {
   get #callUsage(): HeapUsage {
     return {
       use: "watch streams and waiting calls",
-      bytes: this.calls.usage.bytes,
-      bytesMax: Math.min(this.calls.usage.bytesMax, this.#bytesLeftForCalls),
+      bytes: this.#callBytes,
+      bytesMax: Math.min(Math.floor(shares.calls * this.#bytesMax), this.#bytesLeftForCalls),
       advice: "spread the clients over the voters",
     };
   }
 
-  get #sessionUsage(): HeapUsage {
-    return { use: "sessions", ...this.sessions.usage, advice: "share one client per process" };
+  get sessionUsage(): HeapUsage {
+    const bytesMax = Math.floor(shares.sessions * this.#bytesMax);
+    return { use: "sessions", bytes: this.#sessionBytes, bytesMax, advice: "share one client per process" };
   }
 
   get #lockUsage(): HeapUsage {

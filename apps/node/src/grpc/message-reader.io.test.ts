@@ -1,20 +1,21 @@
-// @isolated: spies on a prototype of grpc-js
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect } from "node:http2";
-import { gzipSync } from "node:zlib";
+import { deflateSync, gzipSync } from "node:zlib";
 import { Server, type ServerDuplexStream, status } from "@grpc/grpc-js";
-import { StreamDecoder } from "@grpc/grpc-js/build/src/stream-decoder.js";
 import { services } from "@quorate/protos/contract";
 import { RpcServer } from "@quorate/services/internal";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { bindFreePort, startGrpcServer } from "./server.test-support.ts";
-import { skipReassembly } from "./small-requests.ts";
+import { createAdmissionInterceptor } from "./admission.ts";
 
 const { path, requestSerialize } = services.KV.Put;
 
 function addPrefix(message: Buffer, isCompressed = false): Buffer {
-  return Buffer.concat([Buffer.of(Number(isCompressed), 0, 0, 0, message.length), message]);
+  const prefix = Buffer.of(Number(isCompressed), 0, 0, 0, 0);
+  prefix.writeUInt32BE(message.length, 1);
+  return Buffer.concat([prefix, message]);
 }
 
 /** The value looks like a whole message, so that the end of a request can be mistaken for one. */
@@ -22,9 +23,9 @@ const value = addPrefix(Buffer.from("value"));
 const message = requestSerialize({ key: "k", value });
 const request = addPrefix(message);
 
-/** Sends each chunk in a frame of its own. Returns the status, the values put, and the calls of grpc-js' decoder. */
+/** Sends each chunk in a frame of its own. Returns the status and the values put. */
 async function put(chunks: readonly Buffer[], encoding = "identity") {
-  const [unary, decode] = [vi.spyOn(RpcServer.prototype, "unary"), vi.spyOn(StreamDecoder.prototype, "write")];
+  const unary = vi.spyOn(RpcServer.prototype, "unary");
   onTestFinished(() => void vi.restoreAllMocks());
   const session = connect(`http://127.0.0.1:${(await startGrpcServer(memoryNode(new MemoryReplica()))).port}`);
   onTestFinished(() => session.destroy());
@@ -37,16 +38,29 @@ async function put(chunks: readonly Buffer[], encoding = "identity") {
   stream.end();
   await closed;
   const values = unary.mock.calls.map(([, decoded]) => Buffer.from((decoded as { value: Uint8Array }).value));
-  return { code: Number(code), values, decodings: decode.mock.calls.length };
+  return { code: Number(code), values };
 }
 
-it("reads a small request in one frame without the decoder of grpc-js", async () => {
-  expect(await put([request])).toEqual({ code: status.OK, values: [value], decodings: 0 });
+it("reads a small request in one frame", async () => {
+  expect(await put([request])).toEqual({ code: status.OK, values: [value] });
 });
 
-it("decompresses such a request", async () => {
-  const result = await put([addPrefix(gzipSync(message), true)], "gzip");
-  expect(result).toEqual({ code: status.OK, values: [value], decodings: 0 });
+it.each([
+  ["gzip", gzipSync, value],
+  ["deflate", deflateSync, value],
+  ["gzip", gzipSync, Buffer.alloc(100_000, 1)],
+  ["gzip", gzipSync, randomBytes(100_000)],
+])("decompresses a request with %s (%#)", async (encoding, compress, sent) => {
+  const { values } = await put([addPrefix(compress(requestSerialize({ key: "k", value: sent })), true)], encoding);
+  expect(values.map((each) => each.equals(sent))).toEqual([true]);
+});
+
+it.each([
+  ["inflates beyond the limit", gzipSync(Buffer.alloc(5_000_000)), "gzip", status.RESOURCE_EXHAUSTED],
+  ["is cut off", gzipSync(message).subarray(0, -3), "gzip", status.INTERNAL],
+  ["has an unknown encoding", message, "snappy", status.UNIMPLEMENTED],
+])("rejects a compressed request that %s", async (_, bytes, encoding, code) => {
+  expect(await put([addPrefix(bytes, true)], encoding)).toEqual({ code, values: [] });
 });
 
 it.each([
@@ -66,7 +80,8 @@ it.each([
 });
 
 it("reads the messages of a stream, wherever a frame ends", async () => {
-  const server = new Server({ interceptors: [skipReassembly] });
+  const rpc = new RpcServer(memoryNode(new MemoryReplica()));
+  const server = new Server({ interceptors: [createAdmissionInterceptor(rpc, [], {})] });
   onTestFinished(() => server.forceShutdown());
   const echo = (call: ServerDuplexStream<Buffer, Buffer>) =>
     void call.on("data", (bytes: Buffer) => call.write(bytes)).on("end", () => call.end());

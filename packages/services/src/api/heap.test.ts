@@ -3,7 +3,8 @@ import type { NodeId } from "@quorate/replica";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { hasMemoryForLimiter } from "../actors/effects/permits.ts";
 import { renewWorkerLease } from "../actors/effects/worker-lease.ts";
-import { callBytes } from "../store/base/heap-budget.ts";
+import { planWith } from "../store/admission/gate.test-support.ts";
+import { callBytes } from "../store/admission/heap.ts";
 import { currentHealth } from "../cluster/health/checks.ts";
 import { grantLease } from "../store/leases/lease.ts";
 import { acquireLock, releaseLock } from "../store/locks/lock.ts";
@@ -16,8 +17,8 @@ import { RpcServer } from "./rpc/server.ts";
 const overloaded = { reason: "OVERLOADED", outcome: "not-applied" };
 
 /** By default, the node has memory for ten waiting calls and five sessions. */
-async function setUp(ttlBytesMax = 20 * callBytes) {
-  const cluster = await VirtualCluster.of(["a"], { optionsOf: () => ({ ttlBytesMax }) });
+async function setUp(stateBytes = 20 * callBytes) {
+  const cluster = await VirtualCluster.of(["a"], { optionsOf: () => ({ memory: planWith({}, { stateBytes }) }) });
   const node = cluster.node("a");
   const warnings = () =>
     currentHealth(node)
@@ -31,16 +32,16 @@ it("warns of waiting calls before it rejects them, keeps a reserve for workers, 
   const { node, server, warnings } = await setUp();
   const watchBytesMax = () => node.replica().status().watchMemory!.bytesMax;
   const ample = watchBytesMax();
-  const wait = (name = "wait") =>
+  const wait = (lane: "keys" | "control" = "keys") =>
     server.pipeline.invoke(
       node,
-      holder,
+      { ...holder, lane },
       { name: "l", otherThan: 0, waitMs: 500 },
-      { name, deadline: Infinity, isClosed: () => false },
+      { name: "wait", deadline: Infinity, isClosed: () => false },
     );
   const waits = Array.from({ length: 8 }, () => wait());
   expect(warnings()).toContain("waiting calls use 80%");
-  waits.push(wait(), wait(), wait(services.Effect.Poll.path));
+  waits.push(wait(), wait(), wait("control"));
   await expect(wait()).rejects.toMatchObject(overloaded);
   expect(watchBytesMax()).toBeLessThan(ample);
   await Promise.all(waits);
@@ -52,7 +53,7 @@ it.each(["Stage", "Deploy", "Rollback"] as const)(
   async (name) => {
     const { node, server } = await setUp();
     for (let count = 0; count < 10; count++) node.heap.openCall();
-    const operation = { ...Deployment[name], run: async () => node.heap.sessions.usage.bytes };
+    const operation = { ...Deployment[name], run: async () => node.heap.sessionUsage.bytes };
     const call = { name, deadline: Infinity, isClosed: () => false };
     expect(await server.pipeline.invoke(node, operation as never, { bundle: new Uint8Array() }, call)).toBe(callBytes);
   },
@@ -107,7 +108,9 @@ it("limits leases and calls together, but always admits a few calls", async () =
 });
 
 it("grants no lease for which another voter lacks the memory", async () => {
-  const cluster = await VirtualCluster.of(["a", "b", "c"], { optionsOf: () => ({ ttlBytesMax: 160 * callBytes }) });
+  const cluster = await VirtualCluster.of(["a", "b", "c"], {
+    optionsOf: () => ({ memory: planWith({}, { stateBytes: 160 * callBytes }) }),
+  });
   const [busy, idle] = [cluster.node("a"), cluster.node("b")];
   const releases = Array.from({ length: 80 }, () => busy.heap.openCall());
   vi.spyOn(idle.leaseExpiry.ages, "bytes", "get").mockReturnValue(120 * callBytes);
@@ -125,7 +128,7 @@ it("grants no lease for which another voter lacks the memory", async () => {
 
 it("grants leases although the witness has little memory", async () => {
   const cluster = await VirtualCluster.of(["a", "b"], {
-    optionsOf: (name) => (name === "w" ? { ttlBytesMax: 1 } : {}),
+    optionsOf: (name) => (name === "w" ? { memory: planWith({}, { stateBytes: 1 }) } : {}),
   });
   await cluster.start("w");
   const target = (name: string) => ({ node: name as NodeId, address: name });

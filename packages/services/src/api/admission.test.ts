@@ -1,0 +1,208 @@
+import { describe, expect, it, vi } from "vitest";
+import { type Cost, costOfRead, costOfWrite, overheadOf } from "../store/admission/cost.ts";
+import { busyLanes, laneOf, planWith } from "../store/admission/gate.test-support.ts";
+import type { LaneName } from "../store/admission/gate.ts";
+import { Permit } from "../store/admission/lane.ts";
+import type { MemoryPlan } from "../store/admission/plan.ts";
+import { anyUser } from "../store/auth/context.ts";
+import { deadlineExceededError } from "../store/base/context.ts";
+import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import type { Operation } from "./operation.ts";
+import { put, txn } from "./operations/kv.ts";
+import { Pipeline } from "./pipeline.ts";
+
+const small = costOfRead(["kv/k"]);
+const smallBytes = overheadOf(small);
+const refused = { reason: "OVERLOADED", outcome: "not-applied", metadata: { retryAfterMs: "250" } };
+const times = <Item>(count: number, make: (index: number) => Item): Item[] =>
+  Array.from({ length: count }, (_, index) => make(index));
+
+interface Request {
+  readonly lane?: LaneName;
+  readonly cost?: Cost;
+  readonly timeoutMs?: number;
+  readonly work?: () => Promise<unknown>;
+}
+
+/** Starts a node on which each request takes 100 ms by default. */
+async function start(memory: MemoryPlan = planWith({ keys: 20 * smallBytes, machines: 20 * smallBytes })) {
+  const cluster = await VirtualCluster.of(["a"], { optionsOf: () => ({ memory }) });
+  const node = cluster.node("a");
+  const pipeline = new Pipeline(node);
+  const running = { now: 0, peak: 0, started: 0 };
+  const invoke = <Input, Output>(operation: Operation<Input, Output>, input: Input, timeoutMs = 5_000) =>
+    pipeline.invoke(node, operation, input, {
+      name: "test",
+      deadline: cluster.now() + timeoutMs,
+      isClosed: () => false,
+    });
+  const call = ({ lane = "keys", cost = small, timeoutMs, work = () => cluster.sleep(100) }: Request = {}) => {
+    const run = async (): Promise<void> => {
+      running.started++;
+      running.peak = Math.max(running.peak, ++running.now);
+      await work().finally(() => running.now--);
+    };
+    return invoke({ permission: () => anyUser, lane, cost: () => cost, run }, undefined, timeoutMs);
+  };
+  const timeOf = async (request: Request): Promise<number> => {
+    const startedAt = cluster.now();
+    await call(request);
+    return cluster.now() - startedAt;
+  };
+  return { cluster, node, invoke, call, timeOf, running };
+}
+
+describe("R89: a lane", () => {
+  it("runs as many requests as its memory holds, and the others later", async () => {
+    const { node, call, running } = await start();
+    await Promise.all(times(22, () => call()));
+    expect([running.peak, running.started, busyLanes(node)]).toEqual([20, 22, []]);
+  });
+
+  it("refuses a request at once if its queue is full, and never runs it", async () => {
+    const { cluster, call, running } = await start();
+    const calls = times(25, () => call());
+    const startedAt = cluster.now();
+    await expect(call()).rejects.toMatchObject(refused);
+    expect(cluster.now()).toBe(startedAt);
+    await Promise.all(calls);
+    await cluster.sleep(5_000);
+    expect(running.started).toBe(25);
+  });
+
+  it("refuses a request that has waited for half of its time, and one that would, at once", async () => {
+    const { cluster, node, call, running } = await start();
+    const calls = times(20, () => call({ work: () => cluster.sleep(1_000) }));
+    await expect(call({ timeoutMs: 300 })).rejects.toMatchObject(refused);
+    calls.push(call());
+    await cluster.sleep(200);
+    const startedAt = cluster.now();
+    await expect(call({ timeoutMs: 300 })).rejects.toMatchObject(refused);
+    expect(cluster.now()).toBe(startedAt);
+    await Promise.all(calls);
+    expect([running.started, laneOf(node, "keys").refused]).toEqual([21, 2]);
+  });
+
+  it("keeps the memory of a request that has timed out for a second, because its round continues", async () => {
+    const { cluster, node, call } = await start();
+    const work = () => cluster.sleep(20).then(() => Promise.reject(deadlineExceededError()));
+    await expect(call({ timeoutMs: 20, work })).rejects.toMatchObject({ outcome: "unknown" });
+    expect(laneOf(node, "keys").bytes).toBe(smallBytes);
+    await cluster.sleep(1_100);
+    expect(busyLanes(node)).toEqual([]);
+  });
+
+  it.each([
+    ["a renewal", "keys", "control"],
+    ["a request for a key (R30)", "machines", "keys"],
+  ] as const)("does not delay %s while another lane is full", async (_, busy, lane) => {
+    const { cluster, call, timeOf } = await start();
+    const calls = times(22, () => call({ lane: busy, work: () => cluster.sleep(1_000) }));
+    expect(await timeOf({ lane })).toBe(100);
+    await Promise.all(calls);
+  });
+
+  it("does not delay a small request behind large ones", async () => {
+    const { call, timeOf, running } = await start(planWith({ largeKeys: 2 ** 20 }));
+    const calls = times(5, (index) => call({ cost: costOfWrite([`kv/${index}`], 100_000) }));
+    expect(await timeOf({})).toBe(100);
+    await Promise.all(calls);
+    expect(running.peak).toBe(2);
+  });
+});
+
+describe("R89: a node whose work takes 1 ms each, in order", () => {
+  it.each([2, 5, 20])("keeps its throughput at %i times that load, and recovers at once", async (factor) => {
+    const { cluster, timeOf } = await start(planWith({}));
+    let freeAt = 0;
+    const work = () => cluster.sleep((freeAt = Math.max(freeAt, cluster.now()) + 1) - cluster.now());
+    const ends: Promise<string>[] = [];
+    const outcomeOf = async (): Promise<string> => ((await timeOf({ work })) < 5_000 ? "served" : "late");
+    let renewalMs = 0;
+    for (let tick = 0; tick < 50; tick++) {
+      ends.push(...times(100 * factor, () => outcomeOf().catch(({ outcome }: { outcome: string }) => outcome)));
+      ends.push(timeOf({ lane: "control", work }).then((ms) => String((renewalMs = Math.max(renewalMs, ms)))));
+      await cluster.sleep(100);
+    }
+    await cluster.sleep(300);
+    expect(await timeOf({ work })).toBeLessThan(200);
+    const counts = Object.groupBy(await Promise.all(ends), (outcome) => outcome);
+    expect([counts["late"], counts["unknown"]]).toEqual([undefined, undefined]);
+    expect(counts["served"]?.length).toBeGreaterThan(4_500);
+    expect(renewalMs).toBeLessThan(600);
+  });
+
+  it("serves a burst that it can finish in time without a refusal", async () => {
+    const { cluster, call, running } = await start(planWith({}));
+    let freeAt = 0;
+    const work = () => cluster.sleep((freeAt = Math.max(freeAt, cluster.now()) + 1) - cluster.now());
+    await Promise.all(times(2_000, () => call({ work })));
+    expect(running.started).toBe(2_000);
+  });
+});
+
+it("runs thousands of requests at a time if they are slow without queueing, as between regions", async () => {
+  const { cluster, call, running } = await start(planWith({}));
+  await Promise.all(times(6_000, () => call({ work: () => cluster.sleep(200) })));
+  expect(running.peak).toBeGreaterThan(2_000);
+});
+
+it.each([true, false])(
+  "R89: applies the writes of a key in order, whatever their sizes (cached: %s)",
+  async (isCached) => {
+    const { node, invoke } = await start(planWith({ largeKeys: 2 ** 20, unmeasured: 2 ** 10 }));
+    const write = (key: string, bytes: number) => invoke(put, { key, value: new Uint8Array(bytes) });
+    await write("first", 100_000);
+    if (!isCached) vi.spyOn(node.replica().internal, "sizeAtHand").mockReturnValue(undefined);
+    const others = times(3, (index) => write(`other${index}`, 100_000));
+    const results = await Promise.all([1, 100_000, 1, 1, 100_000, 1].map((bytes) => write("k", bytes)));
+    await Promise.all(others);
+    expect([results.map(({ version }) => version), busyLanes(node)]).toEqual([[1, 2, 3, 4, 5, 6], []]);
+  },
+);
+
+it("R89: rejects a transaction whose stored values exceed the node's memory, before it reads them", async () => {
+  const { node, invoke } = await start(planWith({}, { requestValuesBytes: 250_000 }));
+  const keys = ["a", "b", "c"];
+  for (const key of keys) await invoke(put, { key, value: new Uint8Array(100_000) });
+  const read = vi.spyOn(node.replica().internal, "readWithoutLocks");
+  const get = (count: number) => {
+    const success = keys.slice(0, count).map((key) => ({ kind: "get", key }) as const);
+    return invoke(txn, { compare: [], success, failure: [], preview: false });
+  };
+  await expect(get(3)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE", outcome: "not-applied" });
+  expect([read.mock.calls, busyLanes(node)]).toEqual([[], []]);
+  expect((await get(2)).results).toHaveLength(2);
+});
+
+describe("R89: unsent responses beyond their limit", () => {
+  const large = { cost: costOfWrite(["kv/k"], 100_000) };
+
+  it("delay large requests, but not small ones", async () => {
+    const { cluster, node, timeOf } = await start(planWith({ sending: 100_000 }));
+    const onSent = node.gate.responses.open(() => {}).add(100_000);
+    void cluster.sleep(500).then(onSent);
+    expect(await Promise.all([timeOf(large), timeOf({})])).toEqual([600, 100]);
+  });
+
+  it("end the call of a client that has stopped reading, but not that of a slow one", async () => {
+    const { cluster, node } = await start(planWith({ sending: 100_000 }));
+    const aborted: string[] = [];
+    const open = (name: string) => node.gate.responses.open(() => aborted.push(name));
+    const [stalled, slow] = [open("stalled"), open("slow")];
+    stalled.add(100_000);
+    for (const onSent of times(10, () => slow.add(100_000))) await cluster.sleep(4_000).then(onSent);
+    expect([aborted, busyLanes(node)]).toEqual([["stalled"], []]);
+  });
+});
+
+it("admits the large message of a heartbeat while there is no memory for others, within a bounded reserve", async () => {
+  const { node } = await start(planWith({ receiving: 800_000 }));
+  node.gate.retain(800_000);
+  const isAdmitted = (lane: LaneName): boolean => {
+    const decide = vi.fn<() => void>();
+    node.gate.receive(new Permit(Infinity, decide), lane, 100_000);
+    return decide.mock.calls.length > 0;
+  };
+  expect((["keys", "control", "control"] as const).map(isAdmitted)).toEqual([false, true, false]);
+});

@@ -1,0 +1,122 @@
+// Derives every limit of a node from its memory. It has no imports, because a process loads it before it sizes its heap.
+
+const mebibyte = 1024 * 1024;
+
+/** The baseline of a node: its source and compiled code, loaded modules and native libraries. */
+const programBytes = 52 * mebibyte;
+/** Two state machine processes, one of them a spare, and the copies of states that the node exchanges with them. */
+const sandboxBytes = 136 * mebibyte;
+/** The measured memory of a client's connection with one open stream. */
+export const connectionBytes: number = 48 * 1024;
+/** With less memory than this, a node trades speed for memory. */
+export const ampleMemoryBytes: number = 1024 * mebibyte;
+
+/**
+ * The parts that share what the fixed ones leave. Each has its size on the smallest node, which is also its weight, and
+ * its largest useful size, in MiB.
+ */
+const sharedParts = {
+  /** Buffers that V8 has not freed yet. With less, full collections take almost half of the CPU time. */
+  garbage: [4, 64],
+  /** Freed memory between live blocks, which the allocator cannot return to the kernel. */
+  fragmentation: [3, 64],
+  cachedRegisters: [3, 48],
+  cachedPromises: [2, 32],
+  /** The store holds up to two write buffers. */
+  writeBuffers: [4, 64],
+  /** Acceptor requests that are queued for the disk, mostly from peers. */
+  acceptorQueue: [4, 64],
+  /** The frames that are queued for all peers together. */
+  peerQueues: [4, 256],
+  /** Request messages, from their first byte until their response. It holds the largest one. */
+  receiving: [5, 512],
+  control: [1, 64],
+  keys: [6, 128],
+  machines: [3, 128],
+  largeKeys: [5, 2048],
+  largeMachines: [2, 1024],
+  /** Registers that are read before their size is known. */
+  unmeasured: [2, 256],
+  /** Responses that the clients have not read. */
+  sending: [2, 512],
+} as const;
+
+/** The parts that are on the JavaScript heap. */
+const heapParts = ["cachedRegisters", "cachedPromises", "acceptorQueue", "control", "keys", "machines"] as const;
+/** By default, the heap is at least 40% of the memory. */
+const memoryPerHeapByte = 2.5;
+/** The heap of the smallest nodes. Its part above half of their memory is a margin for garbage. */
+const smallestHeapBytes = 80 * mebibyte;
+
+type SharedPart = keyof typeof sharedParts;
+type FixedPart = "kernel" | "program" | "sandbox" | "youngGeneration" | "packedRegisters" | "connections";
+
+const weights = sum(Object.values(sharedParts).map(([weight]) => weight));
+
+/** What a node has. */
+export interface Resources {
+  readonly memoryBytes: number;
+  /** The limit of the JavaScript heap. Default: the memory. */
+  readonly heapBytes?: number;
+  /** Whether the node starts processes that run state machines. */
+  readonly hasSandbox?: boolean;
+}
+
+/** How a node divides its memory, in bytes. */
+export interface MemoryPlan {
+  readonly memoryBytes: number;
+  /** From {@link minimumMemoryBytes} on, these add up to at most the memory. */
+  readonly parts: Readonly<Record<FixedPart | SharedPart, number>>;
+  /** The limit from which those of leases, locks, watches and waiting calls follow. It is not a part: see heap.ts. */
+  readonly stateBytes: number;
+  /** The most that the stored values of one request may total. Such a request runs alone in its lane. */
+  readonly requestValuesBytes: number;
+}
+
+/** Divides the memory of a node. */
+export function planMemory({ memoryBytes, heapBytes = memoryBytes, hasSandbox = false }: Resources): MemoryPlan {
+  const { parts, spareBytes } = divide(memoryBytes, hasSandbox);
+  // A lowered heap limit shrinks what is on the heap. The sandbox uses none of it.
+  const forHeap = divide(memoryPerHeapByte * heapBytes, false).parts;
+  for (const name of heapParts) parts[name] = Math.min(parts[name], forHeap[name]);
+  const totalBytes = sum(Object.values(parts));
+  if (totalBytes > memoryBytes && memoryBytes >= minimumMemoryBytes(0, hasSandbox))
+    throw new Error(`internal error: the memory plan needs ${totalBytes} of ${memoryBytes} bytes`);
+  const stateBytes = Math.floor(Math.min(heapBytes, memoryBytes / (heapBytes <= smallestHeapBytes ? 2 : 1)) / 2);
+  return { memoryBytes, parts, stateBytes, requestValuesBytes: Math.floor(spareBytes / 8) };
+}
+
+/** The least memory of a node. */
+export function minimumMemoryBytes(valueBytesMax: number, hasSandbox: boolean): number {
+  return ((hasSandbox ? 320 : 128) + (valueBytesMax > mebibyte ? 32 : 0)) * mebibyte;
+}
+
+function divide(memory: number, hasSandbox: boolean) {
+  const semiSpace = mebibyte * Math.min(32, 2 ** Math.floor(Math.log2(Math.max(1, memory / mebibyte / 32))));
+  const fixed = {
+    // The kernel charges socket buffers and page tables to the process.
+    kernel: Math.floor(memory / 16),
+    program: programBytes,
+    sandbox: hasSandbox ? sandboxBytes : 0,
+    youngGeneration: 3 * semiSpace,
+    packedRegisters: Math.min(8 * ampleMemoryBytes, Math.max(0, Math.floor((memory - ampleMemoryBytes) / 8))),
+  };
+  // The smallest node has memory for 128 connections. A node below its minimum gets the same limits.
+  const leastBytes = weights * mebibyte + 128 * connectionBytes;
+  const spareBytes = Math.max(leastBytes, memory - sum(Object.values(fixed)));
+  const affordable = 128 + (spareBytes - leastBytes) / 3 / connectionBytes;
+  const connections = connectionBytes * Math.floor(Math.min(affordable, memory / (mebibyte / 4)));
+  const unit = (spareBytes - connections) / weights;
+  const shares = Object.entries(sharedParts).map(([name, [weight, mebibytesMax]]) => [
+    name,
+    Math.floor(Math.min(weight * unit, mebibytesMax * mebibyte)),
+  ]);
+  return {
+    parts: { ...fixed, connections, ...(Object.fromEntries(shares) as Record<SharedPart, number>) },
+    spareBytes,
+  };
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, each) => total + each, 0);
+}

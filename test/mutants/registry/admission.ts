@@ -1,0 +1,208 @@
+import { type Mutant, byTest } from "../mutant.ts";
+
+/** Mutants of the admission gate. */
+export const admission: readonly Mutant[] = [
+  {
+    name: "running-requests-unlimited",
+    rule: "R89",
+    breaks: "any number of small requests may run at once",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/lane.ts",
+        from: "(this.#bytes === 0 || needed <= freeBytes)",
+        to: "true",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "as many requests as its memory holds"),
+  },
+  {
+    name: "queue-unlimited",
+    rule: "R89",
+    breaks: "any number of requests may wait",
+    rewrites: [
+      { file: "packages/services/src/store/admission/lane.ts", from: "bytes >= this.#waitingBytesMax ||", to: "" },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "if its queue is full"),
+  },
+  {
+    name: "refused-request-runs",
+    rule: "R89",
+    breaks: "a request runs although it is reported as not applied",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/lane.ts",
+        from: "if (refusal !== undefined) return permit.decide(refusal);",
+        to: "if (refusal !== undefined) permit.decide(refusal);",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "if its queue is full"),
+  },
+  {
+    name: "hopeless-request-waits",
+    rule: "R89",
+    breaks: "a request that cannot start in time is refused late",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/lane.ts",
+        from: "this.#expectedWaitMs < availableMs ?",
+        to: "true ?",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "and one that would, at once"),
+  },
+  {
+    name: "window-ignored",
+    rule: "R89",
+    breaks: "the excess load queues where it cannot be refused",
+    rewrites: [{ file: "packages/services/src/store/admission/lane.ts", from: "return isInWindow &&", to: "return" }],
+    killer: byTest("packages/services/src/api/admission.test.ts", "keeps its throughput at 5"),
+  },
+  {
+    name: "queue-never-shortened",
+    rule: "R89",
+    breaks: "a standing queue delays all requests after the load has fallen",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/lane.ts",
+        from: "this.#shedsUntilMs = this.#node.clock.now() + quietMs;",
+        to: "",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "keeps its throughput at 5"),
+  },
+  {
+    name: "timed-out-request-frees-memory",
+    rule: "R89",
+    breaks: "new requests replace those that have timed out, whose rounds are still in memory",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/lane.ts",
+        from: "this.#finishedAtMs + lingerMs, this.#free, freedBytes);",
+        to: "this.#finishedAtMs, this.#free, 0); this.#free(freedBytes);",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "keeps the memory of a request"),
+  },
+  {
+    name: "late-poll-rejected",
+    rule: "R89",
+    breaks: "a busy session rejects a worker's heartbeat, so its running effects are claimed again",
+    rewrites: [
+      { file: "packages/services/src/store/admission/gate.ts", from: 'name !== "control" && this', to: "this" },
+    ],
+    killer: byTest("packages/services/src/api/rpc/session.test.ts", "starts a late poll"),
+  },
+  {
+    name: "late-backlog-started",
+    rule: "R89",
+    breaks: "a session starts requests that have no time left, and their outcomes become unknown",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "this.#node.clock.now() > permit.startBy",
+        to: "false",
+      },
+    ],
+    killer: byTest("packages/services/src/api/rpc/session.test.ts", "half of its time"),
+  },
+  {
+    name: "renewal-waits-for-requests",
+    rule: "R89",
+    breaks: "a renewal waits for other requests",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "const lane = this.#lanes[name];",
+        to: 'const lane = this.#lanes[name === "control" ? "keys" : name];',
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "does not delay a renewal"),
+  },
+  {
+    name: "transitions-fill-request-memory",
+    rule: "R89",
+    breaks: "slow transitions use up the memory for requests on keys",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "const lane = this.#lanes[name];",
+        to: 'const lane = this.#lanes[name === "machines" ? "keys" : name];',
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "does not delay a request for a key"),
+  },
+  {
+    name: "overwrites-unmeasured",
+    rule: "R89",
+    breaks: "any number of puts may load the large values that they replace",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "if (registers.length * largest <= smallBytes)",
+        to: "if (true)",
+      },
+    ],
+    killer: byTest("packages/services/src/actors/instances/large-registers.test.ts", "small values replace them"),
+  },
+  {
+    name: "small-write-overtakes",
+    rule: "R89",
+    breaks: "a small write overtakes an earlier large one of its key",
+    rewrites: [
+      { file: "packages/services/src/store/admission/gate.ts", from: "!large.hasWaiterOn(written)", to: "true" },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "in order, whatever their sizes"),
+  },
+  {
+    name: "transaction-loads-any-size",
+    rule: "R89",
+    breaks: "a transaction may load more than the memory of the node",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "storedBytes > this.plan.requestValuesBytes",
+        to: "false",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "before it reads them"),
+  },
+  {
+    name: "unsent-responses-unlimited",
+    rule: "R89",
+    breaks: "large requests run while their responses pile up",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "isBlocked: () => this.responses.isFull",
+        to: "isBlocked: () => false",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "delay large requests"),
+  },
+  {
+    name: "stalled-reader-kept",
+    rule: "R89",
+    breaks: "a client that does not read blocks large requests for good",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/responses.ts",
+        from: "if (!this.isFull) return watch();",
+        to: "return watch();",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "has stopped reading"),
+  },
+  {
+    name: "waiting-request-runs",
+    rule: "R89",
+    breaks: "a message reaches its handler while it may still be refused",
+    rewrites: [
+      {
+        file: "apps/node/src/grpc/admission.ts",
+        from: "gate.receive(permit, this.#lane, bytes);",
+        to: "gate.receive(permit, this.#lane, bytes); proceed();",
+      },
+    ],
+    killer: byTest("apps/node/src/grpc/admission.io.test.ts", "is not applied if it is refused"),
+  },
+];
