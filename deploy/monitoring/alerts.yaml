@@ -122,6 +122,14 @@ groups:
         annotations:
           summary: "Operations on {{ $labels.instance }} ended with an unknown outcome: they may or may not have been applied."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateoutcomeunknown
+      - alert: QuorateOverloaded
+        expr: rate(quorate_lane_refused_total[5m]) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing requests in the lane {{ $labels.lane }}."
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateoverloaded
       - alert: QuorateHighFsyncDurations
         expr: histogram_quantile(0.99, rate(quorate_disk_batch_fsync_duration_seconds_bucket[5m])) > 0.1
         for: 10m

@@ -224,6 +224,12 @@ const cases: readonly Case[] = [
     ["QuorateOutcomeUnknown"],
   ],
   [
+    "sustained refusals",
+    clusterSeries({ 'quorate_lane_refused_total{lane="keys"}': risingSeries(600) }),
+    ["QuorateOverloaded"],
+  ],
+  ["a burst of refusals", clusterSeries({ 'quorate_lane_refused_total{lane="keys"}': `0x${minutes - 5} 9000x4` }), []],
+  [
     "a slow disk",
     clusterSeries({ [`${fsync}{le="0.01"}`]: constantSeries(0), [`${fsync}{le="0.5"}`]: risingSeries(600) }),
     ["QuorateHighFsyncDurations"],

@@ -14,7 +14,7 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
     "The node cannot serve the call: for example, it is starting, its disk hangs, or it has not loaded the deployed code. The client tries another",
   DRAINING: "The node is stopping. The client tries another",
   OVERLOADED:
-    "Retry later, or with less concurrency. At a [memory limit](limits.md#memory-of-watches-and-waiting-calls), close watches, release locks or leases, or add memory",
+    "Retry after the metadata `retryAfterMs`, or with less concurrency: see [Overload](limits.md#overload). At a [memory limit](limits.md#memory-of-watches-and-waiting-calls), close watches, release locks or leases, or add memory",
   NOSPACE: "A majority of the disks is full. Delete keys or free space",
   KEY_EXISTS: "The key was expected to be absent",
   INSTANCE_DELETED: "The awaited instance was deleted without a final result, or its final state does not match",
@@ -26,7 +26,7 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   LOCKED:
     "Another client holds the lock, or is replacing the code. Retry, or wait longer. With the metadata `paused`: resume the instance first",
   INVALID_ARGUMENT: "The message names the invalid input",
-  VALUE_TOO_LARGE: "A value, input or state exceeds its [limit](limits.md)",
+  VALUE_TOO_LARGE: "A value, input or state, or the stored values of one request, exceed their [limit](limits.md)",
   UNAUTHENTICATED: "Send a valid token or client certificate",
   PERMISSION_DENIED: "`whoami` shows the user's permissions",
   NO_ADMINISTRATOR: "An administrator with credentials must exist before and after the change",

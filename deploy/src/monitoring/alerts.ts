@@ -155,6 +155,13 @@ export const alerts: readonly Alert[] = [
       "Operations on {{ $labels.instance }} ended with an unknown outcome: they may or may not have been applied.",
   },
   {
+    name: "QuorateOverloaded",
+    severity: "warning",
+    expr: "rate(quorate_lane_refused_total[5m]) > 0",
+    for: "15m",
+    summary: "{{ $labels.instance }} keeps refusing requests in the lane {{ $labels.lane }}.",
+  },
+  {
     name: "QuorateHighFsyncDurations",
     severity: "warning",
     expr: "histogram_quantile(0.99, rate(quorate_disk_batch_fsync_duration_seconds_bucket[5m])) > 0.1",

@@ -59,6 +59,17 @@ const dedicatedRows: readonly Row[] = [
     ],
   ],
   [
+    "Admission",
+    [
+      ratePanel("quorate_lane_refused_total", "Refused requests", "{{lane}}"),
+      gaugePanel("quorate_lane_waiting", "Waiting requests", "{{lane}}"),
+      { ...ratePanel("quorate_lane_wait_seconds_total", "Average queue length", "{{lane}}"), unit: "short" },
+      { ...gaugePanel("quorate_lane_used_bytes", "Memory of lanes", "{{lane}}"), unit: "bytes" },
+      { ...gaugePanel("quorate_lane_limit_bytes", "Limits of lanes", "{{lane}}"), unit: "bytes" },
+      { ...gaugePanel("quorate_memory_plan_bytes", "Memory plan", "{{part}}"), unit: "bytes" },
+    ],
+  ],
+  [
     "Members",
     [
       gaugePanel("quorate_network_peer_up", "Reachable peers", "{{peer}}"),

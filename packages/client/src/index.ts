@@ -25,7 +25,14 @@ export type { Worker } from "./effects/worker.ts";
 export { type ErrorFacts, type MachineRefusal, type Outcome, QuorateError } from "./error.ts";
 export type { Health } from "./connection/health.ts";
 export type { Inspectable, InspectOptions, Inspected, StoredRegister } from "./inspection/register.ts";
-export type { CertificateFacts, Examined, HostFacts, SecurityFinding } from "./inspection/examine.ts";
+export type {
+  CertificateFacts,
+  Examined,
+  HostFacts,
+  LaneFacts,
+  MemoryPlan,
+  SecurityFinding,
+} from "./inspection/examine.ts";
 export type { DeleteOptions, Entry, ExpectedEntry, Written, PutOptions } from "./kv.ts";
 export type { Election, Leader, Leadership } from "./leases/election.ts";
 export { Fence } from "./leases/fence.ts";

@@ -37,6 +37,7 @@ import type { HostFacts as _quorate_v1_HostFacts, HostFacts__Output as _quorate_
 import type { InspectRequest as _quorate_v1_InspectRequest, InspectRequest__Output as _quorate_v1_InspectRequest__Output } from './quorate/v1/InspectRequest.ts';
 import type { InspectResponse as _quorate_v1_InspectResponse, InspectResponse__Output as _quorate_v1_InspectResponse__Output } from './quorate/v1/InspectResponse.ts';
 import type { KVClient as _quorate_v1_KVClient, KVDefinition as _quorate_v1_KVDefinition } from './quorate/v1/KV.ts';
+import type { LaneFacts as _quorate_v1_LaneFacts, LaneFacts__Output as _quorate_v1_LaneFacts__Output } from './quorate/v1/LaneFacts.ts';
 import type { ListEntry as _quorate_v1_ListEntry, ListEntry__Output as _quorate_v1_ListEntry__Output } from './quorate/v1/ListEntry.ts';
 import type { ListRequest as _quorate_v1_ListRequest, ListRequest__Output as _quorate_v1_ListRequest__Output } from './quorate/v1/ListRequest.ts';
 import type { ListResponse as _quorate_v1_ListResponse, ListResponse__Output as _quorate_v1_ListResponse__Output } from './quorate/v1/ListResponse.ts';
@@ -56,6 +57,8 @@ import type { MemberReplacement as _quorate_v1_MemberReplacement, MemberReplacem
 import type { MemberStanding as _quorate_v1_MemberStanding, MemberStanding__Output as _quorate_v1_MemberStanding__Output } from './quorate/v1/MemberStanding.ts';
 import type { MemberWatchRequest as _quorate_v1_MemberWatchRequest, MemberWatchRequest__Output as _quorate_v1_MemberWatchRequest__Output } from './quorate/v1/MemberWatchRequest.ts';
 import type { MemberWatchResponse as _quorate_v1_MemberWatchResponse, MemberWatchResponse__Output as _quorate_v1_MemberWatchResponse__Output } from './quorate/v1/MemberWatchResponse.ts';
+import type { MemoryPart as _quorate_v1_MemoryPart, MemoryPart__Output as _quorate_v1_MemoryPart__Output } from './quorate/v1/MemoryPart.ts';
+import type { MemoryPlan as _quorate_v1_MemoryPlan, MemoryPlan__Output as _quorate_v1_MemoryPlan__Output } from './quorate/v1/MemoryPlan.ts';
 import type { PendingAlarm as _quorate_v1_PendingAlarm, PendingAlarm__Output as _quorate_v1_PendingAlarm__Output } from './quorate/v1/PendingAlarm.ts';
 import type { PendingEffect as _quorate_v1_PendingEffect, PendingEffect__Output as _quorate_v1_PendingEffect__Output } from './quorate/v1/PendingEffect.ts';
 import type { PendingMessage as _quorate_v1_PendingMessage, PendingMessage__Output as _quorate_v1_PendingMessage__Output } from './quorate/v1/PendingMessage.ts';
@@ -127,6 +130,7 @@ export interface ProtoGrpcType {
       InspectRequest: MessageTypeDefinition<_quorate_v1_InspectRequest, _quorate_v1_InspectRequest__Output>
       InspectResponse: MessageTypeDefinition<_quorate_v1_InspectResponse, _quorate_v1_InspectResponse__Output>
       KV: SubtypeConstructor<typeof grpc.Client, _quorate_v1_KVClient> & { service: _quorate_v1_KVDefinition }
+      LaneFacts: MessageTypeDefinition<_quorate_v1_LaneFacts, _quorate_v1_LaneFacts__Output>
       ListEntry: MessageTypeDefinition<_quorate_v1_ListEntry, _quorate_v1_ListEntry__Output>
       ListRequest: MessageTypeDefinition<_quorate_v1_ListRequest, _quorate_v1_ListRequest__Output>
       ListResponse: MessageTypeDefinition<_quorate_v1_ListResponse, _quorate_v1_ListResponse__Output>
@@ -146,6 +150,8 @@ export interface ProtoGrpcType {
       MemberStanding: MessageTypeDefinition<_quorate_v1_MemberStanding, _quorate_v1_MemberStanding__Output>
       MemberWatchRequest: MessageTypeDefinition<_quorate_v1_MemberWatchRequest, _quorate_v1_MemberWatchRequest__Output>
       MemberWatchResponse: MessageTypeDefinition<_quorate_v1_MemberWatchResponse, _quorate_v1_MemberWatchResponse__Output>
+      MemoryPart: MessageTypeDefinition<_quorate_v1_MemoryPart, _quorate_v1_MemoryPart__Output>
+      MemoryPlan: MessageTypeDefinition<_quorate_v1_MemoryPlan, _quorate_v1_MemoryPlan__Output>
       PendingAlarm: MessageTypeDefinition<_quorate_v1_PendingAlarm, _quorate_v1_PendingAlarm__Output>
       PendingEffect: MessageTypeDefinition<_quorate_v1_PendingEffect, _quorate_v1_PendingEffect__Output>
       PendingMessage: MessageTypeDefinition<_quorate_v1_PendingMessage, _quorate_v1_PendingMessage__Output>

@@ -110,6 +110,7 @@ export type { KVClient, KVDefinition, KVHandlers } from "./quorate/v1/KV.ts";
 export type { KeyPage, KeyPage__Output as KeyPageReceived } from "./quorate/v1/KeyPage.ts";
 export type { KeyProposal, KeyProposal__Output as KeyProposalReceived } from "./quorate/v1/KeyProposal.ts";
 export type { KeyReport, KeyReport__Output as KeyReportReceived } from "./quorate/v1/KeyReport.ts";
+export type { LaneFacts, LaneFacts__Output as LaneFactsReceived } from "./quorate/v1/LaneFacts.ts";
 export type { LeaseClient, LeaseDefinition, LeaseHandlers } from "./quorate/v1/Lease.ts";
 export type { LeaseGrantRequest, LeaseGrantRequest__Output as LeaseGrantRequestReceived } from "./quorate/v1/LeaseGrantRequest.ts";
 export type { LeaseGrantResponse, LeaseGrantResponse__Output as LeaseGrantResponseReceived } from "./quorate/v1/LeaseGrantResponse.ts";
@@ -160,6 +161,8 @@ export type { MemberSet, MemberSet__Output as MemberSetReceived } from "./quorat
 export type { MemberStanding, MemberStanding__Output as MemberStandingReceived } from "./quorate/v1/MemberStanding.ts";
 export type { MemberWatchRequest, MemberWatchRequest__Output as MemberWatchRequestReceived } from "./quorate/v1/MemberWatchRequest.ts";
 export type { MemberWatchResponse, MemberWatchResponse__Output as MemberWatchResponseReceived } from "./quorate/v1/MemberWatchResponse.ts";
+export type { MemoryPart, MemoryPart__Output as MemoryPartReceived } from "./quorate/v1/MemoryPart.ts";
+export type { MemoryPlan, MemoryPlan__Output as MemoryPlanReceived } from "./quorate/v1/MemoryPlan.ts";
 export type { Met, Met__Output as MetReceived } from "./quorate/v1/Met.ts";
 export type { NodeActivation, NodeActivation__Output as NodeActivationReceived } from "./quorate/v1/NodeActivation.ts";
 export type { Nothing, Nothing__Output as NothingReceived } from "./quorate/v1/Nothing.ts";

@@ -1535,7 +1535,34 @@ export const schema: Namespace = {
                 "security": { "rule": "repeated", "type": "SecurityFinding", "id": 14 },
                 "peerChain": { "type": "string", "id": 15 },
                 "peerAuthorities": { "type": "string", "id": 16 },
-                "storedMachines": { "rule": "repeated", "type": "string", "id": 17 }
+                "storedMachines": { "rule": "repeated", "type": "string", "id": 17 },
+                "memoryPlan": { "type": "MemoryPlan", "id": 18 },
+                "lanes": { "rule": "repeated", "type": "LaneFacts", "id": 19 }
+              }
+            },
+            "MemoryPlan": {
+              "fields": {
+                "parts": { "rule": "repeated", "type": "MemoryPart", "id": 1 },
+                "stateBytes": { "type": "uint64", "id": 2 },
+                "requestValuesBytes": { "type": "uint64", "id": 3 }
+              }
+            },
+            "MemoryPart": {
+              "fields": {
+                "name": { "type": "string", "id": 1 },
+                "bytes": { "type": "uint64", "id": 2 }
+              }
+            },
+            "LaneFacts": {
+              "fields": {
+                "name": { "type": "string", "id": 1 },
+                "bytes": { "type": "uint64", "id": 2 },
+                "bytesMax": { "type": "uint64", "id": 3 },
+                "waiting": { "type": "uint32", "id": 4 },
+                "waitedMs": { "type": "uint64", "id": 5 },
+                "refused": { "type": "uint64", "id": 6 },
+                "shedding": { "type": "bool", "id": 7 },
+                "refusedRecently": { "type": "bool", "id": 8 }
               }
             },
             "SecurityFinding": {

@@ -85,6 +85,19 @@ describe("diagnoseCluster", () => {
     expect(findProblems(createSurvey(healthy))).toEqual([]);
   });
 
+  it("only notes a lane that has recently refused requests, with advice for that lane", () => {
+    const counts = { bytes: 0, bytesMax: 1, waiting: 0, waitedMs: 0, refused: 1, shedding: false };
+    const lanes = [
+      { ...counts, name: "keys", refusedRecently: false },
+      { ...counts, name: "sending", refusedRecently: true },
+    ];
+    const memoryPlan = { parts: {}, stateBytes: 0, requestValuesBytes: 0 };
+    const findings = diagnoseCluster(createSurvey(reportsWithOverride("n2", { lanes, memoryPlan })));
+    expect(findings.filter(({ urgency }) => urgency !== "ok")).toMatchObject([
+      { urgency: "note", about: "n2", check: "overload", todo: expect.stringContaining("clients that do not read") },
+    ]);
+  });
+
   it("names the full disk of a joining node, and does not blame the quorum", () => {
     const survey = createSurvey(reportsWithOverride("n3", { stage: "joining", isServing: false, room: "low" }));
     expect(diagnoseCluster(survey).filter(({ about, urgency }) => about === "n3" && urgency === "must")).toMatchObject([

@@ -2,6 +2,7 @@ import type { AutopilotStatus, Examined, Member, NodeMachines, NodeStatus } from
 import { oldestServedLevel } from "@quorate/membership";
 import { isOutdated } from "@quorate/membership/internal";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
+import { diagnoseAdmission } from "./admission-findings.ts";
 import { type Finding, Findings, diagnoseCertificates, diagnoseHost } from "./finding.ts";
 import { diagnoseHealth, diagnoseStandbyCode } from "./health-findings.ts";
 import { diagnoseAutopilot, diagnoseQuorum, diagnoseStandbys, diagnoseZones } from "./layout-findings.ts";
@@ -314,7 +315,8 @@ function checkNode(
     );
   const shown = diagnoseCertificates(member, report.certificates, report.wallMs);
   const security = [...toSecurityFindings(member, report.security), ...diagnoseMutualTrust(report, reports)];
-  return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : diagnoseHost(member, host))];
+  const resources = [...(host === undefined ? [] : diagnoseHost(member, host)), ...diagnoseAdmission(report)];
+  return [...findings.all, ...shown, ...security, ...resources];
 }
 
 function addCollectionFindings(

@@ -5,6 +5,7 @@ import { Registry, collectDefaultMetrics } from "prom-client";
 import { type Services, membershipOf } from "@quorate/services/internal";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { certificatesInUse } from "../net/tls/chain.ts";
+import { addAdmissionMetrics } from "./admission-metrics.ts";
 import { MetricRegistry, type Sample } from "./registry.ts";
 import { addRequestMetrics } from "./request-metrics.ts";
 import { type RoleSources, addRoleMetrics } from "./role-metrics.ts";
@@ -58,6 +59,7 @@ export function createMetrics(node: Services, sources: MetricsSources): Metrics 
   addNodeMetrics(registry, node, sources);
   addMemberMetrics(registry, sources);
   addRoleMetrics(registry, node, sources);
+  addAdmissionMetrics(registry, node);
   addWorkMetrics(registry, node);
   addWatchMetrics(registry, node);
   addDiskMetrics(registry, sources);

@@ -1,4 +1,4 @@
-import type { HostFactsReceived } from "@quorate/protos/contract";
+import type { HostFactsReceived, MemoryPlanReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { type Member, memberOf } from "../cluster.ts";
 import { parseUint64 } from "../input/integer.ts";
@@ -55,6 +55,33 @@ export interface SecurityFinding {
   readonly todo: string;
 }
 
+/** How a node divides its memory. */
+export interface MemoryPlan {
+  /** The size of each part, in bytes. The names may change in any release. */
+  readonly parts: Readonly<Record<string, number>>;
+  /** The amount from which the limits on leases, locks, watches and waiting calls follow. It is not one of the parts. */
+  readonly stateBytes: number;
+  /** The most that the stored values of one request may total. */
+  readonly requestValuesBytes: number;
+}
+
+/** The state of one of the queues in which requests wait for admission. */
+export interface LaneFacts {
+  readonly name: string;
+  /** The estimated memory of the running and waiting requests. */
+  readonly bytes: number;
+  readonly bytesMax: number;
+  readonly waiting: number;
+  /** The total time that requests have waited since the node started. */
+  readonly waitedMs: number;
+  /** The number of requests refused since the node started. */
+  readonly refused: number;
+  /** Whether the lane keeps its queue short, because it is overloaded now. */
+  readonly shedding: boolean;
+  /** Whether the lane has refused a request in the last minute. */
+  readonly refusedRecently: boolean;
+}
+
 /** The result of `examine`: diagnostics on one node's disk, resource limits and peers. */
 export interface Examined {
   readonly clusterId: string;
@@ -86,12 +113,15 @@ export interface Examined {
   readonly peerAuthorities?: string;
   /** The state machines that have instances in the node's store. */
   readonly storedMachines?: readonly string[];
+  /** Undefined if the node's release does not report it. */
+  readonly memoryPlan?: MemoryPlan | undefined;
+  readonly lanes?: readonly LaneFacts[];
 }
 
 /** Requests diagnostics from one node. */
 export async function fetchDiagnostics(runner: Runner, endpoint: string, options: CallOptions = {}): Promise<Examined> {
   const response = await callNode(runner, "examine", endpoint, services.Maintenance.Examine, {}, options);
-  const { header, host, wallMs, tookMs, certificates, ...rest } = response;
+  const { header, host, wallMs, tookMs, certificates, memoryPlan, lanes, ...rest } = response;
   return {
     ...decodeResponder(header),
     ...rest,
@@ -103,6 +133,22 @@ export async function fetchDiagnostics(runner: Runner, endpoint: string, options
     certificates: certificates.map(({ fromMs, untilMs, ...each }) => {
       return { ...each, fromMs: parseUint64(fromMs), untilMs: parseUint64(untilMs) };
     }),
+    memoryPlan: memoryPlan === null ? undefined : decodeMemoryPlan(memoryPlan),
+    lanes: lanes.map((lane) => ({
+      ...lane,
+      bytes: parseUint64(lane.bytes),
+      bytesMax: parseUint64(lane.bytesMax),
+      waitedMs: parseUint64(lane.waitedMs),
+      refused: parseUint64(lane.refused),
+    })),
+  };
+}
+
+function decodeMemoryPlan({ parts, stateBytes, requestValuesBytes }: MemoryPlanReceived): MemoryPlan {
+  return {
+    parts: Object.fromEntries(parts.map(({ name, bytes }) => [name, parseUint64(bytes)])),
+    stateBytes: parseUint64(stateBytes),
+    requestValuesBytes: parseUint64(requestValuesBytes),
   };
 }
 

@@ -18,6 +18,7 @@ import { DiskCheck } from "./health/disk-check.ts";
 import { ReadinessMonitor, withMachineReadiness } from "./health/readiness.ts";
 import { SharedProbes } from "./health/shared-probes.ts";
 import { serveSurvey } from "./health/survey.ts";
+import { LoadReport } from "./health/load-report.ts";
 import { Surveyor } from "./health/surveyor.ts";
 import type { HostDiagnostics } from "./host.ts";
 import type { Connect } from "./standby/port.ts";
@@ -69,6 +70,7 @@ export interface ClusterServices {
   readonly diskCheck: DiskCheck;
   readonly probes: SharedProbes;
   readonly surveyor: Surveyor;
+  readonly loadReport: LoadReport;
   readonly health: Pick<ReadinessMonitor, "stop" | "stopped" | "isServing">;
 }
 
@@ -110,8 +112,9 @@ export function createCluster(
     if (!isServing) failOver();
   });
   const settings = { version, insecure, reconfigTimeoutMs, host };
+  const loadReport = new LoadReport();
   return {
-    services: { ...settings, role, directory, relay, autopilot, diskCheck, probes, surveyor, health },
+    services: { ...settings, role, directory, relay, autopilot, diskCheck, probes, surveyor, loadReport, health },
     users,
     changeAssessor: createChangeAssessor({ ...local, hasPeerCa: options.hasPeerCa }),
     commands: {},

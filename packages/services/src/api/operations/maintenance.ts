@@ -82,6 +82,7 @@ export const Maintenance: Service<"Maintenance"> = {
         peerChain,
         peerAuthorities,
         storedMachines,
+        ...context.loadReport.describe(context),
       };
     },
   },

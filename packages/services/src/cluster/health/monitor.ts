@@ -1,4 +1,5 @@
 import { type HealthContext, currentHealth } from "./checks.ts";
+import type { LoadContext, LoadReport } from "./load-report.ts";
 import type { HealthProblem } from "./model.ts";
 
 /** The interval of the background health survey (R38). */
@@ -24,12 +25,16 @@ const localKinds: readonly HealthProblem["kind"][] = ["memory-low", "task-failin
  * Keeps the health of a node current, and logs its problems. Its durable writes are what reveals a hung disk in an idle
  * cluster, also to autopilot and failover.
  */
-export function monitorHealth(node: HealthContext, stop: AbortSignal): void {
+export function monitorHealth(
+  node: HealthContext & LoadContext & { readonly loadReport: LoadReport },
+  stop: AbortSignal,
+): void {
   if (stop.aborted) return;
   const { clock, log, surveyor } = node;
   const logChanges = createProblemLog(log);
   let delayMs = intervalMs;
   const run = async (): Promise<void> => {
+    node.loadReport.sample(node);
     await surveyor
       .update(node, delayMs / 2)
       .catch((error: unknown) => log.debug({ err: error }, "health survey failed"));

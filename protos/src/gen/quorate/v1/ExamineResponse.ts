@@ -5,6 +5,8 @@ import type { Member as _quorate_v1_Member, Member__Output as _quorate_v1_Member
 import type { HostFacts as _quorate_v1_HostFacts, HostFacts__Output as _quorate_v1_HostFacts__Output } from '../../quorate/v1/HostFacts.ts';
 import type { CertificateFacts as _quorate_v1_CertificateFacts, CertificateFacts__Output as _quorate_v1_CertificateFacts__Output } from '../../quorate/v1/CertificateFacts.ts';
 import type { SecurityFinding as _quorate_v1_SecurityFinding, SecurityFinding__Output as _quorate_v1_SecurityFinding__Output } from '../../quorate/v1/SecurityFinding.ts';
+import type { MemoryPlan as _quorate_v1_MemoryPlan, MemoryPlan__Output as _quorate_v1_MemoryPlan__Output } from '../../quorate/v1/MemoryPlan.ts';
+import type { LaneFacts as _quorate_v1_LaneFacts, LaneFacts__Output as _quorate_v1_LaneFacts__Output } from '../../quorate/v1/LaneFacts.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ExamineResponse {
@@ -25,6 +27,8 @@ export interface ExamineResponse {
   'peerChain'?: (string);
   'peerAuthorities'?: (string);
   'storedMachines'?: (string)[];
+  'memoryPlan'?: (_quorate_v1_MemoryPlan | null);
+  'lanes'?: (_quorate_v1_LaneFacts)[];
 }
 
 export interface ExamineResponse__Output {
@@ -45,4 +49,6 @@ export interface ExamineResponse__Output {
   'peerChain': (string);
   'peerAuthorities': (string);
   'storedMachines': (string)[];
+  'memoryPlan': (_quorate_v1_MemoryPlan__Output | null);
+  'lanes': (_quorate_v1_LaneFacts__Output)[];
 }
