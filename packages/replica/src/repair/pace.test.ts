@@ -23,6 +23,7 @@ it("R29: a node that is behind compares half as fast while its peer responds lat
     return after - before;
   };
 
+  expect(await pauseMsAfter(1)).toBe(hurryMs);
   expect(await pauseMsAfter(10)).toBe(hurryMs);
   links.roundTripMs = 60;
   expect(await pauseMsAfter(25)).toBe(2 * hurryMs);
