@@ -2,6 +2,7 @@ import { mapConcurrently } from "@quorate/primitives";
 import { afterEach, describe, expect, it } from "vitest";
 import type { AcceptorStore, FreeSpace } from "./api/ports.ts";
 import { defaultReplicaLimits } from "./default-limits.ts";
+import { isStoredOn } from "./repair/repair.test-support.ts";
 import { type TestNode, changeMembersTo, reconfigure, toTargets } from "./test-support/cluster.test-support.ts";
 import { Links } from "./test-support/links.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
@@ -110,6 +111,23 @@ describe("adding a voter (R54)", () => {
   });
 });
 
+describe("replacing five voters over one uplink of 10 Mbit/s (R54)", () => {
+  it.each([
+    [40, 20_000, 500],
+    // A put may wait for one value in each of its phases.
+    [3, 1_000_000, 2_000],
+  ])("sends %d values of %d bytes once to each, and delays no put by %d ms", async (count, size, delayMsMax) => {
+    const [a] = await start("a", "b", "c", "d", "e");
+    const bytes = 5 * (await load(a, count, size));
+    const added = await mapConcurrently(["f", "g", "h", "i", "j"], 1, (name) => cluster.add(name));
+    links.isUplinkShared = true;
+    const { tookMs, putMsMax, sentBytes } = await measure(a, 10, 20, () => reconfigure(a, added));
+    expect(putMsMax).toBeLessThan(delayMsMax);
+    expect(sentBytes).toBeLessThan(1.05 * bytes);
+    expect(tookMs).toBeLessThan((1.3 * bytes) / links.bytesPerMs);
+  });
+});
+
 describe("with one voter down and another far behind (R54)", () => {
   async function fallBehind() {
     const [a, b, c] = await start("a", "b", "c");
@@ -145,6 +163,20 @@ describe("with one voter down and another far behind (R54)", () => {
     const { putMsMax } = await measure(a, 20, 20, repair);
     expect(c.replica.status().registers).toBeGreaterThan(400);
     expect(putMsMax).toBeLessThan(1_000);
+  });
+
+  it("repair does not take large values that need rounds for as small as the first ones", async () => {
+    const [a, b, c] = await start("a", "b", "c");
+    await put(c, "before", 1);
+    c.crash();
+    // The ballots of a burst are all below the ceiling of the failed store (M13).
+    const keys = Array.from({ length: 48 }, (_, index) => `k${100 + index}`);
+    await Promise.all(keys.map((key, index) => put(a, key, index < 32 ? 20 : 100_000)));
+    await c.restart();
+    await put(c, "returned", 1);
+    b.crash();
+    const repair = () => mapConcurrently(keys, 1, (key) => cluster.until(key, () => isStoredOn(c, key)));
+    expect((await measure(a, 10, 20, repair)).putMsMax).toBeLessThan(1_000);
   });
 });
 

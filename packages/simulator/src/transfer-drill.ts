@@ -1,3 +1,4 @@
+import { mapConcurrently } from "@quorate/primitives";
 import type { Change } from "@quorate/replica";
 import { type ActorOptions, describeFailure, payloadBytesMax, reconfigure } from "./cluster.ts";
 import { waitForQuietCluster } from "./liveness.ts";
@@ -87,13 +88,13 @@ export class TransferDrill {
 
   /** Writes the data without a limit on the bandwidth. */
   async #load(node: SimNode): Promise<void> {
-    const { cluster, plan } = this.#options;
+    const { cluster, plan, stream } = this.#options;
     cluster.network.bandwidth = undefined;
-    for (const [index, size] of this.#sizes.entries()) {
-      await cluster.call(node, (replica, nowMs) =>
-        replica.change(keyAt(index), write(size), nowMs + 10 * plan.roundMs),
-      );
-    }
+    // The ballots of a burst are all below the ceiling of a stopped store, so that repair needs rounds (M13).
+    const isBurst = plan.transfer === "repair" && stream.pick([true, true, false]);
+    await mapConcurrently(this.#sizes, isBurst ? this.#sizes.length : 1, (size, index) =>
+      cluster.call(node, (replica, nowMs) => replica.change(keyAt(index), write(size), nowMs + 10 * plan.roundMs)),
+    );
   }
 
   #stop(node: SimNode): void {

@@ -39,13 +39,6 @@ export const busyTransfers: readonly Mutant[] = [
     killer: inTest("does not wait for a dead voter"),
   },
   {
-    name: "recent-batch-not-measured",
-    rule: "R54",
-    breaks: "the window neither grows nor shrinks while a catch-up sends writes that were made during the change",
-    rewrites: [{ file: `${replica}/membership/copy-traffic.ts`, from: "bytes, isMeasured: true }", to: "bytes }" }],
-    killer: byTest(`${replica}/membership/copy-traffic.test.ts`, "is then sent"),
-  },
-  {
     name: "live-removed-member-not-awaited",
     rule: "R11",
     breaks: "after a pause of the coordinator, a change ends before a removed member has retired",

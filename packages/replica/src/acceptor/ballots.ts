@@ -34,10 +34,15 @@ export class Ballots {
    * in flight.
    */
   draw(epoch: number, ahead = 0): Ballot {
-    if (ahead > 0) this.#source = observeCounter(this.#source, this.#source.counter + ahead);
+    this.skip(ahead);
     const [source, ballot] = drawBallot(this.#source, epoch);
     this.#source = source;
     return ballot;
+  }
+
+  /** Leaves this many counters unused. */
+  skip(count: number): void {
+    if (count > 0) this.#source = observeCounter(this.#source, this.#source.counter + count);
   }
 
   /**

@@ -8,6 +8,9 @@ import { ChurnMap } from "../encoding/churn-map.ts";
  */
 const ceilingStep = 256;
 
+/** A new value uses up one more ballot counter for each part of this size, so that a step covers about 256 KiB. */
+export const bytesPerCounter = 1_024;
+
 /** The approximate memory overhead of a promise, excluding its key. */
 const promiseBytes = 160;
 

@@ -1,15 +1,18 @@
+import { setImmediate } from "node:timers/promises";
 import { zeroBallot } from "@quorate/synod";
 import { expect, it } from "vitest";
 import { memberOf } from "../test-support/acceptor.test-support.ts";
 import { CopyTraffic } from "./copy-traffic.ts";
 
 const roundTripMs = 100;
-const member = memberOf("d");
 
-function createTraffic() {
+function createTraffic(isResponsive = () => true) {
   const clock = { nowMs: 0, now: () => clock.nowMs };
   const peers = { roundTripMsOf: () => roundTripMs, quorumRoundTripMs: () => roundTripMs };
-  const traffic = new CopyTraffic({ self: memberOf("a").store, clock, peers, roundMs: 1_000, pageBytesMax: 1e6 }, 100);
+  const traffic = new CopyTraffic(
+    { self: memberOf("a").store, clock, peers, roundMs: 1_000, pageBytesMax: 1e6, isResponsive },
+    100,
+  );
   /** Reads pages that each take `tookMs`. Returns the registers requested in the last one, and the pause after it. */
   const scan = (name: string, pages: number, tookMs: number): unknown[] => {
     const { body, onPage } = traffic.requestPage({
@@ -23,7 +26,19 @@ function createTraffic() {
     onPage({ keys: [], ballots: [], values: undefined, end: undefined, total: 0 });
     return pages > 1 ? scan(name, pages - 1, tookMs) : [body.kind === "scan" && body.entriesMax, traffic.pauseMs];
   };
-  return { clock, traffic, scan };
+  /** The acknowledgements of the copies that were sent, and their recipients. */
+  const sent: (readonly [name: string, onFilled: () => void])[] = [];
+  /** Requests a copy that fills the window for each store. Resolves with all recipients so far. */
+  const fill = async (batch: number, ...names: string[]): Promise<string[]> => {
+    const copies = { keys: ["k"], ballots: [zeroBallot], values: [new Uint8Array(traffic.windowBytes)] };
+    for (const name of names) {
+      const effect = { kind: "fill", epoch: 2, member: memberOf(name), batch, copies } as const;
+      void traffic.sendCopies(effect, (onFilled) => sent.push([name, onFilled]));
+    }
+    await setImmediate();
+    return sent.map(([name]) => name);
+  };
+  return { clock, traffic, scan, sent, fill };
 }
 
 it("pages grow to their maximum while stores respond promptly, even distant ones", () => {
@@ -44,27 +59,40 @@ it("pages become small and infrequent while a store is busy, within limits", () 
 });
 
 it.each([
-  ["is not sent", undefined, 0],
-  ["is then sent over a free link", 0, 1],
-  ["is then sent and waits in a queue", 1_000, -1],
-])("the window is measured correctly if a batch of recent writes %s (R54)", (_, queuedMs, direction) => {
-  const { clock, traffic } = createTraffic();
-  const sendBatch = (batch: number, delayMs: number | undefined, isRecent: boolean): void => {
-    const copies = { keys: ["k"], ballots: [zeroBallot], values: [new Uint8Array(traffic.windowBytes)] };
-    traffic.recordBatches([batch], [{ kind: "fill", epoch: 2, member, batch, copies }]);
-    if (isRecent) {
-      traffic.ignoreBatch(batch);
-      clock.nowMs += 3 * roundTripMs;
-    }
-    if (delayMs !== undefined) {
-      if (isRecent) traffic.recordLackingCopies(batch, copies);
-      clock.nowMs += roundTripMs + delayMs;
-      traffic.recordAcknowledgement(batch, member.store);
-    }
-    traffic.recordBatches([], []);
-  };
-  sendBatch(0, 0, false);
-  const bytesBefore = traffic.windowBytes;
-  sendBatch(1, queuedMs, true);
-  expect(Math.sign(traffic.windowBytes - bytesBefore)).toBe(direction);
+  [0, 1],
+  [500, -1],
+])("a copy that waits in a queue for %d ms changes the window in direction %d (R54)", async (queuedMs, direction) => {
+  const { clock, traffic, sent, fill } = createTraffic();
+  const windows: number[] = [];
+  for (const [batch, delayMs] of [0, queuedMs].entries()) {
+    await fill(batch, "d");
+    clock.nowMs += roundTripMs + delayMs;
+    sent[batch]?.[1]();
+    windows.push(traffic.windowBytes);
+  }
+  const [before = 0, after = 0] = windows;
+  expect(Math.sign(after - before)).toBe(direction);
+});
+
+it("the recipients of a large batch take turns, and only a copy that was sent is repeated (R54)", async () => {
+  const { sent, fill } = createTraffic();
+  expect(await fill(0, "d", "e")).toEqual(["d"]);
+  expect(await fill(0, "d", "e")).toEqual(["d", "d"]);
+  sent[1]?.[1]();
+  expect(await fill(0)).toEqual(["d", "d", "e"]);
+});
+
+it("a copy that is overdue or no longer needed makes room for the next (R54)", async () => {
+  const { clock, traffic, fill } = createTraffic();
+  await fill(0, "d", "e", "f");
+  await fill(1, "g");
+  clock.nowMs += 2_000;
+  traffic.retainBatches([0, 1]);
+  expect(await fill(0)).toEqual(["d", "e"]);
+  traffic.retainBatches([1]);
+  expect(await fill(1)).toEqual(["d", "e", "g"]);
+});
+
+it("copies for silent stores take no room (R54)", async () => {
+  expect(await createTraffic(() => false).fill(0, "d", "e")).toEqual(["d", "e"]);
 });

@@ -6,11 +6,13 @@ import type { Clock } from "../api/ports.ts";
 import { cursorBefore } from "../encoding/keys.ts";
 import type { Peers } from "../peers/peers.ts";
 import { type EndTransfer, TransferWindow, type WindowLimits } from "../peers/transfer-window.ts";
+import { transferMs } from "../peers/weight.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
 export interface CopyTrafficOptions extends Pick<Dependencies, "self" | "pageBytesMax">, WindowLimits {
   readonly clock: Pick<Clock, "now">;
   readonly peers: Pick<Peers, "roundTripMsOf" | "quorumRoundTripMs">;
+  readonly isResponsive: (store: StoreId) => boolean;
 }
 
 /** A request for a page, and the function that measures its response. */
@@ -19,16 +21,14 @@ export interface PageRequest {
   readonly onPage: (page: ScanPage) => void;
 }
 
-interface SentBatch {
-  readonly begunAtMs: number;
-  /** Later, if the recipient was asked for its ballots first. */
-  sentAtMs: number;
-  /** Its size, if it was sent without the values that its recipient has. */
-  bytes?: number;
-  readonly end: EndTransfer;
-  /** The longest time that it has spent on the way to one recipient, beyond a round trip and syncs. */
-  queuedMs: number;
-  isMeasured: boolean;
+/** The copies of one batch for one store. */
+interface Fill {
+  readonly batch: number;
+  readonly store: StoreId;
+  /** When it must have arrived. Undefined while it waits for the window. */
+  dueMs?: number;
+  /** Defined while it counts towards the window. */
+  end?: EndTransfer | undefined;
 }
 
 /**
@@ -45,7 +45,7 @@ export class CopyTraffic {
   readonly #window: TransferWindow;
   /** Pages come from other stores, and in the other direction, than copies go. */
   readonly #pageWindow: TransferWindow;
-  readonly #batches = new Map<number, SentBatch>();
+  readonly #fills = new Set<Fill>();
   /** The time that each store needs for a sync. Without it, a slow disk would look like a narrow link. */
   readonly #syncMs = new Map<StoreId, number>();
   #lateMs = 0;
@@ -73,26 +73,31 @@ export class CopyTraffic {
     this.#syncMs.set(store, Math.min(extraMs, this.#syncMs.get(store) ?? extraMs));
   }
 
-  recordAcknowledgement(batch: number, store: StoreId): void {
-    const sent = this.#batches.get(batch);
-    if (sent === undefined) return;
-    const tookMs = this.#options.clock.now() - sent.sentAtMs;
-    if (this.#syncMs.has(store)) this.recordSync(store, tookMs);
-    sent.queuedMs = Math.max(sent.queuedMs, tookMs - this.#idleMsOf(store));
-  }
-
-  /** Excludes a batch whose values may not be sent, and whose duration therefore says nothing about the link. */
-  ignoreBatch(batch: number): void {
-    const sent = this.#batches.get(batch);
-    if (sent !== undefined) sent.isMeasured = false;
-  }
-
-  /** Measures an ignored batch from now on, because these copies are sent after all. */
-  recordLackingCopies(batch: number, copies: Copies): void {
-    const sent = this.#batches.get(batch);
-    if (sent === undefined) return;
-    const bytes = Math.max(sent.bytes ?? 0, sizeOf(copies));
-    Object.assign(sent, { sentAtMs: this.#options.clock.now(), bytes, isMeasured: true });
+  /**
+   * Calls `send` when the window has room for these copies, which must call its argument with their acknowledgement.
+   * Each recipient counts, because all may be behind one link. A repeated copy takes the place of the lost one.
+   */
+  async sendCopies(
+    { batch, member: { store }, copies }: Extract<Effect, { readonly kind: "fill" }>,
+    send: (onFilled: () => void) => void,
+  ): Promise<void> {
+    const { clock, roundMs, isResponsive } = this.#options;
+    const earlier = this.#fills.values().find((each) => each.batch === batch && each.store === store);
+    if (earlier !== undefined && earlier.dueMs === undefined) return;
+    const fill = earlier ?? { batch, store };
+    if (earlier === undefined) {
+      this.#fills.add(fill);
+      // A dead store would hold up the others with every batch.
+      const bytes = isResponsive(store) ? sizeOf(copies) : 0;
+      fill.end = await this.#window.admit(bytes);
+      if (!this.#fills.has(fill)) return fill.end();
+      fill.dueMs = clock.now() + this.#idleMsOf(store) + transferMs(bytes) + roundMs;
+    }
+    const sentAtMs = clock.now();
+    send(() => {
+      if (this.#syncMs.has(store)) this.recordSync(store, clock.now() - sentAtMs);
+      endFill(fill, { idleMs: this.#idleMsOf(store) });
+    });
   }
 
   /** Builds the request for the ballots that a recipient has from this key on. */
@@ -102,19 +107,13 @@ export class CopyTraffic {
     return { kind: "scan", after: cursorBefore(key), values: false, entriesMax, bytesMax: bytes, isPassing: true };
   }
 
-  /** Ends the measurements of the batches that are no longer in flight, and begins those of the new ones. */
-  recordBatches(inFlight: readonly number[], effects: readonly Effect[]): void {
+  /** Frees the window of the batches that are no longer in flight, and of overdue copies. */
+  retainBatches(inFlight: readonly number[]): void {
     const nowMs = this.#options.clock.now();
-    for (const [batch, { begunAtMs, bytes, queuedMs, isMeasured, end }] of this.#batches) {
-      if (inFlight.includes(batch)) continue;
-      this.#batches.delete(batch);
-      end(isMeasured ? { idleMs: nowMs - begunAtMs - queuedMs, bytes } : undefined);
-    }
-    const fills = effects.filter((effect) => effect.kind === "fill").filter(({ batch }) => !this.#batches.has(batch));
-    for (const batch of new Set(fills.map((fill) => fill.batch))) {
-      const bytes = Math.max(...fills.filter((fill) => fill.batch === batch).map(({ copies }) => sizeOf(copies)));
-      const end = this.#window.begin(bytes);
-      this.#batches.set(batch, { begunAtMs: nowMs, sentAtMs: nowMs, end, queuedMs: 0, isMeasured: true });
+    for (const fill of this.#fills) {
+      const isOverdue = nowMs >= (fill.dueMs ?? Number.POSITIVE_INFINITY);
+      if (!inFlight.includes(fill.batch)) this.#fills.delete(fill);
+      if (isOverdue || !this.#fills.has(fill)) endFill(fill, isOverdue ? "overdue" : undefined);
     }
   }
 
@@ -155,6 +154,11 @@ export class CopyTraffic {
   #roundTripMsOf(store: StoreId): number {
     return this.#options.peers.roundTripMsOf(store) ?? 0;
   }
+}
+
+function endFill(fill: Fill, delivery: Parameters<EndTransfer>[0]): void {
+  fill.end?.(delivery);
+  fill.end = undefined;
 }
 
 function sizeOf({ keys, values = [] }: Copies | ScanPage): number {

@@ -23,7 +23,7 @@ export interface Delivery {
 }
 
 /** Ends a transfer. One that was lost or abandoned has no delivery. */
-export type EndTransfer = (delivery?: Delivery) => void;
+export type EndTransfer = (delivery?: Delivery | "overdue") => void;
 
 /**
  * Counts and queues the bytes that a background transfer has in flight, because votes share its links (R54). A value
@@ -56,7 +56,8 @@ export class TransferWindow {
     const startedAtMs = this.#clock.now();
     const inFlightBytes = (this.#inFlightBytes += bytes);
     return (delivery) => {
-      if (delivery !== undefined) {
+      if (delivery === "overdue") this.#window.recordTimeout(bytes, this.#inFlightBytes);
+      else if (delivery !== undefined) {
         this.#deliveredAtMs = this.#clock.now();
         const actualBytes = delivery.bytes ?? bytes;
         const usedBytes = Math.max(inFlightBytes, this.#inFlightBytes) - bytes + actualBytes;

@@ -27,3 +27,23 @@ it.each([
   // That makes five copies. A sixth allows for accepts that time out before the timeout has adapted.
   expect(Math.round(links.sentBytes / valueBytes)).toBeLessThanOrEqual(6 * count);
 });
+
+it.each([
+  [["a", "b", "c"], 1.25],
+  [["a", "b", "c", "d", "e"], 1.5],
+])("M13: repair among %j sends large new values at most %d times", async (names, copiesMax) => {
+  const links = new Links();
+  const cluster = await startVirtualCluster(names, 1, { limits: defaultReplicaLimits, transport: links.transport });
+  onTestFinished(() => cluster.close());
+  const [a, c] = [cluster.node("a"), cluster.node("c")];
+  const [keys, value] = [Array.from({ length: 20 }, (_, index) => `k${index}`), "v".repeat(1_000_000)];
+  await cluster.put(c, "before", "v");
+  c.crash();
+  for (const key of keys) await cluster.put(a, key, value);
+  await c.restart();
+  Object.assign(links, { bytesPerMs: 12_500, roundTripMs: 20, sentBytes: 0 });
+
+  for (const key of keys) await cluster.until(`the repair of ${key}`, () => isStoredOn(c, key));
+
+  expect(links.sentBytes / (keys.length * value.length)).toBeLessThan(copiesMax);
+});
