@@ -186,3 +186,14 @@ it("refuses a call whose lane is full before grpc-js reads it, with the time to 
   renewal.stream.end(Buffer.alloc(5));
   expect(await renewal.code).toBe(status.INVALID_ARGUMENT);
 });
+
+it("sends the status of every upload that it refuses, and then ends the upload", async () => {
+  const { node, open } = await start();
+  node.gate.retain(bytesMax);
+  const calls = Array.from({ length: 20 }, () => open());
+  for (const { stream } of calls) stream.write(frame.subarray(0, -1));
+  const [, ...refused] = calls;
+  const ends = refused.map(({ stream, code }) => Promise.race([code, once(stream, "close").then(() => "no status")]));
+  expect(new Set(await Promise.all(ends))).toEqual(new Set([status.RESOURCE_EXHAUSTED]));
+  await eventually(() => expect(refused.every(({ stream }) => stream.closed)).toBe(true));
+});

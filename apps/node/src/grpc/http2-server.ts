@@ -5,6 +5,12 @@ import { timerMsMax } from "@quorate/primitives";
 import { streamResetLimits } from "../net/stream-resets.ts";
 import { customizeHttp2Servers, renewStreamTables } from "./private-fields.ts";
 
+/**
+ * A client can open more than the permitted streams before it has read the limit. It repeats the refused ones, so they
+ * must not end its connection.
+ */
+const refusedStreamLimits = { maxSessionInvalidFrames: 100_000, maxSessionRejectedStreams: 100_000 };
+
 /** Handles a new stream instead of grpc-js, if it returns true. */
 type Answer = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => boolean;
 
@@ -13,7 +19,7 @@ type Answer = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => boole
  * accepts connections.
  */
 export function adjustHttp2Servers(server: Server, answer: Answer, onCreated: (created: Http2Server) => void): void {
-  customizeHttp2Servers(server, streamResetLimits, (created) => {
+  customizeHttp2Servers(server, { ...streamResetLimits, ...refusedStreamLimits }, (created) => {
     created.prependListener("stream", (_, headers) => dropDistantTimeout(headers));
     interceptStreams(created, answer);
     onCreated(created.on("session", skipUnanswerablePings).on("session", renewStreamTables));

@@ -2,6 +2,7 @@ import type { ServerHttp2Stream } from "node:http2";
 import { unzipSync } from "node:zlib";
 import { status } from "@grpc/grpc-js";
 import { smallBytes } from "@quorate/services/internal";
+import { countReceived } from "../base/received-bytes.ts";
 
 /** The prefix of a gRPC message: a compression flag and a four-byte length. */
 const prefixBytes = 5;
@@ -43,6 +44,7 @@ export class MessageReader {
     this.#encoding = encoding;
     this.#bytesMax = bytesMax;
     stream.on("data", (chunk: Buffer) => {
+      countReceived(chunk.length);
       if (this.#state === "stopped") return;
       this.#unread = this.#unread.length === 0 ? chunk : Buffer.concat([this.#unread, chunk]);
       this.#advance();

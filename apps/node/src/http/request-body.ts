@@ -1,6 +1,7 @@
 import { cutText } from "@quorate/protos/contract";
 import { invalidArgument, parseJson } from "@quorate/services/internal";
 import * as v from "valibot";
+import { memoryLimitBytes } from "../base/memory-limit.ts";
 
 /** A request body: its entry in the OpenAPI document, and its parser. */
 export interface Body<Content> {
@@ -12,17 +13,20 @@ export interface Body<Content> {
 /** A body that is stored as it is. */
 export const rawBody: Body<Uint8Array> = { read: (bytes) => bytes };
 
+/** A parsed element takes up to 64 bytes, so one body takes at most a sixteenth of the memory. */
+const affordableElements = Math.floor(memoryLimitBytes() / 1024);
+
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /** Parses a body as JSON. Throws INVALID_ARGUMENT. */
-export function parseJsonBody(bytes: Uint8Array, elementsMax?: number): unknown {
+export function parseJsonBody(bytes: Uint8Array, elementsMax: number = Number.POSITIVE_INFINITY): unknown {
   let text: string;
   try {
     text = utf8.decode(bytes);
   } catch {
     throw invalidArgument("body", "the request body must be valid UTF-8");
   }
-  return parseJson("body", text, elementsMax);
+  return parseJson("body", text, Math.min(elementsMax, affordableElements));
 }
 
 /** A JSON object with these fields and no others. An empty body counts as `{}`. Errors quote the example. */

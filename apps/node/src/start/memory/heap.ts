@@ -48,9 +48,15 @@ export function nodeHeapProfile(memory: number): HeapProfile {
     // New buffers count toward the old generation's limit. By default that is so close to a node's small heap that
     // every value of 1 MB causes a full collection, which doubles its CPU time.
     initialOldMebibytes: memory >= mediumMebibytes * mebibyte ? oldMebibytesMin : undefined,
-    // The heap may double between full collections. On a large host, V8 would let it quadruple.
-    collectorFlags: memory >= largeMebibytes * mebibyte ? ["--heap-growing-percent=100"] : [],
+    collectorFlags: nodeCollectorFlags(mebibytes),
   };
+}
+
+function nodeCollectorFlags(mebibytes: number): string[] {
+  // The heap may double between full collections. On a large host, V8 would let it quadruple.
+  if (mebibytes >= largeMebibytes) return ["--heap-growing-percent=100"];
+  // On a busy host, a background thread frees buffers later than new ones arrive.
+  return mebibytes < smallMebibytes ? ["--no-concurrent-array-buffer-sweeping", "--heap-growing-percent=30"] : [];
 }
 
 /**
@@ -119,5 +125,7 @@ function allocatorSettings(memory: number, environment: NodeJS.ProcessEnv): Read
     MALLOC_MMAP_THRESHOLD_: String(mebibyte / 8),
     // Otherwise the heap would grow and shrink every few small allocations.
     MALLOC_TRIM_THRESHOLD_: environment["MALLOC_TRIM_THRESHOLD_"] ?? String(4 * mebibyte),
+    // Each thread's arena would keep the most that it has ever used.
+    ...(memory < smallMebibytes * mebibyte && { MALLOC_ARENA_MAX: environment["MALLOC_ARENA_MAX"] ?? "1" }),
   };
 }

@@ -1,5 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { pollAfterReceiving } from "../../base/received-bytes.ts";
 import { ampleMemoryBytes, planMemory } from "@quorate/services/plan";
 
 /** Runs a garbage collection synchronously. */
@@ -34,6 +35,7 @@ export function collectUnusedBuffers(
   };
   // The interval is short, so that little data arrives between checks.
   setInterval(poll, isSmall ? 20 : 50).unref();
+  if (isSmall) pollAfterReceiving(bytesMax / 2, poll);
 }
 
 /** The flag stays set, because it is shared with other threads that may be about to use it. */

@@ -138,10 +138,12 @@ export async function migratedPayload(
   throw new ServiceError(reason, `${message} (instance ${JSON.stringify(id)})`, { ...metadata, id });
 }
 
-/** Parses the JSON input of a transition; the empty string means none. Throws INVALID_ARGUMENT or VALUE_TOO_LARGE. */
-export function parseInput(node: MachineContext, text: string): unknown {
+/** Parses the JSON input of a transition; the empty string means none. Throws a ServiceError. */
+export function parseInput(node: MachineContext, machine: string, text: string): unknown {
   if (text === "") return undefined;
   checkSize("input", Buffer.byteLength(text), node.valueBytesMax);
+  // Parsing can take 20 times the size of the text, which only a node with state machines has the memory for.
+  requireMachine(node, machine);
   return parseJson("input", text);
 }
 

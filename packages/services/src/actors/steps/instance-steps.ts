@@ -66,7 +66,7 @@ async function planInstanceStep(
       return planStateDeletion(registerOfInstance(requireMachine(node, step.machine), step.id));
     case "execute": {
       const { machine, id, transition, inputJson } = step;
-      const input = parseInput(node, inputJson);
+      const input = parseInput(node, machine, inputJson);
       const moment = step.moment === undefined ? undefined : parseMoment(step.moment);
       const prepared = await prepareTransition(node, { machine, id, transition, input, moment }, deadline);
       return planTransition(node, prepared, isPreview);

@@ -35,7 +35,7 @@ export const execute: Operation<InputOf<"execute"> & WriteOptions, OutputOf<"exe
   cost: (request) => instanceWriteCost(request, request.inputJson.length),
   acceptsIdempotencyKey: true,
   run: afterIntents(async (context, { machine, id, transition, inputJson, condition, idempotencyKey }, call) => {
-    const input = machines.parseInput(context, inputJson);
+    const input = machines.parseInput(context, machine, inputJson);
     const request = { machine, id, transition, input, condition, idempotencyKey };
     const { output, revision, version } = await executeTransition(context, request, call.deadline);
     return { kind: "execute", outputJson: JSON.stringify(output), revision: revision ?? "", version };

@@ -6,6 +6,7 @@ import {
   readRequests,
   splitRequests,
 } from "@quorate/protos/codecs";
+import { smallBytes } from "../../store/admission/cost.ts";
 import type { Permit } from "../../store/admission/lane.ts";
 import type { RequestContext } from "../../assembly/services.ts";
 import { timeoutOf } from "../../store/base/context.ts";
@@ -144,7 +145,8 @@ export class Session {
     try {
       if (isMalformed(message)) throw message.malformed;
       // The session keeps reading, because a request that waited in the connection would seem to have all its time left.
-      if (this.#requests.isEmpty || gate.isReceiving) this.#requests.add(message, clock.now(), gate);
+      // A large message has been admitted already.
+      if (this.#requests.isEmpty || gate.isReceiving || message.length > smallBytes) this.#requests.add(message, clock.now(), gate);
       else for (const { id } of decodeOnDemand(splitRequests(message))) this.#responses.add(id, this.#refusal());
     } catch (error) {
       // No request of this message has started; earlier ones are still answered.

@@ -71,6 +71,8 @@ export interface MemoryPlan {
   readonly stateBytes: number;
   /** The most that the stored values of one request may total. Such a request runs alone in its lane. */
   readonly requestValuesBytes: number;
+  /** The concurrent streams of one connection. A refused call is in memory too, until the end of the event loop's turn. */
+  readonly streams: number;
 }
 
 /** Divides the memory of a node. */
@@ -83,7 +85,8 @@ export function planMemory({ memoryBytes, heapBytes = memoryBytes, hasSandbox = 
   if (totalBytes > memoryBytes && memoryBytes >= minimumMemoryBytes(0, hasSandbox))
     throw new Error(`internal error: the memory plan needs ${totalBytes} of ${memoryBytes} bytes`);
   const stateBytes = Math.floor(Math.min(heapBytes, memoryBytes / (heapBytes <= smallestHeapBytes ? 2 : 1)) / 2);
-  return { memoryBytes, parts, stateBytes, requestValuesBytes: Math.floor(spareBytes / 8) };
+  const streams = Math.floor(Math.min(2 ** 20, spareBytes / connectionBytes));
+  return { memoryBytes, parts, stateBytes, requestValuesBytes: Math.floor(spareBytes / 8), streams };
 }
 
 /** The least memory of a node. */
