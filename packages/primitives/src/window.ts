@@ -2,7 +2,7 @@
 export interface CongestionLimits {
   /** The smallest size. This much work should cause little queueing. */
   readonly sizeMin: number;
-  /** The size at the start. Default: the smallest. */
+  /** The size at the start, to which it also returns while it is mostly unused (RFC 7661). Default: the smallest, without that return. */
   readonly sizeFirst?: number;
   readonly sizeMax: number;
   /** The queueing delay that the work may cause. Slow work varies more, and may add a quarter of its duration. */
@@ -56,6 +56,7 @@ export class CongestionWindow {
     const gain = (allowedMs - queuedMs) / scaleMs;
     // A window that is mostly unused has not been tested.
     if (gain < 0 || 2 * inFlight >= this.#size) this.#resize(size, inFlight, gain);
+    else if (this.#size > (this.#limits.sizeFirst ?? Number.POSITIVE_INFINITY)) this.#resize(size, inFlight, -1);
     return Math.max(0, queuedMs - allowedMs);
   }
 

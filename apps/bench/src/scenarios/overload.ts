@@ -43,7 +43,7 @@ const cells = (["go", "npm"] as const).flatMap((client) =>
 export const overloadSuite: Suite<OverloadCell> = {
   cells,
   supports: ["quorate", "etcd", "gateway"],
-  timing: () => ({ repetitions: 1, jitWarmUpMs: 0, warmUpMs: 3_000, measureMs: 4_000 }),
+  timing: () => ({ repetitions: 1, jitWarmUpMs: 0, warmUpMs: 5_000, measureMs: 4_000 }),
   deploy: async ({ system }) => ({ measure: (cell, run) => measureOverload(system, cell, run) }),
 };
 
@@ -55,8 +55,14 @@ async function measureOverload(system: System, cell: OverloadCell, run: Run): Pr
   const valueBytes = limit === "link" ? 1_000 : VALUE_BYTES;
   const pace = { kind: "closed", inFlight: limit === "link" ? 48 : 192 } as const;
   const puts = { operation: "create", pace, keys: { prefix: "new", count: 1 }, valueBytes, seed: run.seed } as const;
-  // V8 optimizes the code before the limit applies.
-  await generator.run({ ...puts, warmUpMs: 0, measureMs: run.warmUpMs });
+  // V8 optimizes the code before the limit applies, also that which refuses calls. Under a quota it would compile for
+  // most of the measurement.
+  const [warm] = await generator.run({ ...puts, warmUpMs: 0, measureMs: run.warmUpMs });
+  const flood = { perSecond: (4 * warm.operations) / warm.seconds, ms: run.warmUpMs };
+  if (limit === "cpu") {
+    await generator.surge({ phases: [flood], valueBytes, leaseTtlMs, lagMsMax: 250 });
+    await generator.run({ ...puts, seed: run.seed + 2, warmUpMs: 0, measureMs: run.warmUpMs / 2 });
+  }
 
   using quotas = new DisposableStack();
   const names = cluster.nodes.map(({ name }) => name);

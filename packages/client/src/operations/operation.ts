@@ -164,8 +164,7 @@ async function pause(
   if (error.metadata["lane"] === "control")
     return await sleep(platform, Math.min(delayMs, startBy - platform.now()), stop);
   pacing.turn ??= overloadRetries.begin();
-  if (pacing.turn === undefined) throw error;
-  await pacing.turn.wait(delayMs, startBy, stop);
+  if ((await pacing.turn?.wait(delayMs, startBy, stop)) !== true) throw error;
 }
 
 /**
@@ -333,6 +332,7 @@ function classifyResult<Response>(
     case "refused": {
       const classification = classifyFailure(answer.error, kind, endpoint.url);
       recordNodeError(network.pool, endpoint, classification);
+      network.pool.overloadRetries.recordFailure(answer.error);
       return classification.shouldRetry || isMachineMissing(classification.error)
         ? { kind: "refused", classification }
         : { kind: "over", error: classification.error };

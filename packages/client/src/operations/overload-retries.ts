@@ -1,33 +1,66 @@
 import { Semaphore, withJitter } from "@quorate/primitives";
+import type { SessionFailure } from "@quorate/protos/contract";
 import type { QuorateError } from "../error.ts";
 import { overloadRetriesMax, overloadWaitersMax } from "../limits.ts";
 import type { Platform } from "../platform.ts";
 import { sleep, waitWithTimeout } from "../wait.ts";
 
+/** While a node refuses requests for keys, the client sends this many new ones for each that succeeds. */
+const sendsPerSuccess = 2;
+
 /** The retries of one operation. */
 export interface RetryTurn {
-  /** Waits until the operation may be sent again, or until `startBy`. */
-  wait(delayMs: number, startBy: number, stop: AbortSignal): Promise<void>;
+  /** Waits until the operation may be sent again, or until `startBy`. Resolves with false if its turn did not come. */
+  wait(delayMs: number, startBy: number, stop: AbortSignal): Promise<boolean>;
   /** Call it when the operation has ended. */
   end(): void;
 }
 
 /** The time after which a node has asked for a refused request to be repeated, if it has. */
-export function retryAfterMsOf({ reason, metadata }: QuorateError): number | undefined {
+export function retryAfterMsOf({
+  reason,
+  metadata,
+}: Pick<QuorateError | SessionFailure, "reason" | "metadata">): number | undefined {
   return reason === "OVERLOADED" ? Number(metadata["retryAfterMs"]) || undefined : undefined;
 }
 
 /**
- * Paces the retries of the operations that an overloaded node has refused. If all were retried, they would multiply the
- * load, and keep it high for a whole timeout after new calls have slowed down.
+ * Slows a client down while a node refuses its operations. A refusal is not free for the node, and if all refused
+ * operations were retried, they would keep the load high for a whole timeout after new calls have slowed down.
  */
 export class OverloadRetries {
   readonly #platform: Platform;
   readonly #turns = new Semaphore(overloadRetriesMax);
   #operations = 0;
+  #refusal: SessionFailure | undefined;
+  #throttlesUntil = 0;
+  #credit = 0;
 
   constructor(platform: Platform) {
     this.#platform = platform;
+  }
+
+  recordSuccess(): void {
+    this.#credit = Math.min(overloadWaitersMax, this.#credit + sendsPerSuccess);
+  }
+
+  /** The other lanes are not throttled, because slow machines or large values must not delay small requests. */
+  recordFailure(failure: SessionFailure): void {
+    const delayMs = retryAfterMsOf(failure);
+    if (delayMs === undefined || failure.metadata["lane"] !== "keys" || failure === this.#refusal) return;
+    const now = this.#platform.now();
+    if (now >= this.#throttlesUntil) this.#credit = 0;
+    this.#refusal = failure;
+    // Long enough for the retries, which show whether the node is still overloaded.
+    this.#throttlesUntil = now + 4 * delayMs;
+  }
+
+  /** Returns the node's latest refusal if a new operation on a key should be treated as refused, without sending it. */
+  refuseLocally(now: number): SessionFailure | undefined {
+    if (now >= this.#throttlesUntil) return undefined;
+    if (this.#credit === 0) return this.#refusal;
+    this.#credit--;
+    return undefined;
   }
 
   /** Call it at an operation's first refusal. Returns undefined if too many operations are waiting already. */
@@ -39,14 +72,16 @@ export class OverloadRetries {
     let isQueued = false;
     return {
       wait: async (delayMs, startBy, stop) => {
-        await sleep(
-          platform,
-          Math.min(withJitter(2 * delayMs, 1 / 2, platform.random()), startBy - platform.now()),
-          stop,
-        );
-        if (!isQueued) void this.#turns.run(() => (granted.resolve(), ended.promise));
+        const leftMs = startBy - platform.now();
+        await sleep(platform, Math.min(withJitter(2 * delayMs, 1 / 2, platform.random()), leftMs), stop);
+        if (isQueued) return true;
         isQueued = true;
-        await waitWithTimeout(platform, granted.promise, startBy - platform.now(), stop);
+        void this.#turns.run(() => (granted.resolve(), ended.promise));
+        // The oldest gets the next turn, and must have time left to finish.
+        return (
+          (await waitWithTimeout(platform, granted.promise, startBy - leftMs / 2 - platform.now(), stop)).kind !==
+          "late"
+        );
       },
       end: () => {
         this.#operations--;

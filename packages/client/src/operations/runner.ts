@@ -176,6 +176,11 @@ export class Runner implements DirectCallOwner, Operator {
     if (endpoint === undefined || session === undefined || resolved.signal?.aborted === true) {
       return this.runWithRetries(operation, kind, resolved) as Promise<ResponseTo<Operation>>;
     }
+    const error = "key" in operation ? this.pool.overloadRetries.refuseLocally(time) : undefined;
+    if (error !== undefined) {
+      const refused = { startedAt: time, endpoint, answer: { kind: "refused", error } } as const;
+      return this.runWithRetries(operation, kind, resolved, refused) as Promise<ResponseTo<Operation>>;
+    }
     return new Promise<SessionAnswer>((resolve, reject) => {
       const call = new DirectCall(this, operation, kind, resolved, endpoint, resolve, reject);
       const mayRetry = kind === "read" || isIdempotent(operation);
@@ -195,6 +200,7 @@ export class Runner implements DirectCallOwner, Operator {
 
   complete({ operation, kind, resolve, reject }: DirectCall, answer: SessionAnswer): void {
     this.releaseOperation(operation);
+    this.pool.overloadRetries.recordSuccess();
     if (answer.kind === operation.kind) resolve(answer);
     else reject(wrongResponseKindError(operation, kind, answer));
   }
@@ -237,6 +243,7 @@ export class Runner implements DirectCallOwner, Operator {
     };
     try {
       const { answer } = await this.runCall(options.name, options, call, firstAttempt);
+      this.pool.overloadRetries.recordSuccess();
       if (answer.kind !== operation.kind) throw wrongResponseKindError(operation, kind, answer);
       return answer;
     } finally {

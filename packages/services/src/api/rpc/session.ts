@@ -10,8 +10,8 @@ import { smallBytes } from "../../store/admission/cost.ts";
 import type { Permit } from "../../store/admission/lane.ts";
 import type { RequestContext } from "../../assembly/services.ts";
 import { timeoutOf } from "../../store/base/context.ts";
-import { ServiceError } from "../../store/base/error.ts";
-import { type Stream, malformedError, toWireError } from "../operation.ts";
+import { ServiceError, toSessionFailure } from "../../store/base/error.ts";
+import { type Stream, fixedLaneOf, malformedError, toWireError } from "../operation.ts";
 import { operationFor } from "../operations/session.ts";
 import { type PendingCall, type Pipeline, invalidRequestOperation } from "../pipeline.ts";
 import { SessionResponses } from "./session-responses.ts";
@@ -146,7 +146,8 @@ export class Session {
       if (isMalformed(message)) throw message.malformed;
       // The session keeps reading, because a request that waited in the connection would seem to have all its time left.
       // A large message has been admitted already.
-      if (this.#requests.isEmpty || gate.isReceiving || message.length > smallBytes) this.#requests.add(message, clock.now(), gate);
+      if (this.#requests.isEmpty || gate.isReceiving || message.length > smallBytes)
+        this.#requests.add(message, clock.now(), gate);
       else for (const { id } of decodeOnDemand(splitRequests(message))) this.#responses.add(id, this.#refusal());
     } catch (error) {
       // No request of this message has started; earlier ones are still answered.
@@ -156,7 +157,7 @@ export class Session {
   }
 
   #refusal(): SessionResult {
-    return toWireError(this.context, "session", this.context.gate.refuseMessage());
+    return toSessionFailure(this.context.gate.refuseMessage());
   }
 
   /** Starts queued requests, applies backpressure, and ends the stream after the last response. */
@@ -174,6 +175,10 @@ export class Session {
 
   readonly #start = (request: Request, message: Message): void => {
     const { operation, malformed, timeoutMs } = request;
+    // Under overload most requests end here, which must cost far less than running them.
+    const lane = operation && fixedLaneOf(operationFor(operation));
+    const refusal = lane === undefined || lane === "control" ? undefined : this.context.gate.refuseIfFull(lane);
+    if (refusal !== undefined) return this.#responses.add(request.id, toSessionFailure(refusal));
     const clientMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs;
     const call = new SessionCall(this, request, message, timeoutOf(this.context.requestTimeoutMs, clientMs));
     message.uses++;

@@ -48,6 +48,30 @@ export class Permit {
   }
 }
 
+/** Measures the turns of the event loop in which it is asked. */
+class TurnTimer {
+  readonly #clock: BaseContext["clock"];
+  #beganAtMs: number | undefined;
+  #previousMs = 0;
+
+  constructor(clock: BaseContext["clock"]) {
+    this.#clock = clock;
+  }
+
+  /** The duration of the current turn so far, or of the previous one if that is longer. */
+  durationMs(): number {
+    const now = this.#clock.now();
+    if (this.#beganAtMs === undefined) {
+      this.#beganAtMs = now;
+      this.#clock.defer(() => {
+        this.#previousMs = this.#clock.now() - now;
+        this.#beganAtMs = undefined;
+      });
+    }
+    return Math.max(this.#previousMs, now - this.#beganAtMs);
+  }
+}
+
 /** The state of a lane, for the metrics and `doctor`. */
 export interface LaneUsage {
   readonly name: string;
@@ -77,13 +101,15 @@ export interface LaneOptions {
  * arrival, so a congestion window keeps the excess here, where it can still be refused as not applied.
  *
  * The queue absorbs a burst. Once it is full or slow, the lane sheds load: as in CoDel, a standing queue would only add
- * delay, so it is kept as short as the window until no request has been refused for a while.
+ * delay, so it is kept as short as the window until no request has been refused for a while. Meanwhile it refuses every
+ * request if the event loop is behind, because those have already waited in their sockets.
  */
 export class Lane {
   readonly #node: Pick<BaseContext, "clock" | "deadlines" | "requestTimeoutMs">;
   readonly #options: LaneOptions;
   readonly #window: CongestionWindow | undefined;
   readonly #refusal: ServiceError;
+  readonly #turns: TurnTimer;
   /** It includes permits that have left, until they reach the front. */
   readonly #queue: Permit[] = [];
   readonly #registers = new Map<string, { waiting: number; running: number; bytes: number }>();
@@ -103,6 +129,7 @@ export class Lane {
     const { name, bytesMax, window } = options;
     this.#node = node;
     this.#options = options;
+    this.#turns = new TurnTimer(node.clock);
     this.#window = window && new CongestionWindow({ ...window, sizeMax: Math.max(window.sizeFirst, bytesMax) });
     // One error serves all refusals, which must cost far less than the requests.
     const message = `${node.name} is overloaded (lane ${name}); retry after ${retryAfterMs}ms, or send fewer requests at a time`;
@@ -128,13 +155,13 @@ export class Lane {
   /** Admits the permit now or later, or refuses it. A permit without a finite `startBy` is never refused. */
   enter(permit: Permit, bytes: number): void {
     permit.bytes = bytes;
-    if (this.#waiting.count === 0 && this.#fits(permit)) return this.#admit(permit);
     const { clock, deadlines } = this.#node;
     const now = clock.now();
     if (permit.startBy !== Number.POSITIVE_INFINITY) {
       const refusal = this.refuseIfFull() ?? this.#refuseIfLate(permit.startBy - now);
       if (refusal !== undefined) return permit.decide(refusal);
     }
+    if (this.#waiting.count === 0 && this.#fits(permit)) return this.#admit(permit);
     permit.lane = this;
     permit.sinceMs = now;
     permit.wait = deadlines.add(permit.startBy, this.#expire, permit);
@@ -149,7 +176,8 @@ export class Lane {
     permit.lane = this;
     permit.bytes = bytes;
     permit.sinceMs = this.#node.clock.now();
-    if (this.#load === 0 && permit.sinceMs - this.#finishedAtMs > quietMs) this.#window?.restart();
+    if (this.#load === 0 && permit.sinceMs - Math.max(this.#finishedAtMs, this.#shedsUntilMs) > quietMs)
+      this.#window?.restart();
     const takenBytes = bytes + this.#countRunning(permit, 1);
     this.#bytes += takenBytes;
     this.#load += takenBytes;
@@ -159,11 +187,14 @@ export class Lane {
   /** Returns the error for a new request if the queue cannot take it. A transport may ask before it reads the request. */
   refuseIfFull(): ServiceError | undefined {
     const { count, bytes, load } = this.#waiting;
-    if (count === 0) return undefined;
+    const isShedding = this.#isShedding;
+    const isBehind = isShedding && this.#turns.durationMs() > retryAfterMs;
+    if (count === 0 && !isBehind) return undefined;
     const isFull =
+      isBehind ||
       bytes >= this.#waitingBytesMax ||
       this.#expectedWaitMs > this.#node.requestTimeoutMs / 4 ||
-      (this.#isShedding && load >= (this.#window?.size ?? this.#options.bytesMax));
+      (isShedding && load >= (this.#window?.size ?? this.#options.bytesMax));
     if (!isFull) return undefined;
     this.#shed();
     return this.refuse();
@@ -230,7 +261,7 @@ export class Lane {
   }
 
   #refuseIfLate(availableMs: number): ServiceError | undefined {
-    return this.#expectedWaitMs < availableMs ? undefined : this.#refuseAfter(availableMs);
+    return this.#waiting.count === 0 || this.#expectedWaitMs < availableMs ? undefined : this.#refuseAfter(availableMs);
   }
 
   /** Refuses a request that can wait only this long. A very short timeout says nothing about the load. */
