@@ -79,6 +79,14 @@ describe("CongestionWindow", () => {
     expect([window.size, window.baselineMs]).toEqual([limits.sizeMin, 5]);
   });
 
+  it("returns toward its first size while it is mostly unused", () => {
+    const window = new CongestionWindow({ sizeMin: 1, sizeFirst: 8, sizeMax: 1_000, delayMsMax: 100 });
+    for (let count = 0; count < 500; count++) window.record(1, window.size, 1);
+    expect(window.size).toBeGreaterThan(400);
+    for (let count = 0; count < 2_000; count++) window.record(1, 1, 1);
+    expect(window.size).toBeCloseTo(8, 0);
+  });
+
   const random = createRandom(Number(process.env["SEED"]));
   it.each<[string, (nowMs: number) => number]>([
     ["is near", () => 1],

@@ -38,6 +38,19 @@ export const admission: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/admission.test.ts", "if its queue is full"),
   },
   {
+    name: "stale-requests-admitted",
+    rule: "R89",
+    breaks: "a node that is behind runs requests whose clients have given up, and so stays behind",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/lane.ts",
+        from: "this.#turns.durationMs() > retryAfterMs",
+        to: "false",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "the event loop is behind"),
+  },
+  {
     name: "hopeless-request-waits",
     rule: "R89",
     breaks: "a request that cannot start in time is refused late",

@@ -83,6 +83,19 @@ describe("R89: a lane", () => {
     expect([running.started, laneOf(node, "keys").refused]).toEqual([21, 2]);
   });
 
+  it("refuses every request while it sheds load and the event loop is behind", async () => {
+    const { cluster, node, call } = await start();
+    await Promise.allSettled(times(30, () => call()));
+    const now = cluster.now();
+    const clock = vi.spyOn(node.clock, "now").mockReturnValue(now);
+    const early = call();
+    clock.mockReturnValue(now + 300);
+    const late = call();
+    clock.mockRestore();
+    await expect(late).rejects.toMatchObject(refused);
+    await early;
+  });
+
   it("keeps the memory of a request that has timed out for a second, because its round continues", async () => {
     const { cluster, node, call } = await start();
     const work = () => cluster.sleep(20).then(() => Promise.reject(deadlineExceededError()));
