@@ -24,6 +24,9 @@ import {
 import { localClientEncryption } from "../net/tls/dial.ts";
 import type { NodeComponents } from "../start/compose.ts";
 
+/** The most that a small request takes in its lane while it waits. */
+const slotBytes = 24 * 1024;
+
 const isClosed = (): boolean => false;
 
 /** Runs the operations and watches of a session for a client in the same process, without encoding them. */
@@ -31,7 +34,8 @@ export function createLocalNode(context: RequestContext, url: string): LocalNode
   const { clock, deadlines, gate, requestTimeoutMs } = context;
   const pipeline = new Pipeline(context);
   // As in a session, a burst waits in order instead of being refused. The client bounds the number of waiters.
-  const slots = new Semaphore(operationsMax);
+  const createSlots = (laneBytes: number) => new Semaphore(Math.min(operationsMax, Math.ceil(laneBytes / slotBytes)));
+  const slots = { keys: createSlots(gate.plan.parts.keys), machines: createSlots(gate.plan.parts.machines) };
   return {
     url,
     watch: (target, after) => openLocalWatch(context, target, after),
@@ -40,14 +44,15 @@ export function createLocalNode(context: RequestContext, url: string): LocalNode
         const endsAt = clock.now() + timeoutMs;
         const fail = (error: unknown): void => resolve(toWireError(context, request.kind, error));
         const wait = deadlines.add(endsAt - timeoutMs / 4, () => fail(gate.refuseMessage()), undefined);
-        void slots.run(async () => {
+        const operation = operationFor(request);
+        void slots[operation.lane === "machines" ? "machines" : "keys"].run(async () => {
           if (!wait.cancel()) return;
           const call = {
             name: request.kind,
             deadline: deadlineOf(clock, requestTimeoutMs, endsAt - clock.now()),
             isClosed,
           };
-          await pipeline.invoke(context, operationFor(request), request, call).then(resolve, fail);
+          await pipeline.invoke(context, operation, request, call).then(resolve, fail);
         });
       }),
   };

@@ -96,6 +96,24 @@ describe("R89: a lane", () => {
     await early;
   });
 
+  it("ends the hold on a sender if its waiting request is failed as overdue", async () => {
+    const { node, call } = await start(planWith({ keys: 1 }));
+    const [pipeline, resume] = [new Pipeline(node), vi.fn<() => void>()];
+    const first = call();
+    const held = {
+      name: "held",
+      deadline: Infinity,
+      isClosed: () => false,
+      holdBack: () => resume,
+      resolve() {},
+      reject() {},
+    };
+    pipeline.start(node, put, { key: "k", value: new Uint8Array() }, held);
+    pipeline.abandon(() => true);
+    expect(resume).toHaveBeenCalledOnce();
+    await first;
+  });
+
   it("keeps the memory of a request that has timed out for a second, because its round continues", async () => {
     const { cluster, node, call } = await start();
     const work = () => cluster.sleep(20).then(() => Promise.reject(deadlineExceededError()));

@@ -1,4 +1,5 @@
 import type { Wait } from "@quorate/primitives";
+import type { LaneName } from "../store/admission/gate.ts";
 import { Permit } from "../store/admission/lane.ts";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import { anyUser, withCaller } from "../store/auth/context.ts";
@@ -18,6 +19,8 @@ interface Running {
   /** Pending until the call is answered. The replica enforces deadlines itself; this catches a handler that hangs. */
   wait?: Wait;
   permit?: Permit;
+  /** Ends the hold that its wait has put on its sender. */
+  resume?: (() => void) | undefined;
 }
 
 /** A call that receives its result through methods, which saves a promise per request. Exactly one of them is called, once. */
@@ -26,8 +29,8 @@ export interface PendingCall<Output> extends Call {
   readonly startBy?: number;
   resolve(output: Output): void;
   reject(error: ServiceError): void;
-  /** Asks the adapter to start no further call until the returned function is called, because the queue is long. */
-  holdBack?(): () => void;
+  /** Asks the adapter to start no further call in this lane until the returned function is called, because its queue is long. */
+  holdBack?(lane: LaneName): () => void;
 }
 
 /**
@@ -69,22 +72,21 @@ export class Pipeline {
     call: PendingCall<Output>,
   ): void {
     const { inFlight, deadlines, gate, clock } = this.#services;
+    const cost = operation.cost?.(input);
     const running: Running = { call };
     inFlight.begin();
     const overdueAt = call.deadline + graceMs + gracePhases * phaseLatencyMs(this.#services);
     running.wait = deadlines.add(overdueAt, this.#onOverdue, running);
-    let resume: (() => void) | undefined;
     const decide = (refusal?: ServiceError): void => {
-      resume?.();
+      endHold(running);
       this.#run(context, operation, input, running, refusal);
     };
     if (operation.blocks) return decide();
-    const permit = new Permit(call.startBy ?? (clock.now() + call.deadline) / 2, decide, operation.cost?.(input));
+    const permit = new Permit(call.startBy ?? (clock.now() + call.deadline) / 2, decide, cost);
     const { lane = "keys" } = operation;
     const name = typeof lane === "string" ? lane : lane(permit.cost);
     running.permit = permit;
-    // A session's other requests must not wait for slow machine code (R30).
-    if (name === "keys" && call.holdBack !== undefined) permit.onLongQueue = () => void (resume ??= call.holdBack?.());
+    if (call.holdBack !== undefined) permit.onLongQueue = () => void (running.resume ??= call.holdBack?.(name));
     gate.enter(permit, name);
   }
 
@@ -203,12 +205,19 @@ export class Pipeline {
     running.call.reject(error);
   }
 
-  #finish({ call, permit }: Running, error?: ServiceError): void {
+  #finish(running: Running, error?: ServiceError): void {
+    const { call, permit } = running;
+    endHold(running);
     const hasTimedOut = error !== undefined && call.deadline <= this.#services.clock.now();
     // The duration of an overloaded request says nothing about the work.
     permit?.release(hasTimedOut ? "timed-out" : error?.reason === "OVERLOADED" ? undefined : "finished");
     this.#services.inFlight.end();
   }
+}
+
+function endHold(running: Running): void {
+  running.resume?.();
+  running.resume = undefined;
 }
 
 /** Throws if the call was cancelled or timed out while it waited, so that it does not start. */

@@ -7,6 +7,7 @@ import {
   splitRequests,
 } from "@quorate/protos/codecs";
 import { smallBytes } from "../../store/admission/cost.ts";
+import type { LaneName } from "../../store/admission/gate.ts";
 import type { Permit } from "../../store/admission/lane.ts";
 import type { RequestContext } from "../../assembly/services.ts";
 import { timeoutOf } from "../../store/base/context.ts";
@@ -22,7 +23,7 @@ export const operationsMax = 4_096;
 /** The session stops reading while the client leaves this many bytes of responses unread. */
 const unreadBytesMax = 4 * 1024 * 1024;
 
-/** The heap of a message in the backlog, apart from its bytes. */
+/** The heap of a message in the backlog or of a parked request, apart from its bytes. */
 const messageBytes = 1024;
 
 /** One request of a session. It omits the operation, so that a stale reference to the call does not retain a value. */
@@ -65,8 +66,8 @@ class SessionCall implements PendingCall<SessionAnswer> {
     return this.session.isEnded;
   }
 
-  holdBack(): () => void {
-    return this.session.holdBack();
+  holdBack(lane: LaneName): () => void {
+    return this.session.holdBack(lane);
   }
 }
 
@@ -82,8 +83,10 @@ export class Session {
   readonly #responses: SessionResponses;
   readonly #ending = Promise.withResolvers<void>();
   #running = 0;
-  /** The requests that wait in a long queue. No later request starts before them. */
-  #blocking = 0;
+  /** The requests that wait in a long queue, by lane. No later request of that lane starts before them. */
+  readonly #holds = { control: 0, keys: 0, machines: 0 };
+  /** The requests for state machines that are held back. Others pass them, because machine code can be slow (R30). */
+  readonly #parked: { readonly request: Request; readonly message: Message; readonly permit: Permit }[] = [];
   /** The state of the request stream. An error means that a message could not be decoded. */
   #input: "open" | "ended" | Error = "open";
 
@@ -113,7 +116,7 @@ export class Session {
 
   /** Answers every running request and ends the stream, so a request without a response was not started. */
   close(): void {
-    this.#requests.clear();
+    this.#discardBacklog();
     this.#pipeline.abandon((call) => call instanceof SessionCall && call.session === this);
     this.#end();
   }
@@ -128,13 +131,13 @@ export class Session {
       this.#responses.discard();
       this.#end(new Error("failed to encode a session response", { cause: error }));
     }
-    if (!this.#requests.isEmpty || this.#input !== "open") this.#processQueue();
+    if (!this.#requests.isEmpty || this.#parked.length > 0 || this.#input !== "open") this.#processQueue();
   }
 
-  holdBack(): () => void {
-    this.#blocking++;
+  holdBack(lane: LaneName): () => void {
+    this.#holds[lane]++;
     return () => {
-      this.#blocking--;
+      this.#holds[lane]--;
       this.context.clock.defer(() => this.#processQueue());
     };
   }
@@ -163,20 +166,40 @@ export class Session {
   /** Starts queued requests, applies backpressure, and ends the stream after the last response. */
   #processQueue(): void {
     if (this.isEnded) return;
-    while (!this.#isFull() && this.#requests.take(this.#start));
+    while (!this.#isFull() && this.#holds.machines === 0 && this.#unpark(this.#start));
+    // A parked request is decoded, so it takes memory beyond its message.
+    const mayTake = (): boolean => !this.#isFull() && (this.#parked.length === 0 || this.context.gate.isReceiving);
+    while (mayTake() && this.#requests.take(this.#startOrPark));
     if (this.#responses.unreadBytes >= unreadBytesMax) return this.#stream.pause();
     if (this.#input === "open") this.#stream.resume();
     else if (this.#running === 0) this.#end(this.#input === "ended" ? undefined : malformedError(this.#input));
   }
 
   #isFull(): boolean {
-    return this.#blocking > 0 || this.#running >= operationsMax || this.#responses.unreadBytes >= unreadBytesMax;
+    return this.#holds.keys > 0 || this.#running >= operationsMax || this.#responses.unreadBytes >= unreadBytesMax;
+  }
+
+  readonly #startOrPark = (request: Request, message: Message): void => {
+    const isHeld = this.#holds.machines > 0 || this.#parked.length > 0;
+    if (!isHeld || laneOf(request) !== "machines") return this.#start(request, message);
+    message.uses++;
+    this.#parked.push({ request, message, permit: this.context.gate.retain(messageBytes) });
+  };
+
+  /** Passes the oldest parked request to `start`. Returns false if there is none. */
+  #unpark(start: (request: Request, message: Message) => void): boolean {
+    const oldest = this.#parked.shift();
+    if (oldest === undefined) return false;
+    start(oldest.request, oldest.message);
+    oldest.permit.release();
+    releaseUse(oldest.message);
+    return true;
   }
 
   readonly #start = (request: Request, message: Message): void => {
     const { operation, malformed, timeoutMs } = request;
     // Under overload most requests end here, which must cost far less than running them.
-    const lane = operation && fixedLaneOf(operationFor(operation));
+    const lane = laneOf(request);
     const refusal = lane === undefined || lane === "control" ? undefined : this.context.gate.refuseIfFull(lane);
     if (refusal !== undefined) return this.#responses.add(request.id, toSessionFailure(refusal));
     const clientMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs;
@@ -191,12 +214,17 @@ export class Session {
     this.#pipeline.start(this.context, invalidRequestOperation, error, call);
   };
 
+  #discardBacklog(): void {
+    this.#requests.clear();
+    while (this.#unpark(() => {}));
+  }
+
   /** Ends the session. Requests that are still running complete without a response. */
   #end(error?: Error): void {
     if (this.isEnded) return;
     this.isEnded = true;
     this.#responses.end();
-    this.#requests.clear();
+    this.#discardBacklog();
     if (error === undefined) this.#ending.resolve();
     else this.#ending.reject(error);
   }
@@ -206,6 +234,10 @@ interface Request extends Omit<ReceivedRequest, "id"> {
   readonly id: number | string;
   /** Why the request could not be decoded. */
   readonly malformed?: Error;
+}
+
+function laneOf({ operation }: Request): LaneName | undefined {
+  return operation && fixedLaneOf(operationFor(operation));
 }
 
 interface Message {
