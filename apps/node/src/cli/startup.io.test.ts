@@ -23,7 +23,9 @@ it("the CLI loads neither the server nor the client to parse a command line", ()
   const packages = modules.flatMap((path) => packagesLoadedBy(new URL(path, import.meta.url), seen));
   expect(packages).toContain("commander");
   expect(
-    packages.filter((name) => !/^(node:|commander$|@quorate\/(machine|primitives|services\/values)$)/.test(name)),
+    packages.filter(
+      (name) => !/^(node:|commander$|@quorate\/(machine|primitives|services\/(plan|values))$)/.test(name),
+    ),
   ).toEqual([]);
 });
 
