@@ -24,6 +24,7 @@ export interface Sizes {
   readonly valueBytes: number;
   readonly keysPerTransaction: number;
   readonly keysPerLease: number;
+  readonly leaseEnding: "revoked" | "abandoned";
   /** Whether the nodes have the least memory for such values, so that their limits by bytes are reached. */
   readonly hasLeastMemory: boolean;
 }
@@ -93,6 +94,7 @@ function randomSizes(stream: Stream): Sizes {
     keysPerTransaction,
     keysPerLease: isExtreme ? stream.between(400, 1_000) : randomUpTo(stream, 1, 1_000),
     hasLeastMemory: stream.chance(0.5),
+    leaseEnding: stream.pick(["revoked", "abandoned"] as const),
   };
 }
 

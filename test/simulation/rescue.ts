@@ -1,7 +1,7 @@
 import { createLogRepair } from "@quorate/log/internal";
 import { type BackupEntry, type SurvivingStore, compareKeys, surveyStores } from "@quorate/replica/internal";
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
-import { type RestoreSource, rescueRegisters, restoreFrom } from "@quorate/services/internal";
+import { type RestoreSource, leasePrefix, rescueRegisters, restoreFrom } from "@quorate/services/internal";
 import { type Simulation, type Stream, streamOf } from "@quorate/simulator/services";
 import type { ClientProcess, Context } from "./context.ts";
 import { epochMs } from "./globals.ts";
@@ -133,10 +133,16 @@ async function readEntries(stores: readonly SurvivingStore[]): Promise<readonly 
   return entries;
 }
 
-/** Takes each register, or its absence, from the first version or from a random one. */
+/**
+ * Takes each register, or its absence, from the first version or from a random one. Half of the leases are absent, as in
+ * a store from before their grant, because few versions fall between a grant and the writes that use it.
+ */
 function mixVersions(stream: Stream, versions: readonly (readonly BackupEntry[])[]): readonly BackupEntry[] {
   const byKey = versions.map((entries) => new Map(entries.map((entry) => [entry.key, entry])));
   const keys = [...new Set(versions.flat().map(({ key }) => key))].toSorted(compareKeys);
   const share = stream.pick([0.2, 1]);
-  return keys.flatMap((key) => (stream.chance(share) ? stream.pick(byKey) : byKey[0])?.get(key) ?? []);
+  const isLost = (key: string): boolean => versions.length > 1 && key.startsWith(leasePrefix) && stream.chance(0.5);
+  return keys
+    .filter((key) => !isLost(key))
+    .flatMap((key) => (stream.chance(share) ? stream.pick(byKey) : byKey[0])?.get(key) ?? []);
 }

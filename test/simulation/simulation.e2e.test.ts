@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
+import { generatePlan } from "./plan.ts";
 
 const script = fileURLToPath(new URL("../../tools/simulate.ts", import.meta.url));
 const jobs = String(availableParallelism());
@@ -41,10 +42,20 @@ it("the client simulation finds no violation in 200 seeds, which exercise every 
 });
 
 // 200 seeds have about eight large leases, so an arbitrary range may lack one of the two endings.
-it("the client simulation both abandons and revokes large leases", async () => {
-  const output = await simulate("--from", "32", "--seeds", "4", "--jobs", "1");
-  expect(output).toMatch(/^large: .*lease abandoned \d+, lease revoked \d+, lease succeeded/m);
-});
+it.each(["abandoned", "revoked"])(
+  "the client simulation passes on the lock of a large lease that is %s",
+  async (ending) => {
+    const seeds = Array.from({ length: 1_000 }, (_, index) => index + 1).filter((seed) => {
+      const { sizes } = generatePlan(seed);
+      return sizes?.leaseEnding === ending && sizes.keysPerLease >= 100;
+    });
+    // Faults can keep the holder of one seed from getting its lease or its lock.
+    let output = "";
+    for (const seed of seeds.slice(0, 2))
+      output += await simulate("--from", String(seed), "--seeds", "1", "--jobs", "1");
+    expect(output).toMatch(new RegExp(`^large: .*lease ${ending} 1, .*lease succeeded`, "m"));
+  },
+);
 
 it("the client simulation finds no violation in etcd gateways, whose logs are checkpointed and swept", async () => {
   const output = await simulate("--from", "8000000", "--seeds", "6", "--jobs", "1");

@@ -19,12 +19,8 @@ interface Accept extends Pick<ProposedValue, "key" | "ballot"> {
 const recoveryMs = 11_250;
 
 /** An isolation ends before recovery starts, while it runs, or after it has given up. */
-const durationsMs = [
-  [100, 2_000],
-  [5_000, 7_000],
-  [recoveryMs, 13_000],
-  [recoveryMs, 13_000],
-] as const;
+const longMs = [recoveryMs, 13_000] as const;
+const durationsMs = [[100, 2_000], [5_000, 7_000], longMs, longMs] as const;
 
 /** The kinds of value that an isolation waits for. Only a commit record causes writes to other keys. */
 const kindsWithout: readonly ValueKind[] = ["tombstone", "value"];
@@ -75,7 +71,9 @@ export class Isolation {
   async #isolate(sender: SimNode, accept: Accept): Promise<void> {
     const { stream, time, cluster, watch } = this.#options;
     const minority = [sender, ...this.#pickCoIsolatedNodes(sender)];
-    const [leastMs, mostMs] = stream.pick(durationsMs);
+    // Few runs use locks, and most have time for only one isolation.
+    const outlastsRecovery = kindsWithLocks.includes(accept.kind) && stream.chance(0.6);
+    const [leastMs, mostMs] = outlastsRecovery ? longMs : stream.pick(durationsMs);
     const forMs = stream.between(leastMs, mostMs);
     watch.fault("isolation", sender.name);
     // A connected majority resolves everything before the minority returns. After a total outage, their recoveries race.

@@ -13,7 +13,7 @@ export const chosenValues: readonly Mutant[] = [
         to: '{ output: { kind: "decided", commitRecord, proposer, clock } };',
       },
     ],
-    killer: bySimulator(),
+    killer: bySimulator("isolated-locks"),
   },
   {
     name: "commit-adopted-after-read",

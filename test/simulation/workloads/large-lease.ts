@@ -39,7 +39,7 @@ export class LargeLeaseWorkload implements Workload {
       if (lease !== undefined) {
         if (await this.#acquireLock(lease)) void waiter.spawn(() => this.#takeOverLock(waiter));
         await this.#attachKeys(lease);
-        const ending = this.#stream.pick(["revoked", "abandoned"] as const);
+        const ending = this.#sizes.leaseEnding;
         this.#context.count(`large lease ${ending}`);
         if (ending === "abandoned") return void (holder.alive = false);
         await lease.end().catch((error: unknown) => classifyFailure(this.#context, error));
