@@ -6,6 +6,7 @@ import { countReceived } from "../base/received-bytes.ts";
 
 /** The prefix of a gRPC message: a compression flag and a four-byte length. */
 const prefixBytes = 5;
+const noBytes = Buffer.alloc(0);
 
 /** The consumer of a call's messages. After `fail` or `end`, nothing more is called. */
 export interface MessageSink {
@@ -29,7 +30,7 @@ export class MessageReader {
   readonly #encoding: string;
   readonly #bytesMax: number;
   /** The data that has arrived and is not part of `#message` yet. */
-  #unread: Buffer = Buffer.alloc(0);
+  #unread: Buffer = noBytes;
   #message: Buffer | undefined;
   #filled = 0;
   #isCompressed = false;
@@ -65,7 +66,7 @@ export class MessageReader {
   /** Discards what has arrived, and all that follows. */
   stop(): void {
     this.#state = "stopped";
-    this.#unread = Buffer.alloc(0);
+    this.#unread = noBytes;
     this.#message = undefined;
     this.#stream.resume();
   }
@@ -105,7 +106,8 @@ export class MessageReader {
     }
     const from = Math.max(0, -this.#filled);
     const copied = this.#unread.copy(this.#message, this.#filled + from, from);
-    this.#unread = this.#unread.subarray(from + copied);
+    // Even an empty view would retain all that was read from the socket with it.
+    this.#unread = from + copied === this.#unread.length ? noBytes : this.#unread.subarray(from + copied);
     this.#filled += from + copied;
     if (this.#filled < this.#message.length) return false;
     return this.#isCompressed && this.#encoding !== "identity"
