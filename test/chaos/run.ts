@@ -12,6 +12,7 @@ import { readStoredKeys } from "./fleet/stored-keys.ts";
 import { readFinalState } from "./load/final-reads.ts";
 import { Bank } from "./load/bank.ts";
 import type { Finding } from "./load/history.ts";
+import { ListLoad } from "./load/lists.ts";
 import { Load, type Stall } from "./load/load.ts";
 import { OverwriteLoad } from "./load/overwrites.ts";
 import { ServiceLoad, reminderFile } from "./load/services.ts";
@@ -96,6 +97,7 @@ export async function runChaos(
     const backups = new SlowBackups({ random: random.fork(), endpoints }, overwrites.log);
     const load = new Load({ random: random.fork(), workers: WORKERS, endpoints });
     const bank = new Bank({ random: random.fork(), workers: BANK_WORKERS, endpoints });
+    const lists = new ListLoad({ random: random.fork(), endpoints, keys: 2_500, writers: 4, pauseMs: 500 });
     const services = witness || autopilot ? new ServiceLoad({ random: random.fork(), endpoints }) : undefined;
     const failures = new Failures();
     const members = (): readonly string[] => administrator.members;
@@ -105,7 +107,7 @@ export async function runChaos(
       injectNetworkFaults({ ...faults, random: random.fork() }),
       administrator.run(),
     ];
-    const run = { fleet, load, bank, services, overwrites, backups, administrator, failures, tally };
+    const run = { fleet, load, bank, lists, services, overwrites, backups, administrator, failures, tally };
     await monitorRun(options.durationMs, work, run);
     stop.abort();
     await recoverAndVerify(work, run);
@@ -113,12 +115,13 @@ export async function runChaos(
     const violations = [
       ...failures.describeViolations(fleet, load),
       ...bank.problems,
+      ...lists.problems,
       ...backups.problems,
       ...(services?.problems ?? []),
       ...tally.injectorBugs,
     ];
     const { findings } = failures;
-    const workloads = [load.keys, load.counters, bank, services, overwrites, backups];
+    const workloads = [load.keys, load.counters, bank, lists, services, overwrites, backups];
     const evidence =
       violations.length === 0 ? undefined : await saveEvidence({ options, load, fleet, tally, findings, violations });
     return {
@@ -162,6 +165,7 @@ interface Run {
   readonly fleet: Fleet;
   readonly load: Load;
   readonly bank: Bank;
+  readonly lists: ListLoad;
   readonly overwrites: OverwriteLoad;
   readonly backups: SlowBackups;
   readonly failures: Failures;
@@ -199,7 +203,7 @@ async function monitorRun(
 
 /** Stops the faults and the load, waits for the cluster to recover, and verifies the acknowledged writes. */
 async function recoverAndVerify(work: readonly Promise<unknown>[], run: Run): Promise<void> {
-  const { fleet, load, bank, services, overwrites, backups, failures, tally } = run;
+  const { fleet, load, bank, lists, services, overwrites, backups, failures, tally } = run;
   tally.record("the faults end");
   fleet.network.heal();
   for (const slot of fleet.slots) {
@@ -211,7 +215,9 @@ async function recoverAndVerify(work: readonly Promise<unknown>[], run: Run): Pr
     try {
       await withTimeout("the last change", hangMs, Promise.all(work));
     } finally {
-      const stopped = [load, bank, services, overwrites, backups].map(async (workload) => await workload?.stop());
+      const stopped = [load, bank, lists, services, overwrites, backups].map(
+        async (workload) => await workload?.stop(),
+      );
       await withTimeout("the last operations", hangMs, Promise.all(stopped));
     }
     if (fleet.unexpectedExits.length > 0) return;

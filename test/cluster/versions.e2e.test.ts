@@ -21,7 +21,7 @@ describe("peer protocol compatibility", () => {
       const frame = Buffer.concat([known, Buffer.of(0x5a, futureMessage.length), futureMessage]);
       const { hello, messages } = await requestAsLaterVersion(cluster.node("n1").info.grpcUrl, frame, 2);
       // Every node rejects any other value of `protocol`.
-      expect(hello).toMatchObject({ protocol: 3, speaks: 8, node: "n1" });
+      expect(hello).toMatchObject({ protocol: 3, speaks: 9, node: "n1" });
       // Each response is sent as soon as it is ready, so they may arrive in one frame or two.
       expect(messages.toSorted((one, other) => one.attempt - other.attempt)).toMatchObject([
         { attempt: 7, probed: { node: "n1" } },

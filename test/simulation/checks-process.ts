@@ -16,12 +16,16 @@ async function simulate({ by, seed, plan }: SeedCheck): Promise<Pick<SeedResult,
 
 async function exploreScope(name: string, statesMax: number) {
   const { explore } = await import("@quorate/simulator/explorer");
-  const { multiKeyScopes, multiKeySystem, scopes, shippedCore } = await import("@quorate/simulator/internal");
+  const { listScopes, listSystem, multiKeyScopes, multiKeySystem, scopes, shippedCore } = await import(
+    "@quorate/simulator/internal"
+  );
   const bounds = { statesMax, depthMax };
   const register = scopes.find((each) => each.name === name);
   if (register !== undefined) return explore(register.system(shippedCore), bounds);
   const multiKey = multiKeyScopes.find((each) => each.name === name);
   if (multiKey !== undefined) return explore(multiKeySystem(multiKey), bounds);
+  const list = listScopes.find((each) => each.name === name);
+  if (list !== undefined) return explore(listSystem(list), bounds);
   throw new Error(`there is no scope ${name}`);
 }
 

@@ -9,6 +9,8 @@ import {
   groupReadSystem,
   groupScopes,
   groupSystem,
+  listScopes,
+  listSystem,
   multiKeyScopes,
   multiKeySystem,
   repairedTeachingEngine,
@@ -66,6 +68,7 @@ export const runs: readonly ExploreRun[] = [
   ),
   ...snapshotScopes.map((scope) => productionRun(scope, (limits) => explore(snapshotSystem(scope), limits))),
   ...copyScopes.map((scope) => productionRun(scope, (limits) => explore(copySystem(scope), limits))),
+  ...listScopes.map((scope) => productionRun(scope, (limits) => explore(listSystem(scope), limits))),
   ...ticketScopes.map((scope) => productionRun(scope, (limits) => exploreTickets(scope, limits))),
   {
     name: "2016",

@@ -21,7 +21,7 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   WAIT_TIMEOUT: "The state did not match before the `timeout` of a REST wait. Repeat the request to keep waiting",
   KEY_NOT_FOUND: "The key does not exist, or the instance has no stored state",
   REVISION_MISMATCH: "Another write came first. Read again and use the new revision",
-  RANGE_CHANGED: "Keys changed during a snapshot. Retry, or read fewer",
+  RANGE_CHANGED: "A list has lost its snapshot. Start it again",
   LEASE_NOT_FOUND: "The lease has expired, was revoked or never existed. Grant a new one",
   LOCKED:
     "Another client holds the lock, or is replacing the code. Retry, or wait longer. With the metadata `paused`: resume the instance first",

@@ -61,6 +61,43 @@ describe("listing keys", () => {
     });
   });
 
+  it("reports progress, and restarts a lost snapshot only before its first entry", async () => {
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
+    const entry = { key: "k", value: Buffer.of(1), revision: "r", version: 1 };
+    const pages = [
+      { entries: [], next: "wait", compared: 7 },
+      undefined,
+      { entries: [entry], next: "open" },
+      undefined,
+    ];
+    const [asked, seen]: [string[], unknown[]] = [[], []];
+    node.on["List"] = ({ after }: { after: string }) => {
+      const page = pages[asked.push(after) - 1];
+      if (page === undefined) throw new NodeRejection(status.ABORTED, "RANGE_CHANGED", "not-applied");
+      return { mark: "", ...page };
+    };
+    const keys = client.listKeys({ onProgress: (compared) => seen.push(compared) });
+    seen.push((await keys.next()).value);
+    expect(await rejectionOf(keys.next())).toMatchObject({ reason: "RANGE_CHANGED" });
+    expect([asked, seen]).toEqual([
+      ["", "wait", "", "open"],
+      [7, "k"],
+    ]);
+  });
+
+  it("asks for a list without a snapshot only if the option is false", async () => {
+    const [node] = await startFakeNodes(1);
+    const client = connectTo([node]);
+    const asked: boolean[] = [];
+    node.on["List"] = ({ noSnapshot = false }: { noSnapshot?: boolean }) => {
+      asked.push(noSnapshot);
+      return { entries: [], next: "", mark: "" };
+    };
+    for (const snapshot of [undefined, true, false]) await client.listKeys({ snapshot }).next();
+    expect(asked).toEqual([false, false, true]);
+  });
+
   it("returns entries in the order of the requested keys when they are read with snapshot()", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);

@@ -28,15 +28,18 @@ export interface ListOptions extends CallOptions {
   /** Lists in descending order. `after` then refers to that order. */
   readonly reverse?: boolean | undefined;
   /**
-   * Lists a consistent snapshot. The client buffers all entries in memory, and restarts the listing if any of them
-   * changes meanwhile. After five attempts it rejects with `RANGE_CHANGED`. Cannot be combined with `after` or `limit`.
+   * By default, all entries show one point in time, and the list rejects with `RANGE_CHANGED` if its node is lost after
+   * the first entry. With `false`, each entry was current at some moment, and the list continues on another node. With
+   * `true`, it is a snapshot even during a rolling upgrade; that cannot be combined with `after` or `limit`.
    */
   readonly snapshot?: boolean | undefined;
+  /** Called about once per second until the snapshot is taken, with the number of keys that the node has compared. */
+  readonly onProgress?: ((compared: number) => void) | undefined;
   /** Returns the remaining TTL of each key in {@link ListedEntry.ttlMs}. Only `list` of keys accepts it. */
   readonly withTtl?: boolean | undefined;
 }
 
-/** A listed key, with a value that it had at some time during the listing. */
+/** A listed key and its value. */
 export interface ListedEntry extends Entry {
   readonly key: string;
   /** With `withTtl`: the milliseconds until the key's TTL or lease expires. Absent if the key has neither. */
@@ -51,9 +54,9 @@ export interface ListedState<State> {
   readonly version: number;
 }
 
-const pageOptions = ["prefix", "after", "limit", "reverse", "snapshot"];
+const pageOptions = ["prefix", "after", "limit", "reverse", "snapshot", "onProgress"];
 
-/** The maximum number of attempts to read a multi-page snapshot. */
+/** The maximum number of attempts to get the first entry of a snapshot. */
 const snapshotAttemptsMax = 5;
 
 /** Lists keys, fetching each page on demand. */
@@ -115,8 +118,8 @@ export async function* listStates<Machine extends AnyMachine>(
   const name = requireText("machine name", typeof machine === "string" ? machine : machine.name);
   const pages = iteratePages(options, async (page) => {
     const operation = { kind: "listStates", machine: name, ...page } as const;
-    const { states, next, mark } = await operator.operate("list", "read", operation, options);
-    return { entries: states, next, mark };
+    const { states, ...rest } = await operator.operate("list", "read", operation, options);
+    return { ...rest, entries: states };
   });
   for await (const states of pages) {
     for (const { id, stateJson, revision, version } of states) {
@@ -134,6 +137,7 @@ interface Page<Listed> {
   /** Empty on the last page. */
   readonly next: string;
   readonly mark: string;
+  readonly compared?: number | undefined;
 }
 
 /**
@@ -144,47 +148,52 @@ async function* iteratePages<Listed>(
   options: ListOptions,
   fetchPage: (page: ListPart) => Promise<Page<Listed>>,
 ): AsyncGenerator<readonly Listed[], void> {
+  const first = firstPageOf(options);
+  const { limit = Number.POSITIVE_INFINITY, onProgress } = options;
+  let [page, left, attempts, held] = [first, limit, 1, [] as readonly Listed[]];
+  let hasYielded = false;
+  while (left > 0) {
+    const fetched = await fetchPage({ ...page, limit: left < pageMax ? left : 0 }).catch((error: unknown) => {
+      // Entries that have been yielded cannot be taken back.
+      const isLost = error instanceof QuorateError && error.reason === "RANGE_CHANGED";
+      if (!isLost || hasYielded || attempts++ === snapshotAttemptsMax) throw error;
+    });
+    if (fetched === undefined) {
+      [page, held] = [first, []];
+      continue;
+    }
+    const { entries, next, mark, compared } = fetched;
+    if (compared) onProgress?.(compared);
+    page = { ...first, after: next, mark };
+    held = held.length === 0 ? entries : held.concat(entries);
+    // A node that returns a mark validates its snapshot only with the last page.
+    if (mark !== "") continue;
+    hasYielded ||= held.length > 0;
+    yield held;
+    if (next === "") return;
+    left -= held.length;
+    held = [];
+  }
+}
+
+function firstPageOf(options: ListOptions): ListPart {
   requireOptionsWith(significant.selection, options, ...pageOptions);
-  const { prefix = "", after = "", limit = Number.POSITIVE_INFINITY, reverse = false, snapshot = false } = options;
+  const { prefix = "", after = "", limit, reverse = false, snapshot = false, onProgress } = options;
   for (const [name, flag] of Object.entries({ reverse, snapshot })) {
     if (typeof flag !== "boolean") throw invalidArgument(`${name} must be true or false, got ${describeValue(flag)}`);
   }
   for (const [name, text] of Object.entries({ prefix, after })) if (text !== "") requireText(name, text);
-  requireLimit(limit);
-  if (snapshot) {
-    if (after !== "" || options.limit !== undefined)
-      throw invalidArgument("`snapshot` cannot be combined with `after` or `limit`");
-    return yield await readSnapshotPages(fetchPage, { ...defaultListPart, prefix, reverse, snapshot });
-  }
-  let left = limit;
-  let cursor = after;
-  while (left > 0) {
-    const part = { ...defaultListPart, prefix, reverse, after: cursor, limit: left < pageMax ? left : 0 };
-    const { entries, next } = await fetchPage(part);
-    yield entries;
-    if (next === "") return;
-    left -= entries.length;
-    cursor = next;
-  }
-}
-
-/** Reads all pages of a snapshot, which is valid only once its last page has arrived. */
-async function readSnapshotPages<Listed>(
-  fetchPage: (page: ListPart) => Promise<Page<Listed>>,
-  first: ListPart,
-): Promise<Listed[]> {
-  for (let tries = 1; ; tries++) {
-    const all: Listed[] = [];
-    try {
-      for (let page = first; ;) {
-        const { entries, next, mark } = await fetchPage(page);
-        for (const entry of entries) all.push(entry);
-        if (next === "") return all;
-        page = { ...first, after: next, mark };
-      }
-    } catch (error) {
-      if (!(error instanceof QuorateError) || error.reason !== "RANGE_CHANGED" || tries === snapshotAttemptsMax)
-        throw error;
-    }
-  }
+  if (limit !== undefined) requireLimit(limit);
+  if (onProgress !== undefined && typeof onProgress !== "function")
+    throw invalidArgument(`onProgress must be a function, got ${typeName(onProgress)}`);
+  if (snapshot && (after !== "" || limit !== undefined))
+    throw invalidArgument("`snapshot` cannot be combined with `after` or `limit`");
+  return {
+    ...defaultListPart,
+    prefix,
+    after,
+    reverse,
+    snapshot,
+    ...(options.snapshot === false && { noSnapshot: true }),
+  };
 }

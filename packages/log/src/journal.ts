@@ -291,7 +291,9 @@ export class Journal {
   }
 
   private listOptionsFrom(number: number, options: CallOptions): ListOptions {
-    return { prefix: this.prefix, ...(number === 0 ? {} : { after: this.keyOf(number - 1) }), ...options };
+    // Batches never change, and their readers detect gaps, so a snapshot would only delay the writers.
+    const after = number === 0 ? {} : { after: this.keyOf(number - 1) };
+    return { prefix: this.prefix, snapshot: false, ...after, ...options };
   }
 
   private keyOf(number: number): string {

@@ -33,6 +33,7 @@ export { copyShortLived, copyOf } from "./encoding/slab.ts";
 export { readRecords, encodeRecord, recordName } from "./encoding/transaction-record.ts";
 export type { SecondaryUpdate, Lock, TransactionState } from "./encoding/transaction-state.ts";
 export { findIndexMismatch } from "./indexing/verify.ts";
+export { UnsettledKeys } from "./list-snapshots/unsettled-keys.ts";
 export { levelFailpoints } from "./membership/level-migration.ts";
 export { MemoryIndexRecords } from "./memory/index-records.ts";
 export {

@@ -27,6 +27,7 @@ export function createInternals({ core, checkServing, change }: InternalsOptions
       checkServing(keys);
       return await core().transactions.lockFreeReader.read(keys, deadline, isWanted);
     },
+    canPauseWrites: () => configuration() === undefined || core().pauses.areSupported,
     get intents() {
       return core().intents;
     },

@@ -3,6 +3,7 @@ import type { Contents, Current, Replica, Resolution } from "@quorate/replica";
 import { withPrefix } from "@quorate/replica/internal";
 import { type ActorOptions, outcomeOf } from "./cluster.ts";
 import type { Stream } from "./random.ts";
+import { readSnapshot } from "./snapshot-reader.ts";
 import { bytesOf, textOf } from "./text.ts";
 import { type BankInput, type BankOutput, accountIndexesOf, balancesAfter } from "./watching/bank-model.ts";
 import type { SimNode } from "./world/node.ts";
@@ -82,8 +83,8 @@ export class Bank {
       const up = cluster.nodes.filter((node) => node.isUp);
       if (up.length > 0) {
         const [client, node] = [`teller ${index}`, stream.pick(up)];
-        if (stream.chance(0.1)) await this.#listAccounts(client, node);
-        else if (stream.chance(0.06)) await this.#sumFromSnapshot(client, node);
+        if (stream.chance(0.04)) await this.#listAccounts(client, node);
+        else if (stream.chance(0.12)) await this.#sumFromSnapshot(client, node, stream);
         else if (stream.chance(0.3)) await this.#runBurst(client, node, stream);
         else await this.runAndRecord(client, node, randomOperation(stream), 2 * plan.deadlineMs);
       }
@@ -126,15 +127,13 @@ export class Bank {
     }
   }
 
-  /** Records an atomic snapshot as a read of all accounts, because it must not show part of a transaction (R21, M8). */
-  async #sumFromSnapshot(client: string, node: SimNode): Promise<void> {
-    const { cluster, plan, watch } = this.#options;
+  /** Records an atomic snapshot as a read of all accounts, because it must not show part of a transaction (L3, M8). */
+  async #sumFromSnapshot(client: string, node: SimNode, stream: Stream): Promise<void> {
+    const { watch } = this.#options;
     const call = this.#timestamp++;
-    const query = { ...withPrefix("account-"), entriesMax: 10, bytesMax: 1_000_000, before: undefined };
-    const snapshot = await cluster
-      .call(node, (replica, nowMs) => replica.snapshot(query, nowMs + plan.deadlineMs))
-      .catch(() => undefined);
-    if (snapshot === undefined || snapshot.next !== undefined) return;
+    const selection = { node, range: withPrefix("account-"), keys: accounts.length, stream };
+    const snapshot = await readSnapshot(this.#options, selection).catch((error: unknown) => void outcomeOf(error));
+    if (snapshot === undefined || !accounts.every(snapshot.covers)) return;
     const output = accounts.map((key) => amountOf(snapshot.entries.find((entry) => entry.key === key)?.current));
     const done = { output, call, return: this.#timestamp++, outcome: "applied" } as const;
     this.history.push({ client: `${client} takes a snapshot`, input: { kind: "sum" }, ...done });

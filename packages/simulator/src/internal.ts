@@ -2,11 +2,13 @@
 export { copySystem } from "./explorer/copies/system.ts";
 export { groupReadSystem } from "./explorer/group-reads.ts";
 export { groupSystem } from "./explorer/groups.ts";
+export { listSystem } from "./explorer/lists/system.ts";
 export { shippedCore } from "./explorer/model/core.ts";
 export { multiKeySystem } from "./explorer/multi-key/system.ts";
 export { copyScopes } from "./explorer/scopes/copies.ts";
 export { groupScopes } from "./explorer/scopes/groups.ts";
 export { scopes } from "./explorer/scopes/index.ts";
+export { listScopes } from "./explorer/scopes/lists.ts";
 export { multiKeyScopes } from "./explorer/scopes/multi-key.ts";
 export type { Scope } from "./explorer/scopes/scope.ts";
 export { snapshotScopes } from "./explorer/scopes/snapshots.ts";

@@ -1,22 +1,14 @@
 import type { Operation } from "@quorate/linearizability";
-import {
-  type ListQuery,
-  type ListedEntry,
-  type Listing,
-  OperationError,
-  type Outcome,
-  type Replica,
-  type SnapshotQuery,
-} from "@quorate/replica";
+import { OperationError, type Outcome } from "@quorate/replica";
 import { compareKeys } from "@quorate/replica/internal";
 import { type OperationResult, type KeyState, runOperation } from "./operations.ts";
 import { type ActorOptions, outcomeOf } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 import { compareRevisions } from "./invariants/revisions-increase.ts";
 import type { ObservedRevision } from "./watching/snapshot-check.ts";
-import { Frontiers } from "./watching/frontiers.ts";
 import { type Input, type Output, describeOutput, describeInput } from "./watching/model.ts";
 import { type Stream, pickWeighted } from "./random.ts";
+import { type Snapshot, readSnapshot } from "./snapshot-reader.ts";
 import { textOf } from "./text.ts";
 
 /** Clients that send operations on contended keys and record their history. */
@@ -29,7 +21,6 @@ export class Workload {
   readonly #options: ActorOptions;
   readonly #newest = new Map<string, string>();
   readonly #deleted = new Set<string>();
-  readonly #frontiers = new Frontiers();
   readonly #known = new Map<string, KeyState>();
   #timestamp = 0;
   #tags = 0;
@@ -79,8 +70,7 @@ export class Workload {
     const lists = stream.fork("lists");
     while (this.#remaining > 0) {
       if (plan.lists > 0 && lists.chance(plan.lists)) {
-        const part = lists.chance(0.5) ? lists.between(1, 2 * this.keys.length) : undefined;
-        await this.#listKeys(client, await this.#pickNode(lists, "key-0"), part);
+        await this.#listKeys(client, await this.#pickNode(lists, "key-0"), lists);
       }
       this.#remaining--;
       const key = stream.pick(this.keys);
@@ -125,16 +115,16 @@ export class Workload {
 
   /**
    * Starts a read of all keys. The returned function completes it with the observed state, which each key must have had
-   * at some point between the two calls (R21, R22). Keys after `end` count as not read.
+   * at some point between the two calls (R21, R22). Only the keys that `covers` accepts count as read.
    */
   beginReadOfAllKeys(
     client: string,
     keys: readonly string[] = this.keys,
-  ): (seen: ReadonlyMap<string, KeyState>, end?: string) => void {
+  ): (seen: ReadonlyMap<string, KeyState>, covers?: (key: string) => boolean) => void {
     const calls = keys.map((key) => ({ key, call: this.#timestamp++, since: this.#newest.get(key) }));
-    return (seen, end) => {
+    return (seen, covers) => {
       for (const { key, call, since } of calls) {
-        if (end !== undefined && compareKeys(key, end) > 0) continue;
+        if (covers?.(key) === false) continue;
         const { revision, content } = seen.get(key) ?? { revision: undefined, content: undefined };
         const [input, output] = [{ kind: "read" } as const, { done: true, content }];
         this.history.push({ client, key, input, output, call, return: this.#timestamp++, outcome: "applied" });
@@ -143,26 +133,28 @@ export class Workload {
     };
   }
 
-  /** Lists all keys, or takes an atomic snapshot of them in parts of `part` entries (R21). */
-  async #listKeys(client: string, node: SimNode, part: number | undefined): Promise<void> {
+  /** Lists all keys, usually as a snapshot (L1 to L8), and otherwise each at its own moment (R21). */
+  async #listKeys(client: string, node: SimNode, stream: Stream): Promise<void> {
     const { cluster, plan, trace, watch } = this.#options;
     trace.note("call", client, this.#timestamp, () => `${node.name} lists all keys`);
     const end = this.beginReadOfAllKeys(client);
-    const query = { from: "", end: undefined, entriesMax: part ?? 1_000, bytesMax: 1_000_000 };
-    const list = (replica: Replica, nowMs: number) => replica.list(query, nowMs + plan.deadlineMs);
-    const snapshot = (replica: Replica, nowMs: number) => readWholeSnapshot(replica, query, nowMs + plan.deadlineMs);
-    const listing = await cluster
-      .call(node, part === undefined ? list : snapshot)
-      .catch((error: unknown) => void this.#outcomeOf(error));
+    const range = { from: "", end: undefined };
+    const list = async (): Promise<Snapshot> => {
+      const query = { ...range, entriesMax: 1_000, bytesMax: 1_000_000 };
+      const { entries, next } = await cluster.call(node, (replica, nowMs) =>
+        replica.list(query, nowMs + plan.deadlineMs),
+      );
+      return { entries, covers: (key) => next === undefined || compareKeys(key, next) <= 0 };
+    };
+    const isSnapshot = stream.chance(0.7);
+    const reading = isSnapshot ? readSnapshot(this.#options, { node, range, keys: this.keys.length, stream }) : list();
+    const listing = await reading.catch((error: unknown) => void this.#outcomeOf(error));
     if (listing === undefined) return;
-    watch.reach(part === undefined ? "keys were listed" : "a snapshot was taken");
-    const revisions = new Map(listing.entries.map(({ key, current }) => [key, current.revision]));
-    const violation = part === undefined ? undefined : this.#frontiers.findViolation(revisions);
-    if (violation !== undefined) watch.reportViolation("a snapshot is of one instant", "R21", violation);
+    watch.reach(isSnapshot ? "a snapshot was taken" : "keys were listed");
     const seen = listing.entries.map(({ key, current: { payload, revision } }) => {
       return [key, { content: textOf(payload), revision }] as const;
     });
-    end(new Map(seen), listing.next);
+    end(new Map(seen), listing.covers);
   }
 
   /**
@@ -180,7 +172,6 @@ export class Workload {
     const { cluster, plan, trace, watch } = this.#options;
     const call = this.#timestamp++;
     const since = this.#newest.get(key);
-    const frontier = plan.lists > 0 ? new Map(this.#newest) : undefined;
     this.#inFlight++;
     trace.note("call", client, call, () => `#${call} ${node.name} ${key}: ${describeInput(input)}`);
     const result = await cluster
@@ -207,9 +198,6 @@ export class Workload {
     if (result.revision !== undefined && plan.cuts > 0) {
       this.observedRevisions.push({ key, revision: result.revision, call, return: returned, isNew });
     }
-    if (frontier && result.isNew && result.revision !== undefined) {
-      this.#frontiers.recordWrite(key, result.revision, frontier);
-    }
     this.#recordResult(key, input, result);
     return result;
   }
@@ -234,16 +222,5 @@ export class Workload {
       this.#options.watch.reportViolation("operations end as the rules say", "R16", detail);
     }
     return outcomeOf(error);
-  }
-}
-
-/** Reads all parts of a snapshot. They are valid only once the last has arrived. */
-async function readWholeSnapshot(replica: Replica, query: ListQuery, deadline: number): Promise<Listing> {
-  const entries: ListedEntry[] = [];
-  for (let before: SnapshotQuery["before"]; ;) {
-    const part = await replica.snapshot({ ...query, before }, deadline);
-    entries.push(...part.entries);
-    if (part.next === undefined || part.mark === undefined) return { entries, next: undefined };
-    before = { next: part.next, mark: part.mark };
   }
 }

@@ -25,7 +25,7 @@ export interface Hello extends PeerIdentity {
 }
 
 /** The highest peer protocol version that the codec implements. A literal, because the replica may be a later release. */
-export const codecProtocol = 8;
+export const codecProtocol = 9;
 
 /** The lowest version with which the codec can work. A peer with a higher one than `codecProtocol` adapts, or refuses. */
 const leastProtocol = 8;

@@ -64,7 +64,7 @@ describe("the handshake", () => {
     const [a, b] = [await testbed.start({ node: "a" }), await testbed.start({ node: "b" })];
     a.transport.connect(b.address).send(requestFrame(1));
     const [atA, atB] = await Promise.all([a.waitForEvent(isKind("peer-up")), b.waitForEvent(isKind("peer-up"))]);
-    const common = { protocol: 3, speaks: 8, cluster: "c1" };
+    const common = { protocol: 3, speaks: 9, cluster: "c1" };
     expect(atA).toMatchObject({ direction: "outgoing", hello: { ...common, node: "b", store: "store-b" } });
     expect(atB).toMatchObject({ direction: "incoming", hello: { ...common, node: "a", process: "process-a" } });
   });
@@ -79,15 +79,15 @@ describe("the handshake", () => {
     const link = a.transport.connect(b.address);
     expect(link.protocol).toBeUndefined();
     link.send(requestFrame(1));
-    await eventually(() => expect(links.map(({ protocol }) => protocol)).toEqual([8]));
+    await eventually(() => expect(links.map(({ protocol }) => protocol)).toEqual([9]));
     await waitForPeerUp(a, "outgoing");
-    expect(link.protocol).toBe(8);
-    expect([link.localProtocol, links[0]?.localProtocol]).toEqual([8, 8]);
-    openRawStream(b, encodeHandshake({ ...hello, speaks: 9 })).write(encodeFrame(requestFrame(1)));
-    await eventually(() => expect(links.map(({ protocol }) => protocol)).toEqual([8, 9]));
-    const later = a.transport.connect(await openFakePeer({ ...hello, speaks: 9 }, () => undefined));
+    expect(link.protocol).toBe(9);
+    expect([link.localProtocol, links[0]?.localProtocol]).toEqual([9, 9]);
+    openRawStream(b, encodeHandshake({ ...hello, speaks: 10 })).write(encodeFrame(requestFrame(1)));
+    await eventually(() => expect(links.map(({ protocol }) => protocol)).toEqual([9, 10]));
+    const later = a.transport.connect(await openFakePeer({ ...hello, speaks: 10 }, () => undefined));
     later.send(requestFrame(1));
-    await eventually(() => expect(later.protocol).toBe(9));
+    await eventually(() => expect(later.protocol).toBe(10));
   });
 
   it.each([7, undefined])("refuses a caller that speaks version %s, and tells both ends what to do", async (speaks) => {

@@ -167,6 +167,7 @@ export type { Met, Met__Output as MetReceived } from "./quorate/v1/Met.ts";
 export type { NodeActivation, NodeActivation__Output as NodeActivationReceived } from "./quorate/v1/NodeActivation.ts";
 export type { Nothing, Nothing__Output as NothingReceived } from "./quorate/v1/Nothing.ts";
 export type { Observed, Observed__Output as ObservedReceived } from "./quorate/v1/Observed.ts";
+export type { Pause, Pause__Output as PauseReceived } from "./quorate/v1/Pause.ts";
 export type { PeerClient, PeerDefinition, PeerHandlers } from "./quorate/v1/Peer.ts";
 export type { PeerMessage, PeerMessage__Output as PeerMessageReceived } from "./quorate/v1/PeerMessage.ts";
 export type { PendingAlarm, PendingAlarm__Output as PendingAlarmReceived } from "./quorate/v1/PendingAlarm.ts";
@@ -186,6 +187,7 @@ export type { PutRequest, PutRequest__Output as PutRequestReceived } from "./quo
 export type { PutResponse, PutResponse__Output as PutResponseReceived } from "./quorate/v1/PutResponse.ts";
 export type { PutStateRequest, PutStateRequest__Output as PutStateRequestReceived } from "./quorate/v1/PutStateRequest.ts";
 export type { PutStateResponse, PutStateResponse__Output as PutStateResponseReceived } from "./quorate/v1/PutStateResponse.ts";
+export type { ReadView, ReadView__Output as ReadViewReceived } from "./quorate/v1/ReadView.ts";
 export type { Reads, Reads__Output as ReadsReceived } from "./quorate/v1/Reads.ts";
 export type { ReconfigurationStatusRequest, ReconfigurationStatusRequest__Output as ReconfigurationStatusRequestReceived } from "./quorate/v1/ReconfigurationStatusRequest.ts";
 export type { ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as ReconfigurationStatusResponseReceived } from "./quorate/v1/ReconfigurationStatusResponse.ts";

@@ -55,6 +55,7 @@ import type { MemberWatchResponse as _quorate_v1_MemberWatchResponse, MemberWatc
 import type { Met as _quorate_v1_Met, Met__Output as _quorate_v1_Met__Output } from './quorate/v1/Met.ts';
 import type { Nothing as _quorate_v1_Nothing, Nothing__Output as _quorate_v1_Nothing__Output } from './quorate/v1/Nothing.ts';
 import type { Observed as _quorate_v1_Observed, Observed__Output as _quorate_v1_Observed__Output } from './quorate/v1/Observed.ts';
+import type { Pause as _quorate_v1_Pause, Pause__Output as _quorate_v1_Pause__Output } from './quorate/v1/Pause.ts';
 import type { PeerClient as _quorate_v1_PeerClient, PeerDefinition as _quorate_v1_PeerDefinition } from './quorate/v1/Peer.ts';
 import type { PeerMessage as _quorate_v1_PeerMessage, PeerMessage__Output as _quorate_v1_PeerMessage__Output } from './quorate/v1/PeerMessage.ts';
 import type { Prepare as _quorate_v1_Prepare, Prepare__Output as _quorate_v1_Prepare__Output } from './quorate/v1/Prepare.ts';
@@ -63,6 +64,7 @@ import type { Probed as _quorate_v1_Probed, Probed__Output as _quorate_v1_Probed
 import type { Promised as _quorate_v1_Promised, Promised__Output as _quorate_v1_Promised__Output } from './quorate/v1/Promised.ts';
 import type { PromisedAll as _quorate_v1_PromisedAll, PromisedAll__Output as _quorate_v1_PromisedAll__Output } from './quorate/v1/PromisedAll.ts';
 import type { Proposal as _quorate_v1_Proposal, Proposal__Output as _quorate_v1_Proposal__Output } from './quorate/v1/Proposal.ts';
+import type { ReadView as _quorate_v1_ReadView, ReadView__Output as _quorate_v1_ReadView__Output } from './quorate/v1/ReadView.ts';
 import type { Reads as _quorate_v1_Reads, Reads__Output as _quorate_v1_Reads__Output } from './quorate/v1/Reads.ts';
 import type { ReconfigurationStatusRequest as _quorate_v1_ReconfigurationStatusRequest, ReconfigurationStatusRequest__Output as _quorate_v1_ReconfigurationStatusRequest__Output } from './quorate/v1/ReconfigurationStatusRequest.ts';
 import type { ReconfigurationStatusResponse as _quorate_v1_ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as _quorate_v1_ReconfigurationStatusResponse__Output } from './quorate/v1/ReconfigurationStatusResponse.ts';
@@ -144,6 +146,7 @@ export interface ProtoGrpcType {
       Met: MessageTypeDefinition<_quorate_v1_Met, _quorate_v1_Met__Output>
       Nothing: MessageTypeDefinition<_quorate_v1_Nothing, _quorate_v1_Nothing__Output>
       Observed: MessageTypeDefinition<_quorate_v1_Observed, _quorate_v1_Observed__Output>
+      Pause: MessageTypeDefinition<_quorate_v1_Pause, _quorate_v1_Pause__Output>
       Peer: SubtypeConstructor<typeof grpc.Client, _quorate_v1_PeerClient> & { service: _quorate_v1_PeerDefinition }
       PeerMessage: MessageTypeDefinition<_quorate_v1_PeerMessage, _quorate_v1_PeerMessage__Output>
       Prepare: MessageTypeDefinition<_quorate_v1_Prepare, _quorate_v1_Prepare__Output>
@@ -152,6 +155,7 @@ export interface ProtoGrpcType {
       Promised: MessageTypeDefinition<_quorate_v1_Promised, _quorate_v1_Promised__Output>
       PromisedAll: MessageTypeDefinition<_quorate_v1_PromisedAll, _quorate_v1_PromisedAll__Output>
       Proposal: MessageTypeDefinition<_quorate_v1_Proposal, _quorate_v1_Proposal__Output>
+      ReadView: MessageTypeDefinition<_quorate_v1_ReadView, _quorate_v1_ReadView__Output>
       Reads: MessageTypeDefinition<_quorate_v1_Reads, _quorate_v1_Reads__Output>
       ReconfigurationStatusRequest: MessageTypeDefinition<_quorate_v1_ReconfigurationStatusRequest, _quorate_v1_ReconfigurationStatusRequest__Output>
       ReconfigurationStatusResponse: MessageTypeDefinition<_quorate_v1_ReconfigurationStatusResponse, _quorate_v1_ReconfigurationStatusResponse__Output>

@@ -974,7 +974,8 @@ export const schema: Namespace = {
                 "prefix": { "type": "string", "id": 4 },
                 "reverse": { "type": "bool", "id": 5 },
                 "snapshot": { "type": "bool", "id": 6 },
-                "mark": { "type": "string", "id": 7 }
+                "mark": { "type": "string", "id": 7 },
+                "noSnapshot": { "type": "bool", "id": 8 }
               }
             },
             "ListStatesResponse": {
@@ -982,7 +983,8 @@ export const schema: Namespace = {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "states": { "rule": "repeated", "type": "ListedState", "id": 2 },
                 "next": { "type": "string", "id": 3 },
-                "mark": { "type": "string", "id": 4 }
+                "mark": { "type": "string", "id": 4 },
+                "compared": { "type": "uint64", "id": 5 }
               }
             },
             "ListedState": {
@@ -1122,7 +1124,8 @@ export const schema: Namespace = {
                 "snapshot": { "type": "bool", "id": 6 },
                 "mark": { "type": "string", "id": 7 },
                 "keys": { "rule": "repeated", "type": "string", "id": 8 },
-                "withTtl": { "type": "bool", "id": 9 }
+                "withTtl": { "type": "bool", "id": 9 },
+                "noSnapshot": { "type": "bool", "id": 10 }
               }
             },
             "ListResponse": {
@@ -1130,7 +1133,8 @@ export const schema: Namespace = {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "entries": { "rule": "repeated", "type": "ListEntry", "id": 2 },
                 "next": { "type": "string", "id": 3 },
-                "mark": { "type": "string", "id": 4 }
+                "mark": { "type": "string", "id": 4 },
+                "compared": { "type": "uint64", "id": 5 }
               }
             },
             "ListEntry": {
@@ -1746,7 +1750,7 @@ export const schema: Namespace = {
             },
             "PeerMessage": {
               "oneofs": {
-                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released", "relay", "relayed", "prepareAll", "promisedAll", "acceptAll", "commit", "committed", "forget", "records", "recordPage", "ticket", "acceptIf" ] }
+                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released", "relay", "relayed", "prepareAll", "promisedAll", "acceptAll", "commit", "committed", "forget", "records", "recordPage", "ticket", "acceptIf", "pause", "view" ] }
               },
               "fields": {
                 "attempt": { "type": "double", "id": 1 },
@@ -1809,7 +1813,9 @@ export const schema: Namespace = {
                 "records": { "type": "ListRecords", "id": 58 },
                 "recordPage": { "type": "RecordPage", "id": 59 },
                 "ticket": { "type": "Ticket", "id": 60 },
-                "acceptIf": { "type": "ConditionalAccept", "id": 61 }
+                "acceptIf": { "type": "ConditionalAccept", "id": 61 },
+                "pause": { "type": "Pause", "id": 62 },
+                "view": { "type": "ReadView", "id": 63 }
               }
             },
             "Nothing": {
@@ -2229,6 +2235,38 @@ export const schema: Namespace = {
                   "options": { "proto3_optional": true }
                 },
                 "number": { "type": "uint64", "id": 3 }
+              }
+            },
+            "Pause": {
+              "oneofs": {
+                "_end": { "oneof": [ "end" ] }
+              },
+              "fields": {
+                "process": { "type": "uint32", "id": 1 },
+                "id": { "type": "uint64", "id": 2 },
+                "from": { "type": "string", "id": 3 },
+                "end": {
+                  "type": "string",
+                  "id": 4,
+                  "options": { "proto3_optional": true }
+                },
+                "ttlMs": { "type": "uint32", "id": 5 },
+                "shouldPassOn": { "type": "bool", "id": 6 }
+              }
+            },
+            "ReadView": {
+              "oneofs": {
+                "_end": { "oneof": [ "end" ] }
+              },
+              "fields": {
+                "list": { "type": "string", "id": 1 },
+                "from": { "type": "string", "id": 2 },
+                "end": {
+                  "type": "string",
+                  "id": 3,
+                  "options": { "proto3_optional": true }
+                },
+                "entriesMax": { "type": "uint32", "id": 4 }
               }
             },
             "Met": {

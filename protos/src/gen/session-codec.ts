@@ -326,22 +326,24 @@ export function toWireDeleteStateRequest(m: DeleteStateRequest): any {
 export interface ListRequest {
   /** Lists only keys with this prefix. Empty lists all keys. */
   readonly prefix: string;
-  /** Lists only keys after this one. To paginate, pass `next` from the previous page. */
+  /** Lists only keys after this one. To paginate, pass `next` from the previous page. All pages then show one snapshot. If a page fails with RANGE_CHANGED, the node that took the snapshot has lost it, and the list must start again. */
   readonly after: string;
-  /** The maximum number of entries: 1000 by default, at most 10000. A page is also limited to 1 MiB. */
+  /** The maximum number of entries: 1000 by default, at most 10000. A page is also limited to 1 MiB. If the first request sets it, the snapshot ends after that many entries, and `next` starts another one. */
   readonly limit: number;
   /** Omits the values. */
   readonly keysOnly: boolean;
   /** Lists in descending order. `after` and `next` then refer to that order. */
   readonly reverse: boolean;
-  /** Reads all pages from one consistent snapshot. The entries are valid only once the last page has been returned. If a page fails with RANGE_CHANGED, restart the listing. The first request must not set `after`. */
+  /** Makes `limit` only the size of a page, so that one snapshot covers all of them. The first request must not set `after`. While a voter runs a release without peer protocol 9, only a list with this field is a snapshot. */
   readonly snapshot: boolean;
-  /** With `snapshot`: the continuation token from the previous page. All pages must be requested from the same node. */
+  /** The `mark` of the previous page, if it had one. */
   readonly mark: string;
   /** Reads these keys (at most 128) atomically instead of a range. Keys that do not exist are omitted. Do not combine with any other field except `keys_only`. */
   readonly keys: readonly string[];
   /** Sets `ttl_ms` in every entry. Do not combine with `keys` or `keys_only`. */
   readonly withTtl?: boolean | undefined;
+  /** Reads each key at some moment during its page. Such a list starts sooner, never pauses writes, and survives the loss of its node, but may show part of a transaction. */
+  readonly noSnapshot?: boolean | undefined;
 }
 
 export function readListRequest(reader: WireReader, m: any = { prefix: "", after: "", limit: 0, keysOnly: false, reverse: false, snapshot: false, mark: "", keys: [] }, isNested = true): ListRequest {
@@ -357,6 +359,7 @@ export function readListRequest(reader: WireReader, m: any = { prefix: "", after
       case 7: m.mark = reader.text(); break;
       case 8: reader.countElement(); m.keys.push(reader.text()); break;
       case 9: { const value = reader.bool(); if (value !== false) m.withTtl = value; else delete m.withTtl; } break;
+      case 10: { const value = reader.bool(); if (value !== false) m.noSnapshot = value; else delete m.noSnapshot; } break;
       default: reader.skip();
     }
   }
@@ -374,6 +377,7 @@ export function writeListRequest(writer: WireWriter, m: ListRequest): void {
   if (m.mark !== undefined && m.mark !== "") writer.text(7, m.mark);
   if (m.keys !== undefined) for (const item of m.keys) writer.text(8, item);
   if (m.withTtl !== undefined && m.withTtl !== false) writer.bool(9, m.withTtl);
+  if (m.noSnapshot !== undefined && m.noSnapshot !== false) writer.bool(10, m.noSnapshot);
 }
 
 export function fromWireListRequest(wire: any): ListRequest {
@@ -387,6 +391,7 @@ export function fromWireListRequest(wire: any): ListRequest {
   if (wire.mark != null) m.mark = wire.mark;
   if (wire.keys?.length) m.keys = wire.keys.map((item: any) => item);
   if (wire.withTtl != null && wire.withTtl !== false) m.withTtl = wire.withTtl;
+  if (wire.noSnapshot != null && wire.noSnapshot !== false) m.noSnapshot = wire.noSnapshot;
   return m;
 }
 
@@ -401,14 +406,15 @@ export function toWireListRequest(m: ListRequest): any {
   if (m.mark !== undefined) wire.mark = m.mark;
   if (m.keys !== undefined) wire.keys = m.keys.map((item) => item);
   if (m.withTtl !== undefined && m.withTtl !== false) wire.withTtl = m.withTtl;
+  if (m.noSnapshot !== undefined && m.noSnapshot !== false) wire.noSnapshot = m.noSnapshot;
   return wire;
 }
 
 export interface ListStatesRequest {
   readonly machine: string;
-  /** Lists only IDs after this one. To paginate, pass `next` from the previous page. */
+  /** Lists only IDs after this one. See ListRequest.after. */
   readonly after: string;
-  /** The maximum number of entries: 1000 by default, at most 10000. A page is also limited to 1 MiB. */
+  /** See ListRequest.limit. */
   readonly limit: number;
   /** Lists only IDs with this prefix. Empty lists all instances. */
   readonly prefix: string;
@@ -418,6 +424,8 @@ export interface ListStatesRequest {
   readonly snapshot: boolean;
   /** See ListRequest.mark. */
   readonly mark: string;
+  /** See ListRequest.no_snapshot. */
+  readonly noSnapshot?: boolean | undefined;
 }
 
 export function readListStatesRequest(reader: WireReader, m: any = { machine: "", after: "", limit: 0, prefix: "", reverse: false, snapshot: false, mark: "" }, isNested = true): ListStatesRequest {
@@ -431,6 +439,7 @@ export function readListStatesRequest(reader: WireReader, m: any = { machine: ""
       case 5: m.reverse = reader.bool(); break;
       case 6: m.snapshot = reader.bool(); break;
       case 7: m.mark = reader.text(); break;
+      case 8: { const value = reader.bool(); if (value !== false) m.noSnapshot = value; else delete m.noSnapshot; } break;
       default: reader.skip();
     }
   }
@@ -446,6 +455,7 @@ export function writeListStatesRequest(writer: WireWriter, m: ListStatesRequest)
   if (m.reverse !== undefined && m.reverse !== false) writer.bool(5, m.reverse);
   if (m.snapshot !== undefined && m.snapshot !== false) writer.bool(6, m.snapshot);
   if (m.mark !== undefined && m.mark !== "") writer.text(7, m.mark);
+  if (m.noSnapshot !== undefined && m.noSnapshot !== false) writer.bool(8, m.noSnapshot);
 }
 
 export function fromWireListStatesRequest(wire: any): ListStatesRequest {
@@ -457,6 +467,7 @@ export function fromWireListStatesRequest(wire: any): ListStatesRequest {
   if (wire.reverse != null) m.reverse = wire.reverse;
   if (wire.snapshot != null) m.snapshot = wire.snapshot;
   if (wire.mark != null) m.mark = wire.mark;
+  if (wire.noSnapshot != null && wire.noSnapshot !== false) m.noSnapshot = wire.noSnapshot;
   return m;
 }
 
@@ -469,6 +480,7 @@ export function toWireListStatesRequest(m: ListStatesRequest): any {
   if (m.reverse !== undefined) wire.reverse = m.reverse;
   if (m.snapshot !== undefined) wire.snapshot = m.snapshot;
   if (m.mark !== undefined) wire.mark = m.mark;
+  if (m.noSnapshot !== undefined && m.noSnapshot !== false) wire.noSnapshot = m.noSnapshot;
   return wire;
 }
 
@@ -1635,8 +1647,10 @@ export interface ListResponse {
   readonly entries: readonly ListEntry[];
   /** The value of `after` for the next page. Empty on the last page. A page can have no entries without being the last. */
   readonly next: string;
-  /** In a snapshot listing with more pages: the continuation token to pass as `mark`. */
+  /** Set only by a node without peer protocol 9, whose snapshot is valid only once its last page has been returned. */
   readonly mark: string;
+  /** In the empty pages before the snapshot is taken: the number of keys that the node has compared. */
+  readonly compared?: number | undefined;
 }
 
 export function readListResponse(reader: WireReader, m: any = { entries: [], next: "", mark: "" }, isNested = true): ListResponse {
@@ -1646,6 +1660,7 @@ export function readListResponse(reader: WireReader, m: any = { entries: [], nex
       case 2: reader.countElement(); m.entries.push(readListEntry(reader, { key: "", value: noBytes, revision: "", version: 0 })); break;
       case 3: m.next = reader.text(); break;
       case 4: m.mark = reader.text(); break;
+      case 5: { const value = reader.varint(); if (value !== 0) m.compared = value; else delete m.compared; } break;
       default: reader.skip();
     }
   }
@@ -1658,6 +1673,7 @@ export function writeListResponse(writer: WireWriter, m: ListResponse): void {
   if (m.entries !== undefined) for (const item of m.entries) { writer.begin(2, sizeListResponse2); writeListEntry(writer, item); sizeListResponse2 = writer.end(); }
   if (m.next !== undefined && m.next !== "") writer.text(3, m.next);
   if (m.mark !== undefined && m.mark !== "") writer.text(4, m.mark);
+  if (m.compared !== undefined && m.compared !== 0) writer.varint(5, m.compared);
 }
 
 export function fromWireListResponse(wire: any): ListResponse {
@@ -1665,6 +1681,7 @@ export function fromWireListResponse(wire: any): ListResponse {
   if (wire.entries?.length) m.entries = wire.entries.map((item: any) => fromWireListEntry(item));
   if (wire.next != null) m.next = wire.next;
   if (wire.mark != null) m.mark = wire.mark;
+  if (wire.compared != null && Number(wire.compared) !== 0) m.compared = Number(wire.compared);
   return m;
 }
 
@@ -1673,6 +1690,7 @@ export function toWireListResponse(m: ListResponse): any {
   if (m.entries !== undefined) wire.entries = m.entries.map((item) => toWireListEntry(item));
   if (m.next !== undefined) wire.next = m.next;
   if (m.mark !== undefined) wire.mark = m.mark;
+  if (m.compared !== undefined && m.compared !== 0) wire.compared = m.compared;
   return wire;
 }
 
@@ -1727,8 +1745,10 @@ export interface ListStatesResponse {
   readonly states: readonly ListedState[];
   /** The value of `after` for the next page. Empty on the last page. A page can have no entries without being the last. */
   readonly next: string;
-  /** In a snapshot listing with more pages: the continuation token to pass as `mark`. */
+  /** See ListResponse.mark. */
   readonly mark: string;
+  /** See ListResponse.compared. */
+  readonly compared?: number | undefined;
 }
 
 export function readListStatesResponse(reader: WireReader, m: any = { states: [], next: "", mark: "" }, isNested = true): ListStatesResponse {
@@ -1738,6 +1758,7 @@ export function readListStatesResponse(reader: WireReader, m: any = { states: []
       case 2: reader.countElement(); m.states.push(readListedState(reader, { id: "", stateJson: "", revision: "", version: 0 })); break;
       case 3: m.next = reader.text(); break;
       case 4: m.mark = reader.text(); break;
+      case 5: { const value = reader.varint(); if (value !== 0) m.compared = value; else delete m.compared; } break;
       default: reader.skip();
     }
   }
@@ -1750,6 +1771,7 @@ export function writeListStatesResponse(writer: WireWriter, m: ListStatesRespons
   if (m.states !== undefined) for (const item of m.states) { writer.begin(2, sizeListStatesResponse2); writeListedState(writer, item); sizeListStatesResponse2 = writer.end(); }
   if (m.next !== undefined && m.next !== "") writer.text(3, m.next);
   if (m.mark !== undefined && m.mark !== "") writer.text(4, m.mark);
+  if (m.compared !== undefined && m.compared !== 0) writer.varint(5, m.compared);
 }
 
 export function fromWireListStatesResponse(wire: any): ListStatesResponse {
@@ -1757,6 +1779,7 @@ export function fromWireListStatesResponse(wire: any): ListStatesResponse {
   if (wire.states?.length) m.states = wire.states.map((item: any) => fromWireListedState(item));
   if (wire.next != null) m.next = wire.next;
   if (wire.mark != null) m.mark = wire.mark;
+  if (wire.compared != null && Number(wire.compared) !== 0) m.compared = Number(wire.compared);
   return m;
 }
 
@@ -1765,6 +1788,7 @@ export function toWireListStatesResponse(m: ListStatesResponse): any {
   if (m.states !== undefined) wire.states = m.states.map((item) => toWireListedState(item));
   if (m.next !== undefined) wire.next = m.next;
   if (m.mark !== undefined) wire.mark = m.mark;
+  if (m.compared !== undefined && m.compared !== 0) wire.compared = m.compared;
   return wire;
 }
 

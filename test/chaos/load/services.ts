@@ -96,7 +96,7 @@ export class ServiceLoad extends ClientLoops {
   }
 
   async #checkSnapshot(client: Client): Promise<void> {
-    const values = await Array.fromAsync(client.list({ prefix: bankPrefix, snapshot: true }), ({ value }) => value);
+    const values = await Array.fromAsync(client.list({ prefix: bankPrefix }), ({ value }) => value);
     this.#checkBank("a snapshot", values);
   }
 

@@ -74,7 +74,7 @@ interface PeerResponses {
 
 /** Opens a stream as a node with a later protocol version does, sends one frame of requests, and waits for all of their responses. */
 export function requestAsLaterVersion(url: string, frame: Buffer, requestCount: number): Promise<PeerResponses> {
-  const { call, close } = openStream(url, { ...stranger, speaks: 9 });
+  const { call, close } = openStream(url, { ...stranger, speaks: 10 });
   const responses = new Promise<PeerResponses>((resolve, reject) => {
     const messages: PeerMessageReceived[] = [];
     let hello: Hello | undefined;

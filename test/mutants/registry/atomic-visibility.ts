@@ -5,13 +5,11 @@ const staging = `${folder}/staging.ts`;
 const closure = `${folder}/staging.ts`;
 const watcher = `${folder}/watcher.ts`;
 const client = "packages/client/src/watching";
-const snapshots = "packages/replica/src/list/snapshot-reads.ts";
 
 const byStaging = (test: string): Killer => byTest(`${folder}/staging.test.ts`, test);
 const byClient = (test: string): Killer => byTest(`${client}/groups.test.ts`, test);
-const bySnapshots = (test: string): Killer => byTest("packages/replica/src/list/snapshot-reads.test.ts", test);
 
-/** Mutants of the atomic visibility of transactions to watches and snapshots. */
+/** Mutants of the atomic visibility of transactions to watches. */
 export const atomicVisibility: readonly Mutant[] = [
   {
     name: "write-not-stamped",
@@ -106,21 +104,5 @@ export const atomicVisibility: readonly Mutant[] = [
     breaks: "a watch never reports a deletion if a batch ends between two deletions of the key",
     rewrites: [{ file: watcher, from: " || wasCreatedOrDeletedIn(known, this.#prunedAt, before)", to: "" }],
     killer: byTest(`${folder}/skipped-deletion.test.ts`, "if a batch ended after the first deletion"),
-  },
-  {
-    name: "locked-snapshot-misses-new-key",
-    rule: "R21",
-    breaks: "a snapshot by transaction omits a key that was created before the transaction",
-    rewrites: [{ file: snapshots, from: "busy.size === locked.length && ", to: "" }],
-    killer: bySnapshots("created during the transaction"),
-  },
-  {
-    name: "locked-snapshot-misses-collected-key",
-    rule: "R21, R14",
-    breaks: "a snapshot by transaction omits a key that was created, deleted and garbage-collected between its scans",
-    rewrites: [
-      { file: snapshots, from: " && this.#hasNoHiddenChanges(before.token, rangesExcluding(query, locked))", to: "" },
-    ],
-    killer: bySnapshots("repeats the transaction"),
   },
 ];

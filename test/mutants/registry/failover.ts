@@ -224,7 +224,7 @@ export const failover: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "fails on a node that was removed"),
+    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "on a node that was removed"),
   },
   {
     name: "snapshot-includes-witness",

@@ -34,6 +34,7 @@ import { learning } from "./learning.ts";
 import { levels } from "./levels.ts";
 import { lifecycle } from "./lifecycle.ts";
 import { limits } from "./limits.ts";
+import { listSnapshots } from "./list-snapshots.ts";
 import { listing } from "./listing.ts";
 import { lockFallback } from "./lock-fallback.ts";
 import { tickets } from "./tickets.ts";
@@ -100,6 +101,7 @@ export const mutants: readonly Mutant[] = [
   ...durability,
   ...repair,
   ...listing,
+  ...listSnapshots,
   ...learning,
   ...atomicVisibility,
   ...machines,

@@ -3,7 +3,7 @@ import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 const file = "packages/replica/src/list/pass.ts";
 const snapshots = "packages/replica/src/list/snapshot-reads.ts";
 
-/** Mutants of key listings and range snapshots. */
+/** Mutants of key listings and atomic reads of named keys. */
 export const listing: readonly Mutant[] = [
   {
     name: "list-of-one-store",
@@ -67,15 +67,8 @@ export const listing: readonly Mutant[] = [
     name: "snapshot-of-one-pass",
     rule: "R21",
     breaks: "a snapshot uses a single pass, which does not read its keys atomically",
-    rewrites: [{ file: snapshots, from: "second.sum === sent && ", to: "" }],
-    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "validates a multi-page snapshot"),
-  },
-  {
-    name: "snapshot-omits-unread-key",
-    rule: "R21",
-    breaks: "a snapshot takes a key that both scans left unread for absent",
-    rewrites: [{ file: snapshots, from: ", ...before.unread, ...after.unread", to: "" }],
-    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "on which the stores disagree"),
+    rewrites: [{ file: snapshots, from: "first.sum === second?.sum && ", to: "" }],
+    killer: byTest("packages/replica/src/list/snapshot-reads.test.ts", "until two consecutive scans agree"),
   },
   {
     name: "tombstones-not-compared",

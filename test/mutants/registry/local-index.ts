@@ -160,7 +160,13 @@ export const localIndex: readonly Mutant[] = [
     name: "tombstones-skipped-without-quorum",
     rule: "R21",
     breaks: "a list skips tombstones that only one store confirmed",
-    rewrites: [{ file: `${replica}/list/deleted-runs.ts`, from: "if (isQuorum(quorum, matching)) ", to: "" }],
+    rewrites: [
+      {
+        file: `${replica}/list/deleted-runs.ts`,
+        from: "if (isQuorum(quorum, matching) && matching.includes(self)) ",
+        to: "",
+      },
+    ],
     killer: byTest(`${replica}/list/deleted-runs.test.ts`, "finds a key that was recreated"),
   },
   {

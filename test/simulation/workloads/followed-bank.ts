@@ -91,7 +91,7 @@ export class FollowedBankWorkload {
 
   async #snapshot({ client }: ClientProcess): Promise<Accounts> {
     const accounts = new Map<string, Entry>();
-    for await (const entry of client.list({ prefix, snapshot: true })) accounts.set(entry.key, entry);
+    for await (const entry of client.list({ prefix })) accounts.set(entry.key, entry);
     return accounts;
   }
 

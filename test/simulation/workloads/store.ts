@@ -187,19 +187,24 @@ export class StoreWorkload {
     }
   }
 
-  /** A listing is not atomic: it counts as a separate read of each key. */
+  /** A list counts as one atomic read of all keys. Without a snapshot, it counts as a separate read of each. */
   async #list(process: ClientProcess): Promise<void> {
     const { plan, history } = this.#context;
     const call = history.nextTimestamp();
     const found = new Map<string, string>();
+    const snapshot = this.#stream.chance(0.25) ? false : undefined;
     try {
-      const options = { prefix: keyPrefix, ...randomCallOptions(this.#context, this.#stream, process) };
+      const options = { prefix: keyPrefix, snapshot, ...randomCallOptions(this.#context, this.#stream, process) };
       for await (const entry of process.client.list(options)) found.set(entry.key, textOf(entry));
     } catch (error) {
       classifyFailure(this.#context, error);
       return;
     }
-    for (const key of plan.keys) history.recordRead(process.name, key, call, found.get(key) ?? absent);
+    const valueOf = (key: string) => found.get(key) ?? absent;
+    if (snapshot === false)
+      return plan.keys.forEach((key) => history.recordRead(process.name, key, call, valueOf(key)));
+    const request = history.createRequest(plan.keys.map((subject) => ({ kind: "get", subject })));
+    history.record(process.name, request, call, ["ok", ...plan.keys.map(valueOf)]);
   }
 
   #randomCall(kind: Exclude<OperationKind, "list">): PlannedCall {

@@ -140,7 +140,11 @@ export class Members {
   async #read(signal: AbortSignal | undefined): Promise<void> {
     const others: Member[] = [];
     const registrations: Registration[] = [];
-    for await (const { key, value, revision } of this.#options.client.list({ prefix: this.#prefix, signal })) {
+    for await (const { key, value, revision } of this.#options.client.list({
+      prefix: this.#prefix,
+      snapshot: false,
+      signal,
+    })) {
       try {
         if (key === this.#key) continue;
         const { header, members } = codec.decode(value);

@@ -67,7 +67,7 @@ async function waitForRestores({ client, namespace, nodeName, signal, log }: Sta
   for (let warnedAt = performance.now(); !(await hasBeenServed()); await sleep(pollIntervalMs, undefined, { signal })) {
     const voters = (await client.members({ signal })).members.filter(({ role }) => role !== "witness");
     const awaited = new Set(voters.map(({ name }) => name));
-    for await (const { key, value } of client.list({ prefix, signal })) {
+    for await (const { key, value } of client.list({ prefix, snapshot: false, signal })) {
       if (value.length === 0) awaited.delete(key.slice(prefix.length));
     }
     if (awaited.size === 0) return;

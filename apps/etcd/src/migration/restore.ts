@@ -115,7 +115,7 @@ async function load(file: SnapshotFile, context: Context): Promise<Origin> {
 async function readOrigin({ log, client, namespace, signal }: Context): Promise<Origin | undefined> {
   const prefix = originsPrefix(namespace);
   let origin: Origin | undefined;
-  for await (const { key, value } of client.list({ prefix, signal })) {
+  for await (const { key, value } of client.list({ prefix, snapshot: false, signal })) {
     const revision = Number(key.slice(prefix.length));
     if (revision > log.machine.compactRevision || revision < (origin?.revision ?? 0)) continue;
     origin = { checksum: Buffer.from(value).toString(), revision, isUnchanged: revision === log.machine.revision };

@@ -34,5 +34,5 @@ export function checkEtcdKey(key: string, flags: EtcdKeysFlag): void {
 export async function checkEtcdPrefix(client: Client, prefix: string, flags: EtcdKeysFlag): Promise<void> {
   const shared = etcdPrefix.startsWith(prefix) ? etcdPrefix : prefix;
   if (findEtcdKeyProblem(shared, flags) === undefined) return;
-  for await (const key of client.listKeys({ prefix: shared, limit: 1 })) checkEtcdKey(key, flags);
+  for await (const key of client.listKeys({ prefix: shared, limit: 1, snapshot: false })) checkEtcdKey(key, flags);
 }

@@ -99,7 +99,7 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   LAST_MEMBER: "a cluster must have at least one member; add another one first",
   UNSAFE_RECONFIG:
     "first repair the named links or disks, or restart, remove or replace those members; `quorate doctor` lists the problems",
-  RANGE_CHANGED: "retry when the keys change less often, or omit --snapshot",
+  RANGE_CHANGED: "run the command again, or pass --no-snapshot if the keys need not show one point in time",
   RECONFIG_IN_PROGRESS:
     "wait for the current membership change (`quorate reconfig status`) or abort it (`quorate reconfig abort`)",
   RECONFIG_ABORTED: "check the named member, link or disk, then retry",

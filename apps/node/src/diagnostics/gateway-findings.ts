@@ -20,7 +20,7 @@ export async function diagnoseGateways(client: Reader, options: CallOptions): Pr
     for await (const namespace of listNamespaces(client, options, findings)) {
       clusterId ??= (await client.members(options)).clusterId;
       const prefix = `etcd/${namespace}/members/${clusterId}/`;
-      for await (const { key, value } of client.list({ ...options, prefix })) {
+      for await (const { key, value } of client.list({ ...options, prefix, snapshot: false })) {
         const report = decodeGatewayReport(value);
         if (report !== undefined) addFindings(findings, report, namespace, key.slice(prefix.length));
       }
@@ -36,7 +36,8 @@ export async function diagnoseGateways(client: Reader, options: CallOptions): Pr
 async function* listNamespaces(client: Reader, options: CallOptions, findings: Findings): AsyncGenerator<string> {
   for (let [count, after] = [0, "etcd/"]; count < namespacesMax; count++) {
     let next: string | undefined;
-    for await (const key of client.listKeys({ ...options, prefix: "etcd/", after, limit: 1 })) next = key;
+    for await (const key of client.listKeys({ ...options, prefix: "etcd/", after, limit: 1, snapshot: false }))
+      next = key;
     if (next === undefined) return;
     const [, namespace] = /^etcd\/([\w.-]{1,64})\/[a-z]/.exec(next) ?? [];
     if (namespace !== undefined) yield namespace;

@@ -44,7 +44,7 @@ export function fetchInstances(
   { machine, ...query }: InstancesQuery,
   signal: AbortSignal,
 ): Promise<ApiResponse<ListPage<Instance>>> {
-  const url = `${base}v1/machines/${encodeURIComponent(machine)}?${toSearchParams({ ...query, pending: "true" })}`;
+  const url = `${base}v1/machines/${encodeURIComponent(machine)}?${toSearchParams({ ...query, pending: "true", snapshot: "false" })}`;
   return fetchJson(url, signal, (fields) => decodePage(fields, "machines", decodeInstance));
 }
 

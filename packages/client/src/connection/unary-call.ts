@@ -59,16 +59,8 @@ export function callUnary(
       return send(Machine.Delete, request, ({ deleted }) => ({ kind: "deleteState", deleted: parseUint64(deleted) }));
     }
     case "list":
-      return send(KV.List, { ...operation, withTtl: operation.withTtl === true, keys: [...operation.keys] }, (page) => {
-        const entries = page.entries.map(({ ttlMs, ...entry }) =>
-          ttlMs === undefined ? withNumericVersion(entry) : { ...withNumericVersion(entry), ttlMs: parseUint64(ttlMs) },
-        );
-        return { kind: "list", entries, next: page.next, mark: page.mark };
-      });
     case "listStates":
-      return send(Machine.List, operation, ({ states, next, mark }) => {
-        return { kind: "listStates", states: states.map(withNumericVersion), next, mark };
-      });
+      return sendList(send, operation);
     case "completeEffect":
       return send(Effect.Complete, operation, ({ accepted }) => ({ kind: "completeEffect", accepted }));
     case "pollEffects":
@@ -84,6 +76,31 @@ export function callUnary(
         : send(KV.TxnOnce, { idempotencyKey, txn }, txnAnswerOf);
     }
   }
+}
+
+function sendList(
+  send: ReturnType<typeof createSender>,
+  operation: SessionOperation & { readonly kind: "list" | "listStates" },
+): Promise<CallResult<OperationResponse>> {
+  const noSnapshot = operation.noSnapshot === true;
+  if (operation.kind === "listStates") {
+    return send(services.Machine.List, { ...operation, noSnapshot }, ({ states, next, mark, compared }) => {
+      return {
+        kind: "listStates",
+        states: states.map(withNumericVersion),
+        next,
+        mark,
+        compared: parseUint64(compared),
+      };
+    });
+  }
+  const request = { ...operation, noSnapshot, withTtl: operation.withTtl === true, keys: [...operation.keys] };
+  return send(services.KV.List, request, (page) => {
+    const entries = page.entries.map(({ ttlMs, ...entry }) =>
+      ttlMs === undefined ? withNumericVersion(entry) : { ...withNumericVersion(entry), ttlMs: parseUint64(ttlMs) },
+    );
+    return { kind: "list", entries, next: page.next, mark: page.mark, compared: parseUint64(page.compared) };
+  });
 }
 
 function createSender(endpoint: Callee, operation: SessionOperation, limitMs: number, signal: AbortSignal) {

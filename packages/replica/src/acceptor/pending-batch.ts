@@ -217,6 +217,14 @@ export class PendingBatch {
   }
 }
 
+/** Whether a write gives a key another accepted ballot, rather than only a promise. */
+export function isAccept(register: Register | undefined, previous: Register | undefined): register is Register {
+  return (
+    register?.value !== undefined &&
+    (previous?.value === undefined || !sameBallot(previous.accepted, register.accepted))
+  );
+}
+
 /** The objects that report implausible ballot counters and invalid configurations from peers. */
 export interface Reporters {
   /** Checks and tracks ballot counters. */

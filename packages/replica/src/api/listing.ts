@@ -18,23 +18,34 @@ export interface ListQuery extends KeyRange {
   readonly keysOnly?: boolean;
   /** List in descending key order. */
   readonly reverse?: boolean;
+  /**
+   * Lists only the keys that also lie in one of these sorted, disjoint ranges. The keys between them affect neither the
+   * entries nor `next`.
+   */
+  readonly within?: readonly KeyRange[] | undefined;
+  /** Omits the keys whose content this function rejects. They do not count towards `entriesMax`. */
+  readonly selects?: ((current: Current) => boolean) | undefined;
 }
 
-/**
- * A request for one part of an atomic snapshot of a key range. The snapshot is valid only once its last part has been
- * returned.
- */
+/** A request for one part of a snapshot of a key range. */
 export interface SnapshotQuery extends ListQuery {
   /**
    * The `next` and `mark` of the previous part, or undefined for the first part. The range and order must not change.
    */
   readonly before: { readonly next: string; readonly mark: string } | undefined;
+  /** Ends the snapshot after the first part's `entriesMax` entries, so that the keys beyond them are not compared. */
+  readonly isLimited?: boolean;
 }
 
-/** One part of an atomic snapshot of a key range. */
+/** One part of a snapshot of a key range. */
 export interface SnapshotPart extends Listing {
-  /** The continuation token to pass, with `next`, to the same replica. Undefined in the last part. */
+  /**
+   * The token to pass, with `next`, to any voter. Undefined in the last part, whose `next` is set only if the snapshot
+   * has reached its limit.
+   */
   readonly mark: string | undefined;
+  /** Set in the empty parts before the snapshot is taken: the number of keys that have been compared. */
+  readonly compared?: number;
 }
 
 /** One page of a key range. */

@@ -111,7 +111,7 @@ export interface AcceptorStore {
   getIndex?(keys: readonly string[]): Promise<readonly (string | undefined)[]>;
   /**
    * Takes a snapshot as of the last written batch. It is never called during a write. A store without this method
-   * cannot take part in backups (R25).
+   * cannot take part in backups (R25), and loses a long list if many of its keys are overwritten (L8).
    */
   snapshot?(): StoreSnapshot;
   /** Writes a batch and resolves with its sequence number once it is durable. */
@@ -243,6 +243,9 @@ export type Failpoint = (name: string) => Promise<void>;
  * version that it does not implement.
  */
 export const requiredProtocol = 8;
+
+/** The version that has the messages `pause` and `view`. It is the newest one. */
+export const listProtocol = 9;
 
 /** Returns why this end of a connection cannot be used. Its codec could drop a field, such as a promise's record (M5). */
 export function checkLocalProtocol({ localProtocol }: PeerConnection): string | undefined {

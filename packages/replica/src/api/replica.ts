@@ -61,6 +61,11 @@ export interface ReplicaLimits {
    * counts as several. Default: 4,096.
    */
   readonly windowEntriesMax?: number;
+  /**
+   * The memory limit for snapshots of ranges, in bytes: their comparisons, and the overwritten values that they still
+   * need (L8). Default: 32 MiB.
+   */
+  readonly listViewsBytesMax?: number;
   /** The maximum number of pending operations. Further operations are rejected with OVERLOADED. */
   readonly pendingOperationsMax: number;
   /** Selects the keys whose reads and changes are admitted up to twice `pendingOperationsMax`. Default: none. */
@@ -245,6 +250,8 @@ export interface ReplicaStatus {
   readonly held?: number;
   /** The number of backup snapshots that this store holds, and of backup requests queued on this node (R25). */
   readonly cuts?: { readonly snapshots: number; readonly waiting: number };
+  /** The lists that have more pages, the snapshots of the store that they hold, and their memory (L8). */
+  readonly lists?: { readonly open: number; readonly snapshots: number; readonly bytes: number };
   /** The state of the index of pending work (R46). */
   readonly index?: IndexStatus;
   /** The state of garbage collection. */
@@ -368,8 +375,9 @@ export interface Replica {
    */
   list(query: ListQuery, deadline: number): Promise<Listing>;
   /**
-   * Like {@link Replica.list}, but all parts together form an atomic snapshot (R21). Rejects with RANGE_CHANGED if
-   * concurrent writes prevent that; discard the earlier parts and start again.
+   * Like {@link Replica.list}, but all parts together show the committed state at one instant between the first call
+   * and the first entry (L1 to L8). Parts may be empty until then. If writes leave no such instant, new ones pause
+   * briefly. Rejects with RANGE_CHANGED if the node that took the snapshot has lost it.
    */
   snapshot(query: SnapshotQuery, deadline: number): Promise<SnapshotPart>;
   /**
@@ -487,6 +495,8 @@ export interface ReplicaInternals {
     deadline: number,
     isWanted?: (contents: Contents) => boolean,
   ): Promise<Contents | undefined>;
+  /** Whether every connected voter can pause its writes. Otherwise a snapshot of a busy range may time out (L6). */
+  canPauseWrites(): boolean;
   /** Orders writes behind the read-modify-writes that they would starve. */
   readonly intents: Intents;
   /**

@@ -2,6 +2,7 @@ import type { Member } from "@quorate/membership";
 import { Timer } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
 import { type AcceptedTombstone, type TombstoneOutcome, acceptTombstoneOnAll } from "./tombstone-round.ts";
+import type { Pauses } from "../list-snapshots/pauses.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { Tombstone, Tombstones } from "./tombstones.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
@@ -10,6 +11,7 @@ export interface TombstoneCollectorOptions
   extends Pick<Dependencies, "currentConfiguration" | "phases" | "ballots" | "clock" | "onFatal"> {
   readonly tombstones: Tombstones;
   readonly proposer: Proposer;
+  readonly pauses: Pick<Pauses, "admit">;
   readonly settleMs: number;
   /** Called when a tombstone cannot be collected for a reason that concerns only its key. */
   readonly onSkipped: (key: string) => void;
@@ -112,8 +114,11 @@ export class TombstoneCollector {
   }
 
   async #attemptCollection(tombstone: Tombstone): Promise<void> {
-    const { proposer, currentConfiguration } = this.#options;
+    const { proposer, currentConfiguration, pauses } = this.#options;
     const { key } = tombstone;
+    // Accepting the tombstone again would keep a list waiting like any other write (L6).
+    const pause = pauses.admit([key], Number.POSITIVE_INFINITY);
+    if (pause !== undefined) await pause;
     const { configuration } = currentConfiguration.context();
     const wasBlocked = this.#blockage !== undefined;
     const outcome = await proposer.runIfIdle(key, (arrival) => acceptTombstoneOnAll(this.#options, key, arrival));

@@ -8,7 +8,7 @@ import { addToChecksum, emptySum, hashKeyAndBallot, joinChecksums } from "../enc
 import { isTombstone } from "../encoding/envelope.ts";
 import { compareKeys, cursorBefore, keyAfter } from "../encoding/keys.ts";
 import type { CurrentConfiguration } from "../configuration/current-configuration.ts";
-import type { PageRequestOptions } from "./page-requests.ts";
+import type { PageRequestOptions, PassRequest } from "./page-requests.ts";
 import type { ScannedKey } from "./pass.ts";
 
 export interface DeletedRunsOptions extends PageRequestOptions {
@@ -77,26 +77,36 @@ export class DeletedRuns {
     }
   }
 
-  /** Whether a quorum still holds exactly the tombstones of a run. If not, the run is forgotten. */
-  async confirm(run: Run, deadline: number): Promise<boolean> {
-    const isUnchanged = (await this.#askQuorum(run, deadline)) === true;
-    if (!isUnchanged) this.#runs.delete(run.from);
-    return isUnchanged;
+  /**
+   * Resolves with the stores of a quorum, including the local one, that still hold exactly the tombstones of a run.
+   * Otherwise the run is forgotten.
+   */
+  async confirm(run: Run, deadline: number, among?: PassRequest["among"]): Promise<readonly StoreId[] | undefined> {
+    const stores = await this.#askQuorum(run, deadline, among);
+    if (stores === undefined) this.#runs.delete(run.from);
+    return stores;
   }
 
-  async #askQuorum({ from, end, epoch, sum }: Run, deadline: number): Promise<boolean | undefined> {
-    const { currentConfiguration, exchange, clock, roundMs } = this.#options;
+  async #askQuorum(
+    { from, end, epoch, sum }: Run,
+    deadline: number,
+    among: PassRequest["among"] = () => true,
+  ): Promise<readonly StoreId[] | undefined> {
+    const { self, currentConfiguration, exchange, clock, roundMs } = this.#options;
     const { members, context, quorum, gate } = currentConfiguration.dataQuorumContext();
     // Another epoch may not trust the same ballots (R8).
-    if (context.epoch !== epoch || gate?.isOpen === false) return false;
+    if (context.epoch !== epoch || gate?.isOpen === false) return undefined;
     const request = { kind: "scan", after: cursorBefore(from), end, entriesMax: 1, values: false, sum } as const;
-    const matching: StoreId[] = [];
-    return await waitForCallback<boolean>(clock, Math.min(roundMs, (deadline - clock.now()) / 2), (finish) =>
-      exchange.request(members, context, request, (store, body) => {
-        if (body.kind !== "scanned" || body.page.sum !== sum || body.page.end !== undefined) return finish(false);
-        matching.push(store);
-        if (isQuorum(quorum, matching)) finish(true);
-      }),
+    const [asked, matching] = [members.filter(({ store }) => among(store)), [] as StoreId[]];
+    return await waitForCallback<StoreId[] | undefined>(
+      clock,
+      Math.min(roundMs, (deadline - clock.now()) / 2),
+      (finish) =>
+        exchange.request(asked, context, request, (store, body) => {
+          if (body.kind !== "scanned" || body.page.sum !== sum || body.page.end !== undefined) return finish(undefined);
+          matching.push(store);
+          if (isQuorum(quorum, matching) && matching.includes(self)) finish(matching);
+        }),
     );
   }
 

@@ -1,5 +1,5 @@
 import type { Current } from "../api/change.ts";
-import type { ListedEntry } from "../api/listing.ts";
+import type { ListQuery, ListedEntry } from "../api/listing.ts";
 import type { Content } from "../encoding/envelope.ts";
 
 /** The state of a key at some moment during a quorum scan. */
@@ -22,13 +22,15 @@ export class PageBuilder {
   readonly #entriesMax: number;
   readonly #bytesMax: number;
   readonly #keysOnly: boolean;
+  readonly #selects: ListQuery["selects"];
   #bytes = 0;
   #lastKey: string | undefined;
 
-  constructor(limits: { readonly entriesMax: number; readonly bytesMax: number; readonly keysOnly: boolean }) {
+  constructor(limits: Pick<ListQuery, "entriesMax" | "bytesMax" | "keysOnly" | "selects">) {
     this.#entriesMax = limits.entriesMax;
     this.#bytesMax = limits.bytesMax;
-    this.#keysOnly = limits.keysOnly;
+    this.#keysOnly = limits.keysOnly ?? false;
+    this.#selects = limits.selects;
   }
 
   /** The last key that was added, whether it exists or is deleted. */
@@ -43,7 +45,7 @@ export class PageBuilder {
 
   /** Adds a key if it fits. */
   add({ key, current }: ListedKey): boolean {
-    if (current !== undefined) {
+    if (current !== undefined && this.#selects?.(current) !== false) {
       const bytes = entrySizeOf(key, this.#keysOnly ? undefined : current);
       // The first entry always fits, which guarantees progress.
       if (this.entries.length > 0 && (this.remaining <= 0 || this.#bytes + bytes > this.#bytesMax)) return false;

@@ -12,7 +12,9 @@ import type {
   Message,
   RelayBody,
   PeerResponse,
+  PauseBody,
   TicketBody,
+  ViewBody,
 } from "../api/frame.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
 import type { Outbox } from "./outbox.ts";
@@ -35,7 +37,7 @@ interface PendingRequest {
 
 /** A request that can be sent to one member repeatedly, until it is cancelled. See {@link Exchange.open}. */
 export interface OpenAttempt {
-  readonly send: (body: FencedBody | ForwardBody | RelayBody) => void;
+  readonly send: (body: FencedBody | ForwardBody | RelayBody | ViewBody) => void;
   readonly cancel: () => void;
 }
 
@@ -124,7 +126,7 @@ export class Exchange {
   }
 
   /** Sends a request to a member and ignores the reply. */
-  notify(member: Member, context: Context, body: FencedBody | ControlBody | TicketBody): void {
+  notify(member: Member, context: Context, body: FencedBody | ControlBody | TicketBody | PauseBody | ViewBody): void {
     const header = { ...context, to: member.store };
     const request = { kind: "question", attempt: ++this.#lastAttempt, body } as const;
     this.#sendToMember(member, header, request);
@@ -155,7 +157,8 @@ export class Exchange {
         isRepeated = true;
         if (member.store !== this.#options.self)
           this.#sendToMember(member, header, { kind: "question", attempt, body });
-        else if (body.kind !== "forward" && body.kind !== "relay") this.#sendToSelf(attempt, header, body);
+        else if (body.kind !== "forward" && body.kind !== "relay" && body.kind !== "view")
+          this.#sendToSelf(attempt, header, body);
       },
       cancel: () => void this.#pending.delete(attempt),
     };

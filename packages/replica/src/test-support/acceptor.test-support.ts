@@ -161,7 +161,7 @@ export async function startAcceptorHost(limits: HostLimits, disk?: MemoryDisk): 
     onFatal: (error) => fatal.push(error),
     mayVote: () => true,
     mayBegin: () => true,
-    onWritten: (key, register) => publisher.onWritten(key, register),
+    onWritten: (key, register, previous) => publisher.onWritten(key, register, previous),
     replicationLag: () => ({ isBehind: false, missing: 0, comparedMs: undefined }),
     onAnnounce: () => {},
     onFollow: (body, from, respond) => publisher.subscribe(body, from, respond),

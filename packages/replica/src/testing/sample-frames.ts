@@ -200,6 +200,22 @@ const requests: Samples<RequestBody> = {
     { kind: "forget", ids: [id, highTransaction.id] },
     { kind: "forget", ids: [] },
   ],
+  pause: [
+    {
+      kind: "pause",
+      process: ballot.proposer,
+      id: 2 ** 33,
+      from: keys[0],
+      end: keys[2],
+      ttlMs: 30,
+      shouldPassOn: true,
+    },
+    { kind: "pause", process: ballot.proposer, id: 1, from: "", end: undefined, ttlMs: 0, shouldPassOn: false },
+  ],
+  view: [
+    { kind: "view", list: "0123456789abcdef01234567", from: keys[0], end: keys[2], entriesMax: 1_000 },
+    { kind: "view", list: "0123456789abcdef01234567", from: "", end: undefined, entriesMax: 0 },
+  ],
   ticket: [
     { kind: "ticket", ticket: ballot, keyHashes: [0, 7, 2 ** 32 - 1], ttlMs: 30 },
     { kind: "ticket", ticket: highBallot, keyHashes: [], ttlMs: 0 },

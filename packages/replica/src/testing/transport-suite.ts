@@ -1,5 +1,12 @@
 import type { Frame, Message } from "../api/frame.ts";
-import { type Clock, type FrameReceiver, type PeerConnection, type Transport, checkProtocols } from "../api/ports.ts";
+import {
+  type Clock,
+  type FrameReceiver,
+  type PeerConnection,
+  type Transport,
+  checkProtocols,
+  listProtocol,
+} from "../api/ports.ts";
 import type { TestRunner } from "./runner.ts";
 import { assertDeepEqual } from "./same.ts";
 import { frameWith, probeFrame, sampleMessages } from "./sample-frames.ts";
@@ -82,6 +89,13 @@ function declareConnectionTests(test: Test): void {
   });
 }
 
+/** Returns the samples of the messages in the protocol version that a connection declares. */
+function samplesFor({ localProtocol }: PeerConnection): typeof sampleMessages {
+  return sampleMessages.filter(
+    ({ body: { kind } }) => localProtocol >= listProtocol || !["pause", "view"].includes(kind),
+  );
+}
+
 function declareDeliveryTests(test: Test): void {
   test("delivers many frames in order", async (bed) => {
     const mailbox = new Mailbox(bed.clock);
@@ -105,8 +119,8 @@ function declareDeliveryTests(test: Test): void {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
-    for (const message of sampleMessages) link.send(frameWith([message]));
-    for (const message of sampleMessages) {
+    for (const message of samplesFor(link)) link.send(frameWith([message]));
+    for (const message of samplesFor(link)) {
       assertDeepEqual((await mailbox.next()).frame, frameWith([message]), `${message.kind} ${message.body.kind}`);
     }
   });
@@ -115,7 +129,7 @@ function declareDeliveryTests(test: Test): void {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
-    const frame = { ...frameWith(sampleMessages), floorCounter: 2 ** 40 };
+    const frame = { ...frameWith(samplesFor(link)), floorCounter: 2 ** 40 };
     link.send(frame);
     assertDeepEqual((await mailbox.next()).frame, frame, "the frame");
     await expectArrival(bed, probeFrame);

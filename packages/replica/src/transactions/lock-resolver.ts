@@ -218,7 +218,7 @@ export class LockResolver {
 }
 
 /** Returns a register's lock and commit record. An undecodable value has none; a read of the key reports the error. */
-export function storedTransactionState(register: Register | undefined): TransactionState | undefined {
+export function storedTransactionState(register: Pick<Register, "value"> | undefined): TransactionState | undefined {
   const value = register?.value;
   if (value === undefined || !hasTransactionState(value)) return undefined;
   try {
@@ -226,6 +226,11 @@ export function storedTransactionState(register: Register | undefined): Transact
   } catch {
     return undefined;
   }
+}
+
+/** Whether a transaction has locked a register's value. */
+export function hasLock(value: Uint8Array | undefined): boolean {
+  return storedTransactionState({ value })?.lock !== undefined;
 }
 
 export interface LocalSizesOptions extends Pick<Dependencies, "clock" | "roundMs"> {

@@ -1,5 +1,5 @@
-import { WeightedMap } from "@quorate/primitives";
-import { type Ballot, type Register, sameBallot } from "@quorate/synod";
+import type { Ballot, Register } from "@quorate/synod";
+import { isAccept } from "../acceptor/pending-batch.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
@@ -28,20 +28,15 @@ const timeoutMs = 5_000;
 /** The maximum number of keys buffered per tick. After an overflow, the subscriber rescans its range. */
 const writtenMax = 10_000;
 
-/** The maximum number of keys whose last published ballot is remembered. */
-const publishedMax = 10_000;
-
 /** The maximum number of subscribers. A cluster has far fewer nodes. */
 const subscribersMax = 64;
 
-/** Publishes this store's accepts, once they are durable, to the nodes that serve watches (R18, R22). */
+/** Publishes this store's accepts, once they are durable, to the nodes that serve watches and lists (R18, R22, L1). */
 export class AcceptPublisher {
   readonly #clock: Clock;
   /** Returns the sequence number of the store's last durable write batch. */
   readonly #durable: () => number;
   readonly #subscribers = new Map<string, Subscriber>();
-  /** The last published ballot of recently written keys. */
-  readonly #published = new WeightedMap<string, Ballot>();
   #isScheduled = false;
 
   constructor(options: { readonly clock: Clock; readonly durable: () => number }) {
@@ -49,9 +44,13 @@ export class AcceptPublisher {
     this.#durable = options.durable;
   }
 
-  /** Starts or renews a subscription. It is acknowledged immediately, so that the subscriber can start its scan. */
-  subscribe({ from, end, number }: FollowBody, node: string, respond: (body: ResponseBody) => void): void {
-    const known = this.#subscribers.get(node);
+  /**
+   * Starts or renews a subscription. It is acknowledged immediately, so that the subscriber can start its scan. Each
+   * process has its own, because a delayed request of its predecessor could otherwise narrow it unnoticed.
+   */
+  subscribe({ from, end, number }: FollowBody, process: string, respond: (body: ResponseBody) => void): void {
+    const known = this.#subscribers.get(process);
+    if (known === undefined) this.#dropExpired();
     if (known === undefined && this.#subscribers.size >= subscribersMax) return;
     const { written, after, hasOverflowed } = known ?? {
       written: new Map(),
@@ -63,25 +62,19 @@ export class AcceptPublisher {
     const range =
       known !== undefined && number < known.number ? coveringRangeOf(known.range, { from, end }) : { from, end };
     const subscriber = { respond, range, number, renewedAtMs, written, after, hasOverflowed };
-    this.#subscribers.set(node, subscriber);
+    this.#subscribers.set(process, subscriber);
     this.#notify(subscriber);
   }
 
   /** Drops all subscriptions after a configuration change. Subscribers renew them in the new epoch (R2). */
   dropSubscriptions(): void {
     this.#subscribers.clear();
-    this.#published.clear();
   }
 
   /** Called when the store has durably written or removed a register. */
-  onWritten(key: string, register: Register | undefined): void {
+  onWritten(key: string, register: Register | undefined, previous: Register | undefined): void {
     // Without watches, this check is the only cost.
-    if (this.#subscribers.size === 0 || register?.value === undefined) return;
-    // Skip writes that changed only the promise.
-    const last = this.#published.get(key);
-    if (last !== undefined && sameBallot(last, register.accepted)) return;
-    if (this.#published.weight >= publishedMax) this.#published.clear();
-    this.#published.set(key, register.accepted);
+    if (this.#subscribers.size === 0 || !isAccept(register, previous)) return;
     for (const subscriber of this.#subscribers.values()) {
       if (!isInRange(key, subscriber.range)) continue;
       if (subscriber.written.size < writtenMax) subscriber.written.set(key, register.accepted);
@@ -95,12 +88,15 @@ export class AcceptPublisher {
     this.#isScheduled = true;
     this.#clock.defer(() => {
       this.#isScheduled = false;
-      const sinceMs = this.#clock.now() - timeoutMs;
-      for (const [node, subscriber] of this.#subscribers) {
-        if (subscriber.renewedAtMs < sinceMs) this.#subscribers.delete(node);
-        else if (subscriber.written.size > 0) this.#notify(subscriber);
-      }
+      this.#dropExpired();
+      for (const subscriber of this.#subscribers.values()) if (subscriber.written.size > 0) this.#notify(subscriber);
     });
+  }
+
+  #dropExpired(): void {
+    const sinceMs = this.#clock.now() - timeoutMs;
+    for (const [process, { renewedAtMs }] of this.#subscribers)
+      if (renewedAtMs < sinceMs) this.#subscribers.delete(process);
   }
 
   #notify(subscriber: Subscriber): void {

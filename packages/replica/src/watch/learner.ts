@@ -11,7 +11,7 @@ import { MissedKeys, type MissedKeysOptions } from "./missed-keys.ts";
 import { PayloadCache, ProposalCache } from "./payload-cache.ts";
 import { RangeIndex, coveringRangeOf, isSingleKeyRange } from "./range-index.ts";
 import { CommitDetector, type CommitDetectorOptions } from "./commit-detector.ts";
-import { Streams, type StreamsOptions } from "./streams.ts";
+import type { SharedStreams, StreamsShare } from "./shared-streams.ts";
 import { type Chosen, type KeyState, isLocked, isSameContent, textBytesOf, tryDecodeContent } from "./view.ts";
 import { type RangeUsage, WatchBudget } from "./watch-budget.ts";
 import { Watcher } from "./watcher.ts";
@@ -22,11 +22,10 @@ export interface LearnerOptions
       CommitDetectorOptions,
       "self" | "phases" | "ballots" | "waitForUnlock" | "proposer" | "clock" | "limits" | "ignoreOperationError"
     >,
-    Pick<MissedKeysOptions, "roundMs">,
+    Pick<MissedKeysOptions, "roundMs" | "exchange" | "peers">,
     Pick<RangeLearnerOptions, "lister">,
     Pick<Dependencies, "process" | "host" | "currentConfiguration"> {
-  readonly exchange: StreamsOptions["exchange"] & MissedKeysOptions["exchange"];
-  readonly peers: StreamsOptions["peers"] & MissedKeysOptions["peers"];
+  readonly sharedStreams: Pick<SharedStreams, "join">;
   /** Throws if this node may not serve clients any more. */
   readonly checkServing: () => void;
   /** See `ReplicaOptions.watchBytesMax`. */
@@ -78,7 +77,7 @@ const bloatedMin = 100;
  */
 export class Learner {
   readonly #options: LearnerOptions;
-  readonly #streams: Streams;
+  readonly #streams: StreamsShare;
   readonly #commitDetector: CommitDetector;
   readonly #missedKeys: MissedKeys;
   readonly #budget: WatchBudget;
@@ -128,8 +127,7 @@ export class Learner {
     };
     this.#commitDetector = new CommitDetector(learning);
     this.#missedKeys = new MissedKeys({ ...learning, ...options, commitDetector: this.#commitDetector });
-    this.#streams = new Streams({
-      ...options,
+    this.#streams = options.sharedStreams.join({
       onAcceptReported: (store, key, ballot) => this.#commitDetector.onAcceptReported(store, key, ballot),
       onChange: (hasGap) => this.#scheduleWakeup(hasGap ? "gap" : "response"),
     });
@@ -210,10 +208,8 @@ export class Learner {
       this.#options.checkServing();
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      return this.#failAllWatches(error);
+      this.#failAllWatches(error);
     }
-    this.#streams.restart();
-    this.#scheduleWakeup("gap");
   }
 
   #startRange(name: string, range: KeyRange, filter: WatchFilter | undefined): WatchedRange {

@@ -1,4 +1,4 @@
-import { type Semaphore, waitForCallback } from "@quorate/primitives";
+import type { Semaphore } from "@quorate/primitives";
 import { type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { KeyRange } from "../api/listing.ts";
@@ -15,6 +15,7 @@ import { isSingleKeyRange } from "./range-index.ts";
 import { Staging } from "./staging.ts";
 import type { Streams } from "./streams.ts";
 import { type Chosen, View, isLocked, tryDecodeContent } from "./view.ts";
+import { Wakeup } from "./wakeup.ts";
 
 export interface RangeLearnerOptions extends Pick<Dependencies, "ignoreOperationError"> {
   readonly range: KeyRange;
@@ -337,29 +338,5 @@ export class RangeLearner {
       if (!keys.has(key) && !this.learn(key, absent, requestedAt)) commitDetector.read(key);
     }
     return index;
-  }
-}
-
-/** An auto-reset event for a single waiter, with an optional timeout. */
-class Wakeup {
-  readonly #clock: Clock;
-  #isPending = false;
-  #resolve: (() => void) | undefined;
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-
-  /** Wakes the waiter, or makes the next wait return immediately. */
-  wake(): void {
-    this.#isPending = true;
-    this.#resolve?.();
-  }
-
-  /** Waits for `wake`, for at most `timeoutMs` if that is given. */
-  async wait(timeoutMs: number = Number.POSITIVE_INFINITY): Promise<void> {
-    if (!this.#isPending) await waitForCallback<void>(this.#clock, timeoutMs, (wake) => void (this.#resolve = wake));
-    this.#resolve = undefined;
-    this.#isPending = false;
   }
 }

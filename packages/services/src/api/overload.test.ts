@@ -75,8 +75,8 @@ it.for(["put", "compareAndSet", "txn"] as const)("renews leases promptly behind 
 
 it("queues a burst of lists in front of the replica, where they hold no memory that a read needs", async () => {
   const { cluster, node, pipeline, call } = await startNode();
-  const scan = vi.spyOn(node.replica(), "list");
-  scan.mockImplementation(() => cluster.pause(100).then(() => ({ entries: [], next: undefined })));
+  const scan = vi.spyOn(node.replica(), "snapshot");
+  scan.mockImplementation(() => cluster.pause(100).then(() => ({ entries: [], next: undefined, mark: undefined })));
   const query = {
     prefix: "",
     after: "",

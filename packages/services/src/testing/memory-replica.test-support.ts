@@ -195,6 +195,7 @@ export class MemoryReplica implements Replica {
     sizeAtHand: () => undefined,
     sizeAtMost: () => Number.POSITIVE_INFINITY,
     usesConditionalAccept: () => false,
+    canPauseWrites: () => true,
     dominantOwner: () => undefined,
   };
 

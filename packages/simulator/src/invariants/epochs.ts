@@ -140,8 +140,8 @@ export function responsesMatchAdoptedEpoch(): Invariant {
       const adopted = observer.stores.get(from.store)?.configuration?.epoch ?? 0;
       for (const message of messages) {
         if (!isRegisterResponse(message)) continue;
-        // Data saved for a backup snapshot belongs to the snapshot's epoch, regardless of the current one (R25).
-        if (observer.questionOf(message.process, message.attempt)?.kind === "cut") continue;
+        // Saved data belongs to its snapshot's epoch, regardless of the current one.
+        if (readsSavedData(observer.questionOf(message.process, message.attempt))) continue;
         const isLate = late.has(`${message.process} ${message.attempt} ${from.store}${renewalOf(message.body)}`);
         if (epoch > adopted || isLate)
           return `${from.node} responded ${message.body.kind} for epoch ${epoch}, but its adopted epoch is ${adopted}`;
@@ -165,9 +165,8 @@ export function onlyMembersVote(): Invariant {
       const { from, epoch, messages } = frame;
       for (const message of messages) {
         if (!isRegisterResponse(message)) continue;
-        // Data saved for a backup snapshot is not a vote, and a member that has since been removed still serves it
-        // (R25).
-        if (observer.questionOf(message.process, message.attempt)?.kind === "cut") continue;
+        // Saved data is not a vote, and a member that has since been removed still serves it.
+        if (readsSavedData(observer.questionOf(message.process, message.attempt))) continue;
         const { body } = message;
         if (isOlder) return `${from.node} responded ${body.kind} from a disk that was rolled back`;
         const configuration = observer.links.get(epoch)?.configuration;
@@ -182,4 +181,9 @@ export function onlyMembersVote(): Invariant {
       return undefined;
     },
   };
+}
+
+/** Whether a request reads the snapshot of a backup (R25) or the view of a list (L8). */
+function readsSavedData(request: { readonly kind: string } | undefined): boolean {
+  return request?.kind === "cut" || request?.kind === "view";
 }

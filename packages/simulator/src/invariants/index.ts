@@ -10,6 +10,7 @@ import { configurationsAreChosen, oneClusterInvariant, oneConfigurationPerEpoch 
 import { durableBeforeResponse } from "./durable-before-response.ts";
 import { indexMatchesRegisters } from "./index-matches-registers.ts";
 import type { Invariant } from "./invariant.ts";
+import { listsAreInstants } from "./lists-are-instants.ts";
 import { framesAreValid, oneValuePerBallot, promisesNeverDecrease, reportedPromisesAreKept } from "./ballots.ts";
 import { resultsAreChosen } from "./client-results.ts";
 import { revisionsIncrease } from "./revisions-increase.ts";
@@ -77,5 +78,6 @@ export function allInvariants(retainedLinks: number, now: () => number): readonl
     rolledBackTransactionsAreNotChosen(),
     ticketsBlockOnlyCompetitors(),
     indexMatchesRegisters(),
+    listsAreInstants(),
   ];
 }

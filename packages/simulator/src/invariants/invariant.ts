@@ -15,6 +15,14 @@ export interface ClientResult {
   readonly isNew: boolean;
 }
 
+/** Follows one snapshot of a range. */
+export interface SnapshotCheck {
+  /** Called when its first entry has arrived, or it has failed. */
+  readonly onTaken: () => void;
+  /** Checks the revisions that it shows of the keys that it covers. */
+  readonly check: (revisions: ReadonlyMap<string, string>, covers: (key: string) => boolean) => string | undefined;
+}
+
 /** A property that must hold after every step. Each check returns a description of the violation, or undefined. */
 export interface Invariant {
   /** The property, as a sentence. */
@@ -32,6 +40,8 @@ export interface Invariant {
   readonly onArrived?: (frame: Frame, store: StoreView, disk?: Disk) => void;
   /** Called when a membership change returns this configuration to an administrator. */
   readonly onReconfigured?: (configuration: Configuration, observer: ClusterObserver) => string | undefined;
+  /** Called when a client asks for a snapshot of a range. */
+  readonly onSnapshotCalled?: (observer: ClusterObserver) => SnapshotCheck;
   /** Called when a client receives a result. */
   readonly onClientResult?: (result: ClientResult, observer: ClusterObserver) => string | undefined;
 }

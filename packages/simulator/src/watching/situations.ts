@@ -83,6 +83,8 @@ const situations = [
   "a transaction was applied",
   "several transactions shared a group",
   "a snapshot was taken",
+  "a snapshot had several parts",
+  "a snapshot was continued on another node",
   "a cut was taken",
   "a cut was given up",
   "a tombstone was copied into a new configuration",

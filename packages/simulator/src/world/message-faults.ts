@@ -41,6 +41,8 @@ export class MessageFaults {
       ticket: stream.pick([0.2, 0.6]),
       told: stream.pick([0, 0.1]),
       scan: 0.2,
+      pause: 0.3,
+      view: 0.2,
       fill: 0.15,
     };
   }

@@ -6,7 +6,7 @@ import type { MessageFaults } from "./message-faults.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
 
 /** The peer protocol version of every connection. */
-const protocol = 8;
+const protocol = 9;
 
 /** One process on the network. */
 export class Endpoint {

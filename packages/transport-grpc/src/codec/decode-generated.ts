@@ -64,6 +64,15 @@ function decodeRequest(message: wire.PeerMessageReceived, processes: Processes):
       const { from, end, number } = requireField(message.follow, "follow");
       return { kind: "follow", from, end, number: checkUint(Number(number), "number") };
     }
+    case "pause": {
+      const { process, id, from, end, ttlMs, shouldPassOn } = requireField(message.pause, "pause");
+      const sender = { process: processAt(process, processes), id: checkUint(Number(id), "id") };
+      return { kind: "pause", ...sender, from, end, ttlMs, shouldPassOn };
+    }
+    case "view": {
+      const { list, from, end, entriesMax } = requireField(message.view, "view");
+      return { kind: "view", list, from, end, entriesMax };
+    }
     case "note":
       return { kind: "note", level: requireField(message.note, "note").level };
     case "meet":

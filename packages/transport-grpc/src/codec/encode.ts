@@ -145,6 +145,15 @@ function encodeRequest(body: GeneratedRequest, processes: ProcessTable): wire.Pe
     }
     case "follow":
       return { follow: { from: body.from, ...rangeFields(undefined, body.end), number: checkUint(body.number) } };
+    case "pause": {
+      const { process, id, from, end, ttlMs, shouldPassOn } = body;
+      const numbers = { process: processes.position(process), id: checkUint(id), ttlMs: checkUint(ttlMs) };
+      return { pause: { ...numbers, from, ...rangeFields(undefined, end), shouldPassOn } };
+    }
+    case "view": {
+      const { list, from, end, entriesMax } = body;
+      return { view: { list, from, ...rangeFields(undefined, end), entriesMax: checkUint(entriesMax) } };
+    }
     case "note":
       return { note: { level: checkUint(body.level) } };
     case "meet":

@@ -34,7 +34,6 @@ export function getCommand(shell: Shell): Command {
       "get account/1 account/2           # reads both atomically",
       "get --prefix config/              # all keys with this prefix",
       "get --prefix config/ --count-only",
-      "get --prefix account/ --snapshot  # one consistent snapshot",
     ],
   );
   return command
@@ -50,7 +49,11 @@ export function getCommand(shell: Shell): Command {
     )
     .option("--limit <count>", "with --prefix: the maximum number of keys", parseCountArgument)
     .option("--order <order>", "with --prefix: sort by key, ascend (default) or descend", parseOrderArgument)
-    .option("--snapshot", "with --prefix: read one consistent snapshot, which is buffered in memory")
+    .option("--snapshot", "with --prefix: read a snapshot even during a rolling upgrade")
+    .option(
+      "--no-snapshot",
+      "with --prefix: read each key at its own moment; this starts sooner, and survives the loss of a node",
+    )
     .action(async (keys: readonly string[], { prefix, ...flags }: ListFlags & { readonly prefix?: string }) => {
       const [key, ...others] = keys;
       checkPrefix(command, shell, prefix);
@@ -218,7 +221,8 @@ function checkKeyOrPrefix(command: Command, key: string | undefined, prefix: str
   if (key !== undefined && prefix !== undefined) failUsage(command, "a key and --prefix cannot be used together");
   const isSet = (name: string): boolean => command.getOptionValue(toCamelCase(name)) !== undefined;
   const forLists = prefixOnlyFlags.find(isSet);
-  if (key !== undefined && forLists !== undefined) failUsage(command, `--${forLists} requires --prefix`);
+  if (key !== undefined && forLists !== undefined)
+    failUsage(command, `--${command.getOptionValue(forLists) === false ? "no-" : ""}${forLists} requires --prefix`);
   if (key === undefined && isSet("if-revision")) failUsage(command, "--if-revision cannot be used with --prefix");
 }
 

@@ -51,6 +51,14 @@ describe("get --prefix", () => {
   });
 
   it.each([
+    [[], undefined],
+    [["--no-snapshot"], false],
+  ])("with %j passes snapshot: %s to the client", async (flags, snapshot) => {
+    const { calls } = await runCli(["get", "--prefix", "a/", ...flags], { answers });
+    expect(calls[0]?.args).toMatchObject([{ snapshot }]);
+  });
+
+  it.each([
     [["get"], "--prefix"],
     [["get", "a", "--prefix", "a"], "cannot be used together"],
     [["get", "a", "--count-only"], "requires --prefix"],

@@ -3,6 +3,7 @@ import { encodeValueForJson } from "../../base/json-value.ts";
 import { writeEntry, writeKey, escapeControls, valueAsJson, writeCount, writeJson, writeRows } from "../output.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
+import { withListProgress } from "../list-progress.ts";
 import type { Shell, Sink } from "../shell.ts";
 import type { Session } from "../command.ts";
 
@@ -13,7 +14,7 @@ export interface ListFlags {
   readonly printValueOnly?: true;
   readonly limit?: number;
   readonly order?: "ascend" | "descend";
-  readonly snapshot?: true;
+  readonly snapshot?: boolean;
 }
 
 const entryColumns = ["KEY", "VALUE", "REVISION", "VERSION"];
@@ -26,19 +27,22 @@ export async function printKeysWithPrefix(session: Session, prefix: string, flag
   const { client, shell, writeOut } = session;
   const { limit, order, snapshot } = flags;
   const options: ListOptions = { prefix, limit, reverse: order === "descend", snapshot };
-  if (flags.countOnly === true) return await printCount(session, client.listKeys(options));
-  if (writeOut === "table") return await printTable(session, options, flags.keysOnly === true);
+  const keys = () => withListProgress(shell, (progress) => client.listKeys({ ...options, ...progress }));
+  const entries = () => withListProgress(shell, (progress) => client.list({ ...options, ...progress }));
+  if (flags.countOnly === true) return await printCount(session, keys());
   if (flags.keysOnly === true) {
-    if (writeOut === "json")
-      return await printEach(session, client.listKeys(options), (key) => JSON.stringify({ key }));
-    for await (const key of client.listKeys(options)) writeKey(shell.stdout, key);
+    if (writeOut === "table")
+      return writeRows(shell.stdout, "table", {
+        columns: ["KEY"],
+        rows: await Array.fromAsync(keys(), (key) => [key]),
+      });
+    if (writeOut === "json") return await printEach(session, keys(), (key) => JSON.stringify({ key }));
+    for await (const key of keys()) writeKey(shell.stdout, key);
     return;
   }
-  if (writeOut !== "json") {
-    for await (const entry of client.list(options)) writeListedEntry(shell.stdout, entry, flags);
-    return;
-  }
-  await printEach(session, client.list(options), (entry) => JSON.stringify(entryToJson(entry)));
+  if (writeOut === "table") return writeTable(shell, await Array.fromAsync(entries()));
+  if (writeOut === "json") return await printEach(session, entries(), (entry) => JSON.stringify(entryToJson(entry)));
+  for await (const entry of entries()) writeListedEntry(shell.stdout, entry, flags);
 }
 
 function entryToJson({ key, value, revision, version }: ListedEntry): object {
@@ -49,7 +53,8 @@ function entryToJson({ key, value, revision, version }: ListedEntry): object {
 export async function printStates(session: Session, machine: string, prefix: string, flags: ListFlags): Promise<void> {
   const { client, shell, writeOut } = session;
   const { limit, order, snapshot } = flags;
-  const states = client.list(machine, { prefix, limit, reverse: order === "descend", snapshot });
+  const options: ListOptions = { prefix, limit, reverse: order === "descend", snapshot };
+  const states = withListProgress(shell, (progress) => client.list(machine, { ...options, ...progress }));
   if (flags.countOnly === true) return await printCount(session, states);
   if (writeOut !== "table") {
     const formatState = (one: ListedState<unknown>): string =>
@@ -109,7 +114,7 @@ export async function deleteKeysWithPrefix({ client }: Session, prefix: string):
     batch = [];
   };
   try {
-    for await (const key of client.listKeys({ prefix })) {
+    for await (const key of client.listKeys({ prefix, snapshot: false })) {
       if (batch.push(key) === deletesMax) await flush();
     }
     await flush();
@@ -138,12 +143,6 @@ async function printCount({ shell, writeOut }: Session, listed: AsyncIterable<un
   let count = 0;
   for await (const _ of listed) count++;
   writeCount(shell.stdout, writeOut, "count", count);
-}
-
-async function printTable({ client, shell }: Session, options: ListOptions, keysOnly: boolean): Promise<void> {
-  if (!keysOnly) return writeTable(shell, await Array.fromAsync(client.list(options)));
-  const rows = await Array.fromAsync(client.listKeys(options), (key) => [key]);
-  writeRows(shell.stdout, "table", { columns: ["KEY"], rows });
 }
 
 /** With JSON output, the items form the array `field` of one document. */

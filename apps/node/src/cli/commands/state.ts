@@ -32,7 +32,11 @@ export function stateCommand(shell: Shell): Command {
     .option("--count-only", "print only the number of instances")
     .option("--limit <count>", "the maximum number of instances", parseCountArgument)
     .option("--order <order>", "sort by ID, ascend (default) or descend", parseOrderArgument)
-    .option("--snapshot", "list one consistent snapshot, which is buffered in memory; cannot be used with --limit")
+    .option("--snapshot", "list a snapshot even during a rolling upgrade; cannot be used with --limit")
+    .option(
+      "--no-snapshot",
+      "read each instance at its own moment; this starts sooner, and survives the loss of a node",
+    )
     .option("--delete", "delete the instance's state and print the number deleted, 0 or 1")
     .option(
       "--if-revision <revision>",

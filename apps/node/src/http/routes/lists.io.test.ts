@@ -37,17 +37,17 @@ describe("GET /v1/kv", () => {
     };
     expect(await listKeys("reverse=true&limit=2")).toEqual({ keys: "cb", next: "b" });
     expect(await listKeys("reverse=true&after=b")).toEqual({ keys: "a", next: null });
-    const { mark = "", ...first } = await listKeys("snapshot=true&limit=2");
-    expect([first, mark]).toEqual([{ keys: "ab", next: "b" }, expect.stringMatching(/./)]);
-    const rest2 = await listKeys(`snapshot=true&after=b&mark=${encodeURIComponent(mark)}`);
-    expect(rest2).toEqual({ keys: "c", next: null });
+    const first = await listKeys("snapshot=true&limit=2");
     await request("PUT", "/v1/kv/bb", { payload: "" });
-    const { mark: markOfPart = "", ...part } = await listKeys("snapshot=true&prefix=b&limit=1");
-    expect(part).toEqual({ keys: "b", next: "b" });
-    const others = `snapshot=true&prefix=b&after=b&mark=${encodeURIComponent(markOfPart)}`;
-    expect(await listKeys(others)).toEqual({ keys: "bb", next: null });
-    const elsewhere = await request("GET", `/v1/kv?${others.replace("prefix=b", "prefix=c")}`);
-    expect(elsewhere).toMatchObject(notAppliedProblem(400, "INVALID_ARGUMENT"));
+    expect([first.keys, await listKeys(`snapshot=true&after=${first.next}`)]).toEqual([
+      "ab",
+      { keys: "c", next: null },
+    ]);
+    const part = await listKeys("snapshot=true&prefix=b&limit=1");
+    const elsewhere = await request("GET", `/v1/kv?prefix=c&after=${part.next}`);
+    expect(elsewhere).toMatchObject(notAppliedProblem(409, "RANGE_CHANGED"));
+    expect([part.keys, await listKeys(`prefix=b&after=${part.next}`)]).toEqual(["b", { keys: "bb", next: null }]);
+    expect(await listKeys("snapshot=false&limit=2")).toEqual({ keys: "ab", next: "b" });
     expect(await listKeys("key=c&key=none&key=a")).toEqual({ keys: "ca", next: null });
   });
 

@@ -8,7 +8,7 @@ it("listing keys takes one replica call for a user with 10 or 10,000 per-key per
     return { right: "read", on: `kv/${String(at).padStart(5, "0")}`, isPrefix: false } as const;
   });
   const { replica, node, http, enable } = await startTestServers({ many: [], ten: grants.slice(0, 10) });
-  const lists = vi.spyOn(replica, "list");
+  const lists = vi.spyOn(replica, "snapshot");
   const listAllPages = async (user: string, query: string) => {
     const headers = { authorization: `Bearer ${tokenOf(user)}` };
     const pages: { entries: { key: string }[]; next: string | null }[] = [];

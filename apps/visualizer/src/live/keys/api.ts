@@ -11,7 +11,8 @@ export function fetchKeys(
   query: PageQuery | { readonly key: string },
   signal: AbortSignal,
 ): Promise<ApiResponse<ListPage<KeyEntry>>> {
-  const url = `${base}v1/kv?${toSearchParams({ ...query })}`;
+  // A page that refreshes itself must not pause the writers.
+  const url = `${base}v1/kv?${toSearchParams({ ...query, snapshot: "false" })}`;
   return fetchJson(url, signal, (fields) => decodePage(fields, "entries", decodeEntry));
 }
 

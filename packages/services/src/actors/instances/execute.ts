@@ -194,7 +194,8 @@ export function listStates(
     const state = decodeState(machine, await migratedPayload(node, machine, id, current));
     return { id, state, revision, version, tag };
   };
-  return listPage(node, { ...query, keysOnly: false, namespace }, deadline, (entries) =>
-    Promise.all(entries.filter(({ current }) => !isStateless(current)).map(toStateEntry)),
+  const selects = (current: Current) => !isStateless(current);
+  return listPage(node, { ...query, keysOnly: false, namespace, selects }, deadline, (entries) =>
+    Promise.all(entries.map(toStateEntry)),
   );
 }

@@ -80,8 +80,8 @@ export const list: Operation<InputOf<"list">, OutputOf<"list">> = {
   cost: pageCost,
   async run(context, query, { deadline }) {
     const read = query.withTtl === true ? listKeysWithTtl : query.keys.length > 0 ? readKeys : listKeys;
-    const { entries, next = "", mark = "" } = await read(context, query, deadline);
-    return { kind: "list", entries, next, mark };
+    const { entries, next = "", compared } = await read(context, query, deadline);
+    return { kind: "list", entries, next, mark: "", ...(compared && { compared }) };
   },
 };
 

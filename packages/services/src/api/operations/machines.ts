@@ -76,8 +76,8 @@ export const listStates: Operation<InputOf<"listStates">, OutputOf<"listStates">
   lane: "machines",
   cost: pageCost,
   async run(context, query, { deadline }) {
-    const { entries, next = "", mark = "" } = await listInstances(context, query, deadline);
-    return { kind: "listStates", states: entries.map(toWireState), next, mark };
+    const { entries, next = "", compared } = await listInstances(context, query, deadline);
+    return { kind: "listStates", states: entries.map(toWireState), next, mark: "", ...(compared && { compared }) };
   },
 };
 
@@ -86,18 +86,18 @@ export const listStates: Operation<InputOf<"listStates">, OutputOf<"listStates">
  */
 export const listStatesWithWork: Operation<
   InputOf<"listStates"> & { pending: boolean },
-  { states: readonly (WireState & { pending: Counts | undefined })[]; next: string; mark: string }
+  { states: readonly (WireState & { pending: Counts | undefined })[]; next: string; mark: string; compared?: number }
 > = {
   permission: listStates.permission,
   lane: "machines",
   cost: pageCost,
   async run(context, { pending, ...query }, { deadline }) {
-    const { entries, next = "", mark = "" } = await listInstances(context, query, deadline);
+    const { entries, next = "", compared } = await listInstances(context, query, deadline);
     const states = entries.map((entry) => ({
       ...toWireState(entry),
       pending: pending ? countPendingWork(entry) : undefined,
     }));
-    return { states, next, mark };
+    return { states, next, mark: "", ...(compared && { compared }) };
   },
 };
 

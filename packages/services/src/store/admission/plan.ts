@@ -20,8 +20,10 @@ const sharedParts = {
   garbage: [4, 64],
   /** Freed memory between live blocks, which the allocator cannot return to the kernel. */
   fragmentation: [3, 64],
-  cachedRegisters: [3, 48],
-  cachedPromises: [2, 32],
+  cachedRegisters: [2, 48],
+  cachedPromises: [1, 32],
+  /** The comparisons of lists, and the overwritten values that their views still need. */
+  lists: [2, 64],
   /** The store holds up to two write buffers. */
   writeBuffers: [4, 64],
   /** Acceptor requests that are queued for the disk, mostly from peers. */
@@ -42,7 +44,7 @@ const sharedParts = {
 } as const;
 
 /** The parts that are on the JavaScript heap. */
-const heapParts = ["cachedRegisters", "cachedPromises", "acceptorQueue", "control", "keys", "machines"] as const;
+const heapParts = ["cachedRegisters", "cachedPromises", "lists", "acceptorQueue", "control", "keys", "machines"] as const;
 /** By default, the heap is at least 40% of the memory. */
 const memoryPerHeapByte = 2.5;
 /** The heap of the smallest nodes. Its part above half of their memory is a margin for garbage. */

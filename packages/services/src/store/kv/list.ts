@@ -1,10 +1,11 @@
 import type { ListPart, ListedKey } from "@quorate/protos/codecs";
-import type { KeyRange, ListedEntry } from "@quorate/replica";
+import type { Current, KeyRange, ListedEntry, SnapshotPart } from "@quorate/replica";
 import { compareKeys, keyAfter, withPrefix } from "@quorate/replica/internal";
 import { pageBytesMax } from "../admission/cost.ts";
-import { type RangePart, listReadable, type MarkedListing } from "../auth/readable-ranges.ts";
-import { invalidArgument } from "../base/error.ts";
+import { readableRangesOf } from "../auth/readable-ranges.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
 import { checkText, type KvContext } from "./kv.ts";
+import { type ListCursor, formatCursor, parseCursor } from "./list-cursor.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { AuthContext } from "../auth/context.ts";
 
@@ -24,17 +25,19 @@ export type PageQuery = ListPart;
 interface RegisterQuery extends PageQuery {
   readonly namespace: string;
   readonly keysOnly: boolean;
+  /** Omits the registers whose content it rejects. */
+  readonly selects?: (current: Current) => boolean;
 }
 
 /** A page of a listing. If `next` is set, the listing continues after it. */
 export interface Page<Entry> {
   readonly entries: readonly Entry[];
   readonly next: string | undefined;
-  /** The continuation token of a snapshot listing that has more pages. */
-  readonly mark?: string | undefined;
+  /** In the empty pages before the snapshot is taken: the number of keys that have been compared. */
+  readonly compared?: number | undefined;
 }
 
-/** Lists keys (R21). */
+/** Lists keys (L1 to L8, R21). */
 export function listKeys(
   node: KvContext & AuthContext,
   query: PageQuery & { readonly keysOnly: boolean },
@@ -57,23 +60,31 @@ export async function listPage<Entry>(
   deadline: number,
   convert: (entries: readonly ListedEntry[]) => readonly Entry[] | Promise<readonly Entry[]>,
 ): Promise<Page<Entry>> {
-  checkPageQuery(query);
-  const { caller, clock } = node;
-  const limit = query.limit || defaultEntries;
-  const readPart = (part: RangePart) => listPart(node, { ...query, limit, ...part }, deadline);
-  const limits = { limit, bytesMax: pageBytesMax, softDeadline: (clock.now() + deadline) / 2 };
-  const found = await listReadable(caller, { ...query, ...limits }, () => clock.now(), readPart);
+  const cursor = parseCursor(query.after);
+  checkPageQuery(query, cursor);
+  const found = await readPage(node, query, cursor, deadline);
   const entries = await convert(found.entries);
-  return { entries, next: found.next?.slice(query.namespace.length), mark: found.mark };
+  const { next, mark = "", compared } = found;
+  const after = compared === undefined ? next?.slice(query.namespace.length) : cursor.after;
+  return { entries, next: after === undefined ? undefined : formatCursor({ after, mark }), compared };
 }
 
-async function listPart(node: KvContext, query: RegisterQuery & RangePart, deadline: number): Promise<MarkedListing> {
-  const { namespace, prefix, after, mark, limit, keysOnly, reverse, snapshot } = query;
-  const limits = { entriesMax: limit, bytesMax: pageBytesMax, keysOnly, reverse };
+async function readPage(
+  node: KvContext & AuthContext,
+  query: RegisterQuery,
+  { after, mark }: ListCursor,
+  deadline: number,
+): Promise<SnapshotPart> {
+  const { namespace, prefix, limit, keysOnly, reverse, snapshot, noSnapshot = false, selects } = query;
   const replica = node.replica();
-  if (!snapshot) return await replica.list({ ...rangeOf(query), ...limits }, deadline);
+  const within = readableRangesOf(node.caller, namespace + prefix);
+  const limits = { entriesMax: limit || defaultEntries, bytesMax: pageBytesMax };
+  const page = { ...rangeOf(query, after), ...limits, keysOnly, reverse, within, selects };
+  // A voter that cannot pause its writes could keep the list waiting forever, and would take a cursor for a key.
+  if (noSnapshot || !(snapshot || mark !== "" || replica.internal.canPauseWrites()))
+    return { ...(await replica.list(page, deadline)), mark: undefined };
   const before = mark === "" ? undefined : { next: namespace + after, mark };
-  return await replica.snapshot({ ...withPrefix(namespace + prefix), ...limits, before }, deadline);
+  return await replica.snapshot({ ...page, before, isLimited: limit > 0 && !snapshot }, deadline);
 }
 
 /** Throws INVALID_ARGUMENT unless `limit` is a page size, or 0 for the default. */
@@ -82,26 +93,25 @@ export function checkPageLimit(limit: number): void {
   throw invalidArgument("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
 }
 
-function checkPageQuery({ prefix, after, limit, snapshot, mark }: PageQuery): void {
+function checkPageQuery({ prefix, limit, snapshot, noSnapshot, mark }: PageQuery, cursor: ListCursor): void {
   if (prefix !== "") checkText("prefix", prefix, keyBytesMax);
-  if (after !== "") checkText("after", after, keyBytesMax);
+  if (cursor.after !== "") checkText("after", cursor.after, keyBytesMax);
   checkPageLimit(limit);
+  if (snapshot && noSnapshot === true)
+    throw invalidArgument("noSnapshot", "`snapshot` and `no_snapshot` must not both be true");
   if (mark !== "" && !snapshot) throw invalidArgument("mark", "`mark` is valid only when `snapshot` is true");
-  if (snapshot && (mark === "") !== (after === "")) {
-    throw invalidArgument(
-      "after",
-      "to continue a snapshot list, pass both `after` and `mark` from the previous page; to start one, pass neither",
+  if (!snapshot || cursor.mark !== "") return;
+  if (mark !== "")
+    throw new ServiceError(
+      "RANGE_CHANGED",
+      "the snapshot of this list was started on another node; start the list again",
     );
-  }
-  if (mark !== "" && !after.startsWith(prefix))
-    throw invalidArgument(
-      "after",
-      "`after` must start with the prefix: all pages of a snapshot must use the same prefix",
-    );
+  if (cursor.after !== "")
+    throw invalidArgument("after", "with `snapshot`, `after` must be empty or the `next` of the previous page");
 }
 
-function rangeOf({ namespace, prefix, after, reverse, range }: RegisterQuery & RangePart): KeyRange {
-  const { from, end } = range ?? withPrefix(namespace + prefix);
+function rangeOf({ namespace, prefix, reverse }: RegisterQuery, after: string): KeyRange {
+  const { from, end } = withPrefix(namespace + prefix);
   if (after === "") return { from, end };
   // A position outside the prefix is clamped to it.
   if (!reverse) return { from: maxKey(from, keyAfter(namespace + after)), end };

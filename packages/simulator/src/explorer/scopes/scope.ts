@@ -13,7 +13,7 @@ import { type System, directed } from "../system.ts";
 
 /** The fields that the scopes of all models have. */
 export interface NamedScope {
-  /** The scope's name, which starts with its family, S1 to S10, C, M or W. */
+  /** The scope's name, which starts with its family, S1 to S10, C, L, M or W. */
   readonly name: string;
   readonly about: string;
   /** The state limit of a full run. */

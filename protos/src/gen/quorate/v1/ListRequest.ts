@@ -11,6 +11,7 @@ export interface ListRequest {
   'mark'?: (string);
   'keys'?: (string)[];
   'withTtl'?: (boolean);
+  'noSnapshot'?: (boolean);
 }
 
 export interface ListRequest__Output {
@@ -23,4 +24,5 @@ export interface ListRequest__Output {
   'mark': (string);
   'keys': (string)[];
   'withTtl': (boolean);
+  'noSnapshot': (boolean);
 }

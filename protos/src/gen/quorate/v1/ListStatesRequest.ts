@@ -9,6 +9,7 @@ export interface ListStatesRequest {
   'reverse'?: (boolean);
   'snapshot'?: (boolean);
   'mark'?: (string);
+  'noSnapshot'?: (boolean);
 }
 
 export interface ListStatesRequest__Output {
@@ -19,4 +20,5 @@ export interface ListStatesRequest__Output {
   'reverse': (boolean);
   'snapshot': (boolean);
   'mark': (string);
+  'noSnapshot': (boolean);
 }

@@ -44,6 +44,8 @@ import type { ListRecords as _quorate_v1_ListRecords, ListRecords__Output as _qu
 import type { RecordPage as _quorate_v1_RecordPage, RecordPage__Output as _quorate_v1_RecordPage__Output } from '../../quorate/v1/RecordPage.ts';
 import type { Ticket as _quorate_v1_Ticket, Ticket__Output as _quorate_v1_Ticket__Output } from '../../quorate/v1/Ticket.ts';
 import type { ConditionalAccept as _quorate_v1_ConditionalAccept, ConditionalAccept__Output as _quorate_v1_ConditionalAccept__Output } from '../../quorate/v1/ConditionalAccept.ts';
+import type { Pause as _quorate_v1_Pause, Pause__Output as _quorate_v1_Pause__Output } from '../../quorate/v1/Pause.ts';
+import type { ReadView as _quorate_v1_ReadView, ReadView__Output as _quorate_v1_ReadView__Output } from '../../quorate/v1/ReadView.ts';
 
 export interface PeerMessage {
   'attempt'?: (number | string);
@@ -107,7 +109,9 @@ export interface PeerMessage {
   'recordPage'?: (_quorate_v1_RecordPage | null);
   'ticket'?: (_quorate_v1_Ticket | null);
   'acceptIf'?: (_quorate_v1_ConditionalAccept | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket"|"acceptIf";
+  'pause'?: (_quorate_v1_Pause | null);
+  'view'?: (_quorate_v1_ReadView | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket"|"acceptIf"|"pause"|"view";
 }
 
 export interface PeerMessage__Output {
@@ -172,5 +176,7 @@ export interface PeerMessage__Output {
   'recordPage'?: (_quorate_v1_RecordPage__Output | null);
   'ticket'?: (_quorate_v1_Ticket__Output | null);
   'acceptIf'?: (_quorate_v1_ConditionalAccept__Output | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket"|"acceptIf";
+  'pause'?: (_quorate_v1_Pause__Output | null);
+  'view'?: (_quorate_v1_ReadView__Output | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed"|"prepareAll"|"promisedAll"|"acceptAll"|"commit"|"committed"|"forget"|"records"|"recordPage"|"ticket"|"acceptIf"|"pause"|"view";
 }

@@ -4,6 +4,7 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import { encodeValueForJson } from "../../../base/json-value.ts";
 import { type Session, type CommandKind, checkPrefix, runWithClient, defineCommand } from "../../command.ts";
 import { CommandError, InvalidInput } from "../../failure.ts";
+import { withListProgress } from "../../list-progress.ts";
 import { writeCount } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { createCountLine } from "../../progress.ts";
@@ -13,7 +14,7 @@ import { pluralize } from "../../../base/text.ts";
 
 interface ExportFlags {
   readonly prefix?: string;
-  readonly snapshot?: true;
+  readonly snapshot?: boolean;
   readonly ttl: boolean;
   readonly overwrite?: true;
   readonly allowPartial?: true;
@@ -36,16 +37,13 @@ export function exportCommand(shell: Shell): Command {
   const command = defineCommand(
     "export",
     "export keys, values and remaining TTLs as JSON Lines, for `quorate import`",
-    [
-      "export keys.jsonl",
-      "export --prefix config/ > config.jsonl",
-      "export --prefix account/ --snapshot accounts.jsonl",
-    ],
+    ["export keys.jsonl", "export --prefix config/ > config.jsonl", "export --prefix account/ accounts.jsonl"],
   );
   return command
     .argument("[file]", 'the file to write; "-" is standard output', "-")
     .option("--prefix <prefix>", "export only keys with this prefix (default: all keys)")
-    .option("--snapshot", "read one consistent snapshot; holds all keys in memory, and fails if they keep changing")
+    .option("--snapshot", "read a snapshot even during a rolling upgrade")
+    .option("--no-snapshot", "read each key at its own moment; this starts sooner, and survives the loss of a node")
     .option("--no-ttl", "omit TTLs, so that an import makes every key permanent")
     .option("--allow-partial", "export the keys that you may read, even if that is not all of the prefix")
     .option("--overwrite", "replace an existing file once the export is complete")
@@ -111,7 +109,10 @@ async function exportTo(session: Session, output: string, flags: ExportFlags): P
   }
 }
 
-async function* generateExportLines({ client, timeoutMs }: Session, flags: ExportFlags): AsyncGenerator<string, void> {
+async function* generateExportLines(
+  { client, shell, timeoutMs }: Session,
+  flags: ExportFlags,
+): AsyncGenerator<string, void> {
   const { prefix = "", snapshot, ttl: withTtl } = flags;
   const { fetchKeyPermissions } = await import("./permissions.ts");
   if (flags.allowPartial !== true && !(await fetchKeyPermissions(client)).allowsPrefix("read", prefix)) {
@@ -121,7 +122,10 @@ async function* generateExportLines({ client, timeoutMs }: Session, flags: Expor
       next: "pass a --prefix that `quorate whoami` lists, or --allow-partial to export the keys that you may read",
     });
   }
-  for await (const { key, value, ttlMs } of client.list({ prefix, snapshot, withTtl, timeoutMs })) {
+  const entries = withListProgress(shell, (progress) =>
+    client.list({ prefix, snapshot, withTtl, timeoutMs, ...progress }),
+  );
+  for await (const { key, value, ttlMs } of entries) {
     yield `${JSON.stringify({ key, ...encodeValueForJson(value), ttlMs })}\n`;
   }
 }

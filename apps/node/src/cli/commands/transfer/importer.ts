@@ -95,7 +95,9 @@ class Importer {
 
   async #mayConflict({ total, commonPrefix }: Plan): Promise<boolean> {
     if (total === 0) return false;
-    return (await this.#session.client.listKeys({ prefix: commonPrefix, limit: 1 }).next()).done !== true;
+    return (
+      (await this.#session.client.listKeys({ prefix: commonPrefix, limit: 1, snapshot: false }).next()).done !== true
+    );
   }
 
   async #checkConflicts(plan: Plan): Promise<void> {
@@ -119,7 +121,7 @@ class Importer {
   /** Returns undefined if the key no longer exists. */
   async #hasTtl(key: string): Promise<boolean | undefined> {
     const { client, timeoutMs } = this.#session;
-    for await (const entry of client.list({ prefix: key, limit: 1, withTtl: true, timeoutMs })) {
+    for await (const entry of client.list({ prefix: key, limit: 1, snapshot: false, withTtl: true, timeoutMs })) {
       if (entry.key === key) return entry.ttlMs !== undefined;
     }
     return undefined;

@@ -1,0 +1,89 @@
+import { Semaphore } from "@quorate/primitives";
+import type { Ballot, StoreId } from "@quorate/synod";
+import { unsizedReadsMax } from "../api/unsized-reads.ts";
+import { RangeIndex, coveringRangeOf } from "../watch/range-index.ts";
+import type { SharedStreams, StreamsShare } from "../watch/shared-streams.ts";
+import { ComparedRange, type ComparedRangeOptions, type Selection } from "./compared-range.ts";
+import { tooManyListsError } from "./errors.ts";
+import { MemoryShare } from "./memory.ts";
+
+export interface ComparisonsOptions extends Omit<ComparedRangeOptions, "streams" | "memory" | "inTurn"> {
+  readonly sharedStreams: Pick<SharedStreams, "join">;
+}
+
+/** The heap of a comparison without unsettled keys. */
+const comparisonBytes = 6_000;
+
+const concurrentScansMax = 4;
+
+/** The running comparisons. Lists of the same keys share one (L4), and all share the subscription of the watches. */
+export class Comparisons {
+  readonly #options: ComparedRangeOptions;
+  readonly #streams: StreamsShare;
+  readonly #running = new Map<string, ComparedRange>();
+  readonly #index = new RangeIndex<ComparedRange>();
+
+  constructor(options: ComparisonsOptions) {
+    this.#streams = options.sharedStreams.join({
+      onAcceptReported: (store, key, ballot) => {
+        if (store !== options.self) this.onAccepted(store, key, ballot);
+      },
+      onChange: () => {
+        for (const range of this.#running.values()) range.wake();
+      },
+    });
+    const scans = new Semaphore(unsizedReadsMax(options.limits, concurrentScansMax));
+    const memory = new MemoryShare(options.limits, "comparisons");
+    this.#options = { ...options, streams: this.#streams, memory, inTurn: (scan) => scans.run(scan) };
+  }
+
+  find(selection: Selection): ComparedRange | undefined {
+    return this.#running.size === 0 ? undefined : this.#running.get(nameOf(selection));
+  }
+
+  /** Returns the comparison of a selection. A new one ends unless a list waits for it in the same tick. */
+  join(selection: Selection): ComparedRange {
+    return this.#running.getOrInsertComputed(nameOf(selection), (name) => this.#start(name, selection));
+  }
+
+  /** A store has durably accepted a ballot. The local store also supplies the value. */
+  onAccepted(store: StoreId, key: string, ballot: Ballot, value?: Uint8Array): void {
+    if (this.#running.size === 0) return;
+    for (const range of this.#index.valuesFor(key)) range.onAccepted(store, key, ballot, value);
+  }
+
+  /** Ends all comparisons, and the waits of their lists. */
+  stopAll(): void {
+    for (const range of this.#running.values()) range.stop();
+  }
+
+  #start(name: string, selection: Selection): ComparedRange {
+    const { memory, onFatal } = this.#options;
+    const { cover } = selection.keys;
+    const bytes = memory.chargeFor(comparisonBytes + 2 * name.length + selection.keys.bytes);
+    // The other half is for the unsettled keys.
+    if (memory.free - bytes < memory.bytesMax / 2) throw tooManyListsError();
+    const range = new ComparedRange(this.#options, selection);
+    memory.bytes += bytes;
+    this.#index.add(cover, range);
+    this.#streams.subscribe(this.#covers().reduce(coveringRangeOf, cover));
+    const onEnd = (): void => {
+      memory.bytes -= bytes;
+      this.#running.delete(name);
+      this.#index.remove(cover, range);
+      this.#streams.narrow(this.#running.size === 0 ? undefined : this.#covers().reduce(coveringRangeOf));
+    };
+    Promise.resolve()
+      .then(() => range.run(onEnd))
+      .catch(onFatal);
+    return range;
+  }
+
+  #covers() {
+    return this.#running.values().map(({ selection }) => selection.keys.cover);
+  }
+}
+
+function nameOf({ keys, wanted, reverse }: Selection): string {
+  return JSON.stringify([keys.parts, wanted, reverse && wanted < Infinity]);
+}

@@ -1,0 +1,88 @@
+import { storesIn } from "@quorate/membership/internal";
+import type { Dependencies } from "../dependencies/dependencies.ts";
+import type { Comparison } from "./comparison.ts";
+import type { Pauses } from "./pauses.ts";
+import { type SubscribedQuorumOptions, tripMsTo } from "./subscribed-quorum.ts";
+
+export interface PauseRequestOptions
+  extends Pick<Dependencies, "clock" | "peers" | "latencyMs" | "roundMs">,
+    Pick<SubscribedQuorumOptions, "streams"> {
+  readonly pauses: Pick<Pauses, "nextId" | "announce" | "restEndOf">;
+}
+
+interface Failures {
+  /** The number of pauses that have reached their limit since the last view. */
+  readonly failures: () => number;
+  readonly onFailure: () => void;
+}
+
+/** A pause begins after this many round trips without a view. */
+const dueTrips = 3;
+
+/** A pause expires unless it is renewed within this time. */
+const ttl = { trips: 4, msMin: 30 };
+
+/** The limit of a pause, in round trips to the farthest voter. It doubles after each failure. */
+const limit = { trips: 16, msMin: 250, doublingsMax: 2 };
+
+/** Decides when the writes to a comparison's keys pause, and for how long (L6, L7). */
+export class PauseRequest {
+  readonly #options: PauseRequestOptions;
+  readonly #comparison: Pick<Comparison, "quorum" | "keys" | "isStuckFor">;
+  readonly #failures: Failures;
+  #running: { readonly id: number; readonly untilMs: number; renewAtMs: number } | undefined;
+  /** The end of the rests that were in force when the pause became due. Later ones could postpone it forever. */
+  #notBeforeMs: number | undefined;
+
+  constructor(
+    options: PauseRequestOptions,
+    comparison: Pick<Comparison, "quorum" | "keys" | "isStuckFor">,
+    failures: Failures,
+  ) {
+    this.#options = options;
+    this.#comparison = comparison;
+    this.#failures = failures;
+  }
+
+  /** Call it about once per round trip. `waitingSinceMs` is undefined if no request waits for a view. */
+  update(waitingSinceMs: number | undefined): void {
+    const { clock, pauses } = this.#options;
+    const { quorum, keys } = this.#comparison;
+    const [nowMs, { tripMs }] = [clock.now(), quorum];
+    const ttlMs = Math.ceil(Math.max(ttl.msMin, ttl.trips * tripMs));
+    // A rewrite whose message was lost waits for the round timeout, however quiet the range is.
+    if (waitingSinceMs === undefined || this.#comparison.isStuckFor(ttlMs)) return this.end();
+    if (this.#running === undefined) {
+      if (nowMs < waitingSinceMs + dueTrips * tripMs) return;
+      this.#notBeforeMs ??= pauses.restEndOf(keys.cover);
+      if (nowMs < this.#notBeforeMs) return;
+      this.#running = { id: pauses.nextId(), untilMs: nowMs + this.#limitMs(), renewAtMs: nowMs };
+    }
+    if (nowMs >= this.#running.untilMs) {
+      this.end();
+      this.#failures.onFailure();
+    } else if (nowMs >= this.#running.renewAtMs) {
+      this.#running.renewAtMs = nowMs + ttlMs / 3;
+      this.#announce(this.#running.id, ttlMs);
+    }
+  }
+
+  end(): void {
+    if (this.#running !== undefined) this.#announce(this.#running.id, 0);
+    [this.#running, this.#notBeforeMs] = [undefined, undefined];
+  }
+
+  #limitMs(): number {
+    const farthestMs = tripMsTo(this.#options, storesIn(this.#comparison.quorum.asked.members));
+    return (
+      Math.max(limit.msMin, limit.trips * farthestMs) * 2 ** Math.min(limit.doublingsMax, this.#failures.failures())
+    );
+  }
+
+  #announce(id: number, ttlMs: number): void {
+    const { pauses, streams } = this.#options;
+    const { quorum, keys } = this.#comparison;
+    const shouldPassOn = streams.runs(1).size < quorum.asked.members.length;
+    pauses.announce({ ...keys.cover, id, ttlMs, shouldPassOn });
+  }
+}

@@ -1,0 +1,168 @@
+import { type Killer, type Mutant, type Rewrite, byExplorer, bySimulator, byTest } from "../mutant.ts";
+
+const folder = "packages/replica/src/list-snapshots";
+
+const inFile = (name: string, from: string, to: string): Rewrite => ({ file: `${folder}/${name}.ts`, from, to });
+const byComparison = (test: string): Killer => byTest(`${folder}/comparison.test.ts`, test);
+const byPause = (test: string): Killer => byTest(`${folder}/pauses.test.ts`, test);
+const byView = (test: string): Killer => byTest(`${folder}/views.test.ts`, test);
+
+/** Mutants of the snapshots of ranges. */
+export const listSnapshots: readonly Mutant[] = [
+  {
+    name: "list-scans-before-subscription",
+    rule: "L1",
+    breaks: "a comparison scans before the stores report their accepts to it",
+    rewrites: [
+      inFile(
+        "subscribed-quorum",
+        "[streams.runs(number), currentConfiguration.dataQuorumContext()]",
+        "[new Map(currentConfiguration.dataQuorumContext().members.map(({ store }) => [store, 0])), currentConfiguration.dataQuorumContext()]",
+      ),
+      inFile("subscribed-quorum", "this.stores.every((store) => this.hasAcknowledged(store, 0))", "true"),
+    ],
+    killer: byComparison("scans only after"),
+  },
+  {
+    name: "list-survives-gap",
+    rule: "L1",
+    breaks: "a comparison continues after it has missed a notification",
+    rewrites: [
+      inFile("subscribed-quorum", "this.#runs.get(store) ?? 0", "this.#options.streams.runs(0).get(store) ?? 0"),
+    ],
+    killer: byComparison("if a notification is lost"),
+  },
+  {
+    name: "one-report-settles",
+    rule: "L2",
+    breaks: "a key is settled although some store of the quorum lacks its highest ballot",
+    rewrites: [inFile("unsettled-keys", "entry.holders.length === stores", "entry.holders.length > 0")],
+    killer: byExplorer("L independent", 20_000),
+  },
+  {
+    name: "list-ignores-scanned-difference",
+    rule: "L2",
+    breaks: "a comparison takes the local value of a key on which the pages differ",
+    rewrites: [inFile("comparison", "if (value !== undefined && !hasLock(value)) {", "if (!hasLock(value)) {")],
+    killer: byComparison("its own store has missed"),
+  },
+  {
+    name: "untrusted-ballot-settles",
+    rule: "L2, R8",
+    breaks: "a ballot that reads do not trust settles a key",
+    rewrites: [inFile("unsettled-keys", " && isTrusted(ballot)", "")],
+    killer: byComparison("only as a copy"),
+  },
+  {
+    name: "reported-lock-settles",
+    rule: "L3",
+    breaks: "a key that is locked during a comparison counts as settled",
+    rewrites: [inFile("comparison", "store === self && hasLock(value) ? [] : [store]", "[store]")],
+    killer: byComparison("locked its keys"),
+  },
+  {
+    name: "view-not-confirmed",
+    rule: "L4",
+    breaks: "a view is served before the stores have confirmed it",
+    rewrites: [inFile("comparison", "!attempt.isSpoiled && findSilent().length > 0", "false")],
+    killer: byComparison("discards a view"),
+  },
+  {
+    name: "view-survives-report",
+    rule: "L4",
+    breaks: "a view is served although a store accepted another value before it confirmed the view",
+    rewrites: [inFile("comparison", "attempt.isSpoiled = true;", "")],
+    killer: byComparison("discards a view"),
+  },
+  {
+    name: "list-gets-earlier-view",
+    rule: "L4",
+    breaks: "a list gets a view that was fixed before its call",
+    rewrites: [inFile("compared-range", "for (const waiter of served)", "for (const waiter of this.#waiters)")],
+    killer: byComparison("fixed after its call"),
+  },
+  {
+    name: "single-scan-ignores-local-write",
+    rule: "L5",
+    breaks: "one scan counts as a snapshot although the local store accepted a value meanwhile",
+    rewrites: [inFile("quiet-pages", "if (this.isListing) for", "if (false) for")],
+    killer: byComparison("if the local store accepts a value meanwhile"),
+  },
+  {
+    name: "single-scan-of-five",
+    rule: "L5",
+    breaks: "one scan counts as a snapshot although it read several peers",
+    rewrites: [inFile("quiet-pages", "stores.length - 1, 0) <= 1", "stores.length - 1, 0) >= 0")],
+    killer: byComparison("for five voters"),
+  },
+  {
+    name: "writes-never-pause",
+    rule: "L6",
+    breaks: "transactions ignore a pause, so a list of a busy range never ends",
+    rewrites: [inFile("pauses", "if (pauses.length === 0) return undefined;", "return undefined;")],
+    killer: byPause("never quiet"),
+  },
+  {
+    name: "pause-of-all-keys",
+    rule: "L6",
+    breaks: "a pause delays writes outside its range",
+    rewrites: [inFile("pauses", "keys.some((key) => isInRange(key, range))", "true")],
+    killer: byPause("neither reads nor other writes"),
+  },
+  {
+    name: "pause-without-limit",
+    rule: "L7",
+    breaks: "a pause is renewed for as long as its list waits",
+    rewrites: [inFile("pause-request", "nowMs >= this.#running.untilMs", "false")],
+    killer: byPause("ends at its limit"),
+  },
+  {
+    name: "pause-outlives-its-node",
+    rule: "L7",
+    breaks: "a pause that is not renewed stays in force",
+    rewrites: [inFile("pauses", "Math.min(ttlMs, ttlMsMax)", "ttlMsMax")],
+    killer: byPause("expires if its node dies"),
+  },
+  {
+    name: "range-never-rests",
+    rule: "L7",
+    breaks: "one pause follows another, so continuous lists starve the writers",
+    rewrites: [inFile("pauses", "const restFactor = 3;", "const restFactor = 0;")],
+    killer: byPause("most of their throughput"),
+  },
+  {
+    name: "pause-not-passed-on",
+    rule: "L7",
+    breaks: "a voter that the list's node cannot reach keeps writing",
+    rewrites: [inFile("pauses", "if (body.shouldPassOn)", "if (false)")],
+    killer: byPause("cannot reach"),
+  },
+  {
+    name: "pause-waits-for-lost-message",
+    rule: "L7",
+    breaks: "writes stay paused while a rewrite waits for its round timeout",
+    rewrites: [inFile("pause-request", " || this.#comparison.isStuckFor(ttlMs)", "")],
+    killer: byPause("waits for a lost message"),
+  },
+  {
+    name: "view-reads-live-store",
+    rule: "L8",
+    breaks: "a later page shows values that were written after the view was fixed",
+    rewrites: [inFile("view", "if (saved.length === 0) return entries;", "return entries;")],
+    killer: bySimulator("lists"),
+  },
+  {
+    name: "view-misses-its-snapshot",
+    rule: "L8",
+    breaks: "a page is taken from the live store although the view stopped saving during the read",
+    rewrites: [inFile("view", "if (generation.snapshot !== snapshot) continue;", "")],
+    killer: byView("during the read"),
+  },
+  {
+    name: "limited-snapshot-ends-early",
+    rule: "L8",
+    breaks: "a snapshot has fewer entries than its limit, so its client continues in another one",
+    rewrites: [inFile("range-snapshots", "return missing <= 0;", "return true;")],
+    killer: byView("as many entries as its limit"),
+  },
+];
