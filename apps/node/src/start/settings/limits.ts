@@ -31,7 +31,8 @@ export function nodeMemoryPlan(options: CodeOptions): MemoryPlan {
 /** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */
 export function replicaLimits(options: StartOptions): ReplicaLimits {
   const { requestTimeoutMs, reconfigTimeoutMs, valueBytesMax } = options;
-  const { cachedRegisters, packedRegisters, cachedPromises, keys, acceptorQueue } = nodeMemoryPlan(options).parts;
+  const { cachedRegisters, packedRegisters, cachedPromises, lists, keys, acceptorQueue } =
+    nodeMemoryPlan(options).parts;
   return {
     ...defaultReplicaLimits,
     change: { ...change, probeMs: Math.min(change.probeMs, reconfigTimeoutMs), reachMs: reconfigTimeoutMs },
@@ -41,6 +42,7 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
     cachedPromisesBytesMax: cachedPromises,
     packedRegistersBytesMax: packedRegisters,
     volatilePromisesBytesMax: Math.min(4 * mebibyte, Math.floor(cachedPromises / 4)),
+    listViewsBytesMax: lists,
     waitingBytesMax: acceptorQueue,
     windowEntriesMax: windowEntriesMax(keys),
     // A round that times out on a dead peer must leave time for a retry, although a busy node waits up to twice as

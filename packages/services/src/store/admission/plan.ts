@@ -44,7 +44,15 @@ const sharedParts = {
 } as const;
 
 /** The parts that are on the JavaScript heap. */
-const heapParts = ["cachedRegisters", "cachedPromises", "lists", "acceptorQueue", "control", "keys", "machines"] as const;
+const heapParts = [
+  "cachedRegisters",
+  "cachedPromises",
+  "lists",
+  "acceptorQueue",
+  "control",
+  "keys",
+  "machines",
+] as const;
 /** By default, the heap is at least 40% of the memory. */
 const memoryPerHeapByte = 2.5;
 /** The heap of the smallest nodes. Its part above half of their memory is a margin for garbage. */
