@@ -132,7 +132,7 @@ describe.each([80, 300])("12 callers on 10 keys with round trips of %i ms", (rou
 
 it.each<[string, Work]>([
   ["gets", (client) => client.get("k0")],
-  ["lists", (client) => Array.fromAsync(client.list({ prefix: "k" }))],
+  ["lists without a snapshot", (client) => Array.fromAsync(client.list({ prefix: "k", snapshot: false }))],
 ])("%s of keys that are being written take one round trip, and do not slow the writer", async (_, read) => {
   const roundTripMs = 80;
   let inserted = 0;
@@ -146,6 +146,22 @@ it.each<[string, Work]>([
   });
   const roundTrips = latencies.map((each) => Math.round((each.at(-2) ?? 0) / roundTripMs));
   expect(roundTrips).toEqual([1, 1, 1, 1, 1, 1]);
+});
+
+it("lists of keys that are always being written take a few round trips, and the writers keep most of their rate", async () => {
+  const roundTripMs = 80;
+  let inserted = 0;
+  const overwrite: Work = (client) => client.put("k0", "v");
+  const insert: Work = (client) => client.put(`k0/${inserted++}`, "v");
+  const list: Work = (client) => Array.fromAsync(client.list({ prefix: "k" }));
+  const setting = { roundTripMs, isSlowFromStart: true, hasDefaultLimits: true };
+  const [overwrites = [], inserts = [], ...lists] = await measureLatencies(
+    [overwrite, insert, list, list, list],
+    100 * roundTripMs,
+    setting,
+  );
+  expect(Math.min(overwrites.length, inserts.length)).toBeGreaterThan(70);
+  expect(Math.max(...lists.flat()) / roundTripMs).toBeLessThan(15);
 });
 
 it.each([22, 26, 31])(

@@ -43,7 +43,10 @@ function withLease(call: (client: Client, lease: string, name: string) => Promis
 /** By the title of their row in the manual. */
 const operations: Readonly<Record<string, Operation>> = {
   Get: onOwnKeys((client, name) => client.get(name)),
-  List: onOwnKeys((client, name) => Array.fromAsync(client.list({ prefix: `${name}/` }))),
+  "List of keys that nobody is writing": onOwnKeys((client, name) =>
+    Array.fromAsync(client.list({ prefix: `${name}/` })),
+  ),
+  "The same list again": repeated((client) => Array.fromAsync(client.list({ prefix: "row1/0/" }))),
   "Snapshot of two keys": onOwnKeys((client, name) => client.snapshot([`${name}/a`, `${name}/b`])),
   Put: onOwnKeys((client, name) => client.put(name, "v")),
   "Put with a TTL": onOwnKeys((client, name) => client.put(name, "v", { ttlMs: leaseMs })),

@@ -30,7 +30,7 @@ export const listSnapshots: readonly Mutant[] = [
     rewrites: [
       inFile("subscribed-quorum", "this.#runs.get(store) ?? 0", "this.#options.streams.runs(0).get(store) ?? 0"),
     ],
-    killer: byComparison("if a notification is lost"),
+    killer: byComparison("on a renewed subscription"),
   },
   {
     name: "one-report-settles",
@@ -128,7 +128,7 @@ export const listSnapshots: readonly Mutant[] = [
     rule: "L7",
     breaks: "one pause follows another, so continuous lists starve the writers",
     rewrites: [inFile("pauses", "const restFactor = 3;", "const restFactor = 0;")],
-    killer: byPause("most of their throughput"),
+    killer: byPause("followed by a rest"),
   },
   {
     name: "pause-not-passed-on",

@@ -26,6 +26,25 @@ describe("a comparison", () => {
     expect(await list(a, compared)).toEqual(["0000=new"]);
   });
 
+  it("does not continue on a renewed subscription after a gap (L1)", async () => {
+    const { script, a, c, list, fill, put, pause } = await startLists("abc", { limits: { roundMs: 1_000 } });
+    await fill(2, "old");
+    script.drops = isBetweenAAndC;
+    script.holds = ({ body }) => body.kind === "scanned";
+    const listing = list(a, compared);
+    await pause(20);
+    script.drops = (sent) => isBetweenAAndC(sent) || sent.body.kind === "told";
+    await put(c, "k/0000", "new");
+    await pause(5);
+    script.drops = isBetweenAAndC;
+    await put(c, "k/0001", "newer");
+    await pause(20);
+    await put(c, "k/0001", "newest");
+    script.holds = () => false;
+    script.release();
+    expect(await listing).toEqual(["0000=new", "0001=newest"]);
+  });
+
   it("scans only after the stores have acknowledged the subscription (L1)", async () => {
     const { script, a, list, fill, pause } = await startLists();
     await fill(1, "old");
@@ -74,20 +93,22 @@ describe("a comparison", () => {
     const stalled = Promise.withResolvers<void>();
     const failpoint = async (name: string) =>
       void (name === "txn-decided" && (stalled.resolve(), await new Promise(() => {})));
-    const { script, a, c, list, fill, transfer, pause } = await startLists("abc", {
+    const { script, a, c, part, list, fill, put, transfer, pause } = await startLists("abc", {
       limits: { alwaysLocks: true },
       failpoint,
     });
     await fill(2, "10");
     script.holds = ({ body }) => body.kind === "scanned";
-    const early = when === "during" ? list(a, compared) : undefined;
+    const early = when === "during" ? part(a, { ...compared, entriesMax: 1 }) : undefined;
     await pause(10);
     void transfer(c, "k/0000", "k/0001").catch(() => {});
     await stalled.promise;
     await pause(10);
     script.holds = () => false;
     script.release();
-    expect(await (early ?? list(a))).toEqual(["0000=9", "0001=11"]);
+    const first = await (early ?? part(a, { entriesMax: 1 }));
+    await put(a, "k/0001", "later");
+    expect(await list(a, { entriesMax: 1 }, first)).toEqual(["0000=9", "0001=11"]);
   });
 
   it("discards a view if a store reports an accept before its acknowledgement (L4)", async () => {

@@ -77,6 +77,16 @@ describe("a pause", () => {
     expect((await countTransfers(() => lists.list(lists.a))) / alone).toBeGreaterThan(0.7);
   });
 
+  it("is followed by a rest of three times its duration (L7)", async () => {
+    const { script, b, put, now, until } = await startPaused();
+    const startedAtMs = now();
+    await put(b, "k/0000", "new");
+    const pausedMs = now() - startedAtMs;
+    script.sent.length = 0;
+    await until("the next pause begins", () => script.sent.some(isNotice));
+    expect((now() - startedAtMs) / pausedMs).toBeGreaterThan(3.5);
+  });
+
   it("delays writes to its range in their order, but neither reads nor other writes (L6)", async () => {
     const lists = await startPaused();
     const { b, put, get } = lists;
