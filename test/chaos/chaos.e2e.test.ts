@@ -15,6 +15,7 @@ it(`the cluster loses no acknowledged write while nodes crash and hang, links fa
   expect(report.kills).toBeGreaterThan(0);
   expect(report.keysChecked).toBeGreaterThan(0);
   expect([...report.faults.keys()].filter(isNetworkFault)).not.toEqual([]);
+  expect([...report.operations.keys()].join()).toContain("gzip put not-applied OVERLOADED");
   for (const kind of ["put applied", "get applied"]) expect(report.operations.get(kind), kind).toBeGreaterThan(0);
 });
 

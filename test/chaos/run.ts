@@ -11,6 +11,7 @@ import type { Slot } from "./fleet/slot.ts";
 import { readStoredKeys } from "./fleet/stored-keys.ts";
 import { readFinalState } from "./load/final-reads.ts";
 import { Bank } from "./load/bank.ts";
+import { BurstLoad } from "./load/bursts.ts";
 import type { Finding } from "./load/history.ts";
 import { ListLoad } from "./load/lists.ts";
 import { Load, type Stall } from "./load/load.ts";
@@ -98,6 +99,7 @@ export async function runChaos(
     const load = new Load({ random: random.fork(), workers: WORKERS, endpoints });
     const bank = new Bank({ random: random.fork(), workers: BANK_WORKERS, endpoints });
     const lists = new ListLoad({ random: random.fork(), endpoints, keys: 2_500, writers: 4, pauseMs: 500 });
+    const bursts = new BurstLoad({ random: random.fork(), endpoints });
     const services = witness || autopilot ? new ServiceLoad({ random: random.fork(), endpoints }) : undefined;
     const failures = new Failures();
     const members = (): readonly string[] => administrator.members;
@@ -107,7 +109,7 @@ export async function runChaos(
       injectNetworkFaults({ ...faults, random: random.fork() }),
       administrator.run(),
     ];
-    const run = { fleet, load, bank, lists, services, overwrites, backups, administrator, failures, tally };
+    const run = { fleet, load, bank, lists, bursts, services, overwrites, backups, administrator, failures, tally };
     await monitorRun(options.durationMs, work, run);
     stop.abort();
     await recoverAndVerify(work, run);
@@ -116,12 +118,13 @@ export async function runChaos(
       ...failures.describeViolations(fleet, load),
       ...bank.problems,
       ...lists.problems,
+      ...bursts.problems,
       ...backups.problems,
       ...(services?.problems ?? []),
       ...tally.injectorBugs,
     ];
     const { findings } = failures;
-    const workloads = [load.keys, load.counters, bank, lists, services, overwrites, backups];
+    const workloads = [load.keys, load.counters, bank, lists, bursts, services, overwrites, backups];
     const evidence =
       violations.length === 0 ? undefined : await saveEvidence({ options, load, fleet, tally, findings, violations });
     return {
@@ -166,6 +169,7 @@ interface Run {
   readonly load: Load;
   readonly bank: Bank;
   readonly lists: ListLoad;
+  readonly bursts: BurstLoad;
   readonly overwrites: OverwriteLoad;
   readonly backups: SlowBackups;
   readonly failures: Failures;
@@ -176,17 +180,18 @@ interface Run {
 async function monitorRun(
   durationMs: number,
   work: readonly Promise<unknown>[],
-  { fleet, load, bank, backups, failures, tally }: Run,
+  { fleet, load, bank, bursts, backups, failures, tally }: Run,
 ): Promise<void> {
   const until = performance.now() + durationMs;
   let checkAt = performance.now() + CHECK_MS;
   const broken = Promise.all(work);
   broken.catch(() => undefined);
-  // A run must include an applied write and read, a process fault and a network fault. A short run is extended until it
-  // does, by at most `OVERTIME_MS`.
+  // A run must include an applied write and read, an overload, a process fault and a network fault. A short run is
+  // extended until it does, by at most `OVERTIME_MS`.
   const isIncomplete = (): boolean =>
     !load.keys.outcomes.has("put applied") ||
     !load.keys.outcomes.has("get applied") ||
+    !bursts.hasOverloaded ||
     tally.total("kills", "pauses") === 0 ||
     ![...tally.counts().keys()].some(isNetworkFault);
   while (performance.now() < until + (isIncomplete() ? OVERTIME_MS : 0)) {
@@ -197,13 +202,13 @@ async function monitorRun(
       failures.findings.push(...load.checkRetiredKeys());
     }
     if (failures.hasAny || fleet.unexpectedExits.length > 0 || load.revisions.problems.length > 0) return;
-    if (bank.problems.length + backups.problems.length > 0) return;
+    if (bank.problems.length + bursts.problems.length + backups.problems.length > 0) return;
   }
 }
 
 /** Stops the faults and the load, waits for the cluster to recover, and verifies the acknowledged writes. */
 async function recoverAndVerify(work: readonly Promise<unknown>[], run: Run): Promise<void> {
-  const { fleet, load, bank, lists, services, overwrites, backups, failures, tally } = run;
+  const { fleet, load, bank, lists, bursts, services, overwrites, backups, failures, tally } = run;
   tally.record("the faults end");
   fleet.network.heal();
   for (const slot of fleet.slots) {
@@ -215,8 +220,8 @@ async function recoverAndVerify(work: readonly Promise<unknown>[], run: Run): Pr
     try {
       await withTimeout("the last change", hangMs, Promise.all(work));
     } finally {
-      const stopped = [load, bank, lists, services, overwrites, backups].map(
-        async (workload) => await workload?.stop(),
+      const stopped = [load, bank, lists, bursts, services, overwrites, backups].map(
+        async (part) => await part?.stop(),
       );
       await withTimeout("the last operations", hangMs, Promise.all(stopped));
     }
@@ -241,9 +246,10 @@ async function waitForMembers({ fleet, administrator, tally }: Run): Promise<rea
   return view.members.map(({ name }) => fleet.slot(name));
 }
 
-async function auditCluster({ load, bank, services, failures }: Run, members: readonly Slot[]): Promise<void> {
+async function auditCluster({ load, bank, bursts, services, failures }: Run, members: readonly Slot[]): Promise<void> {
   failures.others.push(...(await readFinalState(load, members)));
   for (const { url } of members) await bank.audit(url);
+  await bursts.audit();
   await services?.audit();
 }
 
