@@ -92,7 +92,7 @@ function rehearse(title: string, sizeMiB: number, start: Start, api: Api, loads:
       const target = { ...shared, count: (label: string) => void counts.set(label, (counts.get(label) ?? 0) + 1) };
       const run = async (): Promise<void> => {
         await load(target).finally(() => expectRunning(servers));
-        for (const url of urls)
+        for (const url of servers.every((server) => server.running()) ? urls : [])
           await callAll(url, [api.put("after", Buffer.from(name))]).finally(() => expectRunning(servers));
       };
       await limits.check(

@@ -19,6 +19,7 @@ export interface MemoryBudget {
   readonly minimumBytes: number;
   /** The limit from which a member's node derives its own budgets. */
   readonly nodeBytes: number;
+  readonly connections: number;
   readonly calls: number;
   /** Unanswered requests and unsent responses. */
   readonly bufferedBytes: number;
@@ -42,7 +43,8 @@ export function divideMemory(totalBytes: number, mode: "member" | "standalone"):
     totalBytes,
     minimumBytes,
     nodeBytes: nodeFixedBytes + nodeShare,
-    calls: Math.min(100_000, Math.floor(available / 32_768)),
+    connections: Math.min(20_000, Math.floor(available / 262_144)),
+    calls: Math.min(100_000, Math.floor(available / 65_536)),
     bufferedBytes,
     queuedBytes,
     capacityBytes,

@@ -77,7 +77,8 @@ export async function runGateway(
   let gateway: Gateway | undefined;
   const tls = { certificates: loadCertificates(files.server, log), tlsPolicy, trustsCommonNames: flags.clientCertAuth };
   const nodeMetrics = async (): Promise<string> => (await backend?.nodeMetrics?.()) ?? "";
-  const server = new Server({ ...tls, maxRequestBytes, maxTxnOps, registry, nodeMetrics, log, limits: budget });
+  const ports = { ...tls, connectionsMax: budget.connections, windowBytesMax: 2 * budget.bufferedBytes };
+  const server = new Server({ ...ports, maxRequestBytes, maxTxnOps, limits: budget, registry, nodeMetrics, log });
   const peers = new PeerTunnels(loadCertificates(files.peer, log), plaintextUrl === undefined, tlsPolicy);
   try {
     const urls = await mapConcurrently(flags.listenClientUrls, 1, (url) => server.clients.listen(url));

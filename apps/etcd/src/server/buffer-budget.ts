@@ -31,14 +31,31 @@ export class BufferBudget {
     return false;
   }
 
+  /**
+   * Counts a large request if there is room, and evicts only stalled holders for it. Otherwise concurrent requests would
+   * evict each other. A quarter of the budget remains for small requests and for responses.
+   */
+  admit(holder: BufferHolder, bytes: number): boolean {
+    const stalledBefore = performance.now() - stalledMs;
+    // The cap lets a request that is larger than the limit run, but not two of them.
+    const countedBytes = Math.min(bytes, this.#bytesMax / 2);
+    this.release(holder);
+    for (const [other, { progressAt }] of this.#holders) {
+      if (this.#bytes + countedBytes <= (3 * this.#bytesMax) / 4) break;
+      if (progressAt > stalledBefore) return false;
+      this.release(other);
+      other.evict();
+    }
+    this.#add(holder, countedBytes);
+    return true;
+  }
+
   /** Over the limit, it evicts the most stalled holders. Rejecting new ones instead would let one client block all. */
   update(holder: BufferHolder, heldBytes: number): void {
     this.release(holder);
     if (heldBytes < countedBytesMin) return;
     // The cap lets a response that is larger than the limit complete.
-    const bytes = Math.min(heldBytes, this.#bytesMax / 4);
-    this.#holders.set(holder, { bytes, progressAt: performance.now() });
-    this.#bytes += bytes;
+    this.#add(holder, Math.min(heldBytes, this.#bytesMax / 4));
     while (this.#bytes > this.#bytesMax) {
       const stalled = this.#holders.keys().next().value as BufferHolder;
       this.release(stalled);
@@ -49,5 +66,10 @@ export class BufferBudget {
   release(holder: BufferHolder): void {
     this.#bytes -= this.#holders.get(holder)?.bytes ?? 0;
     this.#holders.delete(holder);
+  }
+
+  #add(holder: BufferHolder, bytes: number): void {
+    this.#holders.set(holder, { bytes, progressAt: performance.now() });
+    this.#bytes += bytes;
   }
 }

@@ -21,8 +21,8 @@ export interface Channel {
   readonly requiresLeader: boolean;
   /** The size of an incomplete request. */
   readonly bufferedBytes: number;
-  /** The requests that a chunk of the input completes. */
-  read(chunk: Buffer): Iterable<Uint8Array>;
+  /** The requests that a chunk of the input completes. `reserve` throws if there is no memory for one. */
+  read(chunk: Buffer, reserve?: (bytes: number) => void): Iterable<Uint8Array>;
   /** The request of a unary call without input, if that is allowed. */
   readonly defaultRequest?: Uint8Array;
   write(response: Uint8Array): void;
@@ -56,7 +56,12 @@ interface Call extends BufferHolder {
   readonly isLongLived: boolean;
   readonly ending: Context;
   timer: NodeJS.Timeout | undefined;
+  /** The memory of the request of a unary call. */
+  reservedBytes: number;
+  /** Whether the handler of a unary call has its request. The call then counts even if its client has left. */
+  isRunning: boolean;
   isEnded: boolean;
+  isClosed: boolean;
 }
 
 /** Keepalives and health checks may exceed the limit on calls by a tenth, so that other calls cannot lock them out. */
@@ -74,6 +79,7 @@ const smallRequestBytes = 16 * 1_024;
 const cancelled = new EtcdError(1, "context canceled");
 const noLeader = etcdError("noLeader");
 const stopped = etcdError("stopped");
+const tooManyRequests = etcdError("tooManyRequests");
 
 /** Runs calls, and limits their number and memory. */
 export class Calls {
@@ -105,12 +111,15 @@ export class Calls {
       isLongLived: "stream" in rpc || waitingPaths.has(path),
       ending: new Context(credentials),
       timer: undefined,
+      reservedBytes: 0,
+      isRunning: false,
       isEnded: false,
+      isClosed: false,
       evict: () => this.#evict(call),
     };
     call.metrics.started++;
     const callsMax = this.#callsMax * (urgentPaths.has(path) ? urgentCallsRatio : 1);
-    if (this.#open.size >= callsMax) return this.#end(call, etcdError("tooManyRequests"));
+    if (this.#open.size >= callsMax) return this.#end(call, tooManyRequests);
     if (this.#onDrained !== undefined && call.isLongLived) return this.#end(call, stopped);
     if (channel.requiresLeader && !hasLeader) return this.#end(call, noLeader);
     this.#open.add(call);
@@ -142,7 +151,14 @@ export class Calls {
   async #runUnary(call: Call, handle: UnaryHandler): Promise<void> {
     const request = await this.#readRequest(call);
     if (call.isEnded) return;
-    const response = await handle(request, call.ending);
+    call.isRunning = true;
+    let response: Uint8Array | LargeMessage;
+    try {
+      response = await handle(request, call.ending, (bytes) => this.#reserve(call, request.length + bytes));
+    } finally {
+      call.isRunning = false;
+      if (call.isClosed) this.#release(call);
+    }
     if (response instanceof Uint8Array) this.#write(call, response);
     else await this.#writeParts(call, response);
   }
@@ -179,12 +195,12 @@ export class Calls {
       channel.input.on("data", (chunk: Buffer) => {
         if (call.isEnded) return;
         try {
-          for (const message of channel.read(chunk)) {
+          for (const message of channel.read(chunk, (bytes) => this.#reserve(call, bytes))) {
             if (request !== undefined) throw new EtcdError(3, `${call.path} takes one request, got several`);
             request = message;
             call.metrics.receivedBytes += message.length;
           }
-          this.#account(call, request?.length);
+          this.#reserve(call, (request?.length ?? 0) + channel.bufferedBytes);
           if (channel.bufferedBytes > smallRequestBytes) this.#pace(channel.input, chunk.length);
         } catch (error) {
           this.#fail(call, error);
@@ -196,6 +212,14 @@ export class Calls {
         else resolve(request);
       });
     });
+  }
+
+  /** Counts the memory of a request, or refuses it. It must be called before the request has any effect. */
+  #reserve(call: Call, bytes: number): void {
+    if (bytes <= call.reservedBytes) return;
+    if (bytes <= smallRequestBytes) this.#budget.update(call, bytes);
+    else if (!this.#budget.admit(call, bytes)) throw tooManyRequests;
+    call.reservedBytes = bytes;
   }
 
   /** Node.js reads megabytes from each connection in one turn, so many large requests could make a turn take seconds. */
@@ -252,12 +276,12 @@ export class Calls {
     this.#account(call);
   }
 
-  #account(call: Call, requestBytes: number = 0): void {
+  #account(call: Call): void {
     if (call.isEnded) return;
     const { bufferedBytes, output } = call.channel;
     // A stream emits no event when a small write completes, so only writes that await `drain` can be counted.
     const unsentBytes = !call.isStream || output.writableNeedDrain ? output.writableLength : 0;
-    this.#budget.update(call, requestBytes + bufferedBytes + unsentBytes);
+    this.#budget.update(call, bufferedBytes + unsentBytes);
   }
 
   #evict(call: Call): void {
@@ -288,7 +312,11 @@ export class Calls {
 
   #release(call: Call): void {
     this.#end(call, cancelled);
-    this.#budget.release(call);
+    call.isClosed = true;
+    if (call.isRunning) return;
+    // Its garbage is collected between turns of the event loop, so further requests must not reuse its memory in this one.
+    if (call.reservedBytes > smallRequestBytes) setImmediate(() => this.#budget.release(call));
+    else this.#budget.release(call);
     this.#open.delete(call);
     if (this.#open.size === 0) this.#onDrained?.();
   }

@@ -20,6 +20,7 @@ export class GrpcChannel implements Channel {
   readonly #encoding: string;
   readonly #maxBytes: number;
   readonly #frames: FrameReader;
+  #reserve: ((bytes: number) => void) | undefined;
 
   constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, maxBytes: number) {
     this.input = this.output = stream;
@@ -27,15 +28,21 @@ export class GrpcChannel implements Channel {
     this.requiresLeader = headers["hasleader"] === "true";
     this.#encoding = String(headers["grpc-encoding"] ?? "identity");
     this.#maxBytes = maxBytes;
-    this.#frames = new FrameReader(maxBytes);
+    this.#frames = new FrameReader(maxBytes, (bytes) => this.#reserve?.(bytes));
   }
 
   get bufferedBytes(): number {
     return this.#frames.bufferedBytes;
   }
 
-  *read(chunk: Buffer): Iterable<Uint8Array> {
-    for (const { flag, message } of this.#frames.push(chunk)) yield flag === 0 ? message : this.#decompress(message);
+  *read(chunk: Buffer, reserve?: (bytes: number) => void): Iterable<Uint8Array> {
+    this.#reserve = reserve;
+    for (const { flag, message } of this.#frames.push(chunk)) {
+      // gzip ends with the size of its content. If that is wrong, the caller still counts the result.
+      if (flag !== 0 && message.length >= 4)
+        reserve?.(Math.min(this.#maxBytes, message.readUInt32LE(message.length - 4)));
+      yield flag === 0 ? message : this.#decompress(message);
+    }
   }
 
   write(response: Uint8Array): void {

@@ -9,9 +9,10 @@ export function messageTooLarge(bytes: number, maxBytes: number): EtcdError {
 
 /** Throws etcd's error as soon as a prefix exceeds the limit. */
 export class FrameReader extends frames.FrameReader {
-  constructor(maxBytes: number) {
+  constructor(maxBytes: number, reserve?: (bytes: number) => void) {
     super((length) => {
       if (length > maxBytes) throw messageTooLarge(length, maxBytes);
+      reserve?.(length);
     });
   }
 }

@@ -56,9 +56,12 @@ export interface ListenerOptions {
   readonly certificates: Certificates;
   readonly tlsPolicy?: TlsPolicy | undefined;
   readonly log: Logger;
+  /** For each port. */
+  readonly connectionsMax?: number | undefined;
+  /** The total of the wide flow control windows, all of which can arrive in one turn of the event loop. */
+  readonly windowBytesMax?: number | undefined;
 }
 
-const connectionsMax = 20_000;
 const handshakeMs = 10_000;
 const headersMs = 60_000;
 const warningIntervalMs = 10_000;
@@ -99,7 +102,10 @@ export class Listener {
     this.#http1.emit("listening");
     this.#http2.on("stream", (stream: http2.ServerHttp2Stream, headers) => this.#handleStream(stream, headers));
     this.#http2.on("session", (session) => {
-      session.setLocalWindowSize(connectionWindowBytes);
+      const { windowBytesMax = Number.POSITIVE_INFINITY } = options;
+      // Further connections keep the 64 KiB with which HTTP/2 starts.
+      if (this.#sessions.size * connectionWindowBytes < windowBytesMax)
+        session.setLocalWindowSize(connectionWindowBytes);
       this.#sessions.add(session.once("close", () => this.#sessions.delete(session)));
     });
   }
@@ -126,6 +132,7 @@ export class Listener {
       });
     };
     const onListening = (server: net.Server): void => {
+      const { connectionsMax = Number.POSITIVE_INFINITY } = this.#options;
       server.maxConnections = connectionsMax;
       server.on("error", (error) => this.#warn(error.message));
       server.on("drop", () => this.#warn(`${connectionsMax} connections are open`));

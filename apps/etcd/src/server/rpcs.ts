@@ -16,7 +16,12 @@ export interface Stream extends CallContext {
   fail(error: unknown): void;
 }
 
-export type UnaryHandler = (request: Uint8Array, context: CallContext) => Promise<Uint8Array | LargeMessage>;
+/** `reserve` counts the memory of the decoded request, and throws if there is none. */
+export type UnaryHandler = (
+  request: Uint8Array,
+  context: CallContext,
+  reserve: (bytes: number) => void,
+) => Promise<Uint8Array | LargeMessage>;
 export type StreamHandler = (stream: Stream) => Promise<void>;
 
 /** A method and its handler for encoded messages. */
@@ -40,9 +45,9 @@ export function rpcsOf(gateway: Gateway, elementsMax: number): ReadonlyMap<strin
       const method = methods[name as keyof typeof unaryCalls];
       return {
         method,
-        async unary(request, context) {
-          const response = await call(method.request.decodeRequest(request, elementsMax) as never, context);
-          return method.response.encodeLazily(response);
+        async unary(request, context, reserve) {
+          const decoded = method.request.decodeRequest(request, elementsMax, reserve);
+          return method.response.encodeLazily(await call(decoded as never, context));
         },
       };
     }),

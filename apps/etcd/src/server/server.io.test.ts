@@ -225,6 +225,26 @@ describe("gRPC", () => {
     expect(await call()).toBe("8 etcdserver: too many requests");
   });
 
+  it.for([0, 1])("refuses a large request without running it while others have the memory (gzip: %i)", async (flag) => {
+    const { open, put } = await start({ calls: 9, bufferedBytes: 900_000 });
+    const message = methods.put.request.encode({ key, value: Buffer.alloc(400_000) });
+    const send = () => {
+      const call = open(methods.put.path, { "grpc-encoding": "gzip" });
+      call.stream.resume().end(frame(flag === 1 ? gzipSync(message) : message, flag));
+      return call;
+    };
+    const running = Promise.withResolvers<{ header: typeof header }>();
+    put.mockReturnValueOnce(running.promise);
+    const first = send();
+    await eventually(() => expect(put).toHaveBeenCalledTimes(1));
+    // The handler still has the request after its client has left.
+    first.stream.close(http2.constants.NGHTTP2_CANCEL);
+    await eventually(() => expect(put.mock.lastCall?.[1]?.signal?.aborted).toBe(true));
+    expect([await send().status, put.mock.calls.length]).toEqual(["8 etcdserver: too many requests", 1]);
+    running.resolve({ header });
+    expect(await send().status).toBe("0");
+  });
+
   it("reports congestion until the calls have stalled, and does not reset a small call", async () => {
     useFakeTimers("performance");
     const { server, open, put } = await start({ calls: 9, bufferedBytes: 900_000 });

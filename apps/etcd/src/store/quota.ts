@@ -2,7 +2,7 @@
 // one changes the stored format.
 
 export const leaseBytes = 512;
-const valueOverheadBytes = 512;
+export const valueOverheadBytes = 512;
 /** Smaller than any value, so that a delete frees space even if compaction must keep its tombstone. */
 const tombstoneOverheadBytes = 192;
 

@@ -182,3 +182,12 @@ it("rejects clients during a migration, which can start over and repeat a load",
   expect(leases).toEqual(["60s a", "2s b"]);
   expect(() => store.run({ migrationBegin: { source: "new", revision: 9 } })).toThrow("already been written to");
 });
+
+it("refuses a transaction that returns the stored keys many times", () => {
+  const store = new TestStore();
+  for (let index = 0; index < 200; index++) store.run({ put: { key: fromKey(`k${index}`) } });
+  const read = (length: number) => () =>
+    store.run({ txn: { success: Array.from({ length }, () => ({ requestRange: allKeys })) } });
+  expect(read(100)).not.toThrow();
+  expect(read(102)).toThrow("a response must have at most 20202 keys");
+});

@@ -3,7 +3,7 @@ import { EtcdError, etcdError } from "../wire/errors.ts";
 import type * as wire from "../wire/messages.ts";
 import { fromKey, toKey, toKeyRange } from "./keys.ts";
 import { holds, select } from "./queries.ts";
-import { isExemptFromQuota, sizeOf } from "./quota.ts";
+import { isExemptFromQuota, sizeOf, valueOverheadBytes } from "./quota.ts";
 import type { Context, State } from "./state.ts";
 import { type Version, toKeyValue, tombstone } from "./versions.ts";
 
@@ -11,6 +11,8 @@ import { type Version, toKeyValue, tombstone } from "./versions.ts";
 const responseBytesMax = 1024 ** 3;
 /** The memory that building and encoding a response takes for each key. */
 const responseOverheadBytes = 1024;
+/** A response may have every stored version, and this many more, so that its memory is proportional to the store's. */
+const extraKeysMax = 20_000;
 
 /** Runs one KV request, whose writes share a revision. The checks are in etcd's order. */
 export class Transaction {
@@ -19,11 +21,14 @@ export class Transaction {
   readonly #startRevision: number;
   #succeeded: Set<wire.TxnRequest> | undefined;
   #responseBytes = 0;
+  readonly #keysMax: number;
+  #responseKeys = 0;
 
   constructor(context: Context) {
     this.#context = context;
     this.#state = context.state;
     this.#startRevision = context.state.revision;
+    this.#keysMax = Math.floor(context.state.sizeBytes / valueOverheadBytes) + extraKeysMax;
   }
 
   range(request: wire.RangeRequest): wire.RangeResponse {
@@ -134,22 +139,25 @@ export class Transaction {
   }
 
   #isResponding(): boolean {
-    return this.#context.isLocal && this.#responseBytes <= responseBytesMax;
+    return this.#context.isLocal && this.#responseBytes <= responseBytesMax && this.#responseKeys <= this.#keysMax;
   }
 
   #output(versions: readonly Version[], keysOnly = false): wire.KeyValue[] {
     for (const { key, value } of versions) {
       this.#responseBytes += responseOverheadBytes + key.length + (keysOnly ? 0 : value.length);
     }
+    this.#responseKeys += versions.length;
     if (!this.#isResponding()) return [];
     return versions.map((version) => toKeyValue(keysOnly ? { ...version, value: noBytes } : version));
   }
 
   #finish<Response>(response: Response): Response {
-    if (this.#responseBytes <= responseBytesMax) return response;
+    const isTooLarge = this.#responseBytes > responseBytesMax;
+    if (!isTooLarge && this.#responseKeys <= this.#keysMax) return response;
     const outcome =
       this.#state.revision > this.#startRevision ? "the writes were applied" : "read in pages with a limit";
-    throw new EtcdError(8, `a response must be at most 1 GiB, counting 1 KiB extra per key; ${outcome}`);
+    const limit = isTooLarge ? "be at most 1 GiB, counting 1 KiB extra per key" : `have at most ${this.#keysMax} keys`;
+    throw new EtcdError(8, `a response must ${limit}; ${outcome}`);
   }
 }
 

@@ -19,8 +19,11 @@ export interface Codec<Message> {
   readonly encodeLazily: (message: Sparse<Message>) => Uint8Array | LargeMessage;
   /** Fills in default values, and throws an `EtcdError` for malformed input. Byte fields are views of the input. */
   readonly decode: (bytes: Uint8Array) => Message;
-  /** Like `decode`, but fails as soon as the repeated fields, at any depth, exceed `elementsMax` elements in total. */
-  readonly decodeRequest: (bytes: Uint8Array, elementsMax: number) => Message;
+  /**
+   * Like `decode`, but fails as soon as the repeated fields, at any depth, exceed `elementsMax` elements in total. It
+   * reports their memory so far to `reserve`, which may throw an `EtcdError`.
+   */
+  readonly decodeRequest: (bytes: Uint8Array, elementsMax: number, reserve?: (bytes: number) => void) => Message;
 }
 
 /** A message that is encoded in parts, because a copy would take too much time and memory. */
@@ -78,12 +81,15 @@ const [varint, delimited] = [0, 2];
 /** Whether a command is valid must not depend on the size of a gateway's stack. */
 const depthMax = 512;
 /** The elements of the message that is being decoded. Decoding is synchronous, so all codecs share the count. */
-const elements = { count: 0, max: 0 };
+const elements: { count: number; max: number; reserve?: ((bytes: number) => void) | undefined } = { count: 0, max: 0 };
+/** The memory of a decoded operation and of its result, which is reserved for several at a time. */
+const [elementBytes, elementsPerReservation] = [1_024, 16];
 
 /** A two-byte element decodes to a much larger object, so a limit in bytes does not protect the heap. */
 function readElement(field: FieldCodec, reader: Reader, depth: number): unknown {
   if (++elements.count > elements.max)
     throw new EtcdError(3, `a request must have at most ${elements.max} operations and other repeated elements`);
+  if (elements.count % elementsPerReservation === 0) elements.reserve?.(elements.count * elementBytes);
   return field.read(reader, depth);
 }
 
@@ -286,9 +292,10 @@ export function parseCodecs(schema: string): <Message>(name: string) => Codec<Me
     const type = root.lookupType(name);
     const codec = new MessageCodec(type, known);
     const encode = (message: unknown) => codec.write(protobuf.Writer.create(), message as Fields).finish();
-    const decodeRequest = (bytes: Uint8Array, elementsMax: number): Message => {
+    const decodeRequest: Codec<Message>["decodeRequest"] = (bytes, elementsMax, reserve) => {
       elements.count = 0;
       elements.max = elementsMax;
+      elements.reserve = reserve;
       try {
         return codec.read(protobuf.Reader.create(asBuffer(bytes)), bytes.length, 0) as Message;
       } catch (error) {

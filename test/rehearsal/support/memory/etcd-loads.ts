@@ -1,7 +1,7 @@
 import type { Sparse } from "../../../../apps/etcd/src/wire/codec.ts";
 import { type Method, methods } from "../../../../apps/etcd/src/wire/methods.ts";
 import { type Encoding, type Http2Call, encodeBody } from "../../../cluster/support/http2-calls.ts";
-import { type Api, type Load, commonLoads, floodHttp, largeValue, mebibyte } from "./loads.ts";
+import { type Api, type Load, callAll, commonLoads, flood, floodHttp, largeValue, mebibyte } from "./loads.ts";
 
 function callOf<Request>(
   { path, request: codec }: Pick<Method<Request, never>, "path" | "request">,
@@ -20,8 +20,45 @@ export const etcdApi: Api = {
   get: (key) => callOf(methods.range, { key: Buffer.from(key) }),
 };
 
+const everyKey = { key: Buffer.from("many-"), rangeEnd: Buffer.from("many.") };
+
+/** Nesting allows far more operations than one level does. */
+const nestedTransactions: Load = (target) => {
+  const nest = (operation: object) => ({ success: Array.from({ length: 39 }, () => operation) });
+  const call = callOf(
+    methods.txn,
+    nest({ requestTxn: nest({ requestTxn: nest({ requestRange: { key: everyKey.key } }) }) }),
+  );
+  return flood(target, { streams: 100, urls: target.urls }, () => call);
+};
+
+/** The keys take more than half of the data that always fits, and each request asks for them many times. */
+const readsOfManyKeys: Load = async (target) => {
+  const putsOf = (batch: number) =>
+    Array.from({ length: 128 }, (_, index) => ({ requestPut: { key: Buffer.from(`many-${batch}-${index}`) } }));
+  await callAll(
+    target.urls[0],
+    Array.from({ length: 350 }, (_, batch) => callOf(methods.txn, { success: putsOf(batch) })),
+  );
+  const ranges = (length: number) => Array.from({ length }, () => ({ requestRange: { ...everyKey, keysOnly: true } }));
+  const calls = [
+    callOf(methods.range, everyKey),
+    callOf(methods.txn, { success: ranges(20) }),
+    callOf(methods.txn, { success: ranges(128) }),
+    callOf(methods.txn, { success: [...ranges(20), { requestPut: { key: everyKey.key } }] }),
+    callOf(methods.watch, { createRequest: { ...everyKey, startRevision: 1 } }),
+    callOf(methods.snapshot, {}),
+  ];
+  await flood(target, { connections: 4 * calls.length }, (caller) => ({
+    ...calls.at(caller % calls.length)!,
+    stall: "unread",
+  }));
+};
+
 export const etcdLoads: Readonly<Record<string, Load>> = {
   ...commonLoads(etcdApi),
+  "refused nested transactions": nestedTransactions,
+  "refused: unread results of many keys": readsOfManyKeys,
   "JSON puts of large values": floodHttp(200, "POST", "/v3/kv/put", () =>
     JSON.stringify({ key: btoa("large"), value: largeValue.toString("base64") }),
   ),
