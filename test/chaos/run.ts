@@ -95,10 +95,11 @@ export async function runChaos(
       return nodes.map(({ url }) => url);
     };
     const overwrites = await OverwriteLoad.start({ ...overwriteSize, random: random.fork(), endpoints });
+    const lists = new ListLoad({ random: random.fork(), endpoints, keys: 2_500, writers: 4, pauseMs: 500 });
+    await lists.filled;
     const backups = new SlowBackups({ random: random.fork(), endpoints }, overwrites.log);
     const load = new Load({ random: random.fork(), workers: WORKERS, endpoints });
     const bank = new Bank({ random: random.fork(), workers: BANK_WORKERS, endpoints });
-    const lists = new ListLoad({ random: random.fork(), endpoints, keys: 2_500, writers: 4, pauseMs: 500 });
     const bursts = new BurstLoad({ random: random.fork(), endpoints });
     const services = witness || autopilot ? new ServiceLoad({ random: random.fork(), endpoints }) : undefined;
     const failures = new Failures();

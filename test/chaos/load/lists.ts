@@ -21,6 +21,8 @@ export class ListLoad extends ClientLoops {
   /** Counts by operation, outcome and reason. */
   readonly outcomes: Map<string, number> = new Map();
   readonly problems: string[] = [];
+  /** Resolves when the constant keys exist, and the lists begin. */
+  readonly filled: Promise<void>;
   readonly #keys: number;
   readonly #writers: readonly Writer[];
 
@@ -28,10 +30,10 @@ export class ListLoad extends ClientLoops {
     super(options);
     this.#keys = options.keys;
     this.#writers = Array.from({ length: options.writers }, (_, id) => ({ id, isMover: id % 2 === 1, steps: [] }));
-    const filled = this.#fill();
+    this.filled = this.#fill();
     for (const writer of this.#writers) this.repeat(options.pauseMs / 20, (client) => this.#step(client, writer));
     this.repeat(options.pauseMs, async (client, random) => {
-      await filled;
+      await this.filled;
       await countOutcome(this.outcomes, "list", this.#check(client, random));
     });
   }
