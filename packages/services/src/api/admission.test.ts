@@ -172,6 +172,13 @@ describe("R89: a node whose work takes 1 ms each, in order", () => {
   });
 });
 
+it("does not wait for its lane to empty before it runs a request that is wider than the window", async () => {
+  const { cluster, call, timeOf } = await start(planWith({}));
+  const slow = call({ work: () => cluster.sleep(2_000) });
+  expect(await timeOf({ cost: costOfWrite([], 0, 4_096) })).toBe(100);
+  await slow;
+});
+
 it("runs thousands of requests at a time if they are slow without queueing, as between regions", async () => {
   const { cluster, call, running } = await start(planWith({}));
   await Promise.all(times(6_000, () => call({ work: () => cluster.sleep(200) })));

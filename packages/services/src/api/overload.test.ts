@@ -89,7 +89,7 @@ it("queues a burst of lists in front of the replica, where they hold no memory t
   };
   const load = Promise.all(keys(200).map(() => pipeline.invoke(node, list, query, call)));
   await pipeline.invoke(node, get, { key: "absent" }, call);
-  expect(scan).toHaveBeenCalledTimes(4);
+  expect(scan).toHaveBeenCalledTimes(5);
   await load;
 });
 

@@ -6,12 +6,21 @@ import { anyUser, withCaller } from "../store/auth/context.ts";
 import { type Credentials, system } from "../store/auth/caller.ts";
 import { denialReasonFor } from "../store/auth/rights.ts";
 import { graceMs, gracePhases, deadlineExceededError, phaseLatencyMs } from "../store/base/context.ts";
-import { type ServiceError, invalidArgument } from "../store/base/error.ts";
+import { type ErrorReason, type ServiceError, invalidArgument } from "../store/base/error.ts";
 import { rejectStalledDisk } from "../cluster/health/readiness.ts";
 import { isOutdated, retryAfterReload } from "../actors/deployment/retry-after-reload.ts";
 import { warnAboutIgnoredInput } from "./ignored-input.ts";
 import { type AccessRule, type Call, type Operation, toClientError } from "./operation.ts";
 import { proxyToVoter } from "./proxied.ts";
+
+/** The duration of a request that fails with one of these says nothing about the load. */
+const earlyReasons: ReadonlySet<ErrorReason | undefined> = new Set([
+  "OVERLOADED",
+  "INVALID_ARGUMENT",
+  "VALUE_TOO_LARGE",
+  "UNAUTHENTICATED",
+  "PERMISSION_DENIED",
+] as const);
 
 /** A call in flight. */
 interface Running {
@@ -209,8 +218,7 @@ export class Pipeline {
     const { call, permit } = running;
     endHold(running);
     const hasTimedOut = error !== undefined && call.deadline <= this.#services.clock.now();
-    // The duration of an overloaded request says nothing about the work.
-    permit?.release(hasTimedOut ? "timed-out" : error?.reason === "OVERLOADED" ? undefined : "finished");
+    permit?.release(hasTimedOut ? "timed-out" : earlyReasons.has(error?.reason) ? undefined : "finished");
     this.#services.inFlight.end();
   }
 }

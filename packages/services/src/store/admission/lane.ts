@@ -274,7 +274,7 @@ export class Lane {
     this.#shedsUntilMs = this.#node.clock.now() + quietMs;
   }
 
-  /** Work that is larger than a limit runs alone. */
+  /** Work that is larger than the memory runs alone. */
   #fits({ bytes, shared }: Permit): boolean {
     const { bytesMax, isBlocked } = this.#options;
     if (isBlocked?.() === true) return false;
@@ -282,7 +282,8 @@ export class Lane {
     // A small write may join others on its register, even if they run alone.
     if (use?.running && bytes <= smallBytes && this.#bytes - use.bytes < bytesMax / 2) return true;
     const needed = bytes + (use?.running ? 0 : (shared?.bytes ?? 0));
-    const isInWindow = this.#window === undefined || this.#load === 0 || this.#load + needed <= this.#window.size;
+    // The last request may overshoot, or a wide one would stop the lane until it is empty.
+    const isInWindow = this.#load < (this.#window?.size ?? Number.POSITIVE_INFINITY);
     const freeBytes = bytesMax - this.#bytes - Math.min(this.#waiting.bytes, bytesMax / 2);
     return isInWindow && (this.#bytes === 0 || needed <= freeBytes);
   }
