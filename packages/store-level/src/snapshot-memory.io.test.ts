@@ -31,7 +31,7 @@ it("any number of snapshots keep the data of only three snapshots' memtables in 
   expect([...kept].filter((log) => used.has(log))).toHaveLength(1);
 });
 
-it("the first page of a snapshot makes no seek, which would block while it steps over deleted keys", async () => {
+it("the first page of a backup makes no seek, which would block while it steps over deleted keys, but that of a list does", async () => {
   const store = createTestStore(await scratchDirectory());
   await store.open();
   await store.write(
@@ -42,8 +42,10 @@ it("the first page of a snapshot makes no seek, which would block while it steps
   );
   const seeks: unknown[] = [];
   interceptNative("iterator_seek", (seek, [, target]) => (seeks.push(target), seek()));
+  const all = await store.snapshot?.().list(undefined, 10, 1e6);
+  expect([all?.entries.length, seeks]).toEqual([2, []]);
   const page = await store.snapshot?.().list("b", 10, 1e6);
-  expect([page, seeks]).toEqual([{ entries: [["c", registerAt(1, 10)]], last: true }, []]);
+  expect([page, seeks.length]).toEqual([{ entries: [["c", registerAt(1, 10)]], last: true }, 1]);
 });
 
 it("snapshots that are taken during one compaction block at most two threads", async () => {
