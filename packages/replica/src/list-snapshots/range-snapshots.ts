@@ -32,6 +32,7 @@ export type RangeSnapshotsOptions = Omit<ComparisonsOptions, "views"> &
 /** How often a list that waits for its comparison returns an empty page, and how long that is kept for its next request. */
 const progressMs = 1_000;
 const keptMs = 10_000;
+const longListKeys = 100;
 
 /** A limited list compares this many keys beyond its limit, because some may be deleted before the view is fixed. */
 const spareKeys = { min: 8, share: 1 / 4 };
@@ -125,7 +126,10 @@ export class RangeSnapshots {
     const range = this.#comparisons.join(selection);
     const sinceMs = clock.now();
     const checkMs = Math.min(progressMs, (deadline - sinceMs) / 2);
-    const confirmed = await range.waitForView(deadline, checkMs, () => range.isPromising(sinceMs));
+    // A caller that expects one page may take an empty one for the result, so a short list waits for half of its time.
+    const isOverdue = (): boolean =>
+      range.compared > Math.max(longListKeys, query.entriesMax) || 2 * clock.now() >= sinceMs + deadline;
+    const confirmed = await range.waitForView(deadline, checkMs, () => isOverdue() && range.isPromising(sinceMs));
     if (confirmed !== undefined) return confirmed;
     this.#checkServing();
     range.keepFor(keptMs);
