@@ -11,6 +11,7 @@ import type { BackupEntry as _quorate_v1_BackupEntry, BackupEntry__Output as _qu
 import type { BackupPart as _quorate_v1_BackupPart, BackupPart__Output as _quorate_v1_BackupPart__Output } from './quorate/v1/BackupPart.ts';
 import type { BackupRequest as _quorate_v1_BackupRequest, BackupRequest__Output as _quorate_v1_BackupRequest__Output } from './quorate/v1/BackupRequest.ts';
 import type { CertificateFacts as _quorate_v1_CertificateFacts, CertificateFacts__Output as _quorate_v1_CertificateFacts__Output } from './quorate/v1/CertificateFacts.ts';
+import type { Change as _quorate_v1_Change, Change__Output as _quorate_v1_Change__Output } from './quorate/v1/Change.ts';
 import type { ChangeOptions as _quorate_v1_ChangeOptions, ChangeOptions__Output as _quorate_v1_ChangeOptions__Output } from './quorate/v1/ChangeOptions.ts';
 import type { ChangePreview as _quorate_v1_ChangePreview, ChangePreview__Output as _quorate_v1_ChangePreview__Output } from './quorate/v1/ChangePreview.ts';
 import type { ChangeProgress as _quorate_v1_ChangeProgress, ChangeProgress__Output as _quorate_v1_ChangeProgress__Output } from './quorate/v1/ChangeProgress.ts';
@@ -104,6 +105,7 @@ export interface ProtoGrpcType {
       BackupPart: MessageTypeDefinition<_quorate_v1_BackupPart, _quorate_v1_BackupPart__Output>
       BackupRequest: MessageTypeDefinition<_quorate_v1_BackupRequest, _quorate_v1_BackupRequest__Output>
       CertificateFacts: MessageTypeDefinition<_quorate_v1_CertificateFacts, _quorate_v1_CertificateFacts__Output>
+      Change: MessageTypeDefinition<_quorate_v1_Change, _quorate_v1_Change__Output>
       ChangeOptions: MessageTypeDefinition<_quorate_v1_ChangeOptions, _quorate_v1_ChangeOptions__Output>
       ChangePreview: MessageTypeDefinition<_quorate_v1_ChangePreview, _quorate_v1_ChangePreview__Output>
       ChangeProgress: MessageTypeDefinition<_quorate_v1_ChangeProgress, _quorate_v1_ChangeProgress__Output>

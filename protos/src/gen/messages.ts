@@ -34,9 +34,11 @@ export type { BackupPart, BackupPart__Output as BackupPartReceived } from "./quo
 export type { BackupRequest, BackupRequest__Output as BackupRequestReceived } from "./quorate/v1/BackupRequest.ts";
 export type { Ballot, Ballot__Output as BallotReceived } from "./quorate/v1/Ballot.ts";
 export type { CertificateFacts, CertificateFacts__Output as CertificateFactsReceived } from "./quorate/v1/CertificateFacts.ts";
+export type { Change, Change__Output as ChangeReceived } from "./quorate/v1/Change.ts";
 export type { ChangeOptions, ChangeOptions__Output as ChangeOptionsReceived } from "./quorate/v1/ChangeOptions.ts";
 export type { ChangePreview, ChangePreview__Output as ChangePreviewReceived } from "./quorate/v1/ChangePreview.ts";
 export type { ChangeProgress, ChangeProgress__Output as ChangeProgressReceived } from "./quorate/v1/ChangeProgress.ts";
+export type { ChangeRecord, ChangeRecord__Output as ChangeRecordReceived } from "./quorate/v1/ChangeRecord.ts";
 export type { Chosen, Chosen__Output as ChosenReceived } from "./quorate/v1/Chosen.ts";
 export type { ClaimedEffect, ClaimedEffect__Output as ClaimedEffectReceived } from "./quorate/v1/ClaimedEffect.ts";
 export type { ClusterClient, ClusterDefinition, ClusterHandlers } from "./quorate/v1/Cluster.ts";

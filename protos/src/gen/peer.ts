@@ -9,9 +9,11 @@ import type { Accepts as _quorate_v1_Accepts, Accepts__Output as _quorate_v1_Acc
 import type { Announcement as _quorate_v1_Announcement, Announcement__Output as _quorate_v1_Announcement__Output } from './quorate/v1/Announcement.ts';
 import type { Attempted as _quorate_v1_Attempted, Attempted__Output as _quorate_v1_Attempted__Output } from './quorate/v1/Attempted.ts';
 import type { Ballot as _quorate_v1_Ballot, Ballot__Output as _quorate_v1_Ballot__Output } from './quorate/v1/Ballot.ts';
+import type { Change as _quorate_v1_Change, Change__Output as _quorate_v1_Change__Output } from './quorate/v1/Change.ts';
 import type { ChangeOptions as _quorate_v1_ChangeOptions, ChangeOptions__Output as _quorate_v1_ChangeOptions__Output } from './quorate/v1/ChangeOptions.ts';
 import type { ChangePreview as _quorate_v1_ChangePreview, ChangePreview__Output as _quorate_v1_ChangePreview__Output } from './quorate/v1/ChangePreview.ts';
 import type { ChangeProgress as _quorate_v1_ChangeProgress, ChangeProgress__Output as _quorate_v1_ChangeProgress__Output } from './quorate/v1/ChangeProgress.ts';
+import type { ChangeRecord as _quorate_v1_ChangeRecord, ChangeRecord__Output as _quorate_v1_ChangeRecord__Output } from './quorate/v1/ChangeRecord.ts';
 import type { Chosen as _quorate_v1_Chosen, Chosen__Output as _quorate_v1_Chosen__Output } from './quorate/v1/Chosen.ts';
 import type { ClusterClient as _quorate_v1_ClusterClient, ClusterDefinition as _quorate_v1_ClusterDefinition } from './quorate/v1/Cluster.ts';
 import type { Collect as _quorate_v1_Collect, Collect__Output as _quorate_v1_Collect__Output } from './quorate/v1/Collect.ts';
@@ -100,9 +102,11 @@ export interface ProtoGrpcType {
       Announcement: MessageTypeDefinition<_quorate_v1_Announcement, _quorate_v1_Announcement__Output>
       Attempted: MessageTypeDefinition<_quorate_v1_Attempted, _quorate_v1_Attempted__Output>
       Ballot: MessageTypeDefinition<_quorate_v1_Ballot, _quorate_v1_Ballot__Output>
+      Change: MessageTypeDefinition<_quorate_v1_Change, _quorate_v1_Change__Output>
       ChangeOptions: MessageTypeDefinition<_quorate_v1_ChangeOptions, _quorate_v1_ChangeOptions__Output>
       ChangePreview: MessageTypeDefinition<_quorate_v1_ChangePreview, _quorate_v1_ChangePreview__Output>
       ChangeProgress: MessageTypeDefinition<_quorate_v1_ChangeProgress, _quorate_v1_ChangeProgress__Output>
+      ChangeRecord: MessageTypeDefinition<_quorate_v1_ChangeRecord, _quorate_v1_ChangeRecord__Output>
       Chosen: MessageTypeDefinition<_quorate_v1_Chosen, _quorate_v1_Chosen__Output>
       Cluster: SubtypeConstructor<typeof grpc.Client, _quorate_v1_ClusterClient> & { service: _quorate_v1_ClusterDefinition }
       Collect: MessageTypeDefinition<_quorate_v1_Collect, _quorate_v1_Collect__Output>

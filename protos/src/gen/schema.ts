@@ -269,14 +269,26 @@ export const schema: Namespace = {
               }
             },
             "MemberWatchRequest": {
-              "fields": {}
+              "fields": {
+                "withChanges": { "type": "bool", "id": 1 }
+              }
             },
             "MemberWatchResponse": {
+              "oneofs": {
+                "_progress": { "oneof": [ "progress" ] }
+              },
               "fields": {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "members": { "rule": "repeated", "type": "Member", "id": 2 },
                 "joining": { "rule": "repeated", "type": "Member", "id": 3 },
-                "joint": { "type": "bool", "id": 4 }
+                "joint": { "type": "bool", "id": 4 },
+                "progress": {
+                  "type": "ChangeProgress",
+                  "id": 5,
+                  "options": { "proto3_optional": true }
+                },
+                "changes": { "rule": "repeated", "type": "Change", "id": 6 },
+                "unreachable": { "rule": "repeated", "type": "string", "id": 7 }
               }
             },
             "ChangeOptions": {
@@ -290,7 +302,8 @@ export const schema: Namespace = {
                   "options": { "proto3_optional": true }
                 },
                 "dryRun": { "type": "bool", "id": 2 },
-                "allowDegraded": { "type": "bool", "id": 3 }
+                "allowDegraded": { "type": "bool", "id": 3 },
+                "changeId": { "type": "string", "id": 4 }
               }
             },
             "MemberAddRequest": {
@@ -317,7 +330,8 @@ export const schema: Namespace = {
             "ReconfigureRequest": {
               "fields": {
                 "members": { "rule": "repeated", "type": "Member", "id": 1 },
-                "options": { "type": "ChangeOptions", "id": 2 }
+                "options": { "type": "ChangeOptions", "id": 2 },
+                "keepStores": { "type": "bool", "id": 3 }
               }
             },
             "MemberChangeRequest": {
@@ -351,7 +365,8 @@ export const schema: Namespace = {
               "oneofs": {
                 "_preview": { "oneof": [ "preview" ] },
                 "_bytesPerSecond": { "oneof": [ "bytesPerSecond" ] },
-                "_remainingMs": { "oneof": [ "remainingMs" ] }
+                "_remainingMs": { "oneof": [ "remainingMs" ] },
+                "_result": { "oneof": [ "result" ] }
               },
               "fields": {
                 "phase": { "type": "Phase", "id": 1 },
@@ -375,11 +390,38 @@ export const schema: Namespace = {
                   "type": "uint64",
                   "id": 10,
                   "options": { "proto3_optional": true }
+                },
+                "changeId": { "type": "string", "id": 11 },
+                "result": {
+                  "type": "Change",
+                  "id": 12,
+                  "options": { "proto3_optional": true }
                 }
               },
               "nested": {
                 "Phase": {
                   "values": { "PHASE_UNSPECIFIED": 0, "PROBING": 1, "JOINT": 2, "CATCH_UP": 3, "COMMITTING": 4, "ADOPTING": 5, "DONE": 6, "ABORTED": 7 }
+                }
+              }
+            },
+            "Change": {
+              "fields": {
+                "id": { "type": "string", "id": 1 },
+                "state": { "type": "State", "id": 2 },
+                "epoch": { "type": "uint64", "id": 3 },
+                "members": { "rule": "repeated", "type": "string", "id": 4 },
+                "added": { "rule": "repeated", "type": "string", "id": 5 },
+                "removed": { "rule": "repeated", "type": "string", "id": 6 },
+                "moved": { "rule": "repeated", "type": "string", "id": 7 },
+                "abortCause": { "type": "AbortCause", "id": 8 },
+                "detail": { "type": "string", "id": 9 }
+              },
+              "nested": {
+                "State": {
+                  "values": { "STATE_UNSPECIFIED": 0, "RUNNING": 1, "COMMITTED": 2, "DONE": 3, "ABORTED": 4 }
+                },
+                "AbortCause": {
+                  "values": { "ABORT_CAUSE_UNSPECIFIED": 0, "REQUESTED": 1, "UNREACHABLE": 2, "COPY_FAILED": 3, "UNSAFE": 4 }
                 }
               }
             },
@@ -419,7 +461,8 @@ export const schema: Namespace = {
                 "progress": { "type": "ChangeProgress", "id": 3 },
                 "old": { "rule": "repeated", "type": "Member", "id": 4 },
                 "new": { "rule": "repeated", "type": "Member", "id": 5 },
-                "lastEnd": { "type": "string", "id": 6 }
+                "lastEnd": { "type": "string", "id": 6 },
+                "changes": { "rule": "repeated", "type": "Change", "id": 7 }
               }
             },
             "AbortRequest": {
@@ -2453,7 +2496,33 @@ export const schema: Namespace = {
                   "type": "double",
                   "id": 11,
                   "options": { "proto3_optional": true }
-                }
+                },
+                "changes": { "rule": "repeated", "type": "ChangeRecord", "id": 12 }
+              }
+            },
+            "ChangeRecord": {
+              "oneofs": {
+                "_digest": { "oneof": [ "digest" ] },
+                "_abortCause": { "oneof": [ "abortCause" ] }
+              },
+              "fields": {
+                "id": { "type": "string", "id": 1 },
+                "epoch": { "type": "double", "id": 2 },
+                "digest": {
+                  "type": "string",
+                  "id": 3,
+                  "options": { "proto3_optional": true }
+                },
+                "members": { "rule": "repeated", "type": "string", "id": 4 },
+                "added": { "rule": "repeated", "type": "string", "id": 5 },
+                "removed": { "rule": "repeated", "type": "string", "id": 6 },
+                "moved": { "rule": "repeated", "type": "string", "id": 7 },
+                "abortCause": {
+                  "type": "string",
+                  "id": 8,
+                  "options": { "proto3_optional": true }
+                },
+                "detail": { "type": "string", "id": 9 }
               }
             },
             "MemberSet": {

@@ -15,6 +15,8 @@ import { decodeHeader } from "../connection/unary-call.ts";
 export type LivenessResult =
   { readonly kind: "alive" } | { readonly kind: "foreign"; readonly error: QuorateError } | { readonly kind: "silent" };
 
+type MemberSets = Pick<MemberWatchResponseReceived, "header" | "members" | "joining">;
+
 /** Tracks the cluster ID and discovers the members, from the responses of endpoints. */
 export class Discovery {
   private readonly pool: EndpointPool;
@@ -134,7 +136,7 @@ export class Discovery {
     });
   }
 
-  private adoptMembers({ header, members, joining }: MemberWatchResponseReceived): void {
+  private adoptMembers({ header, members, joining }: MemberSets): void {
     const epoch = header?.clusterId === this.pool.cluster.id ? (safeInteger(header?.epoch ?? "") ?? -1) : -1;
     if (epoch <= this.epoch || this.closing.aborted) return;
     this.epoch = epoch;

@@ -6,6 +6,7 @@ export interface ChangeOptions {
   'expectedEpoch'?: (number | string | Long);
   'dryRun'?: (boolean);
   'allowDegraded'?: (boolean);
+  'changeId'?: (string);
   '_expectedEpoch'?: "expectedEpoch";
 }
 
@@ -13,5 +14,6 @@ export interface ChangeOptions__Output {
   'expectedEpoch'?: (string);
   'dryRun': (boolean);
   'allowDegraded': (boolean);
+  'changeId': (string);
   '_expectedEpoch'?: "expectedEpoch";
 }

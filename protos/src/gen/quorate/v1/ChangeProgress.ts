@@ -1,6 +1,7 @@
 // Original file: quorate/v1/cluster.proto
 
 import type { ChangePreview as _quorate_v1_ChangePreview, ChangePreview__Output as _quorate_v1_ChangePreview__Output } from '../../quorate/v1/ChangePreview.ts';
+import type { Change as _quorate_v1_Change, Change__Output as _quorate_v1_Change__Output } from '../../quorate/v1/Change.ts';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: quorate/v1/cluster.proto
@@ -47,9 +48,12 @@ export interface ChangeProgress {
   'preview'?: (_quorate_v1_ChangePreview | null);
   'bytesPerSecond'?: (number | string | Long);
   'remainingMs'?: (number | string | Long);
+  'changeId'?: (string);
+  'result'?: (_quorate_v1_Change | null);
   '_preview'?: "preview";
   '_bytesPerSecond'?: "bytesPerSecond";
   '_remainingMs'?: "remainingMs";
+  '_result'?: "result";
 }
 
 export interface ChangeProgress__Output {
@@ -63,7 +67,10 @@ export interface ChangeProgress__Output {
   'preview'?: (_quorate_v1_ChangePreview__Output | null);
   'bytesPerSecond'?: (string);
   'remainingMs'?: (string);
+  'changeId': (string);
+  'result'?: (_quorate_v1_Change__Output | null);
   '_preview'?: "preview";
   '_bytesPerSecond'?: "bytesPerSecond";
   '_remainingMs'?: "remainingMs";
+  '_result'?: "result";
 }

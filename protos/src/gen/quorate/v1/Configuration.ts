@@ -2,6 +2,7 @@
 
 import type { MemberSet as _quorate_v1_MemberSet, MemberSet__Output as _quorate_v1_MemberSet__Output } from '../../quorate/v1/MemberSet.ts';
 import type { JointSets as _quorate_v1_JointSets, JointSets__Output as _quorate_v1_JointSets__Output } from '../../quorate/v1/JointSets.ts';
+import type { ChangeRecord as _quorate_v1_ChangeRecord, ChangeRecord__Output as _quorate_v1_ChangeRecord__Output } from '../../quorate/v1/ChangeRecord.ts';
 
 export interface Configuration {
   'epoch'?: (number | string);
@@ -15,6 +16,7 @@ export interface Configuration {
   'witnesses'?: (string)[];
   'suspended'?: (string)[];
   'trustedSince'?: (number | string);
+  'changes'?: (_quorate_v1_ChangeRecord)[];
   '_parent'?: "parent";
   'members'?: "stable"|"joint";
   '_level'?: "level";
@@ -34,6 +36,7 @@ export interface Configuration__Output {
   'witnesses': (string)[];
   'suspended': (string)[];
   'trustedSince'?: (number);
+  'changes': (_quorate_v1_ChangeRecord__Output)[];
   '_parent'?: "parent";
   'members'?: "stable"|"joint";
   '_level'?: "level";

@@ -2,7 +2,9 @@
 
 
 export interface MemberWatchRequest {
+  'withChanges'?: (boolean);
 }
 
 export interface MemberWatchRequest__Output {
+  'withChanges': (boolean);
 }

@@ -6,9 +6,11 @@ import type { ChangeOptions as _quorate_v1_ChangeOptions, ChangeOptions__Output 
 export interface ReconfigureRequest {
   'members'?: (_quorate_v1_Member)[];
   'options'?: (_quorate_v1_ChangeOptions | null);
+  'keepStores'?: (boolean);
 }
 
 export interface ReconfigureRequest__Output {
   'members': (_quorate_v1_Member__Output)[];
   'options': (_quorate_v1_ChangeOptions__Output | null);
+  'keepStores': (boolean);
 }
