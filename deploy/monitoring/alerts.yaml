@@ -202,6 +202,14 @@ groups:
         annotations:
           summary: "An upgrade did not finish: the store of {{ $labels.instance }} has a higher format level than the cluster."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateupgradeincomplete
+      - alert: QuorateBackupOverdue
+        expr: max by (cluster, job, namespace, kubernetes_namespace) (max_over_time(quorate_backup_last_success_timestamp_seconds[26h])) < time() - 26 * 3600 and group by (cluster, job, namespace, kubernetes_namespace) (last_over_time(quorate_backup_last_success_timestamp_seconds[1d] offset 26h))
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: No backup of the cluster has completed in 26 hours.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratebackupoverdue
       - alert: QuorateUnresolvedFailures
         expr: max by (cluster, job, namespace, kubernetes_namespace, kind) (quorate_machine_failures_stored) > 0
         for: 5m

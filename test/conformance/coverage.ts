@@ -84,6 +84,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
   // These endpoints stream their responses.
   "test/cluster/watches.e2e.test.ts": ["Watch/Watch"],
   "apps/node/src/http/routes/watch.io.test.ts": ["GET /v1/watch"],
+  "apps/node/src/embedded/backup.io.test.ts": ["Maintenance/SaveBackup"],
   "apps/node/src/grpc/backup.io.test.ts": ["Maintenance/Backup", "Maintenance/PutState"],
   // These endpoints administer or describe a node and do not touch keys.
   "test/cluster/access.e2e.test.ts": ["Auth/Change", "Auth/List", "Auth/Status", "Auth/WhoAmI"],

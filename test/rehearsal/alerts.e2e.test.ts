@@ -105,6 +105,10 @@ const autopilotSeries = (state: string, reason: string, changes: Changes = {}): 
     ...changes,
   });
 const failedChanges = 'quorate_autopilot_changes_total{cause="dead",outcome="failed"}';
+/** Two days of samples are so far apart that the node counts as down between them. */
+const backupSeries = (values: Samples): object[] => [
+  { series: 'quorate_backup_last_success_timestamp_seconds{job="quorate",instance="n1"}', values },
+];
 const suspended = { quorate_cluster_suspended_voters: up };
 
 /** `stepMinutes` is the time between two samples, for an alert that waits longer than half an hour. */
@@ -304,6 +308,20 @@ const cases: readonly Case[] = [
     "a flapping voter",
     witnessClusterSeries({ quorate_cluster_failovers_total: risingSeries(1) }),
     ["QuorateFrequentFailovers"],
+  ],
+  ["no backup on a cluster's first day", backupSeries(down), ["QuorateAllTargetsDown"], 50],
+  ["no backup in two days", backupSeries(down), ["QuorateAllTargetsDown", "QuorateBackupOverdue"], 100],
+  [
+    "one backup, and none for a day",
+    backupSeries(`0 ${hour}x29`),
+    ["QuorateAllTargetsDown", "QuorateBackupOverdue"],
+    100,
+  ],
+  [
+    "daily backups from a node that restarts",
+    backupSeries(`0x8 ${15 * hour} 0x12 ${38 * hour} 0x5`),
+    ["QuorateAllTargetsDown"],
+    100,
   ],
   ["a standby", [...clusterSeries({}), ...standbySeries()], []],
   [

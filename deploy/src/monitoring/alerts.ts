@@ -35,6 +35,7 @@ const perCluster = (...labels: readonly string[]): string => `max ${by(...labels
 const nodes = '(up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d]))';
 const byCluster = `group ${by()}`;
 
+const lastBackup = "quorate_backup_last_success_timestamp_seconds";
 const expiry = "quorate_tls_certificate_expiry_timestamp_seconds";
 /**
  * The threshold is also capped at a share of the lifetime, so that short-lived certificates that are renewed on time do
@@ -226,6 +227,14 @@ export const alerts: readonly Alert[] = [
     for: "10m",
     summary:
       "An upgrade did not finish: the store of {{ $labels.instance }} has a higher format level than the cluster.",
+  },
+  {
+    name: "QuorateBackupOverdue",
+    severity: "warning",
+    // A node forgets its backups when it restarts, so the rule reads the history. A new cluster has a day for its first.
+    expr: `${perCluster()} (max_over_time(${lastBackup}[26h])) < time() - 26 * 3600 and ${byCluster} (last_over_time(${lastBackup}[1d] offset 26h))`,
+    for: "0m",
+    summary: "No backup of the cluster has completed in 26 hours.",
   },
   {
     name: "QuorateUnresolvedFailures",

@@ -31,6 +31,8 @@ const quantilePanel = (metric: string, title: string, by = "instance", unit = "s
   unit,
 });
 
+const lastBackup = "quorate_backup_last_success_timestamp_seconds";
+
 const relativeTimePanel = (metric: string, title: string, sign: 1 | -1): Panel => ({
   title,
   metric,
@@ -137,6 +139,12 @@ const dedicatedRows: readonly Row[] = [
       gaugePanel("quorate_store_damaged", "Corrupt stores kept on disk"),
       gaugePanel("quorate_store_keys", "Registers in the store"),
       ratePanel("quorate_store_batch_sequence", "Write batches"),
+      {
+        title: "Age of the last backup",
+        metric: lastBackup,
+        queries: [["{{instance}}", `time() - (${lastBackup}${selector} > 0)`]],
+        unit: "s",
+      },
       gaugePanel("quorate_backup_snapshots", "Open backup snapshots"),
       gaugePanel("quorate_backup_waiting", "Queued backups"),
       ratePanel("quorate_absurd_counters_total", "Rejected ballot counters"),

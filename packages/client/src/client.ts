@@ -2,6 +2,13 @@ import type { AnyMachine, EffectHandlers, Json, StateOf } from "@quorate/machine
 import { messageOf } from "@quorate/primitives";
 import { type Autopilot, createAutopilotApi } from "./autopilot.ts";
 import { type Backup, type BackupEntry, type PutStateOptions, startBackup, putState } from "./backup/backup.ts";
+import {
+  type BackupFile,
+  type SaveBackupOptions,
+  type SavedBackup,
+  saveBackup,
+  streamBackupFile,
+} from "./backup/file.ts";
 import { healthCheck, type Health } from "./connection/health.ts";
 import { type Auth, createAuthApi } from "./users/auth.ts";
 import {
@@ -239,7 +246,15 @@ export interface Client {
    * second.
    */
   examine(endpoint: string, options?: CallOptions): Promise<Examined>;
-  /** Streams a consistent snapshot of all data in the cluster, as `quorate backup save` does. */
+  /**
+   * Saves a consistent snapshot of all data to a file that a restore reads, as `quorate backup save` does. The file is
+   * readable only by its owner, and appears only when it is complete. `timeoutMs` limits the start, and `signal` the whole
+   * transfer. If the file cannot be written, it rejects with the system's error, such as `EEXIST`.
+   */
+  saveBackup(file: string, options?: SaveBackupOptions): Promise<SavedBackup>;
+  /** Like {@link saveBackup}, but streams the bytes of the file, for example to an upload. */
+  streamBackupFile(options?: CallOptions): Promise<BackupFile>;
+  /** Streams the entries of a consistent snapshot of all data, for a program that processes them. */
   backup(options?: CallOptions): Promise<Backup>;
   /** Restores the state and alarms of a state machine instance from a backup entry, bypassing its transitions. */
   putState(entry: Pick<BackupEntry, "key" | "value" | "tag">, options?: PutStateOptions): Promise<Written>;
@@ -319,6 +334,8 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
     health: (endpoint, options) => callNode(runner, "health", endpoint, healthCheck, null, options),
     inspect: (endpoint, subject, options) => inspectRegister(runner, endpoint, subject, options),
     examine: (endpoint, options) => fetchDiagnostics(runner, endpoint, options),
+    saveBackup: (file, options) => saveBackup(runner, file, options),
+    streamBackupFile: (options) => streamBackupFile(runner, options),
     backup: (options) => startBackup(runner, options),
     putState: (entry, options) => putState(runner, entry, options),
     close: () => runner.close(),

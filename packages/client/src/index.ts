@@ -7,6 +7,8 @@ export type {
   AutopilotStatus,
 } from "./autopilot.ts";
 export type { Backup, BackupEntry, PutStateOptions } from "./backup/backup.ts";
+export type { BackupFile, SaveBackupOptions, SavedBackup } from "./backup/file.ts";
+export type { BackupInfo } from "./backup/stream.ts";
 export type { Auth, AuthChange, Identity, Permission, Role, User } from "./users/auth.ts";
 export { type Client, connect, type ConnectOptions } from "./client.ts";
 export type {

@@ -8,6 +8,7 @@ import type { Encryption } from "./tls/renewal.ts";
 import { LocalSource, type WatchableNode } from "./watching/local.ts";
 import { NetworkSource } from "./watching/network.ts";
 
+export { createAtomicFile, syncDirectoryEntry } from "./backup/atomic-file.ts";
 export { checkTimeout, checkToken } from "./client.ts";
 export type { Call, CallEvents, Ended } from "./connection/call.ts";
 export { Http2Connection } from "./connection/http2-connection.ts";

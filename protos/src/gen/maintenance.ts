@@ -7,6 +7,7 @@ import type { Absent as _quorate_v1_Absent, Absent__Output as _quorate_v1_Absent
 import type { AlarmsRequest as _quorate_v1_AlarmsRequest, AlarmsRequest__Output as _quorate_v1_AlarmsRequest__Output } from './quorate/v1/AlarmsRequest.ts';
 import type { AlarmsResponse as _quorate_v1_AlarmsResponse, AlarmsResponse__Output as _quorate_v1_AlarmsResponse__Output } from './quorate/v1/AlarmsResponse.ts';
 import type { BackupBegin as _quorate_v1_BackupBegin, BackupBegin__Output as _quorate_v1_BackupBegin__Output } from './quorate/v1/BackupBegin.ts';
+import type { BackupEnd as _quorate_v1_BackupEnd, BackupEnd__Output as _quorate_v1_BackupEnd__Output } from './quorate/v1/BackupEnd.ts';
 import type { BackupEntry as _quorate_v1_BackupEntry, BackupEntry__Output as _quorate_v1_BackupEntry__Output } from './quorate/v1/BackupEntry.ts';
 import type { BackupPart as _quorate_v1_BackupPart, BackupPart__Output as _quorate_v1_BackupPart__Output } from './quorate/v1/BackupPart.ts';
 import type { BackupRequest as _quorate_v1_BackupRequest, BackupRequest__Output as _quorate_v1_BackupRequest__Output } from './quorate/v1/BackupRequest.ts';
@@ -73,6 +74,8 @@ import type { ReconfigurationStatusRequest as _quorate_v1_ReconfigurationStatusR
 import type { ReconfigurationStatusResponse as _quorate_v1_ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as _quorate_v1_ReconfigurationStatusResponse__Output } from './quorate/v1/ReconfigurationStatusResponse.ts';
 import type { ReconfigureRequest as _quorate_v1_ReconfigureRequest, ReconfigureRequest__Output as _quorate_v1_ReconfigureRequest__Output } from './quorate/v1/ReconfigureRequest.ts';
 import type { ResponseHeader as _quorate_v1_ResponseHeader, ResponseHeader__Output as _quorate_v1_ResponseHeader__Output } from './quorate/v1/ResponseHeader.ts';
+import type { SaveBackupRequest as _quorate_v1_SaveBackupRequest, SaveBackupRequest__Output as _quorate_v1_SaveBackupRequest__Output } from './quorate/v1/SaveBackupRequest.ts';
+import type { SaveBackupResponse as _quorate_v1_SaveBackupResponse, SaveBackupResponse__Output as _quorate_v1_SaveBackupResponse__Output } from './quorate/v1/SaveBackupResponse.ts';
 import type { SecurityFinding as _quorate_v1_SecurityFinding, SecurityFinding__Output as _quorate_v1_SecurityFinding__Output } from './quorate/v1/SecurityFinding.ts';
 import type { StatusRequest as _quorate_v1_StatusRequest, StatusRequest__Output as _quorate_v1_StatusRequest__Output } from './quorate/v1/StatusRequest.ts';
 import type { StatusResponse as _quorate_v1_StatusResponse, StatusResponse__Output as _quorate_v1_StatusResponse__Output } from './quorate/v1/StatusResponse.ts';
@@ -101,6 +104,7 @@ export interface ProtoGrpcType {
       AlarmsRequest: MessageTypeDefinition<_quorate_v1_AlarmsRequest, _quorate_v1_AlarmsRequest__Output>
       AlarmsResponse: MessageTypeDefinition<_quorate_v1_AlarmsResponse, _quorate_v1_AlarmsResponse__Output>
       BackupBegin: MessageTypeDefinition<_quorate_v1_BackupBegin, _quorate_v1_BackupBegin__Output>
+      BackupEnd: MessageTypeDefinition<_quorate_v1_BackupEnd, _quorate_v1_BackupEnd__Output>
       BackupEntry: MessageTypeDefinition<_quorate_v1_BackupEntry, _quorate_v1_BackupEntry__Output>
       BackupPart: MessageTypeDefinition<_quorate_v1_BackupPart, _quorate_v1_BackupPart__Output>
       BackupRequest: MessageTypeDefinition<_quorate_v1_BackupRequest, _quorate_v1_BackupRequest__Output>
@@ -167,6 +171,8 @@ export interface ProtoGrpcType {
       ReconfigurationStatusResponse: MessageTypeDefinition<_quorate_v1_ReconfigurationStatusResponse, _quorate_v1_ReconfigurationStatusResponse__Output>
       ReconfigureRequest: MessageTypeDefinition<_quorate_v1_ReconfigureRequest, _quorate_v1_ReconfigureRequest__Output>
       ResponseHeader: MessageTypeDefinition<_quorate_v1_ResponseHeader, _quorate_v1_ResponseHeader__Output>
+      SaveBackupRequest: MessageTypeDefinition<_quorate_v1_SaveBackupRequest, _quorate_v1_SaveBackupRequest__Output>
+      SaveBackupResponse: MessageTypeDefinition<_quorate_v1_SaveBackupResponse, _quorate_v1_SaveBackupResponse__Output>
       SecurityFinding: MessageTypeDefinition<_quorate_v1_SecurityFinding, _quorate_v1_SecurityFinding__Output>
       StatusRequest: MessageTypeDefinition<_quorate_v1_StatusRequest, _quorate_v1_StatusRequest__Output>
       StatusResponse: MessageTypeDefinition<_quorate_v1_StatusResponse, _quorate_v1_StatusResponse__Output>

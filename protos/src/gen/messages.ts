@@ -29,6 +29,7 @@ export type { AutopilotSetRequest, AutopilotSetRequest__Output as AutopilotSetRe
 export type { AutopilotStatusRequest, AutopilotStatusRequest__Output as AutopilotStatusRequestReceived } from "./quorate/v1/AutopilotStatusRequest.ts";
 export type { AutopilotStatusResponse, AutopilotStatusResponse__Output as AutopilotStatusResponseReceived } from "./quorate/v1/AutopilotStatusResponse.ts";
 export type { BackupBegin, BackupBegin__Output as BackupBeginReceived } from "./quorate/v1/BackupBegin.ts";
+export type { BackupEnd, BackupEnd__Output as BackupEndReceived } from "./quorate/v1/BackupEnd.ts";
 export type { BackupEntry, BackupEntry__Output as BackupEntryReceived } from "./quorate/v1/BackupEntry.ts";
 export type { BackupPart, BackupPart__Output as BackupPartReceived } from "./quorate/v1/BackupPart.ts";
 export type { BackupRequest, BackupRequest__Output as BackupRequestReceived } from "./quorate/v1/BackupRequest.ts";
@@ -214,6 +215,8 @@ export type { Restriction, Restriction__Output as RestrictionReceived } from "./
 export type { RoleOfUser, RoleOfUser__Output as RoleOfUserReceived } from "./quorate/v1/RoleOfUser.ts";
 export type { RoleShown, RoleShown__Output as RoleShownReceived } from "./quorate/v1/RoleShown.ts";
 export type { RollbackRequest, RollbackRequest__Output as RollbackRequestReceived } from "./quorate/v1/RollbackRequest.ts";
+export type { SaveBackupRequest, SaveBackupRequest__Output as SaveBackupRequestReceived } from "./quorate/v1/SaveBackupRequest.ts";
+export type { SaveBackupResponse, SaveBackupResponse__Output as SaveBackupResponseReceived } from "./quorate/v1/SaveBackupResponse.ts";
 export type { Scan, Scan__Output as ScanReceived } from "./quorate/v1/Scan.ts";
 export type { ScanPage, ScanPage__Output as ScanPageReceived } from "./quorate/v1/ScanPage.ts";
 export type { SecurityFinding, SecurityFinding__Output as SecurityFindingReceived } from "./quorate/v1/SecurityFinding.ts";

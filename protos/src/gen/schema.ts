@@ -1434,6 +1434,7 @@ export const schema: Namespace = {
                 "Status": { "requestType": "StatusRequest", "responseType": "StatusResponse" },
                 "Inspect": { "requestType": "InspectRequest", "responseType": "InspectResponse" },
                 "Examine": { "requestType": "ExamineRequest", "responseType": "ExamineResponse" },
+                "SaveBackup": { "requestType": "SaveBackupRequest", "responseType": "SaveBackupResponse", "responseStream": true },
                 "Backup": { "requestType": "BackupRequest", "responseType": "BackupPart", "responseStream": true },
                 "PutState": { "requestType": "PutStateRequest", "responseType": "PutStateResponse" }
               }
@@ -1652,6 +1653,23 @@ export const schema: Namespace = {
                 "memoryBytes": { "type": "uint64", "id": 8 },
                 "memoryBytesMax": { "type": "uint64", "id": 9 },
                 "memoryBytesNeeded": { "type": "uint64", "id": 10 }
+              }
+            },
+            "SaveBackupRequest": {
+              "fields": {}
+            },
+            "SaveBackupResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "begin": { "type": "BackupBegin", "id": 2 },
+                "data": { "type": "bytes", "id": 3 },
+                "end": { "type": "BackupEnd", "id": 4 }
+              }
+            },
+            "BackupEnd": {
+              "fields": {
+                "bytes": { "type": "uint64", "id": 1 },
+                "sha256": { "type": "string", "id": 2 }
               }
             },
             "BackupRequest": {

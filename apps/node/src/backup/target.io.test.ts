@@ -1,23 +1,22 @@
 // @isolated: replaces a module
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, open, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { syncDirectory } from "@quorate/store-level/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { explainError } from "../cli/failure.ts";
 import { openTarget } from "./target.ts";
 
-vi.mock("@quorate/store-level/internal", () => ({ syncDirectory: vi.fn<() => Promise<void>>() }));
+vi.mock("node:fs/promises", { spy: true });
 
 /** Replaces a file in a directory whose sync fails with `code`. */
 async function replaceFile(code: string): Promise<{ readonly error: unknown; readonly content: string }> {
-  vi.mocked(syncDirectory).mockRejectedValue(Object.assign(new Error(code), { code }));
   const path = await mkdtemp(join(tmpdir(), "quorate-target-"));
   onTestFinished(() => rm(path, { recursive: true }));
   const file = join(path, "backup");
   await writeFile(file, "old");
   const target = await openTarget(file, { overwrite: true, stdout: undefined as never });
   await target.write(Buffer.from("new"));
+  vi.mocked(open).mockRejectedValueOnce(Object.assign(new Error(code), { code }));
   const error = await target.finish().catch((thrown: unknown) => thrown);
   await target.abandon();
   return { error, content: await readFile(file, "utf8") };

@@ -1,8 +1,8 @@
-import { link, open, readlink, realpath, rename, rm, stat } from "node:fs/promises";
-import { basename, dirname, resolve } from "node:path";
+import { open, stat } from "node:fs/promises";
+import { basename } from "node:path";
 import { promisify } from "node:util";
+import { createAtomicFile, syncDirectoryEntry } from "@quorate/client/local";
 import { openPipeForWriting } from "../base/pipes.ts";
-import { syncDirectoryEntry } from "../base/sync-entry.ts";
 import { toBackupError, stdioFileName } from "./files.ts";
 import { BackupError } from "./format/backup-error.ts";
 import type { BackupSink } from "./format/writer.ts";
@@ -28,37 +28,22 @@ const mode = 0o600;
 /** Opens the output before any data is requested. Rejects with a BackupError. */
 export async function openTarget(file: string, { overwrite, stdout }: TargetOptions): Promise<BackupTarget> {
   if (file === stdioFileName) return stdoutTarget(stdout);
-  const existing = await stat(file).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== "ENOENT") throw toBackupError("write", file, error);
-  });
+  const existing = await stat(file).catch(() => undefined);
   // Pipes and devices cannot be renamed into place.
   if (existing?.isFIFO() === true) return await openPipeTarget(file);
   if (existing !== undefined && !existing.isFile() && !existing.isDirectory()) return await openStreamTarget(file);
-  if (existing?.isDirectory() === true)
-    throw toBackupError("write", file, Object.assign(new Error("it is a directory"), { code: "EISDIR" }));
-  if (existing !== undefined && !overwrite) throw fileExistsError(file);
-  const destination = await followLinks(file);
-  const path = `${destination}.${process.pid}.part`;
-  const handle = await open(path, "w", mode).catch(rethrowFor(file));
+  const fail = rethrowFor(file);
+  const output = await createAtomicFile(file, overwrite).catch(fail);
   return {
-    write: (bytes) => handle.appendFile(bytes).catch(rethrowFor(file)),
+    write: (bytes) => output.write(bytes).catch(fail),
     finish: async () => {
-      try {
-        await handle.sync();
-        await handle.close();
-        await (overwrite ? rename(path, destination) : moveWithoutOverwrite(path, destination));
-      } catch (error) {
-        throw toBackupError("write", file, error);
-      }
+      const destination = await output.commit().catch(fail);
       await syncDirectoryEntry(destination).catch((error: Error) => {
         const what = `${file} was written, but may not survive a crash: its directory cannot be synced: ${error.message}`;
         throw new BackupError("NOT_SYNCED", what, "check the disk, and write the file again", error);
       });
     },
-    abandon: async () => {
-      await handle.close().catch(() => undefined);
-      await rm(path, { force: true }).catch(() => undefined);
-    },
+    abandon: async () => await output[Symbol.asyncDispose](),
   };
 }
 
@@ -69,14 +54,6 @@ function stdoutTarget({ write, sync }: TargetOptions["stdout"]): BackupTarget {
     finish: () => Promise.resolve().then(sync).catch(fail),
     abandon: async () => {},
   };
-}
-
-/**
- * Resolves a chain of symbolic links, even if its target does not exist yet. The caller's `stat` has ruled out a loop.
- */
-async function followLinks(path: string): Promise<string> {
-  const next = await readlink(path).catch(() => undefined);
-  return next === undefined ? path : await followLinks(resolve(await realpath(dirname(path)), next));
 }
 
 async function openPipeTarget(file: string): Promise<BackupTarget> {
@@ -95,21 +72,9 @@ async function openStreamTarget(file: string): Promise<BackupTarget> {
 
 function rethrowFor(file: string): (error: unknown) => never {
   return (error) => {
+    if ((error as NodeJS.ErrnoException).code === "EEXIST") throw fileExistsError(file);
     throw toBackupError("write", file, error);
   };
-}
-
-/** Uses a hard link, so that a file created meanwhile is not overwritten. */
-async function moveWithoutOverwrite(path: string, file: string): Promise<void> {
-  try {
-    await link(path, file);
-    await rm(path);
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === "EEXIST") throw fileExistsError(file);
-    // Some file systems do not support hard links.
-    await rename(path, file);
-  }
 }
 
 function fileExistsError(file: string): BackupError {

@@ -120,7 +120,7 @@ beforeAll(async () => {
   writeFileSync(tempFilePath("machines.js"), "export {};");
   writeFileSync(tempFilePath("in.jsonl"), '{"key":"k","value":"v"}\n');
   writeFileSync(tempFilePath("txn.json"), '{"then":[{"put":{"key":"k","value":"v"}}]}');
-  await runCli(["backup", "save", tempFilePath("in.backup")], { answers: { backup: createBackup(1) } });
+  await runCli(["backup", "save", tempFilePath("in.backup")], { answers: { streamBackupFile: createBackup(1) } });
 });
 
 afterAll(() => {
@@ -166,7 +166,9 @@ it("backup save stops waiting for a snapshot at --timeout, and suggests export a
     new Promise((_, reject) =>
       signal?.addEventListener("abort", () => reject(createClientError("CANCELLED", "not-applied", 1))),
     );
-  const { code, stderr } = await runCli(buildArgv("backup save", "20ms"), { answers: { backup: hangUntilAborted } });
+  const { code, stderr } = await runCli(buildArgv("backup save", "20ms"), {
+    answers: { streamBackupFile: hangUntilAborted },
+  });
   expect([code, stderr]).toEqual([7, expect.stringMatching(/within 20ms[^]*quorate export [^]*quorate rescue /)]);
 });
 

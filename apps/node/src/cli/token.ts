@@ -79,7 +79,7 @@ export async function saveNewToken(file: string, createToken: () => Promise<stri
     await handle.writeFile(`${await createToken()}\n`);
     await handle.sync();
     // Imported lazily, because few commands need it.
-    const { syncDirectoryEntry } = await import("../base/sync-entry.ts");
+    const { syncDirectoryEntry } = await import("@quorate/client/local");
     await syncDirectoryEntry(file);
   } catch (error) {
     await rm(file, { force: true });

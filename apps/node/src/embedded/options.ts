@@ -27,6 +27,13 @@ export interface OpenOptions {
   readonly peers?: Readonly<Record<string, string>> | undefined;
   /** Joins a running cluster through any of the members at these URLs. */
   readonly join?: readonly string[] | undefined;
+  /**
+   * Forms a single-node cluster from a backup: a file, or a full and a differential one. `dir` must be empty, or the
+   * result of this restore.
+   */
+  readonly restore?: string | readonly string[] | undefined;
+  /** The file with the passphrase of an encrypted backup for `restore`. */
+  readonly passphraseFile?: string | undefined;
   /** An administrator's token. Required for `join` if the cluster has authentication enabled. */
   readonly token?: string | undefined;
   /** Waits until a cluster adds this node with `addMember` or `replaceMember`. */
@@ -91,6 +98,8 @@ const flagByOption = {
   peers: "initial-cluster",
   join: "join",
   standby: "wait-to-join",
+  restore: "restore",
+  passphraseFile: "passphrase-file",
   role: "role",
   zone: "zone",
   neverPromote: "never-promote",
@@ -127,13 +136,17 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
   const modes = Object.entries({ peers, join, standby: standby || undefined });
   const bootstrap = modes.filter(([, mode]) => mode !== undefined);
   if (bootstrap.length > 1) throw new UsageError(`${bootstrap.map(([mode]) => mode).join(" and ")} cannot be combined`);
+  if (options.restore !== undefined && bootstrap[0] !== undefined)
+    throw new UsageError(
+      `restore and ${bootstrap[0][0]} cannot be combined; restore on one node, and let the others join it`,
+    );
   const given = new Map<FlagName, FlagValue>();
   for (const [option, flag] of Object.entries(flagByOption) as [keyof typeof flagByOption, FlagName][]) {
     const value = options[option];
     const isDuration = option === "failoverTimeoutMs" && typeof value === "number";
     if (value !== undefined) given.set(flag, { value: isDuration ? `${value}ms` : value, origin: option });
   }
-  if (typeof options.dir === "string") given.set("data-dir", { value: expandHome(options.dir), origin: "dir" });
+  for (const [flag, value] of pathOptionsToFlags(options)) given.set(flag, value);
   if (peers !== undefined) {
     given.set("initial-cluster", { value: formatPeerList(peers), origin: "peers" });
     const own = name === undefined ? undefined : peers[name];
@@ -162,6 +175,19 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
   const definitions = validateMachines(options);
   const founding = { restoresFrom: Reflect.get(options, fromSnapshot) as Founding["restoresFrom"] };
   return { startOptions, founding, definitions, timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
+}
+
+/** Expands `~`. Unlike a flag, a single backup file may have a comma in its name. */
+function pathOptionsToFlags({
+  dir,
+  restore,
+  passphraseFile,
+}: OpenOptions): readonly (readonly [FlagName, FlagValue])[] {
+  const expand = (path: unknown): unknown => (typeof path === "string" ? expandHome(path) : path);
+  const files = restore === undefined ? undefined : [restore].flat().map(expand);
+  return Object.entries({ dir: expand(dir), restore: files, passphraseFile: expand(passphraseFile) })
+    .filter(([, value]) => value !== undefined)
+    .map(([origin, value]) => [flagByOption[origin as keyof typeof flagByOption], { value, origin }]);
 }
 
 function readPeersOnly({ peersOnly = false, tls: given }: OpenOptions, { listen, tls }: StartOptions): boolean {

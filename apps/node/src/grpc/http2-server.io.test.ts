@@ -68,10 +68,10 @@ it("a put survives the keepalive of a connection that is closing gracefully", as
   expect(await finishPut()).toBe("0");
 });
 
-it("a connection is not pinged while it carries a backup", async () => {
+it.each(["Backup", "SaveBackup"] as const)("a connection is not pinged while it carries a call of %s", async (rpc) => {
   const open = await startServer();
   const session = open();
-  const backup = startCall(session, Maintenance.Backup);
+  const backup = startCall(session, Maintenance[rpc]);
   await waitForServer(session);
   let pings = 0;
   session.on("ping", () => pings++);

@@ -11,6 +11,11 @@ import { customizeHttp2Servers, renewStreamTables } from "./private-fields.ts";
  */
 const refusedStreamLimits = { maxSessionInvalidFrames: 100_000, maxSessionRejectedStreams: 100_000 };
 
+const backupPaths: ReadonlySet<unknown> = new Set([
+  services.Maintenance.Backup.path,
+  services.Maintenance.SaveBackup.path,
+]);
+
 /** Handles a new stream instead of grpc-js, if it returns true. */
 type Answer = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => boolean;
 
@@ -42,7 +47,7 @@ function interceptStreams(server: Http2Server, answer: Answer): void {
 function skipUnanswerablePings(session: ServerHttp2Session): void {
   let backups = 0;
   session.on("stream", (stream, headers) => {
-    if (headers[":path"] !== services.Maintenance.Backup.path) return;
+    if (!backupPaths.has(headers[":path"])) return;
     backups++;
     stream.once("close", () => backups--);
   });

@@ -20,6 +20,7 @@ import {
   monitorHealth,
 } from "@quorate/services/internal";
 import { formatUrl, isWildcard, parseListenUrl } from "@quorate/services/values";
+import { encodeBackup } from "../backup/encode.ts";
 import { measureStore } from "../base/store-size.ts";
 import { createHostExaminer } from "../diagnostics/host.ts";
 import { describeTrust } from "../diagnostics/security.ts";
@@ -163,6 +164,7 @@ function serviceOptionsOf(options: StartOptions): Omit<ServicesOptions, "clock" 
     version: packageVersion(),
     random: systemRandom,
     memory: nodeMemoryPlan(options),
+    encodeBackup,
   };
 }
 

@@ -64,6 +64,11 @@ export function createMetrics(node: Services, sources: MetricsSources): Metrics 
   addWatchMetrics(registry, node);
   addDiskMetrics(registry, sources);
   addCertificateMetrics(registry, sources);
+  registry.addGauge(
+    "quorate_backup_last_success_timestamp_seconds",
+    "Snapshot time of the newest backup file that this node has sent completely since it started, or 0",
+    () => node.backups.lastSavedMs / 1_000,
+  );
   return {
     observe: createEventObserver(registry, sources),
     text: async () => `${(await measured?.metrics()) ?? ""}${await registry.metrics()}`,

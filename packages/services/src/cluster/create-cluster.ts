@@ -20,6 +20,7 @@ import { SharedProbes } from "./health/shared-probes.ts";
 import { serveSurvey } from "./health/survey.ts";
 import { LoadReport } from "./health/load-report.ts";
 import { Surveyor } from "./health/surveyor.ts";
+import { type BackupEncoder, Backups } from "./backups.ts";
 import type { HostDiagnostics } from "./host.ts";
 import type { Connect } from "./standby/port.ts";
 import { VoterProxy } from "./standby/voter-proxy.ts";
@@ -44,6 +45,8 @@ export interface ClusterOptions {
   readonly reconfigTimeoutMs?: number;
   /** Examines the host for `quorate doctor`. If it is omitted, such requests are rejected. */
   readonly host?: HostDiagnostics;
+  /** Writes backup files. If it is omitted, requests for one are rejected. */
+  readonly encodeBackup?: BackupEncoder;
   /** Called after each health check with whether this node is a member, reaches a quorum and runs its machines. */
   readonly onHealth?: (isServing: boolean) => void;
 }
@@ -71,6 +74,7 @@ export interface ClusterServices {
   readonly probes: SharedProbes;
   readonly surveyor: Surveyor;
   readonly loadReport: LoadReport;
+  readonly backups: Backups;
   readonly health: Pick<ReadinessMonitor, "stop" | "stopped" | "isServing">;
 }
 
@@ -112,9 +116,22 @@ export function createCluster(
     if (!isServing) failOver();
   });
   const settings = { version, insecure, reconfigTimeoutMs, host };
+  const backups = new Backups(base.name, store.gate.plan, options.encodeBackup);
   const loadReport = new LoadReport();
   return {
-    services: { ...settings, role, directory, relay, autopilot, diskCheck, probes, surveyor, loadReport, health },
+    services: {
+      ...settings,
+      role,
+      directory,
+      relay,
+      autopilot,
+      diskCheck,
+      probes,
+      surveyor,
+      loadReport,
+      backups,
+      health,
+    },
     users,
     changeAssessor: createChangeAssessor({ ...local, hasPeerCa: options.hasPeerCa }),
     commands: {},

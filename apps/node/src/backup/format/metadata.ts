@@ -71,6 +71,15 @@ export interface BackupTotals {
   readonly deployments?: readonly BackupDeployment[];
 }
 
+/** A backup that was written or read completely. */
+export interface BackupSummary {
+  readonly metadata: BackupMetadata;
+  readonly totals: BackupTotals;
+  readonly isEncrypted: boolean;
+  /** The size of the file, after compression. */
+  readonly fileBytes: number;
+}
+
 /** The last part of a backup. */
 export interface BackupTrailer {
   readonly totals: BackupTotals;

@@ -1,70 +1,137 @@
+import { createHash } from "node:crypto";
 import { sleep } from "@quorate/primitives";
-import type { BackupPart } from "@quorate/protos/codecs";
-import type { BackupSnapshotEntry } from "@quorate/replica";
-import { BackupResolver } from "@quorate/replica/internal";
+import type { BackupBegin, BackupPart, SaveBackupResponse } from "@quorate/protos/codecs";
+import type { BackupSnapshot, BackupSnapshotEntry } from "@quorate/replica";
+import { type BackupEntry, BackupResolver } from "@quorate/replica/internal";
 import type { RequestContext } from "../../assembly/services.ts";
 import { backupPermission, requirePermission } from "../../store/auth/context.ts";
 import { withoutPeerKeys } from "../../store/auth/peer-keys.ts";
 import { awaitLocalRead, deadlineOf } from "../../store/base/context.ts";
+import { ServiceError } from "../../store/base/error.ts";
 import { type BackupStart, hasKeyTtl, ttlTagForBackup } from "../../store/restore/ttls.ts";
+import type { BackupSource } from "../../cluster/backups.ts";
 import { headerOf } from "../../cluster/header.ts";
 import { rejectStalledDisk } from "../../cluster/health/readiness.ts";
 import type { Stream, StreamOperation } from "../operation.ts";
+import { PacedSender } from "../paced-sender.ts";
 
 /** How long the node waits for a consistent snapshot, which a member that is down can delay. */
 const snapshotTimeoutMs = 60_000;
-/** The maximum number of pages that are buffered for the client. */
-const unsentMax = 8;
 /** The longest pause between two pages. A million registers make four thousand pages. */
 const pauseMsMax = 3;
+/** The most bytes of a file in one message, as the `.proto` file promises. */
+const chunkBytesMax = 256 * 1024;
 
-/** Streams a consistent snapshot, page by page, as fast as the client reads it (R25). */
+/** Streams the entries of a consistent snapshot, page by page (R25). */
 export const backup: StreamOperation<unknown, never, BackupPart> = {
   permission: () => backupPermission.start,
   async serve(context, _, stream) {
-    const { clock } = context;
-    const send = createSender(stream);
-    await send({ header: headerOf(context) });
-    // The snapshot needs a write on this node.
-    await context.diskCheck.waitForWrite(context.replica());
-    rejectStalledDisk(context);
-    // The time is read before the snapshot is requested, so every write acknowledged by then is in the backup.
-    const takenAtMs = Math.floor(clock.wall?.() ?? 0);
-    const start = { takenAtMs, monotonicMs: clock.now() };
-    const snapshot = await context
-      .replica()
-      .cut(deadlineOf(clock, snapshotTimeoutMs, stream.timeoutMs), () => !stream.isClosed());
-    try {
-      const { epoch, members, registers, level } = snapshot;
-      await send({ begin: { takenAtMs, epoch, members: [...members], registers, level } });
-      const resolver = new BackupResolver();
-      const throttle = createThrottle(context);
-      for await (const page of snapshot.pages()) {
-        if (stream.isClosed()) return;
-        requirePermission(context, "backup", backupPermission.page);
-        const entries = await toBackupEntries(context, page, resolver, start);
-        if (entries.length > 0) await send({ entries });
-        await throttle();
+    await streamSnapshot(context, stream, async ({ pages }, sender) => {
+      for await (const page of pages) {
+        const entries = page.map(({ key, payload: value, version, tag }) => ({
+          key,
+          value,
+          version,
+          ...(tag !== undefined && { tag }),
+        }));
+        const bytes = page.reduce(
+          (sum, { key, payload, tag = "" }) => sum + key.length + payload.length + tag.length,
+          0,
+        );
+        await sender.send({ entries }, bytes);
       }
-      await send({ last: true });
-    } finally {
-      await snapshot.close();
-    }
+      await sender.send({ last: true });
+    });
   },
 };
+
+/** Streams a consistent snapshot as a backup file. */
+export const saveBackup: StreamOperation<unknown, never, SaveBackupResponse> = {
+  permission: () => backupPermission.start,
+  async serve(context, _, stream) {
+    const { backups } = context;
+    const { encode } = backups;
+    if (encode === undefined) throw new ServiceError("INVALID_ARGUMENT", "a simulated node cannot write backup files");
+    const takenAtMs = await streamSnapshot(context, stream, async (source, sender) => {
+      const hash = createHash("sha256");
+      let bytes = 0;
+      await encode(source, async (written) => {
+        hash.update(written);
+        bytes += written.length;
+        for (let at = 0; at < written.length; at += chunkBytesMax) {
+          const data = written.subarray(at, at + chunkBytesMax);
+          await sender.send({ data }, data.length);
+        }
+      });
+      await sender.send({ end: { bytes, sha256: hash.digest("hex") } });
+    });
+    backups.recordSaved(takenAtMs);
+  },
+};
+
+type Preamble = Pick<BackupPart, "header" | "begin">;
+
+/** Takes a snapshot, announces it, and lets `transfer` send it. Resolves with its time once everything is sent. */
+async function streamSnapshot<Response>(
+  context: RequestContext,
+  stream: Stream<never, Response | Preamble>,
+  transfer: (source: BackupSource, sender: PacedSender<Response | Preamble>) => Promise<void>,
+): Promise<number> {
+  const { clock } = context;
+  using _admitted = context.backups.admit();
+  const sender = new PacedSender(context, stream);
+  await sender.send({ header: headerOf(context) });
+  // The snapshot needs a write on this node.
+  await context.diskCheck.waitForWrite(context.replica());
+  rejectStalledDisk(context);
+  // The time is read before the snapshot is requested, so every write acknowledged by then is in the backup.
+  const takenAtMs = Math.floor(clock.wall?.() ?? 0);
+  const start = { takenAtMs, monotonicMs: clock.now() };
+  const snapshot = await context
+    .replica()
+    .cut(deadlineOf(clock, snapshotTimeoutMs, stream.timeoutMs), () => !stream.isClosed());
+  try {
+    const { epoch, registers, level } = snapshot;
+    const facts = { takenAtMs, epoch, members: [...snapshot.members], level } satisfies BackupBegin;
+    await sender.send({ begin: { ...facts, registers } });
+    const pages = readPages(context, snapshot, start, sender);
+    await transfer({ ...facts, cluster: headerOf(context).clusterId, pages }, sender);
+  } finally {
+    await snapshot.close();
+  }
+  await sender.flush();
+  return takenAtMs;
+}
+
+async function* readPages(
+  context: RequestContext,
+  snapshot: BackupSnapshot,
+  start: BackupStart,
+  call: Pick<PacedSender<never>, "throwIfClosed">,
+): AsyncGenerator<readonly BackupEntry[], void, void> {
+  const resolver = new BackupResolver();
+  const throttle = createThrottle(context);
+  for await (const page of snapshot.pages()) {
+    call.throwIfClosed();
+    requirePermission(context, "backup", backupPermission.page);
+    const entries = await toBackupEntries(context, page, resolver, start);
+    if (entries.length > 0) yield entries;
+    await throttle();
+  }
+}
 
 async function toBackupEntries(
   context: RequestContext,
   page: readonly BackupSnapshotEntry[],
   resolver: BackupResolver,
   start: BackupStart,
-): Promise<NonNullable<BackupPart["entries"]>> {
+): Promise<readonly BackupEntry[]> {
   const tagging: Promise<unknown>[] = [];
   const entries = page.flatMap(({ key, content }) => {
     const kept = resolver.settle(key, content);
     if (kept === undefined) return [];
     const { payload, version, tag } = withoutPeerKeys(kept);
-    const entry = { key, value: payload, version, ...(tag === undefined ? {} : { tag }) };
+    const entry = { key, payload, version, ...(tag === undefined ? {} : { tag }) };
     if (hasKeyTtl(kept))
       tagging.push(
         ttlTagForBackup(context, kept, resolver.revisionOf(content), start).then((left) => (entry.tag = left)),
@@ -85,19 +152,5 @@ function createThrottle({ inFlight, clock }: RequestContext): () => Promise<void
     const pauseMs = Math.min(pauseMsMax, clock.now() - since);
     if (inFlight.total !== requests) await sleep(clock, pauseMs);
     [requests, since] = [inFlight.total, clock.now()];
-  };
-}
-
-/** The returned function sends a part, and resolves when the stream can take the next one or is closed. */
-function createSender(stream: Stream<never, BackupPart>): (part: BackupPart) => Promise<void> {
-  let wake = (): void => {};
-  stream.onClose(() => wake());
-  return async (part) => {
-    stream.write(part, () => wake());
-    while (stream.unsent >= unsentMax && !stream.isClosed()) {
-      await new Promise<void>((resolve) => {
-        wake = resolve;
-      });
-    }
   };
 }

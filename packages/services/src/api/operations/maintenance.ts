@@ -11,7 +11,7 @@ import { type NodeStatus, buildNodeStatus } from "../../cluster/status.ts";
 import { listStoredMachines } from "../../cluster/stored-machines.ts";
 import { putState } from "../../actors/instances/put-state.ts";
 import type { Operation, Service } from "../operation.ts";
-import { backup } from "./backup.ts";
+import { backup, saveBackup } from "./backup.ts";
 import { instanceReadCost, instanceWriteCost, keyReadCost, pageCost } from "./costs.ts";
 
 export const status: Operation<unknown, NodeStatus> = {
@@ -86,6 +86,7 @@ export const Maintenance: Service<"Maintenance"> = {
       };
     },
   },
+  SaveBackup: saveBackup,
   Backup: backup,
   PutState: {
     // Restoring a state needs the admin permission, because it bypasses the transitions and can set alarms that run

@@ -260,7 +260,7 @@ function peerVerificationOf({ caller }: RequestContext, rpc: RpcCall): Call["pee
 
 /** The RPCs that change nothing, so that repeating them is harmless. */
 const readPathPattern =
-  /\/(Get|\w*List|\w*Status|\w*Watch|Alarms|Pending|TimeToLive|Holder|Describe|History|WhoAmI|Fetch|Inspect|Examine|Backup)$/;
+  /\/(Get|\w*List|\w*Status|\w*Watch|Alarms|Pending|TimeToLive|Holder|Describe|History|WhoAmI|Fetch|Inspect|Examine|\w*Backup)$/;
 
 function validateRequest({ path }: Method, request: unknown, rpc: RpcCall): Error | undefined {
   if (isMalformed(request)) return malformedError(request.malformed);

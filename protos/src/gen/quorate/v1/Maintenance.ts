@@ -10,6 +10,8 @@ import type { InspectRequest as _quorate_v1_InspectRequest, InspectRequest__Outp
 import type { InspectResponse as _quorate_v1_InspectResponse, InspectResponse__Output as _quorate_v1_InspectResponse__Output } from '../../quorate/v1/InspectResponse.ts';
 import type { PutStateRequest as _quorate_v1_PutStateRequest, PutStateRequest__Output as _quorate_v1_PutStateRequest__Output } from '../../quorate/v1/PutStateRequest.ts';
 import type { PutStateResponse as _quorate_v1_PutStateResponse, PutStateResponse__Output as _quorate_v1_PutStateResponse__Output } from '../../quorate/v1/PutStateResponse.ts';
+import type { SaveBackupRequest as _quorate_v1_SaveBackupRequest, SaveBackupRequest__Output as _quorate_v1_SaveBackupRequest__Output } from '../../quorate/v1/SaveBackupRequest.ts';
+import type { SaveBackupResponse as _quorate_v1_SaveBackupResponse, SaveBackupResponse__Output as _quorate_v1_SaveBackupResponse__Output } from '../../quorate/v1/SaveBackupResponse.ts';
 import type { StatusRequest as _quorate_v1_StatusRequest, StatusRequest__Output as _quorate_v1_StatusRequest__Output } from '../../quorate/v1/StatusRequest.ts';
 import type { StatusResponse as _quorate_v1_StatusResponse, StatusResponse__Output as _quorate_v1_StatusResponse__Output } from '../../quorate/v1/StatusResponse.ts';
 
@@ -46,6 +48,11 @@ export interface MaintenanceClient extends grpc.Client {
   putState(argument: _quorate_v1_PutStateRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutStateResponse__Output>): grpc.ClientUnaryCall;
   putState(argument: _quorate_v1_PutStateRequest, callback: grpc.requestCallback<_quorate_v1_PutStateResponse__Output>): grpc.ClientUnaryCall;
   
+  SaveBackup(argument: _quorate_v1_SaveBackupRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_SaveBackupResponse__Output>;
+  SaveBackup(argument: _quorate_v1_SaveBackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_SaveBackupResponse__Output>;
+  saveBackup(argument: _quorate_v1_SaveBackupRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_SaveBackupResponse__Output>;
+  saveBackup(argument: _quorate_v1_SaveBackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_SaveBackupResponse__Output>;
+  
   Status(argument: _quorate_v1_StatusRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_StatusResponse__Output>): grpc.ClientUnaryCall;
   Status(argument: _quorate_v1_StatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_StatusResponse__Output>): grpc.ClientUnaryCall;
   Status(argument: _quorate_v1_StatusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_StatusResponse__Output>): grpc.ClientUnaryCall;
@@ -66,6 +73,8 @@ export interface MaintenanceHandlers extends grpc.UntypedServiceImplementation {
   
   PutState: grpc.handleUnaryCall<_quorate_v1_PutStateRequest__Output, _quorate_v1_PutStateResponse>;
   
+  SaveBackup: grpc.handleServerStreamingCall<_quorate_v1_SaveBackupRequest__Output, _quorate_v1_SaveBackupResponse>;
+  
   Status: grpc.handleUnaryCall<_quorate_v1_StatusRequest__Output, _quorate_v1_StatusResponse>;
   
 }
@@ -75,5 +84,6 @@ export interface MaintenanceDefinition extends grpc.ServiceDefinition {
   Examine: MethodDefinition<_quorate_v1_ExamineRequest, _quorate_v1_ExamineResponse, _quorate_v1_ExamineRequest__Output, _quorate_v1_ExamineResponse__Output>
   Inspect: MethodDefinition<_quorate_v1_InspectRequest, _quorate_v1_InspectResponse, _quorate_v1_InspectRequest__Output, _quorate_v1_InspectResponse__Output>
   PutState: MethodDefinition<_quorate_v1_PutStateRequest, _quorate_v1_PutStateResponse, _quorate_v1_PutStateRequest__Output, _quorate_v1_PutStateResponse__Output>
+  SaveBackup: MethodDefinition<_quorate_v1_SaveBackupRequest, _quorate_v1_SaveBackupResponse, _quorate_v1_SaveBackupRequest__Output, _quorate_v1_SaveBackupResponse__Output>
   Status: MethodDefinition<_quorate_v1_StatusRequest, _quorate_v1_StatusResponse, _quorate_v1_StatusRequest__Output, _quorate_v1_StatusResponse__Output>
 }

@@ -6,9 +6,9 @@ import type { BackupEntry } from "@quorate/client";
 import { eventually } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { runCli } from "../../fake-cluster.test-support.ts";
+import { toBackupFile } from "./save.test-support.ts";
 
 let folder: string;
-const takenAt = new Date("2026-12-24T08:00:00.000Z");
 const createEntry = (key: string, text: string, tag?: string): BackupEntry => {
   return { key, value: Buffer.from(text), version: 2, tag };
 };
@@ -28,19 +28,10 @@ beforeEach(async () => {
   onTestFinished(() => rm(folder, { recursive: true }));
 });
 
-const createBackup = (entries: readonly BackupEntry[], clusterId = "c1") => ({
-  clusterId,
-  takenAt,
-  epoch: 7,
-  members: ["n1", "n2"],
-  registers: entries.length,
-  entries: (async function* () {
-    yield entries;
-  })(),
-});
-
 function save(name: string, entries: readonly BackupEntry[], ...flags: readonly string[]) {
-  return runCli(["backup", "save", join(folder, name), ...flags], { answers: { backup: () => createBackup(entries) } });
+  return runCli(["backup", "save", join(folder, name), ...flags], {
+    answers: { streamBackupFile: () => toBackupFile([entries]) },
+  });
 }
 
 const inspect = async (name: string, ...flags: readonly string[]) =>
@@ -72,6 +63,19 @@ describe("quorate backup", () => {
     expect(await readdir(folder)).toEqual(["monday"]);
   });
 
+  it("writes the bytes that the node sends, and rejects them if they are damaged", async () => {
+    const sent = Buffer.concat(await Array.fromAsync(toBackupFile([monday]).chunks));
+    const saveBytes = (bytes: Buffer) => {
+      const answers = {
+        streamBackupFile: () => ({ ...toBackupFile([]), chunks: new Blob([new Uint8Array(bytes)]).stream().values() }),
+      };
+      return runCli(["backup", "save", join(folder, "monday"), "--overwrite"], { answers });
+    };
+    expect((await saveBytes(sent)).code).toBe(0);
+    expect((await saveBytes(sent.subarray(0, -1))).stderr).toContain("CUT_SHORT");
+    expect(await readFile(join(folder, "monday"))).toEqual(sent);
+  });
+
   it("keeps the previous file and leaves no temporary file if the cluster fails during the backup", async () => {
     await save("monday", monday);
     const before = await readFile(join(folder, "monday"));
@@ -79,7 +83,7 @@ describe("quorate backup", () => {
       yield monday;
       throw new Error("a node died");
     };
-    const answers = { backup: () => ({ ...createBackup([]), entries: entries() }) };
+    const answers = { streamBackupFile: () => toBackupFile(entries()) };
     const failed = await runCli(["backup", "save", join(folder, "monday"), "--overwrite"], { answers });
     expect(failed.code).toBe(1);
     expect(await readFile(join(folder, "monday"))).toEqual(before);
@@ -99,7 +103,7 @@ describe("quorate backup", () => {
         isIteratorClosed = true;
       }
     };
-    const answers = { backup: () => ({ ...createBackup([]), entries: entries() }) };
+    const answers = { streamBackupFile: () => toBackupFile(entries()) };
     const saved = await runCli(["backup", "save", "-"], { answers, interruption: interrupted.signal });
     expect([saved.code, saved.stderr]).toEqual([1, expect.stringContaining("INTERRUPTED")]);
     await eventually(() => expect(isIteratorClosed).toBe(true));
@@ -116,7 +120,7 @@ describe("quorate backup", () => {
     const get = (key: string) => runCli(["backup", "get", both, key]);
     expect([(await get("a")).stdout, (await get("dir/c")).stdout]).toEqual(["a\n1\n", "dir/c\n3\n"]);
     expect((await get("dir/b")).code).toBe(4);
-    const foreign = { answers: { backup: () => createBackup(monday, "c2") } };
+    const foreign = { answers: { streamBackupFile: () => toBackupFile([monday], "c2") } };
     const rejected = await runCli(["backup", "save", join(folder, "x"), ...since], foreign);
     expect([rejected.code, rejected.stderr]).toEqual([3, expect.stringContaining("cluster c1")]);
     const alone = await runCli(["backup", "get", join(folder, "tuesday"), "a"]);
@@ -127,7 +131,9 @@ describe("quorate backup", () => {
     const secret = join(folder, "secret");
     await writeFile(secret, "open sesame\n");
     const flags = ["--passphrase-file", secret];
-    const saved = await runCli(["backup", "save", "-", ...flags], { answers: { backup: () => createBackup(monday) } });
+    const saved = await runCli(["backup", "save", "-", ...flags], {
+      answers: { streamBackupFile: () => toBackupFile([monday]) },
+    });
     expect([saved.code, saved.stderr]).toEqual([0, expect.stringContaining("2 keys, 1 machine")]);
     const closed = await runCli(["backup", "inspect", "-"], { stdin: [saved.bytes] });
     expect([closed.code, closed.stderr]).toEqual([3, expect.stringContaining("PASSPHRASE_MISSING")]);

@@ -15,7 +15,7 @@ beforeEach(async () => {
   onTestFinished(() => rm(folder, { recursive: true }));
 });
 
-const answers = { backup: () => createBackup(10) };
+const answers = { streamBackupFile: () => createBackup(10) };
 const save = (name: string, ...flags: string[]) => runCli(["backup", "save", pathOf(name), ...flags], { answers });
 const inspect = (name: string, ...flags: string[]) => runCli(["backup", "inspect", pathOf(name), ...flags]);
 

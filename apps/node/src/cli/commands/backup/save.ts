@@ -1,12 +1,9 @@
-import type { Backup, Client } from "@quorate/client";
+import type { BackupFile, Client } from "@quorate/client";
 import { formatDurationMs } from "@quorate/services/values";
 import type { Command } from "commander";
 import { readPassphrase } from "../../../backup/files.ts";
-import type { BackupMetadata } from "../../../backup/format/metadata.ts";
-import type { Entry } from "../../../backup/format/block.ts";
 import type { Shell } from "../../shell.ts";
 import { type CommandKind, runWithClient, defineCommand, type Session } from "../../command.ts";
-import { packageVersion } from "../../../base/version.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { CommandError, backupAdvice } from "../../failure.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
@@ -46,40 +43,19 @@ async function save({ client, shell, timeoutMs, writeOut }: Session, file: strin
   const line = createCountLine(shell, "saved");
   const summary = await writeOutput(shell, output, flags, async (target, signal) => {
     const backup = await startBackup(client, timeoutMs);
-    const { BackupWriter } = await import("../../../backup/format/writer.ts");
-    const { diffAgainstFullBackup } = await import("../../../backup/backup-set.ts");
-    const { clusterId: cluster, takenAt, epoch, members } = backup;
-    const present = readEntryPages(backup);
-    const differential =
-      flags.since === undefined
-        ? undefined
-        : await diffAgainstFullBackup(flags.since, passphrase, { cluster, present }, signal);
-    const metadata: BackupMetadata = {
-      id: crypto.randomUUID(),
-      takenAt: takenAt.toISOString(),
-      cluster,
-      epoch,
-      members,
-      writtenBy: packageVersion(),
-      since: differential?.since,
-    };
-    const writer = await BackupWriter.begin(target, metadata, passphrase, backup.level);
-    for await (const page of differential?.entries ?? present) {
-      await writer.add(page);
-      line.show(writer.count, backup.registers);
-    }
-    const totals = await writer.end();
-    return { metadata, totals, isEncrypted: passphrase !== undefined, fileBytes: writer.bytes };
+    const { copyBackup } = await import("../../../backup/copy.ts");
+    const onProgress = (count: number): void => line.show(count, backup.registers);
+    return await copyBackup(backup, target, { passphrase, since: flags.since, signal, onProgress });
   }).finally(() => line.finish());
   writeBackupSummary(output === "-" ? shell.stderr : shell.stdout, writeOut, file, summary);
 }
 
 /** The client's timeout does not limit the wait for the snapshot once a node has accepted the request. */
-async function startBackup(client: Client, timeoutMs: number): Promise<Backup> {
+async function startBackup(client: Client, timeoutMs: number): Promise<BackupFile> {
   const deadline = new AbortController();
   const timer = setTimeout(() => deadline.abort(), timeoutMs + graceMs).unref();
   try {
-    return await client.backup({ timeoutMs, signal: deadline.signal });
+    return await client.streamBackupFile({ timeoutMs, signal: deadline.signal });
   } catch (error) {
     if (!deadline.signal.aborted || !isQuorateError(error) || error.reason !== "CANCELLED") throw error;
     throw new CommandError(`the members did not take a snapshot within ${formatDurationMs(timeoutMs)}`, {
@@ -90,8 +66,4 @@ async function startBackup(client: Client, timeoutMs: number): Promise<Backup> {
   } finally {
     clearTimeout(timer);
   }
-}
-
-async function* readEntryPages({ entries }: Backup): AsyncGenerator<readonly Entry[], void, void> {
-  for await (const page of entries) yield page.map(({ value, ...entry }) => ({ ...entry, payload: value }));
 }

@@ -1,18 +1,9 @@
-import type { BackupMetadata, GroupTotals, BackupTotals } from "../../../backup/format/metadata.ts";
+import type { BackupSummary, GroupTotals, BackupTotals } from "../../../backup/format/metadata.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import type { WriteOut } from "../../arguments.ts";
 import { escapeControls, writeJson, writeRows } from "../../output.ts";
 import type { Sink } from "../../shell.ts";
 import { formatSize, pluralize } from "../../../base/text.ts";
-
-/** A backup that was written or read completely. */
-export interface BackupSummary {
-  readonly metadata: BackupMetadata;
-  readonly totals: BackupTotals;
-  readonly isEncrypted: boolean;
-  /** The size of the file, after compression. */
-  readonly fileBytes: number;
-}
 
 /** Prints a summary of a backup. `more` adds fields to the JSON output. */
 export function writeBackupSummary(
