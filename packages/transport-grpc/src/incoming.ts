@@ -61,7 +61,7 @@ export class IncomingLink implements PeerConnection {
       onDropped,
       resendsUnanswered: false,
     });
-    this.#queue.attach(call);
+    this.#queue.attach(call, this.protocol);
     // Without a listener, a stream error would crash the process.
     call.on("error", (error) => this.#end(messageOf(error)));
     call.on("cancelled", () => this.#end("the peer cancelled the stream, or its connection broke"));
@@ -76,7 +76,7 @@ export class IncomingLink implements PeerConnection {
     const encoded = encodeWithinLimit(frame, this.#options.limits.frameBytesMax, (reason) =>
       this.#reportDropped(1, reason),
     );
-    for (const bytes of encoded) this.#queue.push(bytes);
+    for (const part of encoded) this.#queue.push(part);
   }
 
   /** Ends the stream after gRPC has sent the frames it has buffered. */

@@ -12,7 +12,10 @@ export interface TransportLimits {
    * The maximum bytes queued for one peer, including those buffered by gRPC. Beyond it, the oldest frames are dropped.
    */
   readonly queueBytesMax: number;
-  /** The maximum bytes waiting for all peers together. Beyond it, the longest queue drops its oldest frames. Default: unlimited. */
+  /**
+   * The maximum bytes waiting for all peers together, beyond which the longest queue drops its oldest frames. It also
+   * limits the large frames that are arriving. At least one frame fits. Default: unlimited.
+   */
   readonly queuesBytesMax?: number;
   /** The timeout for the handshake of a new stream. */
   readonly handshakeMs: number;
@@ -47,7 +50,7 @@ export type TransportEvent =
     }
   /** A received frame was dropped because it could not be decoded. */
   | { readonly kind: "malformed"; readonly address: string; readonly reason: string }
-  /** Outgoing frames were dropped before they were sent. */
+  /** Frames were dropped before they were sent, or for lack of memory while they arrived. */
   | { readonly kind: "dropped"; readonly address: string; readonly frames: number; readonly reason: string };
 
 /** Whether this node opened a stream (`outgoing`) or the peer did (`incoming`). */
@@ -71,8 +74,10 @@ export interface GrpcTransportOptions {
   readonly authentication?: PeerAuthentication | undefined;
 }
 
-// A frame of exactly frameBytesMax must not fail at the receiver, whose own limit may be set a little lower.
-const receiveSlackBytes = 64 * 1024;
+/** A frame of exactly `frameBytesMax` must not fail at the receiver, whose own limit may be set a little lower. */
+export function receivedBytesMax({ frameBytesMax }: TransportLimits): number {
+  return frameBytesMax + 64 * 1024;
+}
 
 /** The default HTTP/2 window of 64 KiB would limit throughput to about 1 MiB/s at a 50 ms round-trip time. */
 export const flowControlWindowBytes: number = 1024 * 1024;
@@ -109,7 +114,7 @@ function connectionOptions(limits: TransportLimits): ChannelOptions {
   return {
     "grpc.keepalive_time_ms": limits.keepaliveMs,
     "grpc.keepalive_timeout_ms": limits.keepaliveTimeoutMs,
-    "grpc.max_receive_message_length": limits.frameBytesMax + receiveSlackBytes,
+    "grpc.max_receive_message_length": receivedBytesMax(limits),
     "grpc-node.flow_control_window": peerWindowBytes(limits),
     "grpc.enable_channelz": 0,
   };

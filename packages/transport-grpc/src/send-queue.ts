@@ -1,3 +1,6 @@
+import { type EncodedFrame, lengthOf } from "./codec/encode.ts";
+import { encodeFragment, fragmentProtocol, staleMs } from "./fragments.ts";
+
 /** The writable side of a gRPC stream. `done` is called when the bytes have been passed to the socket. */
 export interface FrameSink {
   write(frame: Buffer, done: () => void): unknown;
@@ -13,22 +16,38 @@ const overheadBytes = 128;
 // The limit on unanswered frames that are resent when another stream takes over.
 const unansweredBytesMax = 1024 * 1024;
 
-/** The approximate time after which a frame's sender stops waiting for the response. */
-const staleMs = 1_000;
+/** gRPC copies what it sends. The fragments on this many streams, those of nine voters, fit into a group's limit. */
+const streamsPerGroup = 16;
 
 interface Entry {
-  readonly frame: Buffer;
+  readonly frame: EncodedFrame;
   readonly atMs: number;
 }
 
-/** The queues of one transport that have waiting frames. */
-export interface QueueGroup {
+/** The queues of one transport, whose waiting frames have a common limit. A shared request counts once. */
+export class QueueGroup {
   readonly bytesMax: number;
-  readonly queues: Set<SendQueue>;
+  /** The queues that have waiting frames. */
+  readonly queues: Set<SendQueue> = new Set();
+  bytes = 0;
+  readonly #sharers = new Map<Buffer, number>();
+
+  constructor(bytesMax: number) {
+    this.bytesMax = bytesMax;
+  }
+
+  count({ head, tail }: EncodedFrame, sign: 1 | -1): void {
+    this.bytes += sign * (head.length + overheadBytes);
+    if (tail.length === 0) return;
+    const before = this.#sharers.get(tail) ?? 0;
+    if (before === 0 || before + sign === 0) this.bytes += sign * tail.length;
+    if (before + sign === 0) this.#sharers.delete(tail);
+    else this.#sharers.set(tail, before + sign);
+  }
 }
 
 export interface SendQueueOptions {
-  readonly group?: QueueGroup;
+  readonly group: QueueGroup;
   /** The maximum bytes queued, including those passed to gRPC. */
   readonly bytesMax: number;
   readonly clock: { now(): number };
@@ -49,26 +68,38 @@ export class SendQueue {
   #unanswered: Entry[] = [];
   #unansweredBytes = 0;
   #sink: FrameSink | undefined;
+  #fragmentBytes = 0;
+  /** The frame of which the stream has taken only the first `#sentBytes`. */
+  #started: Entry | undefined;
+  #sentBytes = 0;
 
   constructor(options: SendQueueOptions) {
     this.#options = options;
   }
 
-  push(frame: Buffer): void {
-    const { bytesMax, clock, onDropped, group } = this.#options;
+  push(frame: EncodedFrame): void {
+    const { bytesMax, clock, group } = this.#options;
     this.#waiting.push({ frame, atMs: clock.now() });
-    this.#waitingBytes += memorySizeOf(frame);
-    let dropped = 0;
-    while (this.#waitingBytes + this.#inFlightBytes > bytesMax && this.#shift() !== undefined) dropped++;
-    if (dropped > 0) onDropped(dropped);
+    this.#count(frame, 1);
+    this.#dropWhile(() => this.#waitingBytes + this.#inFlightBytes > bytesMax);
     this.#flush();
-    if (group !== undefined && !this.isEmpty) this.#trimGroup(group);
+    if (this.#waiting.length > 0) group.queues.add(this);
+    while (group.bytes > group.bytesMax) {
+      const longest = group.queues
+        .values()
+        .reduce((one, other) => (other.#waitingBytes > one.#waitingBytes ? other : one));
+      longest.#shift();
+      longest.#options.onDropped(1);
+    }
   }
 
-  /** Attaches a newly opened stream. Frames that the previous stream left unanswered are sent first. */
-  attach(sink: FrameSink): void {
+  /** Attaches a newly opened stream to a peer of this protocol version. Unanswered frames are sent first. */
+  attach(sink: FrameSink, protocol: number): void {
     this.detach();
     this.#sink = sink;
+    const { bytesMax } = this.#options.group;
+    this.#fragmentBytes =
+      protocol < fragmentProtocol ? Number.POSITIVE_INFINITY : Math.ceil(bytesMax / streamsPerGroup);
     this.#flush();
   }
 
@@ -80,16 +111,18 @@ export class SendQueue {
   /** Detaches the stream, and moves the frames that it has not taken to another queue. */
   moveTo(other: SendQueue): void {
     this.detach();
-    for (const { frame } of this.#waiting.splice(0)) other.push(frame);
-    this.#waitingBytes = 0;
+    for (let entry = this.#shift(); entry !== undefined; entry = this.#shift()) other.push(entry.frame);
   }
 
-  /** Detaches the stream and requeues its unanswered frames. */
+  /** Detaches the stream and requeues its unanswered and incomplete frames. */
   detach(): void {
     this.#sink = undefined;
     this.#inFlightBytes = 0;
-    this.#waiting = [...this.#unanswered, ...this.#waiting];
-    this.#waitingBytes += this.#unansweredBytes;
+    const again = this.#unanswered.concat(this.#started ?? []);
+    for (const { frame } of again) this.#count(frame, 1);
+    this.#waiting = again.concat(this.#waiting);
+    if (again.length > 0) this.#options.group.queues.add(this);
+    [this.#started, this.#sentBytes] = [undefined, 0];
     this.clearUnanswered();
   }
 
@@ -103,51 +136,39 @@ export class SendQueue {
   /** Drops frames whose senders have timed out. */
   dropExpired(): void {
     const freshMs = this.#options.clock.now() - staleMs;
-    const fresh = this.#waiting.findIndex(({ atMs }) => atMs > freshMs);
-    const stale = this.#waiting.splice(0, fresh < 0 ? this.#waiting.length : fresh);
-    for (const { frame } of stale) this.#waitingBytes -= memorySizeOf(frame);
-    if (stale.length > 0) this.#options.onDropped(stale.length);
+    this.#dropWhile(({ atMs }) => atMs <= freshMs);
   }
 
   /** Detaches the stream and discards all queued frames. */
   reset(): void {
     this.detach();
-    const dropped = this.#waiting.length;
-    this.#waiting = [];
-    this.#waitingBytes = 0;
-    if (dropped > 0) this.#options.onDropped(dropped);
+    this.#dropWhile(() => true);
   }
 
   get isEmpty(): boolean {
-    return this.#waiting.length === 0;
+    return this.#waiting.length === 0 && this.#started === undefined;
   }
 
-  #trimGroup({ bytesMax, queues }: QueueGroup): void {
-    queues.add(this);
-    for (;;) {
-      let [total, longest]: [number, SendQueue] = [0, this];
-      for (const queue of queues) {
-        if (queue.isEmpty) queues.delete(queue);
-        total += queue.#waitingBytes;
-        if (queue.#waitingBytes > longest.#waitingBytes) longest = queue;
-      }
-      // A value that goes to many peers must reach each of them.
-      if (total <= bytesMax || longest.#waiting.length <= 1) return;
-      longest.#shift();
-      longest.#options.onDropped(1);
-    }
+  #dropWhile(isExcess: (oldest: Entry) => boolean): void {
+    let dropped = 0;
+    for (; this.#waiting[0] !== undefined && isExcess(this.#waiting[0]); dropped++) this.#shift();
+    if (dropped > 0) this.#options.onDropped(dropped);
   }
 
   #flush(): void {
     const sink = this.#sink;
     if (sink === undefined) return;
     while (this.#inFlightBytes < inFlightBytesMax) {
-      const entry = this.#shift();
+      const entry = this.#started ?? this.#shift();
       if (entry === undefined) return;
-      const weight = memorySizeOf(entry.frame);
+      const [start, length] = [this.#sentBytes, lengthOf(entry.frame)];
+      const end = Math.min(length, start + this.#fragmentBytes);
+      const weight = end - start + overheadBytes;
+      this.#started = end < length ? entry : undefined;
+      this.#sentBytes = end < length ? end : 0;
       this.#inFlightBytes += weight;
-      if (this.#options.resendsUnanswered) this.#trackUnanswered(entry, weight);
-      sink.write(entry.frame, () => {
+      if (end === length && this.#options.resendsUnanswered) this.#trackUnanswered(entry, length + overheadBytes);
+      sink.write(encodeFragment(entry.frame, start, end), () => {
         // Ignore a late callback from a previous stream.
         if (this.#sink !== sink) return;
         this.#inFlightBytes -= weight;
@@ -166,11 +187,13 @@ export class SendQueue {
 
   #shift(): Entry | undefined {
     const entry = this.#waiting.shift();
-    if (entry !== undefined) this.#waitingBytes -= memorySizeOf(entry.frame);
+    if (entry !== undefined) this.#count(entry.frame, -1);
+    if (this.#waiting.length === 0) this.#options.group.queues.delete(this);
     return entry;
   }
-}
 
-function memorySizeOf(frame: Buffer): number {
-  return frame.length + overheadBytes;
+  #count(frame: EncodedFrame, sign: 1 | -1): void {
+    this.#waitingBytes += sign * (lengthOf(frame) + overheadBytes);
+    this.#options.group.count(frame, sign);
+  }
 }

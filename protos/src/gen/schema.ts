@@ -1770,7 +1770,9 @@ export const schema: Namespace = {
               "oneofs": {
                 "_wallMs": { "oneof": [ "wallMs" ] },
                 "_agreedMs": { "oneof": [ "agreedMs" ] },
-                "_floorCounter": { "oneof": [ "floorCounter" ] }
+                "_floorCounter": { "oneof": [ "floorCounter" ] },
+                "_remaining": { "oneof": [ "remaining" ] },
+                "_fragment": { "oneof": [ "fragment" ] }
               },
               "fields": {
                 "cluster": { "type": "string", "id": 1 },
@@ -1799,6 +1801,16 @@ export const schema: Namespace = {
                 "floorCounter": {
                   "type": "double",
                   "id": 16,
+                  "options": { "proto3_optional": true }
+                },
+                "remaining": {
+                  "type": "uint32",
+                  "id": 17,
+                  "options": { "proto3_optional": true }
+                },
+                "fragment": {
+                  "type": "bytes",
+                  "id": 18,
                   "options": { "proto3_optional": true }
                 }
               }

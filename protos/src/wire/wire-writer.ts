@@ -79,6 +79,13 @@ export class WireWriter {
     this.#position += length;
   }
 
+  /** Writes the tag and the length of a field, whose bytes the caller appends to the finished message. */
+  bytesPrefix(field: number, length: number): void {
+    this.#reserve(20);
+    this.#varint(field * 8 + bytesType);
+    this.#varint(length);
+  }
+
   /** Appends fields that are already encoded. */
   fields(encoded: Uint8Array): void {
     this.#reserve(encoded.length);

@@ -218,4 +218,69 @@ export const admission: readonly Mutant[] = [
     ],
     killer: byTest("apps/node/src/grpc/admission.io.test.ts", "is not applied if it is refused"),
   },
+  {
+    name: "request-copied-per-peer",
+    rule: "R89",
+    breaks: "a large request takes memory once for each voter",
+    rewrites: [
+      {
+        file: "packages/transport-grpc/src/codec/encode.ts",
+        from: "request && sharedRequests.get(request)",
+        to: "sharedRequests.get({ ...request } as Message)",
+      },
+    ],
+    killer: byTest("packages/transport-grpc/src/send-queue.test.ts", "is held once"),
+  },
+  {
+    name: "peer-queues-unlimited",
+    rule: "R89",
+    breaks: "the queues of all peers may be full at once",
+    rewrites: [
+      {
+        file: "packages/transport-grpc/src/send-queue.ts",
+        from: "while (group.bytes > group.bytesMax)",
+        to: "while (group.bytes < 0)",
+      },
+    ],
+    killer: byTest("packages/transport-grpc/src/send-queue.test.ts", "exceed their common limit"),
+  },
+  {
+    name: "arriving-frames-unlimited",
+    rule: "R89",
+    breaks: "every peer may send a large frame at the same time",
+    rewrites: [
+      {
+        file: "packages/transport-grpc/src/fragments.ts",
+        from: "usedBytes < bytesMax ? Buffer",
+        to: "usedBytes >= 0 ? Buffer",
+      },
+    ],
+    killer: byTest("packages/transport-grpc/src/send-queue.test.ts", "unless they have stalled"),
+  },
+  {
+    name: "store-requests-unlimited",
+    rule: "R89",
+    breaks: "every member may make the node read several pages at once",
+    rewrites: [
+      {
+        file: "packages/replica/src/acceptor/acceptor-host.ts",
+        from: "(options.waitingBytesMax ?? Infinity) / storeRequestBytes",
+        to: "Infinity / storeRequestBytes",
+      },
+    ],
+    killer: byTest("packages/replica/src/acceptor/load-registers.test.ts", "take turns"),
+  },
+  {
+    name: "slow-read-means-too-large",
+    rule: "R89",
+    breaks: "a request is rejected as too large because its keys were not read in time",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "this.#node.clock.now() >= deadline",
+        to: "deadline < 0",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "not read in time"),
+  },
 ];

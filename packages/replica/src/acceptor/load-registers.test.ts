@@ -1,5 +1,6 @@
 import { expect, it, vi } from "vitest";
 import type { FencedBody } from "../api/frame.ts";
+import type { StorePage } from "../api/ports.ts";
 import { ballotOf, startMember } from "../test-support/acceptor.test-support.ts";
 
 const valueBytes = 100_000;
@@ -28,6 +29,19 @@ it("R47: small requests for large registers are loaded and written a few at a ti
   const { reads, batches } = await prepareAllStored(valueBytes);
   expect(Math.max(...reads)).toBe(4);
   expect(Math.max(...batches.map(({ registers }) => registers.length))).toBeLessThanOrEqual(4);
+});
+
+it("R89: the requests of all members for pages of the store take turns", async () => {
+  const member = await startMember({ waitingBytesMax: 1 });
+  const list = vi.spyOn(member.store, "list");
+  const slowPage = Promise.withResolvers<StorePage>();
+  list.mockReturnValueOnce(slowPage.promise);
+  const responses = keys.map((after) => member.request({ kind: "scan", after, values: true }, member.first));
+  await member.clock.settle();
+  expect(list).toHaveBeenCalledTimes(1);
+  slowPage.resolve({ entries: [], last: true });
+  await member.clock.settle();
+  expect(responses.flat().map(({ kind }) => kind)).toEqual(keys.map(() => "scanned"));
 });
 
 it("a store of small registers loads and writes them together", async () => {

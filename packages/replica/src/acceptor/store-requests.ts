@@ -22,6 +22,8 @@ export interface StoreContext extends StoreRanges {
   /** Returns the number of registers, excluding the configuration register. */
   readonly total: () => number;
   readonly replicationLag: ReplicationLag;
+  /** How many registers of unknown size may be read at once. */
+  readonly keysPerRead: number;
 }
 
 /**
@@ -150,7 +152,7 @@ async function readRange(
  */
 async function fetchValues(
   { keys, bytesMax: requestedBytes = Number.POSITIVE_INFINITY }: FetchBody,
-  { store, pageBytesMax }: StoreContext,
+  { store, pageBytesMax, keysPerRead }: StoreContext,
   hadRecord: (key: string) => boolean,
 ): Promise<ResponseBody> {
   const bytesMax = Math.max(1, Math.min(requestedBytes, pageBytesMax));
@@ -160,7 +162,7 @@ async function fetchValues(
   for (let start = 0; start < keys.length && bytes < bytesMax;) {
     // Values may be large, so estimate from the average size so far how many more fit.
     const fitting = bytes === 0 ? firstReadKeys : Math.ceil(((bytesMax - bytes) / bytes) * start);
-    const chunk = keys.slice(start, start + Math.min(fitting, pageEntries));
+    const chunk = keys.slice(start, start + Math.min(fitting, pageEntries, keysPerRead));
     for (const [index, register] of (await store.get(chunk)).entries()) {
       if (register?.value === undefined || bytes >= bytesMax) continue;
       if (hadRecord(chunk[index] as string)) {

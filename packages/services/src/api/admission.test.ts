@@ -5,7 +5,7 @@ import type { LaneName } from "../store/admission/gate.ts";
 import { Permit } from "../store/admission/lane.ts";
 import type { MemoryPlan } from "../store/admission/plan.ts";
 import { anyUser } from "../store/auth/context.ts";
-import { deadlineExceededError } from "../store/base/context.ts";
+import { deadlineExceededError, localIndex } from "../store/base/context.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import type { Operation } from "./operation.ts";
 import { put, txn } from "./operations/kv.ts";
@@ -211,6 +211,15 @@ it("R89: rejects a transaction whose stored values exceed the node's memory, bef
   await expect(get(3)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE", outcome: "not-applied" });
   expect([read.mock.calls, busyLanes(node)]).toEqual([[], []]);
   expect((await get(2)).results).toHaveLength(2);
+});
+
+it("R89: refuses a transaction as overloaded, not as too large, if the sizes of its keys are not read in time", async () => {
+  const { node, invoke } = await start(planWith({ unmeasured: 2 ** 10 }, { requestValuesBytes: 250_000 }));
+  await invoke(put, { key: "large", value: new Uint8Array(100_000) });
+  vi.spyOn(node.replica().internal, "sizeAtHand").mockReturnValue(undefined);
+  vi.spyOn(localIndex(node), "load").mockReturnValue(new Promise(() => {}));
+  const success = ["a", "b", "c"].map((key) => ({ kind: "get", key }) as const);
+  await expect(invoke(txn, { compare: [], success, failure: [], preview: false })).rejects.toMatchObject(refused);
 });
 
 describe("R89: unsent responses beyond their limit", () => {

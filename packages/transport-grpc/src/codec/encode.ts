@@ -21,10 +21,30 @@ import { reasons, stages } from "./enums.ts";
 const headers = new WireWriter();
 const bodies = new WireWriter();
 
+/** The encoding of a frame is `head` followed by `tail`. Frames with the same large request share their `tail`. */
+export interface EncodedFrame {
+  readonly head: Buffer;
+  readonly tail: Buffer;
+}
+
+export function lengthOf({ head, tail }: EncodedFrame): number {
+  return head.length + tail.length;
+}
+
+const noBytes = Buffer.alloc(0);
+/** A request of this size travels in a frame of its own. It goes to every voter, and is encoded once for all of them. */
+const sharedBytesMin = 256 * 1024;
+const sharedRequests = new WeakMap<Message, { readonly tail: Buffer; readonly processes: readonly string[] }>();
+
 /**
  * Encodes a frame for the wire; the inverse of `decodeFrame`. Throws if a number is not a non-negative safe integer.
  */
 export function encodeFrame(frame: Frame): Buffer {
+  const { head, tail } = encodeInParts(frame);
+  return tail.length === 0 ? head : Buffer.concat([head, tail]);
+}
+
+export function encodeInParts(frame: Frame): EncodedFrame {
   try {
     return writeFrame(frame);
   } finally {
@@ -34,8 +54,11 @@ export function encodeFrame(frame: Frame): Buffer {
   }
 }
 
-function writeFrame(frame: Frame): Buffer {
+function writeFrame(frame: Frame): EncodedFrame {
   const processes = new ProcessTable();
+  const request = frame.messages.length === 1 && frame.messages[0]?.kind === "question" ? frame.messages[0] : undefined;
+  let shared = request && sharedRequests.get(request);
+  if (shared !== undefined) for (const id of shared.processes) processes.position(id);
   headers.text(1, frame.cluster);
   headers.text(2, frame.from.node);
   headers.text(3, frame.from.store);
@@ -50,7 +73,10 @@ function writeFrame(frame: Frame): Buffer {
     headers.double(2, checkUint(durable));
     headers.end();
   }
-  for (let start = 0; start < frame.messages.length;) start = writeMessages(frame.messages, start, processes);
+  if (shared === undefined)
+    for (let start = 0; start < frame.messages.length;) start = writeMessages(frame.messages, start, processes);
+  if (request !== undefined && bodies.length >= sharedBytesMin)
+    sharedRequests.set(request, (shared = { tail: bodies.finish(), processes: processes.ids }));
   // The table precedes the messages, which refer to processes by index, but is complete only now. Moving the messages in
   // place avoids a second buffer for large values.
   for (const id of processes.ids) headers.text(10, id);
@@ -60,7 +86,7 @@ function writeFrame(frame: Frame): Buffer {
   if (frame.agreedMs !== undefined) bodies.double(14, frame.agreedMs);
   if (frame.isLeaving === true) bodies.varint(15, 1);
   if (frame.floorCounter !== undefined) bodies.double(16, checkUint(frame.floorCounter));
-  return bodies.finish();
+  return { head: bodies.finish(), tail: shared?.tail ?? noBytes };
 }
 
 /** Writes the message or run that begins at `start`, and returns the index of the next message. */

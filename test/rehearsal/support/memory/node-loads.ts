@@ -105,12 +105,17 @@ const readsOfLargeKeys: Load = async (target) => {
   await flood(target, { streams: 2 * calls.length }, (caller) => calls.at(caller % calls.length)!);
 };
 
-const largeTransactions: Load = (target) =>
-  flood(target, { streams: 16, urls: target.urls }, (caller) => {
-    const value = largeValue.subarray(0, 20_000);
-    const success = Array.from({ length: 128 }, (_, index) => ({ put: { key: `txn-${caller}-${index}`, value } }));
-    return callOf(KV.Txn, { success });
-  });
+/** Whether one finishes during the flood depends on the host's speed, so one follows alone. */
+const largeTransactions: Load = async (target) => {
+  const value = largeValue.subarray(0, 20_000);
+  const transactionOf = (caller: number): Http2Call =>
+    callOf(KV.Txn, {
+      success: Array.from({ length: 128 }, (_, index) => ({ put: { key: `txn-${caller}-${index}`, value } })),
+    });
+  await flood(target, { streams: 16, urls: target.urls }, transactionOf);
+  await callAll(target.urls[0], [transactionOf(-1)]);
+  target.count("ok");
+};
 
 const unreadSessions: Load = async (target) => {
   await callAll(target.urls[0], [nodeApi.put("large", largeValue)]);

@@ -72,7 +72,8 @@ export function connectionLimits({ parts }: MemoryPlan): ConnectionLimits {
 
 /** The limits and timeouts of the peer transport. */
 export function transportLimits({ parts }: MemoryPlan): TransportLimits {
+  const queuesBytesMax = Math.floor(parts.peerQueues / 2);
   // At least two frames: one being sent, and one queued.
-  const queueBytesMax = Math.max(2 * frameBytesMax, Math.min(defaultTransportLimits.queueBytesMax, parts.peerQueues));
-  return { ...defaultTransportLimits, queueBytesMax, queuesBytesMax: parts.peerQueues };
+  const queueBytesMax = Math.max(2 * frameBytesMax, Math.min(defaultTransportLimits.queueBytesMax, queuesBytesMax));
+  return { ...defaultTransportLimits, queueBytesMax, queuesBytesMax };
 }

@@ -168,6 +168,7 @@ export class Gate {
     const { largest } = this.sizes;
     const written = writtenRegisterOf(permit.cost);
     let measured = this.#measuring.size > 0 && written !== undefined ? this.#measuring.get(written) : undefined;
+    let deadline = Number.POSITIVE_INFINITY;
     if (measured === undefined) {
       if (registers.length * largest <= smallBytes) return this.#place(permit, large, 0);
       const assumed = this.sizes.estimate(registers, largest);
@@ -178,13 +179,20 @@ export class Gate {
         if (unknownBytes > 0) this.#unmeasured.take((permit.extra = new Permit(0, ignore)), unknownBytes);
         return this.#place(permit, large, cached);
       }
-      measured = this.sizes.measure(registers, (this.#node.clock.now() + permit.startBy) / 2);
+      deadline = (this.#node.clock.now() + permit.startBy) / 2;
+      measured = this.sizes.measure(registers, deadline);
       if (written !== undefined) {
         this.#measuring.set(written, measured);
         void measured.then(() => this.#measuring.delete(written));
       }
     }
-    void measured.then((bytes) => permit.isReleased || this.#place(permit, large, bytes));
+    void measured.then((bytes) => {
+      if (permit.isReleased) return;
+      // What was not read in time counts as the largest, which does not show that the request is too large.
+      if (bytes > this.plan.requestValuesBytes && this.#node.clock.now() >= deadline)
+        return permit.decide(this.#unmeasured.refuse());
+      this.#place(permit, large, bytes);
+    });
   }
 
   /** Starts a small request, or moves it to the lane for large ones. */

@@ -28,15 +28,15 @@ const sharedParts = {
   writeBuffers: [4, 64],
   /** Acceptor requests that are queued for the disk, mostly from peers. */
   acceptorQueue: [4, 64],
-  /** The frames that are queued for all peers together. */
-  peerQueues: [4, 256],
+  /** Half for the frames that are queued for all peers together, and half for those that are arriving. */
+  peerQueues: [8, 512],
   /** Request messages, from their first byte until their response. It holds the largest one. */
   receiving: [5, 512],
   control: [1, 64],
-  keys: [6, 128],
-  machines: [3, 128],
-  largeKeys: [5, 2048],
-  largeMachines: [2, 1024],
+  keys: [5, 128],
+  machines: [2, 128],
+  largeKeys: [4, 2048],
+  largeMachines: [1, 1024],
   /** Registers that are read before their size is known. */
   unmeasured: [2, 256],
   /** Responses that the clients have not read. */

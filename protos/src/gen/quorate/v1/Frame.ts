@@ -20,9 +20,13 @@ export interface Frame {
   'agreedMs'?: (number | string);
   'leaving'?: (boolean);
   'floorCounter'?: (number | string);
+  'remaining'?: (number);
+  'fragment'?: (Buffer | Uint8Array | string);
   '_wallMs'?: "wallMs";
   '_agreedMs'?: "agreedMs";
   '_floorCounter'?: "floorCounter";
+  '_remaining'?: "remaining";
+  '_fragment'?: "fragment";
 }
 
 export interface Frame__Output {
@@ -42,7 +46,11 @@ export interface Frame__Output {
   'agreedMs'?: (number);
   'leaving': (boolean);
   'floorCounter'?: (number);
+  'remaining'?: (number);
+  'fragment'?: (Buffer);
   '_wallMs'?: "wallMs";
   '_agreedMs'?: "agreedMs";
   '_floorCounter'?: "floorCounter";
+  '_remaining'?: "remaining";
+  '_fragment'?: "fragment";
 }
