@@ -49,6 +49,7 @@ const libraries: readonly Folder[] = [
       "configuration", // The configuration in force, and its quorums
       "dependencies", // What the components above share
       "membership", // Changes of the configuration
+      "admin", // The service through which operators request them
       "placement", // Which node does a piece of work
       "forwarding", // Forwarding writes to a key's current proposer
       "proposer", // Client operations

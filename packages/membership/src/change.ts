@@ -1,6 +1,14 @@
 import type { Ballot, StoreId } from "@quorate/synod";
 import type { ChangeAssessment } from "./assessment.ts";
-import type { Configuration, ConfigurationId, ConfigurationEntry, Member, NodeId } from "./configuration.ts";
+import type { ChangeIdentity } from "./change-record.ts";
+import type {
+  AbortReason,
+  Configuration,
+  ConfigurationId,
+  ConfigurationEntry,
+  Member,
+  NodeId,
+} from "./configuration.ts";
 import type { Role } from "./roles.ts";
 
 /** A requested member. Its store id is discovered by probing the address. */
@@ -25,9 +33,19 @@ export interface ChangeRequest {
   readonly target: readonly Target[];
   /** Nodes in `target` that must join with a new store, even if their name and address match an existing member. */
   readonly replace: readonly NodeId[];
+  /**
+   * Also replaces each member of `target` whose node turns out to have a blank store (R58). To find out, the change waits
+   * up to `graceMs` for members that do not answer.
+   */
+  readonly replaceWiped?: boolean | undefined;
+  /**
+   * The identity under which the change is recorded. The request is rejected if one of the recorded changes has its id,
+   * or if the format level is below 8 (R57). Default: the id of the joint configuration.
+   */
+  readonly identity?: ChangeIdentity | undefined;
   /** Only probe the nodes and validate the request, without changing anything. */
   readonly dryRun: boolean;
-  /** If set, the request is rejected unless the current stable configuration has this epoch. */
+  /** If set, the request is rejected if another membership change has begun since this epoch, or it lies ahead. */
   readonly expectedEpoch: number | undefined;
   /**
    * Commit even if a new member lacks data that a majority of the new members has, or if the cluster would then lose
@@ -76,9 +94,11 @@ export interface Progress {
   readonly remainingMs?: number;
   /** The names of the requested members. */
   readonly target: readonly NodeId[];
+  /** The id of the change's record, from the phase JOINT on (R57). */
+  readonly changeId?: string;
   /** Set on the coordinator while the phases COMMITTING and ADOPTING restore the old members. */
   readonly isAborting?: true;
-  /** In the phase DONE, the new members that have not adopted the configuration yet, if any. */
+  /** In the phase DONE, the new members that have not adopted the configuration yet or did not answer, if any. */
   readonly silent?: readonly NodeId[];
   /** In the phase DONE of a dry run that the host has assessed, what the change would do. */
   readonly preview?: Pick<ChangeAssessment, "failuresTolerated"> & {
@@ -292,11 +312,8 @@ export type Effect =
  */
 export type ChangeEvent =
   | { readonly kind: "tick" }
-  /**
-   * A request to abort the change. `reason` completes the message "the change was aborted", and defaults to "on
-   * request".
-   */
-  | { readonly kind: "abort"; readonly reason?: string | undefined }
+  /** A request to abort the change, by default from an operator. */
+  | { readonly kind: "abort"; readonly reason?: AbortReason | undefined }
   | { readonly kind: "probed"; readonly address: string; readonly answer: ProbeResponse }
   | { readonly kind: "unreachable"; readonly address: string; readonly detail: string }
   /** A store answered a heartbeat. `phase` is that heartbeat's phase, and defaults to the latest one. */

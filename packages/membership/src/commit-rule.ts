@@ -17,6 +17,15 @@ export function joiningMembersOf({ old, new: members }: MemberSets): readonly Me
 }
 
 /**
+ * Returns whether a change keeps every store in its role, so that it changes addresses only. The quorums then stay the
+ * same, as in an abort, and no data needs to be copied (R59).
+ */
+export function keepsStores({ old, new: members }: MemberSets): boolean {
+  const isKept = ({ store, role }: Member): boolean => old.some((each) => each.store === store && each.role === role);
+  return old.length === members.length && members.every(isKept);
+}
+
+/**
  * Returns the members that must still respond before a change may commit after its data is copied (R31): the
  * unresponsive joining members or, if there are none, the other unresponsive members of the new set when
  * `findMissingMembers` requires them for fault tolerance.

@@ -20,6 +20,34 @@ export interface Member {
   readonly role?: "witness" | "suspended";
 }
 
+/** Why a membership change was aborted. */
+export interface AbortReason {
+  /** The stable code: an operator's request, a silent node, data that a node did not store, or a failed safety check. */
+  readonly cause: "REQUESTED" | "UNREACHABLE" | "COPY_FAILED" | "UNSAFE";
+  /** Completes the message "the change was aborted". */
+  readonly detail: string;
+}
+
+/** A membership change that has begun. Unless it is running or has `abort`, it was committed (R57). */
+export interface ChangeRecord {
+  /** The id that its requester chose, or else that of its joint configuration. */
+  readonly id: string;
+  /** The epoch of its joint configuration. */
+  readonly epoch: number;
+  /** The requester's summary of the request, by which it tells a retry from another use of the id. */
+  readonly digest?: string;
+  /** The requested members. */
+  readonly members: readonly NodeId[];
+  /** The members that join, with a new store or after a suspension. */
+  readonly added: readonly NodeId[];
+  /** The members whose store leaves. */
+  readonly removed: readonly NodeId[];
+  /** The members that keep their store at another address. */
+  readonly moved: readonly NodeId[];
+  /** Present if the change was aborted. */
+  readonly abort?: AbortReason;
+}
+
 /** The fields shared by stable and joint configurations. */
 interface ConfigurationBase {
   /** The configuration's sequence number. It starts at 1 and increases by one with each configuration. */
@@ -39,6 +67,8 @@ interface ConfigurationBase {
   readonly joined?: readonly number[];
   /** From format level 7 on, the value that `since` had when the cluster reached that level (R43). Default: 1. */
   readonly trustedSince?: number;
+  /** From format level 8 on, the last membership changes, oldest first (R57). Absent if there are none. */
+  readonly changes?: readonly ChangeRecord[];
 }
 
 /**

@@ -1,5 +1,14 @@
 import { type Quorum, type StoreId, assert, isQuorum } from "@quorate/synod";
-import type { Configuration, ConfigurationId, Joint, Lineage, Member, Stable } from "./configuration-types.ts";
+import { type ChangeIdentity, onRequest, recordAbort, recordStart, validateChanges } from "./change-record.ts";
+import type {
+  AbortReason,
+  Configuration,
+  ConfigurationId,
+  Joint,
+  Lineage,
+  Member,
+  Stable,
+} from "./configuration-types.ts";
 import { levelFields, newestLevel, featureLevels, supports } from "./level.ts";
 import {
   type Voters,
@@ -12,6 +21,8 @@ import {
 } from "./roles.ts";
 
 export type {
+  AbortReason,
+  ChangeRecord,
   Configuration,
   ConfigurationId,
   Joint,
@@ -55,10 +66,16 @@ export function withLevel(from: Configuration, level: number, id: ConfigurationI
 }
 
 /** Returns the joint configuration that starts a membership change: `stable(O)@k → joint(O, N)@k+1`. */
-export function enterJoint(from: Configuration, members: readonly Member[], id: ConfigurationId): Joint {
+export function enterJoint(
+  from: Configuration,
+  members: readonly Member[],
+  id: ConfigurationId,
+  change: ChangeIdentity = { id },
+): Joint {
   assertValidConfiguration(from);
   assert(from.kind === "stable", "a membership change must start from a stable configuration");
-  return withLineage(from, { kind: "joint", ...successorFields(from, id), old: from.members, new: members });
+  const joint: Joint = { kind: "joint", ...successorFields(from, id), old: from.members, new: members };
+  return withLineage(from, { ...joint, ...recordStart(from, joint, change) });
 }
 
 /** Returns the stable configuration that commits a membership change: `joint(O, N)@k+1 → stable(N)@k+2`. */
@@ -67,8 +84,8 @@ export function leaveJoint(from: Configuration, id: ConfigurationId): Stable {
 }
 
 /** Returns the stable configuration that aborts a membership change: `joint(O, N)@k+1 → stable(O)@k+2`. */
-export function abortJoint(from: Configuration, id: ConfigurationId): Stable {
-  return stableSuccessorOf(from, "old", id);
+export function abortJoint(from: Configuration, id: ConfigurationId, reason: AbortReason = onRequest): Stable {
+  return { ...stableSuccessorOf(from, "old", id), ...recordAbort(from, reason) };
 }
 
 /**
@@ -111,9 +128,10 @@ export function inheritLineage(parent: Configuration, child: Configuration, sinc
   return supports(child, "trustedBallots") && trustedSince > 1 ? { ...lineage, trustedSince } : lineage;
 }
 
-/** Adds the inherited membership epochs to `child`, and validates the result. */
+/** Adds the inherited membership epochs and change records to `child`, and validates the result. */
 export function withLineage<C extends Configuration>(parent: Configuration, child: C, since?: number): C {
-  return assertValidConfiguration({ ...child, ...inheritLineage(parent, child, since) });
+  const records = parent.changes && { changes: parent.changes };
+  return assertValidConfiguration({ ...records, ...child, ...inheritLineage(parent, child, since) });
 }
 
 /** The first epoch of a store's uninterrupted membership; undefined for a non-member and below format level 4. */
@@ -242,7 +260,11 @@ export function validateConfiguration(configuration: Configuration): string | un
       ? validateMembers(configuration.members)
       : (validateMembers(configuration.old) ?? validateMembers(configuration.new));
   return (
-    problem ?? validateRoles(configuration) ?? validateSnapshotStores(configuration) ?? validateLineage(configuration)
+    problem ??
+    validateRoles(configuration) ??
+    validateSnapshotStores(configuration) ??
+    validateLineage(configuration) ??
+    validateChanges(configuration)
   );
 }
 

@@ -25,12 +25,14 @@ export {
   membersUnchangedSince,
   withSnapshot,
 } from "./backup-snapshot.ts";
-export { joiningMembersOf } from "./commit-rule.ts";
+export { changeOf, findChange } from "./change-record.ts";
+export { joiningMembersOf, keepsStores } from "./commit-rule.ts";
 export { type Lineage, withLevel, findMember, sameMembers, storesIn } from "./configuration.ts";
 export { pendingAssessment } from "./coordinator/assessing.ts";
 export { inFlightBatchNumbers, upgradeStepNames } from "./coordinator/change-state.ts";
 export { failoverLimits, heartbeatMs } from "./failover.ts";
 export { defaultRetainedEntries } from "./history.ts";
 export { levelFields, isOutdated } from "./level.ts";
+export { checkExpectedEpoch } from "./plan.ts";
 export { canFailOver, majorityOfVoters, roleFields, suspendedIn, votersIn } from "./roles.ts";
 export { firstTrustedEpoch, isScanComplete, mayCopy } from "./trusted-ballots.ts";

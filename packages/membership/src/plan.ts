@@ -1,4 +1,5 @@
 import type { ChangeRequest, ProbeResponse, ChangeRejection, Target } from "./change.ts";
+import { findChange } from "./change-record.ts";
 import { type Configuration, type Member, type NodeId, type Stable, levelOf, findMember } from "./configuration.ts";
 import { featureLevels, supports } from "./level.ts";
 import { validateRoleLayout, roleFields, roleOf } from "./roles.ts";
@@ -37,10 +38,8 @@ export function planChange(current: Configuration, request: ChangeRequest): Plan
       `a membership change to ${target} has been in progress since epoch ${current.epoch}`,
     );
   }
-  const { expectedEpoch } = request;
-  if (expectedEpoch !== undefined && expectedEpoch !== current.epoch) {
-    return rejectWith("EPOCH_MISMATCH", `expected epoch ${expectedEpoch}, but the current epoch is ${current.epoch}`);
-  }
+  const unmet = checkIdentity(current, request) ?? checkExpectedEpoch(current, request.expectedEpoch);
+  if (unmet !== undefined) return unmet;
   const problem = validateTargets(request);
   if (problem !== undefined) return rejectWith("INVALID_ARGUMENT", problem);
   const targets = request.target.map((target) => resolveRole(current.members, target));
@@ -51,11 +50,31 @@ export function planChange(current: Configuration, request: ChangeRequest): Plan
   return unencrypted ?? { kind: keepsAllMembers(current.members, entries) ? "unchanged" : "change", entries };
 }
 
+/** Rejects an id that cannot be recorded, or is already. The change builds on `current`, so no other can take it (R57). */
+function checkIdentity(current: Stable, { identity }: ChangeRequest): Rejected | undefined {
+  if (identity === undefined) return undefined;
+  if (!supports(current, "changeRecords")) {
+    const detail = `a change ID requires format level ${featureLevels.changeRecords}, but the cluster is at level ${levelOf(current)}; upgrade the cluster, or omit the ID`;
+    return rejectWith("MEMBER_OUTDATED", detail);
+  }
+  const earlier = findChange(current, identity.id);
+  return earlier && rejectWith("INVALID_ARGUMENT", `the change of epoch ${earlier.epoch} has the ID ${earlier.id}`);
+}
+
+/** Rejects a request that was made for other members. Backups, upgrades and failovers keep `since`, and do not count. */
+export function checkExpectedEpoch(
+  { epoch, since = epoch }: Configuration,
+  expected: number | undefined,
+): Rejected | undefined {
+  if (expected === undefined || (since <= expected && expected <= epoch)) return undefined;
+  return rejectWith("EPOCH_MISMATCH", `expected epoch ${expected}, but the current epoch is ${epoch}`);
+}
+
 /**
  * Rejects a new node without TLS in a cluster with TLS (R31). It precedes the probe, whose connection presents this
  * node's credentials. A member may move to any address, because that is how a cluster turns TLS off.
  */
-function checkEncryption(members: readonly Member[], entries: readonly PlanEntry[]): Rejected | undefined {
+export function checkEncryption(members: readonly Member[], entries: readonly PlanEntry[]): Rejected | undefined {
   for (const entry of entries) {
     if (entry.kind === "keep" || (entry.present !== undefined && !entry.replaced)) continue;
     const { node, address } = entry.target;

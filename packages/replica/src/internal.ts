@@ -9,6 +9,37 @@ export { voteOnTransaction } from "./acceptor/transaction-vote.ts";
 export { VolatilePromises } from "./acceptor/volatile-promises.ts";
 export { checkConditionalAccept, vote } from "./acceptor/vote.ts";
 export { type Occupants, locateMembers, planAddressUpdate } from "./address-update.ts";
+export { changeOnce } from "./admin/change-once.ts";
+export { type ChangeRpc, changeRpcs } from "./admin/change-rpcs.ts";
+export {
+  type ChangeMessage,
+  abortChange,
+  changeMsMax,
+  doneMessage,
+  listMembers,
+  readChangeStatus,
+  streamChange,
+} from "./admin/cluster-service.ts";
+export {
+  type AdminHost,
+  type Header,
+  type MemberView,
+  type Membership,
+  type WireMember,
+  describeMembers,
+  membershipOf,
+  previewChange,
+  requireMembership,
+  toWireMember,
+} from "./admin/host.ts";
+export { MemberWatches } from "./admin/member-watches.ts";
+export {
+  type ChangeOptions,
+  type MembershipChange,
+  type ReceivedOptions,
+  parseChangeOptions,
+} from "./admin/requests.ts";
+export { type ChangeReport, reportChanges, runningProgress } from "./admin/results.ts";
 export type { Change } from "./api/change.ts";
 export { LostDataError } from "./api/error.ts";
 export type { ResponseBody, ConditionalAcceptBody, ControlBody, FencedBody } from "./api/frame.ts";

@@ -1,3 +1,4 @@
+import { withTimeout } from "@quorate/primitives";
 import type { Applied, Change } from "./api/change.ts";
 import type { ReplicaInternals } from "./api/replica.ts";
 import type { Core } from "./core.ts";
@@ -21,6 +22,13 @@ export function createInternals({ core, checkServing, change }: InternalsOptions
   const configuration = () => core().currentConfiguration.configuration;
   return {
     membership: () => ({ cluster: core().host.state.identity.cluster, configuration: configuration() }),
+    async refreshConfiguration(deadline) {
+      const { clock, roundMs, currentConfiguration, membershipMonitor, ignoreOperationError } = core();
+      if (currentConfiguration.role === undefined) return;
+      // The read may wait behind other rounds on the register.
+      const timeoutMs = Math.min(deadline - clock.now(), 3 * roundMs);
+      await withTimeout(clock, timeoutMs, membershipMonitor.refreshConfiguration().catch(ignoreOperationError));
+    },
     // An erased store knows no voters.
     changeInProgress: (key, step, deadline) => change(key, step, deadline, configuration() !== undefined),
     async readWithoutLocks(keys, deadline, isWanted) {

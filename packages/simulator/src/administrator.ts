@@ -1,5 +1,6 @@
-import { type Stable, levelOf, membersOf } from "@quorate/membership";
+import { type ChangeRequest, type Stable, levelOf, membersOf, supports } from "@quorate/membership";
 import { type Configuration, OperationError, type Replica } from "@quorate/replica";
+import { callChange } from "./change-calls.ts";
 import { type ActorOptions, describeFailure, reconfigure } from "./cluster.ts";
 import type { Stream } from "./random.ts";
 import type { SimNode } from "./world/node.ts";
@@ -64,6 +65,7 @@ export class Administrator {
     // A separate random stream keeps runs without upgrades unchanged.
     const upgrades = stream.fork("upgrades");
     const roles = stream.fork("roles");
+    const calls = stream.fork("calls");
     for (let remaining = plan.changes; remaining > 0 && !isOver(); remaining--) {
       await time.sleep(stream.between(plan.changeMs / 2, 2 * plan.changeMs));
       if (isOver()) return;
@@ -72,7 +74,8 @@ export class Administrator {
       if (coordinator === undefined || configuration?.kind !== "stable") continue;
       if (plan.upgrades > 0 && upgrades.chance(plan.upgrades)) await this.#raiseFormatLevel(coordinator, configuration);
       const target = await this.#pickNewMembers(configuration, roles);
-      if (target !== undefined && coordinator.isUp) await this.#requestChange(coordinator, target, configuration.epoch);
+      if (target !== undefined && coordinator.isUp)
+        await this.#requestChange(coordinator, target, configuration, calls);
     }
   }
 
@@ -92,26 +95,30 @@ export class Administrator {
   async #requestChange(
     coordinator: SimNode,
     { target, replace, witness }: MembershipTarget,
-    epoch: number,
+    configuration: Stable,
+    calls: Stream,
   ): Promise<void> {
-    const { cluster, trace, watch, stream, plan, name } = this.#options;
+    const { trace, watch, stream, plan, name } = this.#options;
     const nameOf = (node: SimNode) => (node === witness ? `${node.name} (witness)` : node.name);
     trace.note("ask-change", name, target.length, () => `${coordinator.name}: to ${target.map(nameOf).join(",")}`);
     this.requestedTargets = [...this.requestedTargets, target];
     if (stream.chance(plan.aborts)) this.#abortLater(stream.between(1, 400));
     const allowDegraded = stream.chance(0.2);
     if (allowDegraded) watch.witness.allowDegraded(target.map((node) => node.target));
+    const replaceWiped = calls.chance(replace.length > 0 ? 0.6 : 0.2);
+    const hasId = supports(configuration, "changeRecords") && calls.chance(0.5);
     const request = {
       target: target.map((node) => node.targetWith(witness)),
-      replace: replace.map((node) => node.name),
-      expectedEpoch: stream.chance(0.3) ? epoch : undefined,
+      replace: replaceWiped ? [] : replace.map((node) => node.name),
+      replaceWiped,
+      identity: hasId ? { id: `${name}-${this.requestedTargets.length}` } : undefined,
+      expectedEpoch: stream.chance(0.3) ? configuration.epoch : undefined,
+      dryRun: false,
       allowDegraded,
     };
-    const end = await reconfigure(cluster, coordinator, request).then(
-      ({ configuration }) => {
-        watch.reconfigured(configuration);
-        return "done";
-      },
+    const retrying = hasId ? this.#retryLater(request, calls) : undefined;
+    const end = await callChange(this.#options, coordinator, request).then(
+      () => "done",
       (error: unknown) => {
         if (!(error instanceof OperationError)) return "died";
         if (error.reason === "RECONFIG_IN_PROGRESS") watch.reach("a change was refused while another ran");
@@ -121,6 +128,15 @@ export class Administrator {
     );
     if (end === "done" && replace.length > 0) watch.reach("a lost member was replaced");
     trace.note("change-ended", name, target.length, () => end);
+    await retrying;
+  }
+
+  /** Sends the request again to any voter, as a controller does that has lost its connection or its state (R57). */
+  async #retryLater(request: ChangeRequest, calls: Stream): Promise<void> {
+    const { cluster, time } = this.#options;
+    await time.sleep(calls.between(1, 400));
+    const voters = cluster.nodes.filter((node) => node.isUp && node.isVoter);
+    if (voters.length > 0) await callChange(this.#options, calls.pick(voters), request).catch(describeFailure);
   }
 
   #abortLater(delayMs: number): void {

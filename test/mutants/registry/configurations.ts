@@ -255,7 +255,7 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
-        from: "  if ((isUnchanged && request.dryRun) ||",
+        from: "  if ((isUnchanged && request.dryRun && wiped === undefined) ||",
         to: "  if (isUnchanged ||",
       },
     ],
@@ -271,8 +271,8 @@ export const configurations: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
-        from: "  if ((isUnchanged && request.dryRun) ||",
-        to: '  if ((onlyUpgrades && plan.kind !== "unchanged") || (isUnchanged && request.dryRun) ||',
+        from: "  if ((isUnchanged && request.dryRun && wiped === undefined) ||",
+        to: '  if ((onlyUpgrades && plan.kind !== "unchanged") || (isUnchanged && request.dryRun && wiped === undefined) ||',
       },
     ],
     killer: byTest("packages/replica/src/membership/witness-upgrade.test.ts", "a repeated upgrade changes nothing"),

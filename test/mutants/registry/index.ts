@@ -7,6 +7,7 @@ import { ballots } from "./ballots.ts";
 import { batchedExpiry } from "./batched-expiry.ts";
 import { busyReads } from "./busy-reads.ts";
 import { busyTransfers } from "./busy-transfers.ts";
+import { adminService } from "./admin.ts";
 import { admission } from "./admission.ts";
 import { budgets } from "./budgets.ts";
 import { changeHealth } from "./change-health.ts";
@@ -88,6 +89,7 @@ export const mutants: readonly Mutant[] = [
   ...admission,
   ...budgets,
   ...changeHealth,
+  ...adminService,
   ...levels,
   ...trustedBallots,
   ...transfers,

@@ -306,9 +306,36 @@ describe("a streamed membership change", () => {
     stubReconfigure(replica);
     const { cluster } = await startServer(memoryNode(replica));
     await expect(collectProgress(cluster.memberAdd({ name: "n2", peerUrl: "http://n2:1" }))).resolves.toEqual([
-      { phase: "PROBING", epoch: "1", keysDone: "0", keysTotal: "0", bytesDone: "0", silent: [], level: "0" },
-      { phase: "CATCH_UP", epoch: "2", keysDone: "3", keysTotal: "5", bytesDone: "432", silent: [], level: "0" },
-      { phase: "DONE", epoch: "3", keysDone: "5", keysTotal: "5", bytesDone: "432", silent: [], level: "8" },
+      {
+        phase: "PROBING",
+        epoch: "1",
+        keysDone: "0",
+        keysTotal: "0",
+        bytesDone: "0",
+        silent: [],
+        changeId: "",
+        level: "0",
+      },
+      {
+        phase: "CATCH_UP",
+        epoch: "2",
+        keysDone: "3",
+        keysTotal: "5",
+        bytesDone: "432",
+        silent: [],
+        changeId: "",
+        level: "0",
+      },
+      {
+        phase: "DONE",
+        epoch: "3",
+        keysDone: "5",
+        keysTotal: "5",
+        bytesDone: "432",
+        silent: [],
+        changeId: "",
+        level: "8",
+      },
     ]);
   });
 

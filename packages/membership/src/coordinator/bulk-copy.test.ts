@@ -343,7 +343,9 @@ describe("bulk copy with an unresponsive store", () => {
     expect(stepName(state)).toBe("reconfig-copy");
     sendEvent({ kind: "reached", store: member("4").store });
     expect(stepName(state)).toBe("reconfig-decide-abort");
-    expect(state.stage).toMatchObject({ task: { reason: expect.stringContaining("n5 at http://n5 did not answer") } });
+    expect(state.stage).toMatchObject({
+      task: { reason: { cause: "UNREACHABLE", detail: expect.stringContaining("n5 at http://n5 did not answer") } },
+    });
   });
 
   it("stops waiting for a joining member after graceMs if allowDegraded is set", () => {

@@ -1,4 +1,5 @@
 import { type StoreId, assert } from "@quorate/synod";
+import { keepsStores } from "../commit-rule.ts";
 import { isValidSuccessor } from "../history.ts";
 import type { ChangeStage, ChangeState, InJoint, JointTask } from "./change-state.ts";
 import { type Configuration, assertValidConfiguration, findMember } from "../configuration.ts";
@@ -43,7 +44,8 @@ function assertStageInvariants(stage: ChangeStage): void {
 function assertCatchUpProgress(before: InJoint, after: InJoint): void {
   assert(before.link === after.link, "a membership change must keep the same joint configuration");
   const commits = after.task.kind === "commit" && before.task.kind !== "commit";
-  assert(!commits || isComplete(before.task), "catch-up must be complete before the commit (rule R9)");
+  const needsCatchUp = commits && !keepsStores(before.link.configuration);
+  assert(!needsCatchUp || isComplete(before.task), "catch-up must be complete before the commit (rule R9)");
   if (!("cursor" in before.task && "cursor" in after.task)) return;
   const movesBack = before.task.cursor !== undefined && isAboveBound(before.task.cursor, after.task.cursor);
   assert(!movesBack, "the catch-up cursor must not move backwards (rule R5)");

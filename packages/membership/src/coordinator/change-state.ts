@@ -11,8 +11,10 @@ import type {
   Progress,
   ScanPage,
 } from "../change.ts";
+import { type ChangeIdentity, changeOf } from "../change-record.ts";
 import { joiningMembersOf } from "../commit-rule.ts";
 import {
+  type AbortReason,
   type Joint,
   type ConfigurationEntry,
   type Member,
@@ -45,6 +47,10 @@ export interface Probing {
   readonly version: number;
   /** Whether the change ends after the probe, because it is a dry run or the members are already as requested. */
   readonly probesOnly: boolean;
+  /** The identity that the requester gave the change. */
+  readonly identity?: ChangeIdentity | undefined;
+  /** Present if wiped members are replaced (R58). */
+  readonly wiped?: WipedSearch | undefined;
   /** When this stage began. */
   readonly sinceMs: number;
   /** The member entries of the nodes that answered the probe, by address. */
@@ -59,6 +65,14 @@ export interface Probing {
   readonly isProvisional?: boolean;
   /** The last error for each address that has not answered. */
   readonly silences: ReadonlyMap<string, string>;
+}
+
+/** The search for members whose node has lost its store (R58). */
+export interface WipedSearch {
+  /** Whether a member that stays at its address may still answer, with its own store or another. */
+  readonly isOpen: boolean;
+  /** Whether the change ends after the probe even if it finds one. */
+  readonly isDryRun: boolean;
 }
 
 /** The stage that proposes the joint configuration. */
@@ -143,7 +157,7 @@ export interface Committing {
  * copied to the new members (R9).
  */
 export type JointTask =
-  | { readonly kind: "consult"; readonly abort: string | undefined }
+  | { readonly kind: "consult"; readonly abort: AbortReason | undefined }
   | { readonly kind: "adopt" }
   | { readonly kind: "list"; readonly cursor: string | undefined; readonly pages: ReadonlyMap<StoreId, Page> }
   | {
@@ -159,7 +173,7 @@ export type JointTask =
     }
   | BulkCopy
   | Committing
-  | { readonly kind: "abort"; readonly reason: string };
+  | { readonly kind: "abort"; readonly reason: AbortReason };
 
 /** The progress counters of a catch-up. */
 export interface CatchUpCounters {
@@ -357,15 +371,15 @@ export function progressOf({ stage }: ChangeState): Progress {
     case "probing":
       return makeProgress("PROBING", stage.current.configuration.epoch, namesOf(stage.entries), zeroCounters);
     case "entering":
-      return makeProgress("JOINT", stage.joint.epoch, nodeNamesOf(stage.joint.new), zeroCounters);
+      return jointProgress("JOINT", stage.joint.epoch, stage.joint, zeroCounters);
     case "joint": {
       const { configuration } = stage.link;
       const { kind } = stage.task;
-      const progress = makeProgress(jointPhases[kind], configuration.epoch, nodeNamesOf(configuration.new), stage);
+      const progress = jointProgress(jointPhases[kind], configuration.epoch, configuration, stage);
       return kind === "abort" ? { ...progress, isAborting: true } : progress;
     }
     case "leaving": {
-      const progress = makeProgress("ADOPTING", stage.link.configuration.epoch, nodeNamesOf(stage.joint.new), stage);
+      const progress = jointProgress("ADOPTING", stage.link.configuration.epoch, stage.joint, stage);
       return stage.aborted === undefined ? progress : { ...progress, isAborting: true };
     }
     case "upgrading": {
@@ -448,6 +462,11 @@ function makeProgress(
   { keysDone, keysTotal, bytesDone }: CatchUpCounters,
 ): Progress {
   return { phase, epoch, keysDone, keysTotal, bytesDone, target };
+}
+
+function jointProgress(phase: Phase, epoch: number, joint: Joint, counters: CatchUpCounters): Progress {
+  const change = changeOf(joint);
+  return { ...makeProgress(phase, epoch, nodeNamesOf(joint.new), counters), ...(change && { changeId: change.id }) };
 }
 
 function nodeNamesOf(members: readonly Member[]): readonly NodeId[] {

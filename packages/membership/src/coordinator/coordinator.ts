@@ -4,6 +4,7 @@ import type { AssessedEvent } from "../assessment.ts";
 import { recordAssessment } from "./assessing.ts";
 import { copyKeysMax } from "./catch-up.ts";
 import type { ChangeEvent, ChangeLimits, ChangeRequest, ConfigurationIds, Effect, Progress } from "../change.ts";
+import { onRequest } from "../change-record.ts";
 import { assertInvariants } from "./change-check.ts";
 import {
   type RetryState,
@@ -109,7 +110,8 @@ function planFirstStage(options: BeginChange): ChangeStage {
     const detail = "the format level and the members cannot change in the same request; change one, then the other";
     return createFinalStage({ kind: "refused", refusal: { reason: "INVALID_ARGUMENT", detail } }, progress);
   }
-  if ((isUnchanged && request.dryRun) || configuration.kind !== "stable") {
+  const wiped = request.replaceWiped === true && !onlyUpgrades ? { isOpen: true, isDryRun: request.dryRun } : undefined;
+  if ((isUnchanged && request.dryRun && wiped === undefined) || configuration.kind !== "stable") {
     return createFinalStage({ kind: "done", link }, progress);
   }
   const current: StableEntry = { configuration, ballot: link.ballot };
@@ -120,6 +122,8 @@ function planFirstStage(options: BeginChange): ChangeStage {
     cluster,
     version,
     probesOnly: isUnchanged || request.dryRun,
+    identity: request.identity,
+    wiped,
     sinceMs: now,
     joining: new Map(),
     reached: new Set(),
@@ -133,7 +137,7 @@ export function resumeChange(options: ResumeChange): ChangeStep {
   const configuration = assertValidConfiguration(options.joint.configuration);
   assert(configuration.kind === "joint", "only a change in a joint configuration can be resumed");
   const link: JointEntry = { configuration, ballot: options.joint.ballot };
-  const abort = options.abort ? "on request" : undefined;
+  const abort = options.abort ? onRequest : undefined;
   return startCoordinator(options, beginJoint(options.now, link, { kind: "consult", abort }));
 }
 

@@ -1,4 +1,5 @@
 import type { ChangeEvent, Effect } from "../change.ts";
+import { onRequest } from "../change-record.ts";
 import type { ChangeStage, ChangeState, Entering } from "./change-state.ts";
 import { type ConfigurationEntry, validateConfiguration } from "../configuration.ts";
 import { beginJoint } from "./in-joint.ts";
@@ -37,7 +38,7 @@ export function enteringEffects(stage: Entering): readonly Effect[] {
   return [stage.aborting ? { kind: "consult", epoch } : { kind: "decide", from: id, to: stage.joint }];
 }
 
-const abortOnRequest = { kind: "abort", reason: "on request" } as const;
+const abortOnRequest = { kind: "abort", reason: onRequest } as const;
 
 function handleChosenValue(
   state: ChangeState,

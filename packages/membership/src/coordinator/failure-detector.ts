@@ -2,7 +2,7 @@ import { type StoreId, majority } from "@quorate/synod";
 import { isApproval } from "../assessment.ts";
 import { type ChangeStage, type ChangeState, type InJoint, requiredCopyTargets } from "./change-state.ts";
 import { membersBlockingCommit, joiningMembersOf } from "../commit-rule.ts";
-import { type Member, findMember, storesIn } from "../configuration.ts";
+import { type AbortReason, type Member, findMember, storesIn } from "../configuration.ts";
 import { votersIn } from "../roles.ts";
 import { formatNodes } from "./outcome.ts";
 
@@ -53,7 +53,18 @@ export function awaitsApproval({ isAssessed, allowDegraded }: ChangeState, { tas
 }
 
 /** Returns the reason to abort the change (R10, R31), or undefined if it can continue. */
-export function findAbortReason(state: ChangeState, stage: InJoint): string | undefined {
+export function findAbortReason(state: ChangeState, stage: InJoint): AbortReason | undefined {
+  const as = (cause: AbortReason["cause"], detail: string | undefined) =>
+    detail === undefined ? undefined : { cause, detail };
+  return (
+    as("UNREACHABLE", detectSilence(state, stage)) ??
+    as("COPY_FAILED", detectStalledCopy(state, stage, requiredCopyTargets(state, stage))) ??
+    as("UNSAFE", detectLostFaultTolerance(state, stage))
+  );
+}
+
+/** Returns the reason to abort if an added node, or a majority of the new members, does not respond. */
+function detectSilence(state: ChangeState, stage: InJoint): string | undefined {
   const { reachMs } = state.limits;
   const members = stage.link.configuration.new;
   const unresponsiveMs =
@@ -65,7 +76,7 @@ export function findAbortReason(state: ChangeState, stage: InJoint): string | un
   const required = state.allowDegraded ? [] : joiningMembersOf(stage.link.configuration);
   const lost = required.filter((member) => unresponsive.includes(member));
   if (lost.length > 0) return `because ${formatNodes(lost)} did not answer for ${reachMs} ms`;
-  return detectStalledCopy(state, stage, requiredCopyTargets(state, stage)) ?? detectLostFaultTolerance(state, stage);
+  return undefined;
 }
 
 /** Returns the reason to abort if a new member responds but stores no copies, for example because its disk is full. */

@@ -1,12 +1,15 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { advanceCatchUp, beginCatchUp, catchUpEffects, stepCatchUp } from "./catch-up.ts";
 import type { ChangeEvent, EventOf, Effect } from "../change.ts";
+import { onRequest } from "../change-record.ts";
+import { keepsStores } from "../commit-rule.ts";
 import {
   type ChangeStage,
   type ChangeState,
   type InJoint,
   type JointEntry,
   type JointTask,
+  beginCommitting,
   jointPhases,
   zeroCounters,
   requiredCopyTargets,
@@ -14,6 +17,7 @@ import {
 } from "./change-state.ts";
 import { advanceBulkCopy, beginBulkCopy, bulkCopyEffects, stepBulkCopy } from "./bulk-copy.ts";
 import {
+  type AbortReason,
   type ConfigurationEntry,
   abortJoint,
   dataQuorum,
@@ -43,7 +47,7 @@ export function beginJoint(nowMs: number, link: JointEntry, task: JointTask): In
 export function handleJointEvent(state: ChangeState, stage: InJoint, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
-      return { ...stage, task: taskAfterAbortRequest(stage.task, event.reason ?? "on request") };
+      return { ...stage, task: taskAfterAbortRequest(stage.task, event.reason ?? onRequest) };
     case "decided":
       return handleChosenValue(state, stage, event.link);
     case "adopted":
@@ -70,6 +74,7 @@ export function advanceJoint(state: ChangeState, stage: InJoint): InJoint {
   if (reason !== undefined) return { ...stage, task: { kind: "abort", reason } };
   if (task.kind === "adopt") {
     if (!isAdoptedByQuorum(state, stage)) return stage;
+    if (keepsStores(stage.link.configuration)) return { ...stage, task: beginCommitting(state) };
     return state.limits.catchUp === "copy" ? beginBulkCopy(state, stage) : beginCatchUp(stage);
   }
   if (task.kind === "bulk-copy") return advanceBulkCopy(state, stage, task);
@@ -108,7 +113,7 @@ function taskEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
       if (awaitedMembers(state, stage).length > 0 || awaitsApproval(state, stage)) return [];
       return [{ kind: "decide", from: configuration.id, to: leaveJoint(configuration, ids.stable) }];
     case "abort":
-      return [{ kind: "decide", from: configuration.id, to: abortJoint(configuration, ids.aborted) }];
+      return [{ kind: "decide", from: configuration.id, to: abortJoint(configuration, ids.aborted, task.reason) }];
   }
 }
 
@@ -116,12 +121,12 @@ function taskEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
  * Returns the task that follows an abort request. An abort is allowed even while the commit is being proposed, because
  * the configuration register chooses only one of the two.
  */
-function taskAfterAbortRequest(task: JointTask, reason: string): JointTask {
+function taskAfterAbortRequest(task: JointTask, reason: AbortReason): JointTask {
   const abort = abortReason(task) ?? reason;
   return task.kind === "consult" ? { kind: "consult", abort } : { kind: "abort", reason: abort };
 }
 
-function abortReason(task: JointTask): string | undefined {
+function abortReason(task: JointTask): AbortReason | undefined {
   if (task.kind === "consult") return task.abort;
   return task.kind === "abort" ? task.reason : undefined;
 }
@@ -131,7 +136,7 @@ function handleChosenValue(state: ChangeState, stage: InJoint, link: Configurati
   const successor = asJointSuccessor(configuration, link);
   if (successor !== undefined) {
     const reason = successor.configuration.id === state.ids.aborted ? abortReason(stage.task) : undefined;
-    const leaving = beginLeaving(configuration, successor, reason ?? "by another coordinator", stage);
+    const leaving = beginLeaving(configuration, successor, reason?.detail ?? "by another coordinator", stage);
     return { ...leaving, silent: silentStores(state, stage) };
   }
   if (link.configuration.epoch > configuration.epoch + 1) return finishAsUnknown(state, link.configuration);

@@ -2,11 +2,12 @@ import { type StoreId, isQuorum, majority, quorumOf } from "@quorate/synod";
 import type { ChangeEvent, ChangeRejection, Effect, EventOf, Target } from "../change.ts";
 import { type HeartbeatResponses, type MemberSets, findMissingMembers, joiningMembersOf } from "../commit-rule.ts";
 import { type Member, enterJoint, membersNotIn, storesIn, validateMembers } from "../configuration.ts";
-import { type PlanEntry, listsSameMembers, validateProbeResponse } from "../plan.ts";
+import { type PlanEntry, checkEncryption, listsSameMembers, validateProbeResponse } from "../plan.ts";
 import { majorityOfVoters, roleFields, suspendedIn, votersIn } from "../roles.ts";
 import { type ChangeStage, type ChangeState, type Probing, progressOf } from "./change-state.ts";
 import { noFaultToleranceMessage } from "./failure-detector.ts";
 import { concurrentChangeRejection, createFinalStage, finishUnchanged, formatNodes, rejectChange } from "./outcome.ts";
+import { markIfWiped, searchForWiped, unverifiedMembers } from "./wiped-members.ts";
 
 /**
  * An objection is final after this fraction of `probeMs`. By default that is long enough for a peer to reconnect, and the
@@ -29,7 +30,7 @@ export function handleProbingEvent(state: ChangeState, stage: Probing, event: Ch
         : stage;
     }
     case "probed":
-      return handleProbeResponse(state, stage, event);
+      return handleProbeResponse(state, markIfWiped(stage, event), event);
     case "unreachable":
       return isProbedAddress(stage, event.address)
         ? { ...stage, silences: new Map(stage.silences).set(event.address, event.detail) }
@@ -45,6 +46,7 @@ export function handleProbingEvent(state: ChangeState, stage: Probing, event: Ch
 
 /** Advances once all required nodes have responded, and fails on timeout. */
 export function advanceProbing(state: ChangeState, probing: Probing): ChangeStage {
+  if (probing.wiped?.isOpen === true) return searchForWiped(state, probing);
   const hasTimedOut = state.nowMs - probing.sinceMs >= state.limits.probeMs;
   // A stage that keeps waiting must be returned as the same object.
   const stage = hasTimedOut && unansweredTargets(probing).length > 0 ? acceptDisplacedMembers(probing) : probing;
@@ -67,7 +69,7 @@ export function advanceProbing(state: ChangeState, probing: Probing): ChangeStag
     return rejectChange(state, { reason: "STORE_MISMATCH", detail: `invalid member list: ${problem}` });
   if (isAssessed && stage.assessment === undefined) return stage;
   if (stage.probesOnly) return finishProbe(state, stage);
-  const joint = enterJoint(stage.current.configuration, members, state.ids.joint);
+  const joint = enterJoint(stage.current.configuration, members, state.ids.joint, stage.identity);
   return { kind: "entering", current: stage.current, joint, aborting: false, sinceMs: state.nowMs };
 }
 
@@ -75,6 +77,7 @@ export function advanceProbing(state: ChangeState, probing: Probing): ChangeStag
 export function membersToAssess(state: ChangeState, stage: Probing): readonly Member[] | undefined {
   // The dry run of a forced change still reports the tolerated failures.
   if (state.isAssessed !== true || (state.allowDegraded && !stage.probesOnly)) return undefined;
+  if (stage.wiped?.isOpen === true) return undefined;
   return unansweredTargets(stage).length > 0 || isUnchanged(stage) ? undefined : targetMembers(stage);
 }
 
@@ -85,12 +88,17 @@ function finishProbe(state: ChangeState, stage: Probing): ChangeStage {
     failuresTolerated: assessment?.failuresTolerated,
     copyTo: votersIn(joining).map(({ node }) => node),
   };
-  return createFinalStage({ kind: "done", link: current }, { ...progressOf(state), ...(assessment && { preview }) });
+  // Only the search for wiped members has waited for all of them.
+  const silent = stage.wiped === undefined ? [] : unverifiedMembers(stage).map(({ node }) => node);
+  const progress = { ...progressOf(state), ...(assessment && { preview }), ...(silent.length > 0 && { silent }) };
+  return createFinalStage({ kind: "done", link: current }, progress);
 }
 
 /** Returns the probes for targets that have not responded, and the heartbeats for current members. */
 export function probingEffects(state: ChangeState, stage: Probing): readonly Effect[] {
-  const probes = unansweredTargets(stage).map((target): Effect => ({ kind: "probe", target }));
+  const suspects =
+    stage.wiped?.isOpen === true ? unverifiedMembers(stage).filter(({ store }) => store !== state.self) : [];
+  const probes = [...unansweredTargets(stage), ...suspects].map((target): Effect => ({ kind: "probe", target }));
   const progress = progressOf(state);
   const announcements = membersNotIn(stage.current.configuration.members, stage.reached).map(
     (member): Effect => ({ kind: "announce", member: withProbedAddress(stage, member), progress }),
@@ -104,6 +112,9 @@ function handleProbeResponse(state: ChangeState, stage: Probing, { address, answ
   const { cluster, version } = stage;
   const verdict = validateProbeResponse(entry, answer, { current: stage.current.configuration, cluster, version });
   if (verdict.kind === "refused") return rejectChange(state, verdict.refusal);
+  // The plan could not know that a wiped member needs the data.
+  const unencrypted = state.allowDegraded ? undefined : checkEncryption(stage.current.configuration.members, [entry]);
+  if (unencrypted !== undefined) return rejectChange(state, unencrypted.refusal);
   return { ...recordDiskState(stage, answer), joining: new Map(stage.joining).set(address, verdict.member) };
 }
 

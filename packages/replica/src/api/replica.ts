@@ -230,6 +230,11 @@ export interface ReplicaStatus {
   readonly full?: readonly StoreId[] | undefined;
   /** The latest configuration that this node has adopted. */
   readonly configuration: Configuration | undefined;
+  /**
+   * The latest epoch that this process knows a majority of its members to have adopted. The nodes that a change has
+   * removed must keep running until this reaches the change's last epoch (R11). Default: 0.
+   */
+  readonly confirmedEpoch?: number;
   /** The progress of the running membership change, as coordinated by this node or as last announced to it. */
   readonly progress: Progress | undefined;
   /** A description of the result of the last membership change that this node coordinated. */
@@ -480,6 +485,8 @@ export interface Replica {
 export interface ReplicaInternals {
   /** Returns these fields of the status without computing the others. */
   membership(): Pick<ReplicaStatus, "cluster" | "configuration">;
+  /** Asks a majority for the configuration, which brings the status up to date. Gives up at the deadline; never rejects. */
+  refreshConfiguration(deadline: number): Promise<void>;
   /**
    * Like {@link Replica.change}, for a step that determines the outcome of an operation in progress. It also runs while the node drains,
    * and after its suspension or removal, as the rounds of any operation in progress do.

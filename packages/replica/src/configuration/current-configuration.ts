@@ -55,6 +55,7 @@ export class CurrentConfiguration {
   #quorumContext: QuorumContext | undefined;
   #gate: SnapshotGate | undefined;
   #role: Role | undefined;
+  #confirmedEpoch = 0;
   /** The stores that were seen in a later epoch than the current one. */
   readonly #ahead = new Map<StoreId, number>();
 
@@ -92,6 +93,16 @@ export class CurrentConfiguration {
 
   get configuration(): Configuration | undefined {
     return this.#adopted?.configuration;
+  }
+
+  /** The latest epoch that a majority of its members is known to have adopted (R11). */
+  get confirmedEpoch(): number {
+    return this.#confirmedEpoch;
+  }
+
+  /** Records that a majority of an epoch's members has adopted it. */
+  confirm(epoch: number): void {
+    this.#confirmedEpoch = Math.max(this.#confirmedEpoch, epoch);
   }
 
   /** The adopted configuration of an epoch, if this node retains it. */

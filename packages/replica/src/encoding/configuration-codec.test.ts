@@ -1,6 +1,7 @@
 import {
   type Configuration,
   type ConfigurationId,
+  abortJoint,
   enterJoint,
   failOver,
   initialConfiguration,
@@ -46,6 +47,18 @@ describe("the configuration codec", () => {
     const bytes = encodeConfiguration(degraded);
     expect(decodeConfiguration(bytes)).toEqual(degraded);
     expect(() => decodeConfiguration(encodeText(decodeText(bytes).replace("witness", "learner")))).toThrow("role");
+  });
+
+  it("preserves the records of changes, and rejects an unknown cause", () => {
+    const shrinking = enterJoint(last.configuration, [memberOf("a")], "c4" as ConfigurationId, {
+      id: "x",
+      digest: "d",
+    });
+    const aborted = abortJoint(shrinking, "c5" as ConfigurationId, { cause: "UNSAFE", detail: "because" });
+    const bytes = encodeConfiguration(reverseProperties(aborted));
+    expect(bytes).toEqual(encodeConfiguration(aborted));
+    expect(decodeConfiguration(bytes)).toEqual(aborted);
+    expect(() => decodeConfiguration(encodeText(decodeText(bytes).replace("UNSAFE", "OTHER")))).toThrow("cause");
   });
 
   it("rejects a configuration without members", () => {

@@ -1,4 +1,5 @@
 import {
+  type ChangeRecord,
   type Configuration,
   type ConfigurationEntry,
   type Member,
@@ -42,6 +43,7 @@ function canonicalConfiguration(value: unknown): Configuration {
     since,
     joined,
     trustedSince,
+    changes,
     members,
     cut,
     old,
@@ -54,7 +56,8 @@ function canonicalConfiguration(value: unknown): Configuration {
     ...levelFields(level as number | undefined),
     ...parseLineage(since, joined),
     ...(trustedSince === undefined ? {} : { trustedSince }),
-  } as Pick<Configuration, "epoch" | "id" | "parent" | "level" | keyof Lineage>;
+    ...(changes === undefined ? {} : { changes: parseChanges(changes) }),
+  } as Pick<Configuration, "epoch" | "id" | "parent" | "level" | "changes" | keyof Lineage>;
   assert(kind === "stable" || kind === "joint", `configuration kind must be stable or joint, got ${String(kind)}`);
   return assertValidConfiguration(
     kind === "stable"
@@ -68,6 +71,16 @@ function parseLineage(since: unknown, joined: unknown): Lineage {
   if (since === undefined && joined === undefined) return {};
   assert(Array.isArray(joined), "joined must be a list of epochs");
   return { since: since as number, joined: [...(joined as number[])] };
+}
+
+function parseChanges(value: unknown): readonly ChangeRecord[] {
+  assert(Array.isArray(value), "changes must be a list");
+  return value.map(({ id, epoch, digest, members, added, removed, moved, abort }: ChangeRecord) => {
+    const names = { members, added, removed, moved };
+    assert(Object.values(names).every(Array.isArray), "a change must list its members");
+    const end = abort && { abort: { cause: abort.cause, detail: abort.detail } };
+    return { id, epoch, ...(digest !== undefined && { digest }), ...names, ...end };
+  });
 }
 
 function parseSnapshotStores(value: unknown): { readonly cut?: readonly StoreId[] } {

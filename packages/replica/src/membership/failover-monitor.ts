@@ -188,7 +188,8 @@ export class FailoverMonitor {
     if (action.kind === "abort") {
       this.#logOnce(`aborting the membership change of epoch ${configuration.epoch}: ${cause}`);
       const takeover = reconfigurations.progress === undefined ? reconfigurations.resume(current, false) : undefined;
-      void reconfigurations.abort(`because ${cause}, and writes need it during the change`);
+      const detail = `because ${cause}, and writes need it during the change`;
+      void reconfigurations.abort({ cause: action.outage === "full" ? "COPY_FAILED" : "UNREACHABLE", detail });
       if (takeover !== undefined) this.#options.narrate(describeChangeResult(await takeover));
       return;
     }

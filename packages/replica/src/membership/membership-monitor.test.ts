@@ -29,6 +29,7 @@ async function adoptionsAfterRead(
   const currentConfiguration = {
     configuration: stable as ConfigurationEntry["configuration"],
     onAdopted: () => {},
+    confirm: () => {},
     adopt,
   };
   const readChosen = async () => {

@@ -1,4 +1,5 @@
 import {
+  type AbortReason,
   type ChangeResult,
   type ChangeStep,
   type ConfigurationEntry,
@@ -29,6 +30,7 @@ export class Reconfigurations {
   readonly #options: Options;
   readonly #meter = new ProgressMeter();
   #running: RunningReconfiguration | undefined;
+  #requestedId: string | undefined;
   #lastResult: string | undefined;
 
   constructor(options: Options) {
@@ -38,6 +40,11 @@ export class Reconfigurations {
   /** The progress of the change that this node coordinates. */
   get progress(): Progress | undefined {
     return this.#running && this.#measure(this.#running.progress);
+  }
+
+  /** The id that the requester gave the change that this node coordinates. It is known before it is recorded. */
+  get requestedId(): string | undefined {
+    return this.#running && this.#requestedId;
   }
 
   /** A description of the result of the last change that this node coordinated. */
@@ -65,7 +72,7 @@ export class Reconfigurations {
       cluster,
       version: formatVersion,
     });
-    const result = await this.#runChange(step, onProgress);
+    const result = await this.#runChange(step, onProgress, request);
     if (result.kind !== "refused" || result.refusal.reason !== "EPOCH_MISMATCH") return result;
     await refreshConfiguration();
     // Another change may have started in the meantime.
@@ -77,10 +84,7 @@ export class Reconfigurations {
     // restore it (W9).
     if (currentConfiguration.role !== "voter") return result;
     if (!isSuperseded || currentConfiguration.dataQuorumContext().since > epoch) return result;
-    // If the caller expected the previous epoch, expect the new one instead. Any other expected epoch is still
-    // rejected.
-    const expectedEpoch = request.expectedEpoch === epoch ? adopted.configuration.epoch : request.expectedEpoch;
-    return this.begin({ ...request, expectedEpoch }, adopted, cluster, onProgress);
+    return this.begin(request, adopted, cluster, onProgress);
   }
 
   /** Takes over a membership change that another coordinator left in its joint configuration (R9). */
@@ -89,7 +93,7 @@ export class Reconfigurations {
   }
 
   /** Aborts the change that this node coordinates, and resolves with its result. Undefined if there is none. */
-  abort(reason?: string): Promise<ChangeResult> | undefined {
+  abort(reason?: AbortReason): Promise<ChangeResult> | undefined {
     const running = this.#running;
     running?.enqueueEvent({ kind: "abort", reason });
     return running?.result;
@@ -120,15 +124,22 @@ export class Reconfigurations {
     return { self, limits, isAssessed, ids: { joint: newId(), stable: newId(), aborted: newId() }, now: clock.now() };
   }
 
-  async #runChange(step: ChangeStep, onProgress: (progress: Progress) => void): Promise<ChangeResult> {
+  async #runChange(
+    step: ChangeStep,
+    onProgress: (progress: Progress) => void,
+    request?: ReconfigureRequest,
+  ): Promise<ChangeResult> {
     const running = new RunningReconfiguration(this.#options, step.state, (progress) =>
       onProgress(this.#measure(progress)),
     );
     this.#running = running;
+    this.#requestedId = request?.identity?.id;
     running.start(step);
     try {
       const result = await running.result;
       this.#lastResult = describeChangeResult(result);
+      if (result.kind === "done" && request?.dryRun !== true)
+        this.#options.currentConfiguration.confirm(result.link.configuration.epoch);
       return result;
     } finally {
       if (this.#running === running) this.#running = undefined;

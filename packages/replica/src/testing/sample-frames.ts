@@ -6,6 +6,7 @@ import {
   type NodeId,
   type Phase,
   type ProbeResponse,
+  abortJoint,
   enterJoint,
   failOver,
   initialConfiguration,
@@ -47,7 +48,8 @@ const members = ["n1", "n2", "n3"].map((name, index): Member => {
   return { node: name as NodeId, store: `store-${name}` as StoreId, address };
 });
 const first = initialConfiguration(members[0] as Member, "id-1" as ConfigurationId);
-const joint = enterJoint(first, members.slice(1), "id-2" as ConfigurationId);
+const joint = enterJoint(first, members.slice(1), "id-2" as ConfigurationId, { id: "resize", digest: "1a" });
+const aborted = abortJoint(joint, "id-3" as ConfigurationId, { cause: "UNSAFE", detail: "because n3 is slow" });
 const ofFirstLevel = initialConfiguration(members[0] as Member, "id-1" as ConfigurationId, 1);
 const withWitness = members.map((member, index): Member => (index === 2 ? { ...member, role: "witness" } : member));
 const pair = leaveJoint(enterJoint(first, withWitness, "id-2" as ConfigurationId), "id-3" as ConfigurationId);
@@ -130,6 +132,7 @@ const requests: Samples<RequestBody> = {
   install: [
     { kind: "install", link: { configuration: first, ballot } },
     { kind: "install", link: { configuration: joint, ballot: highBallot } },
+    { kind: "install", link: { configuration: aborted, ballot } },
   ],
   announce: [announcements.PROBING, ...Object.values(announcements)],
   adopt: [

@@ -1,10 +1,11 @@
 import type { StoredRegister as WireRegister, InspectResponse } from "@quorate/protos/codecs";
 import type { StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
+import { describeMembers } from "@quorate/replica/internal";
 import type { Caller } from "../store/auth/caller.ts";
 import { instanceRegister, machinePrefix } from "../store/base/instance-register.ts";
 import { parseTag } from "../actors/transitions/tag.ts";
-import { describeMembers } from "../cluster/header.ts";
+import { memberViewOf } from "../cluster/header.ts";
 import { invalidArgument } from "../store/base/error.ts";
 import { checkText, registerOfKey } from "../store/kv/kv.ts";
 import { keyBytesMax, type BaseContext } from "../store/base/context.ts";
@@ -27,7 +28,7 @@ export async function inspectLocalRegister(
   const replica = node.replica();
   const { registers } = await replica.inspect({ prefix: name, after: undefined, entriesMax: 1 });
   const { store, process = "", stage } = replica.status();
-  const members = describeMembers(node);
+  const members = describeMembers(memberViewOf(node));
   // If the register does not exist, the query may return another one with this prefix.
   const stored = registers.find(({ key }) => key === name);
   const register = stored ? toWireRegister(redactFor(node.caller, stored), subject.machine !== "", withValue) : null;

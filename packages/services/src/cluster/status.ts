@@ -1,8 +1,8 @@
 import { type Progress, levelOf } from "@quorate/membership";
 import type { CollectionStatus, MemberReplicationLag } from "@quorate/replica";
+import { type ChangeReport, reportChanges, runningProgress } from "@quorate/replica/internal";
 import type { NodeRole } from "./directory/local-role.ts";
 import { currentMembership } from "./header.ts";
-import { runningChange } from "./membership.ts";
 import { type HealthContext, currentHealth } from "./health/checks.ts";
 import type { HealthProblem } from "./health/model.ts";
 
@@ -32,6 +32,8 @@ export interface NodeStatus {
   readonly change: Progress | null;
   /** A description of how the last change that this node coordinated ended. */
   readonly lastChange: string | null;
+  /** The last membership changes of the cluster, oldest first. */
+  readonly changes: readonly ChangeReport[];
   readonly registers: number;
   readonly durableSequence: number;
   readonly pendingOperations: number;
@@ -80,8 +82,7 @@ function toReplicationLagInfo(lag: MemberReplicationLag): ReplicationLagInfo {
 }
 
 export function buildNodeStatus(node: StatusContext): NodeStatus {
-  const replica = node.replica();
-  const status = replica.status();
+  const status = node.replica().status();
   const { configuration } = status;
   const view = node.role?.view;
   const { epoch, joint, members, joining } = currentMembership(node);
@@ -97,8 +98,9 @@ export function buildNodeStatus(node: StatusContext): NodeStatus {
     members: new Set([...members, ...joining].map(({ store }) => store)).size,
     level: configuration === undefined ? (view?.level ?? 0) : levelOf(configuration),
     storeLevel: status.level ?? 1,
-    change: runningChange(replica)?.progress ?? null,
+    change: runningProgress(status) ?? null,
     lastChange: status.lastChange ?? null,
+    changes: reportChanges(status),
     registers: status.registers,
     durableSequence: status.durableSequence,
     pendingOperations: status.pendingOperations,

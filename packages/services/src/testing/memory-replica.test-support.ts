@@ -184,6 +184,7 @@ export class MemoryReplica implements Replica {
   /** No hint or shortcut applies, so every read and write reaches the methods above. */
   readonly internal: Replica["internal"] = {
     membership: () => this.status(),
+    refreshConfiguration: async () => {},
     changeInProgress: (key, change, deadline) => this.change(key, change, deadline),
     readWithoutLocks: async () => undefined,
     intents: {

@@ -4,6 +4,7 @@ import {
   oldBallotsOnAQuorumAreChosen,
   onlyReplicatedTombstonesAreCollected,
 } from "./catch-up.ts";
+import { changesAreRecorded, movesCopyNothing } from "./change-records.ts";
 import { commitRecordsAreChosen } from "./commit-records-are-chosen.ts";
 import { conditionalAcceptsCompleteTheirPrepare } from "./conditional-accepts.ts";
 import { configurationsAreChosen, oneClusterInvariant, oneConfigurationPerEpoch } from "./configurations.ts";
@@ -79,5 +80,7 @@ export function allInvariants(retainedLinks: number, now: () => number): readonl
     ticketsBlockOnlyCompetitors(),
     indexMatchesRegisters(),
     listsAreInstants(),
+    changesAreRecorded(),
+    movesCopyNothing(),
   ];
 }

@@ -50,6 +50,7 @@ const situations = [
   "a cluster shrank to one",
   "a removed store was reformatted and joined again",
   "a lost member was replaced",
+  "a retry reported the result of its change",
   "the level of formats was raised",
   "a cluster raised its level by itself",
   "a cluster with a witness raised its level",

@@ -1,6 +1,6 @@
 import { type WireReader, WireWriter, services } from "@quorate/protos/contract";
 import type * as wire from "@quorate/protos/contract";
-import { isBallot } from "@quorate/replica";
+import { type ChangeRecord, isBallot } from "@quorate/replica";
 import { assertValidConfiguration } from "@quorate/replica/internal";
 import type {
   ResponseBody,
@@ -198,7 +198,7 @@ function decodeEntry(link: wire.ConfigurationLinkReceived, processes: Processes)
 }
 
 function decodeConfiguration(received: wire.ConfigurationReceived): Configuration {
-  const { members, stable, joint, since, joined, trustedSince, witnesses, suspended } = received;
+  const { members, stable, joint, since, joined, trustedSince, witnesses, suspended, changes } = received;
   const withRoles = (list: readonly wire.MemberReceived[], suspendedStores: readonly string[]): readonly Member[] =>
     list.map(decodeMember).map((member) => {
       if (witnesses.includes(member.store)) return { ...member, role: "witness" };
@@ -212,6 +212,7 @@ function decodeConfiguration(received: wire.ConfigurationReceived): Configuratio
     ...(since === undefined ? {} : { since: checkUint(since, "since") }),
     ...(trustedSince === undefined ? {} : { trustedSince: checkUint(trustedSince, "trustedSince") }),
     ...(joined.length === 0 ? {} : { joined: joined.map((each) => checkUint(each, "joined")) }),
+    ...(changes.length === 0 ? {} : { changes: changes.map(decodeChange) }),
   };
   if (members === "stable") {
     const { members: named, cut } = requireField(stable, "stable");
@@ -220,6 +221,14 @@ function decodeConfiguration(received: wire.ConfigurationReceived): Configuratio
   }
   const { old, new: joining } = requireField(joint, "member set");
   return { ...common, kind: "joint", old: withRoles(old, suspended), new: withRoles(joining, []) };
+}
+
+/** The cause is validated with the configuration. */
+function decodeChange(received: wire.ChangeRecordReceived): ChangeRecord {
+  const { id, epoch, digest, members, added, removed, moved, abortCause: cause, detail } = received;
+  const end = cause !== undefined && { abort: { cause, detail } };
+  const identity = { id, epoch: checkUint(epoch, "epoch"), ...(digest !== undefined && { digest }) };
+  return { ...identity, members, added, removed, moved, ...end } as object as ChangeRecord;
 }
 
 function decodeLevel(level: number | undefined): { readonly level?: number } {

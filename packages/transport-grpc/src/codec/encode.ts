@@ -1,6 +1,7 @@
 import { WireWriter, services } from "@quorate/protos/contract";
 import type * as wire from "@quorate/protos/contract";
 import type {
+  ChangeRecord,
   ResponseBody,
   Ballot,
   Configuration,
@@ -250,7 +251,7 @@ function encodeEntry({ configuration, ballot }: ConfigurationEntry, processes: P
 }
 
 function encodeConfiguration(configuration: Configuration): wire.Configuration {
-  const { id, parent, level, since, joined, trustedSince } = configuration;
+  const { id, parent, level, since, joined, trustedSince, changes } = configuration;
   const epoch = checkUint(configuration.epoch);
   const common = {
     epoch,
@@ -260,6 +261,7 @@ function encodeConfiguration(configuration: Configuration): wire.Configuration {
     ...(since === undefined ? {} : { since: checkUint(since) }),
     ...(trustedSince === undefined ? {} : { trustedSince: checkUint(trustedSince) }),
     ...(joined === undefined ? {} : { joined: joined.map((each) => checkUint(each)) }),
+    ...(changes === undefined ? {} : { changes: changes.map(encodeChange) }),
     ...encodeRoles(
       configuration.kind === "stable" ? configuration.members : [...configuration.old, ...configuration.new],
     ),
@@ -267,6 +269,11 @@ function encodeConfiguration(configuration: Configuration): wire.Configuration {
   return configuration.kind === "stable"
     ? { ...common, stable: encodeStableMembers(configuration) }
     : { ...common, joint: { old: configuration.old.map(encodeMember), new: configuration.new.map(encodeMember) } };
+}
+
+function encodeChange({ members, added, removed, moved, abort, ...identity }: ChangeRecord): wire.ChangeRecord {
+  const names = { members: [...members], added: [...added], removed: [...removed], moved: [...moved] };
+  return { ...identity, ...names, ...(abort && { abortCause: abort.cause, detail: abort.detail }) };
 }
 
 function encodeRoles(members: readonly Member[]): Pick<wire.Configuration, "witnesses" | "suspended"> {

@@ -47,8 +47,21 @@ const progress = v.object({
   bytesPerSecond: v.exactOptional(integer("The recent growth of `bytesDone`, during the catch-up.")),
   remainingMs: v.exactOptional(integer("How long the remaining keys take at the recent rate.")),
   target: names,
+  changeId: v.exactOptional(string("The ID of the change, from the phase JOINT on.")),
   isAborting: v.exactOptional(boolean("Whether this node is undoing the change, so that the old members remain.")),
   silent: v.exactOptional(arrayOf(string(), "New members that have not adopted the configuration yet.")),
+});
+
+const change = v.object({
+  id: string(),
+  state: v.picklist(["RUNNING", "COMMITTED", "DONE", "ABORTED"]),
+  epoch: integer("The epoch of its joint configuration."),
+  members: names,
+  added: names,
+  removed: names,
+  moved: names,
+  abortCause: v.exactOptional(v.picklist(["REQUESTED", "UNREACHABLE", "COPY_FAILED", "UNSAFE"])),
+  detail: v.exactOptional(string("Why it was aborted.")),
 });
 
 const replicaLag = v.object({
@@ -72,6 +85,7 @@ const nodeStatus = v.object({
   storeLevel: integer("The format level of this node's store."),
   change: v.nullable(progress),
   lastChange: v.nullable(string("How the last membership change that this node ran ended.")),
+  changes: arrayOf(change, "The last membership changes of the cluster, oldest first."),
   registers: integer(),
   durableSequence: integer(),
   pendingOperations: integer(),

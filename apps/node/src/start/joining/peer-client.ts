@@ -87,7 +87,7 @@ export class PeerClient {
 
   /** Changes to these members if the current configuration has this epoch. */
   reconfigure(members: { name: string; peerUrl: string }[], expectedEpoch: string): Promise<void> {
-    return this.#call(Cluster.Reconfigure, { members, options: { expectedEpoch } }, () => undefined);
+    return this.#call(Cluster.Reconfigure, { members, options: { expectedEpoch }, keepStores: true }, () => undefined);
   }
 
   async #callUnary<Response>(

@@ -1,11 +1,12 @@
 import { withTimeout } from "@quorate/primitives";
 import { OperationError } from "@quorate/replica";
+import { describeMembers, requireMembership } from "@quorate/replica/internal";
 import { administrator, anyUser, keyPermission, machinePermission } from "../../store/auth/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
 import { checkHealth } from "../../cluster/health/checks.ts";
 import { readyMsMax } from "../../cluster/health/readiness.ts";
 import { inspectLocalRegister } from "../inspect.ts";
-import { requireMembership, describeMembers } from "../../cluster/header.ts";
+import { memberViewOf } from "../../cluster/header.ts";
 import { type RegistersRequest, type RegistersPage, listRegisters } from "../../cluster/registers.ts";
 import { type NodeStatus, buildNodeStatus } from "../../cluster/status.ts";
 import { listStoredMachines } from "../../cluster/stored-machines.ts";
@@ -57,7 +58,7 @@ export const Maintenance: Service<"Maintenance"> = {
       const { clock, host, access } = context;
       const beganAt = clock.now();
       // Throws NOT_READY before the disk is tested if the node belongs to no cluster.
-      requireMembership(context);
+      requireMembership(memberViewOf(context));
       // A disk that hangs must not keep the other findings from the caller.
       const listing = withTimeout(clock, readyMsMax, listStoredMachines(context.replica()));
       const [facts, storedMachines] = await Promise.all([host.host(), listing]);
@@ -67,7 +68,7 @@ export const Maintenance: Service<"Maintenance"> = {
       return {
         storeId: store,
         stage: stage.kind,
-        ...describeMembers(context),
+        ...describeMembers(memberViewOf(context)),
         nodeVersion: host.nodeVersion,
         wallMs: Math.round(clock.wall?.() ?? 0),
         tookMs: Math.round(clock.now() - beganAt),

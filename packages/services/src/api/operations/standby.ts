@@ -1,11 +1,11 @@
 import type { RegisterRequestReceived } from "@quorate/protos/codecs";
+import { membershipOf } from "@quorate/replica/internal";
 import type { RequestContext } from "../../assembly/services.ts";
 import { hashOf } from "../../store/auth/caller.ts";
 import { accessRegister } from "../../store/auth/content.ts";
 import { anyUser, everything, nothing, requirePermission } from "../../store/auth/context.ts";
 import { peerKeysOfCluster, presentsKey } from "../../store/auth/peer-keys.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
-import { membershipOf } from "../../cluster/header.ts";
 import { type Registration, encodeDirectory } from "../../cluster/directory/content.ts";
 import type { ClusterView } from "../../cluster/directory/local-role.ts";
 import { validateZone } from "../../cluster/directory/zone.ts";

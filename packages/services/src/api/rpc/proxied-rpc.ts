@@ -17,7 +17,8 @@ const reads: ReadonlySet<string> = new Set(
   [
     [KV.Get, KV.List, Machine.Get, Machine.List, Machine.Alarms, Lease.TimeToLive, Lease.List, Lock.Holder],
     [Machine.Pending, Failure.List, Instance.Describe, Instance.History, Instance.List],
-    [Cluster.MemberList, Cluster.ReconfigurationStatus, Maintenance.Backup, Maintenance.SaveBackup, Watch.Watch],
+    [Cluster.MemberList, Cluster.MemberWatch, Cluster.ReconfigurationStatus],
+    [Maintenance.Backup, Maintenance.SaveBackup, Watch.Watch],
   ]
     .flat()
     .map(({ path }) => path),

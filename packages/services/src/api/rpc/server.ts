@@ -1,4 +1,5 @@
 import {
+  type MemberWatchRequestReceived,
   type RelayCallRequestReceived,
   clusterIdKey,
   isMalformed,
@@ -6,11 +7,13 @@ import {
   operateMethod,
   services as definitions,
 } from "@quorate/protos/codecs";
+import { MemberWatches } from "@quorate/replica/internal";
 import type { RequestContext, Services } from "../../assembly/services.ts";
 import type { Credentials } from "../../store/auth/caller.ts";
 import { anyUser, withCaller } from "../../store/auth/context.ts";
 import { deadlineOf } from "../../store/base/context.ts";
 import { headerOf } from "../../cluster/header.ts";
+import { adminHostOf } from "../../cluster/membership.ts";
 import { requireCluster } from "../expected-cluster.ts";
 import {
   type AccessRule,
@@ -36,7 +39,7 @@ import { Standby } from "../operations/standby.ts";
 import { Pipeline, authorize, invalidRequestOperation } from "../pipeline.ts";
 import { type ReceivedOperation, isProxied } from "../proxied.ts";
 import { type Definition, decodeProxiedRpc, proxyStream, encodeProxiedRpc } from "./proxied-rpc.ts";
-import { MemberWatches } from "./member-watches.ts";
+import { memberWatchOperation } from "./member-watches.ts";
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
 import { ServiceError, invalidArgument } from "../../store/base/error.ts";
@@ -73,7 +76,7 @@ export class RpcServer {
     this.services = services;
     this.#receiveHttp = receiveHttp;
     this.pipeline = new Pipeline(services);
-    this.#memberWatches = new MemberWatches(services);
+    this.#memberWatches = new MemberWatches(adminHostOf(services), () => services.role.current !== undefined);
     // Each operation of a session, and each watch, is authorized separately.
     const Operate: StreamOperation<unknown, Buffer, Buffer> = {
       permission: () => anyUser,
@@ -90,7 +93,7 @@ export class RpcServer {
       Watch: { Watch },
       Lease,
       Lock,
-      Cluster: { ...Cluster, MemberWatch: this.#memberWatches.operation },
+      Cluster: { ...Cluster, MemberWatch: memberWatchOperation(this.#memberWatches) },
       Maintenance,
       Auth,
       Autopilot,
@@ -207,8 +210,11 @@ export class RpcServer {
     this.#checkCluster(rpc);
     const error = validateRequest(method, request, rpc);
     const operation = method.operation as StreamOperation<unknown, unknown, unknown>;
-    // A session stays on this node, and its operations are proxied one by one. Every node knows the members.
-    const staysHere = path === operateMethod.path || path === definitions.Cluster.MemberWatch.path;
+    // A session stays on this node, and its operations are proxied one by one. Every node knows the members, but
+    // only they know the changes.
+    const watchesMembers =
+      path === definitions.Cluster.MemberWatch.path && !(request as MemberWatchRequestReceived).withChanges;
+    const staysHere = path === operateMethod.path || watchesMembers;
     if (error === undefined && !staysHere && isProxied(this.services, operation, request)) {
       return await proxyStream(this.#streamContext(rpc), method, request, rpc);
     }

@@ -1,9 +1,10 @@
 import type { NodeId, Progress } from "@quorate/membership";
 import type { ReconfigureRequest } from "@quorate/replica";
 import { wrapConnections } from "@quorate/replica/test-support/latency.test-support";
+import { previewChange } from "@quorate/replica/internal";
 import { describe, expect, it, vi } from "vitest";
 import { VirtualCluster } from "../../testing/virtual-cluster.test-support.ts";
-import { previewChange } from "../change-preview.ts";
+import { adminHostOf } from "../membership.ts";
 import { currentMembership } from "../header.ts";
 
 // Each letter names a node, and `w` is a witness. A fault is a cut link such as "b-c", or "slow:c", "hung:c", "full:c" or "down:c".
@@ -195,7 +196,7 @@ describe("a dry run", () => {
       inject(cluster, faults);
       let last: Progress | undefined;
       await change(cluster, target, { ...options, dryRun: true }, (progress) => (last = progress));
-      expect(await previewChange(cluster.node("a"), last?.preview)).toMatchObject({
+      expect(await previewChange(adminHostOf(cluster.node("a")), last?.preview)).toMatchObject({
         failuresToleratedBefore: before,
         failuresToleratedAfter: after,
         copyTo,

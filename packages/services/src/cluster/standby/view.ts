@@ -1,6 +1,7 @@
-import { type Configuration, type Member, type Role, levelOf, roleOf } from "@quorate/membership";
+import { type Configuration, type Member, type Role, levelOf } from "@quorate/membership";
 import { roleFields } from "@quorate/membership/internal";
 import type { ClusterView as WireView, ClusterViewReceived, MemberReceived } from "@quorate/protos/codecs";
+import { toWireMember } from "@quorate/replica/internal";
 import type { ClusterView } from "../directory/local-role.ts";
 
 /** Returns the cluster view that a member derives from its configuration. */
@@ -9,16 +10,6 @@ export function viewOf(cluster: string, configuration: Configuration): ClusterVi
   return configuration.kind === "stable"
     ? { ...common, members: configuration.members, joining: [] }
     : { ...common, members: configuration.old, joining: configuration.new };
-}
-
-/** Converts a member to the form that the API reports, without its zone. */
-export function toWireMember(member: Member): Record<"name" | "storeId" | "peerUrl", string> & { role: Role } {
-  return {
-    name: member.node,
-    storeId: member.store,
-    peerUrl: member.address,
-    role: roleOf(member),
-  };
 }
 
 export function toWireView({ cluster, epoch, level, members, joining }: ClusterView): WireView {
