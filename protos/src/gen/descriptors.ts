@@ -236,7 +236,7 @@ export const descriptors: Readonly<Record<string, Readonly<Record<string, string
     "ListRecords": "IjsKC0xpc3RSZWNvcmRzEhQKBWVwb2NoGAEgASgEUgVlcG9jaBIWCgZvZmZzZXQYAiABKARSBm9mZnNldA==",
     "RecordPage": "IlAKClJlY29yZFBhZ2USLgoHcmVjb3JkcxgBIAMoCzIULnF1b3JhdGUudjEuUHJvcG9zYWxSB3JlY29yZHMSEgoEbGFzdBgCIAEoCFIEbGFzdA==",
     "Reads": "IhsKBVJlYWRzEhIKBGtleXMYASADKAlSBGtleXM=",
-    "Confirms": "InAKCENvbmZpcm1zEhQKBWVwb2NoGAEgASgBUgVlcG9jaBIaCghwcm9wb3NlchgCIAEoDVIIcHJvcG9zZXISEgoEa2V5cxgDIAMoCVIEa2V5cxIeCghjb3VudGVycxgEIAMoBEICEABSCGNvdW50ZXJz",
+    "Confirms": "IpEBCghDb25maXJtcxIUCgVlcG9jaBgBIAEoAVIFZXBvY2gSGgoIcHJvcG9zZXIYAiABKA1SCHByb3Bvc2VyEhIKBGtleXMYAyADKAlSBGtleXMSHgoIY291bnRlcnMYBCADKARCAhAAUghjb3VudGVycxIfCgtvbWl0c192YWx1ZRgHIAEoCFIKb21pdHNWYWx1ZQ==",
     "Collect": "IkcKB0NvbGxlY3QSEAoDa2V5GAEgASgJUgNrZXkSKgoGYmFsbG90GAIgASgLMhIucXVvcmF0ZS52MS5CYWxsb3RSBmJhbGxvdA==",
     "Forward": "IoUBCgdGb3J3YXJkEhAKA2tleRgBIAEoCVIDa2V5EigKBWJpcnRoGAIgASgLMhIucXVvcmF0ZS52MS5CYWxsb3RSBWJpcnRoEj4KCm9wZXJhdGlvbnMYAyADKAsyHi5xdW9yYXRlLnYxLkZvcndhcmRlZE9wZXJhdGlvblIKb3BlcmF0aW9ucw==",
     "ForwardedOperation": "IlcKEkZvcndhcmRlZE9wZXJhdGlvbhIdCgdjb21tYW5kGAEgASgMSABSB2NvbW1hbmSIAQESFgoGbnVtYmVyGAIgASgBUgZudW1iZXJCCgoIX2NvbW1hbmQ=",

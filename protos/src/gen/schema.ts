@@ -2065,7 +2065,8 @@ export const schema: Namespace = {
                   "type": "uint64",
                   "id": 4,
                   "options": { "packed": false }
-                }
+                },
+                "omitsValue": { "type": "bool", "id": 7 }
               }
             },
             "Collect": {

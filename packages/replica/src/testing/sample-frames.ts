@@ -111,6 +111,7 @@ const requests: Samples<RequestBody> = {
   confirm: [
     { kind: "confirm", key: keys[1], ballot },
     { kind: "confirm", key: keys[2], ballot: highBallot },
+    { kind: "confirm", key: keys[1], ballot: highBallot, omitsValue: true },
   ],
   collect: [{ kind: "collect", key: keys[1], ballot: highBallot }],
   list: [

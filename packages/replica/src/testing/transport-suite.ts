@@ -92,7 +92,7 @@ function declareConnectionTests(test: Test): void {
 /** Returns the samples of the messages in the protocol version that a connection declares. */
 function samplesFor({ localProtocol }: PeerConnection): typeof sampleMessages {
   return sampleMessages.filter(
-    ({ body: { kind } }) => localProtocol >= listProtocol || !["pause", "view"].includes(kind),
+    ({ body }) => localProtocol >= listProtocol || !(["pause", "view"].includes(body.kind) || "omitsValue" in body),
   );
 }
 

@@ -45,6 +45,7 @@ function extendsRun(before: Message, message: Message): boolean {
   if (message.kind === "answer" && before.kind === "answer" && message.process !== before.process) return false;
   const last = before.body;
   const body = message.body;
+  if (body.kind === "confirm" && last.kind === "confirm" && body.omitsValue !== last.omitsValue) return false;
   if ((body.kind === "accept" && last.kind === "accept") || (body.kind === "confirm" && last.kind === "confirm")) {
     return body.ballot.epoch === last.ballot.epoch && body.ballot.proposer === last.ballot.proposer;
   }
@@ -68,6 +69,7 @@ export function writeRun(
   if (first.kind === "accept" || first.kind === "confirm") {
     writer.double(1, first.ballot.epoch);
     writer.varint(2, processes.position(first.ballot.proposer));
+    if (first.kind === "confirm" && first.omitsValue === true) writer.bool(7, true);
   } else if (first.kind === "accepted") {
     writer.bool(1, first.nextPromised);
     writer.varint(2, run.length);
@@ -161,6 +163,7 @@ function readAccepts(reader: WireReader, processes: Processes): readonly RunBody
 function readRounds(reader: WireReader, processes: Processes) {
   let epoch = 0;
   let position = 0;
+  let omitsValue = false;
   const keys: string[] = [];
   const counters: number[] = [];
   const nexts: number[] = [];
@@ -173,12 +176,14 @@ function readRounds(reader: WireReader, processes: Processes) {
     else if (field === 6) values.push(retainValue(reader.bytes(), copyOf));
     else if (field === 1) epoch = reader.double();
     else if (field === 2) position = reader.varint();
+    else if (field === 7) omitsValue = reader.bool();
     else reader.skip();
   }
   reader.leave(outer);
   checkRows(counters.length, keys.length);
   const proposer = processAt(position, processes);
-  return { keys, ballots: counters.map((counter) => checkBallot({ epoch, counter, proposer })), nexts, values };
+  const ballots = counters.map((counter) => checkBallot({ epoch, counter, proposer }));
+  return { keys, ballots, nexts, values, omitsValue };
 }
 
 function decodeReadRequests(reader: WireReader): readonly RunBody[] {
@@ -193,8 +198,11 @@ function decodeReadRequests(reader: WireReader): readonly RunBody[] {
 }
 
 function readConfirms(reader: WireReader, processes: Processes): readonly RunBody[] {
-  const { keys, ballots } = readRounds(reader, processes);
-  return keys.map((key, row) => ({ kind: "confirm", key, ballot: ballots[row] as Ballot }));
+  const { keys, ballots, omitsValue } = readRounds(reader, processes);
+  return keys.map((key, row) => {
+    const body = { kind: "confirm", key, ballot: ballots[row] as Ballot } as const;
+    return omitsValue ? { ...body, omitsValue } : body;
+  });
 }
 
 /** Expands the count of acceptances into one body each. */

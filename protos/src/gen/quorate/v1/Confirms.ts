@@ -7,6 +7,7 @@ export interface Confirms {
   'proposer'?: (number);
   'keys'?: (string)[];
   'counters'?: (number | string | Long)[];
+  'omitsValue'?: (boolean);
 }
 
 export interface Confirms__Output {
@@ -14,4 +15,5 @@ export interface Confirms__Output {
   'proposer': (number);
   'keys': (string)[];
   'counters': (string)[];
+  'omitsValue': (boolean);
 }
