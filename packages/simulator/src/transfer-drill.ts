@@ -53,7 +53,8 @@ export class TransferDrill {
       this.#stop(lagging);
       await this.#load(source);
       await this.#restart(lagging);
-      this.#stop(failing);
+      // With all voters up, repair can prove that the values of a burst are chosen. Otherwise it needs rounds (M13).
+      if (plan.transfer === "replace" || stream.fork("third voter").chance(0.5)) this.#stop(failing);
       const coordinator = stream.pick([source, lagging]);
       if (plan.transfer === "replace")
         await this.#measure(source, 2, () => this.#change(coordinator, [source, lagging]));
@@ -90,7 +91,7 @@ export class TransferDrill {
   async #load(node: SimNode): Promise<void> {
     const { cluster, plan, stream } = this.#options;
     cluster.network.bandwidth = undefined;
-    // The ballots of a burst are all below the ceiling of a stopped store, so that repair needs rounds (M13).
+    // The ballots of a burst are all below the ceiling of a stopped store (M13).
     const isBurst = plan.transfer === "repair" && stream.pick([true, true, false]);
     await mapConcurrently(this.#sizes, isBurst ? this.#sizes.length : 1, (size, index) =>
       cluster.call(node, (replica, nowMs) => replica.change(keyAt(index), write(size), nowMs + 10 * plan.roundMs)),

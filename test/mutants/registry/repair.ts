@@ -1,7 +1,8 @@
 import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const copiesFile = "packages/replica/src/acceptor/copies.ts";
-const acceptStatement = "const { register, reply } = accept(slot, { ballot, value, next: undefined });";
+const acceptStatement =
+  "const { register, changed } = ignoresPromise ? installChosen(slot, copy) : accept(slot, copy);";
 
 /** Mutants of the background comparison of stores and its copies. */
 export const repair: readonly Mutant[] = [
@@ -108,11 +109,32 @@ export const repair: readonly Mutant[] = [
         from: acceptStatement,
         to: `const promised = slot.register?.promised ?? zeroBallot;
     const before = slot.register && { ...slot.register, promised: zeroBallot };
-    const { register: after, reply } = accept({ ...slot, register: before }, { ballot, value, next: undefined });
+    const { register: after, changed } = accept({ ...slot, register: before }, copy);
     const register = after && { ...after, promised: compareBallots(promised, ballot) > 0 ? promised : ballot };`,
       },
     ],
     killer: bySimulator(),
+  },
+  {
+    name: "unchosen-copy-passes-lost-promise",
+    rule: "M13",
+    breaks: "a restarted store takes a copy below its floor, although the other stores have not chosen it",
+    rewrites: [{ file: "packages/replica/src/repair/proofs.ts", from: " && isQuorum(quorum, holders)", to: "" }],
+    killer: byTest("packages/replica/src/repair/proofs.test.ts", "only if the other voters"),
+  },
+  {
+    name: "chosen-copy-passes-collection",
+    rule: "M13, R14",
+    breaks: "a chosen copy recreates a key that was deleted and collected while it was in flight",
+    rewrites: [{ file: copiesFile, from: " && compareBallots(ballot, slot.floor) > 0", to: "" }],
+    killer: byTest("packages/replica/src/acceptor/copies.test.ts", "known to be chosen"),
+  },
+  {
+    name: "chosen-copy-needs-round",
+    rule: "M13, R54",
+    breaks: "repair rewrites the values of a burst on all voters",
+    rewrites: [{ file: "packages/replica/src/repair/jobs.ts", from: "proven.keys.length === 0", to: "true" }],
+    killer: byTest("packages/replica/src/repair/narrow-link.test.ts", "large new values once"),
   },
   {
     name: "repair-past-the-floor",
@@ -154,7 +176,7 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
-        from: "[...mended.refused, ...uncopied",
+        from: "[...refused, ...uncopied",
         to: "[...uncopied",
       },
     ],

@@ -42,8 +42,8 @@ const windows = mutantsOf("R54", [
     "refused-values-fetched",
     "repair fetches each value that it must then read again in a round",
     `${replica}/repair/jobs.ts`,
-    "mended.refused.length === 0 ?",
-    "true ?",
+    "isBlocked ?",
+    "false ?",
     bySimulator("repair-transfers"),
   ],
   [

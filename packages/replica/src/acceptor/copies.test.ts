@@ -24,11 +24,12 @@ async function storeRepairCopy(
   key: string,
   ballot: Ballot,
   value: Uint8Array,
+  isChosen = false,
 ): Promise<"taken" | "refused" | "left out"> {
   const { epoch, id } = test.first.configuration;
   const header = { cluster, to: test.self.store, epoch, configuration: id };
   const result = await runClockAndAwait(
-    test.host.storeRepairCopies(header, { keys: [key], ballots: [ballot], values: [value] }),
+    test.host.storeRepairCopies(header, { keys: [key], ballots: [ballot], values: [value] }, isChosen),
   );
   if (result?.taken === 1) return "taken";
   return result?.refused.includes(key) === true ? "refused" : "left out";
@@ -49,6 +50,15 @@ describe("a value that repair copies from another member", () => {
     await runClockAndAwait(test.host.dropPromises(new Map([["k", ballotOf(30)]])));
     expect(await storeRepairCopy("k", ballotOf(30), live)).toBe("refused");
     expect(await storeRepairCopy("k", ballotOf(31), live)).toBe("taken");
+  });
+
+  it("passes the promise of an absent key if it is known to be chosen, but not the floor of garbage collection (M13)", async () => {
+    for (const key of ["k", "collected"]) test.request({ kind: "prepare", key, ballot: ballotOf(30) }, test.first);
+    await test.clock.settle();
+    expect(await storeRepairCopy("k", ballotOf(20), live, true)).toBe("taken");
+    expect(await storeRepairCopy("k", ballotOf(29), live)).toBe("refused");
+    await runClockAndAwait(test.host.dropPromises(new Map([["collected", ballotOf(30)]])));
+    expect(await storeRepairCopy("collected", ballotOf(20), live, true)).toBe("refused");
   });
 
   it("is skipped if it is a tombstone for an absent key, has a reserved key, or is from a future epoch", async () => {

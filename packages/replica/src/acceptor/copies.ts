@@ -1,5 +1,5 @@
 import type { Configuration, Copies } from "@quorate/membership";
-import { type Ballot, accept, compareBallots, fill, isAbsent, zeroBallot } from "@quorate/synod";
+import { type Ballot, accept, compareBallots, fill, installChosen, isAbsent, zeroBallot } from "@quorate/synod";
 import { isTombstone } from "../encoding/envelope.ts";
 import type { ResponseBody } from "../api/frame.ts";
 import { isReserved } from "../encoding/keys.ts";
@@ -64,15 +64,16 @@ export interface RepairResult {
  * A copy from after the last membership change acts as a delayed accept, and may complete its round's majority (R8). An
  * older one must be chosen, or have a ballot that reads do not trust; the caller checks that (R43).
  *
- * Unlike the catch-up of a new member (R7), repair never bypasses a key's promise or the store-wide minimum promise. A
- * majority with higher promises may have chosen a value without seeing the copy, and keys may be deleted and
- * garbage-collected concurrently.
+ * A copy must respect the key's promise, because a majority with higher promises may have chosen a value without seeing
+ * it. With `areChosen`, the other stores have chosen the copies, so every higher round has seen them, and an absent key
+ * takes one despite its promise (M13). The floor still applies: the key may have been deleted and collected since (R14).
  */
 export function applyRepairCopies(
   pending: PendingBatch,
   reporters: Reporters,
   { epoch }: Configuration,
   { keys, ballots, values }: Copies,
+  areChosen = false,
 ): RepairResult {
   const refused: string[] = [];
   let taken = 0;
@@ -84,8 +85,10 @@ export function applyRepairCopies(
     if (compareBallots(ballot, slot.register?.accepted ?? zeroBallot) <= 0) continue;
     // A tombstone without a value to delete would only have to be collected again (R14).
     if (isTombstone(value) && isAbsent(slot.register)) continue;
-    const { register, reply } = accept(slot, { ballot, value, next: undefined });
-    if (reply.kind !== "accepted") {
+    const ignoresPromise = areChosen && isAbsent(slot.register) && compareBallots(ballot, slot.floor) > 0;
+    const copy = { ballot, value, next: undefined };
+    const { register, changed } = ignoresPromise ? installChosen(slot, copy) : accept(slot, copy);
+    if (!changed) {
       refused.push(key);
       continue;
     }

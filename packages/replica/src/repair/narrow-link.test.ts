@@ -1,3 +1,4 @@
+import { mapConcurrently } from "@quorate/primitives";
 import { expect, it, onTestFinished } from "vitest";
 import { defaultReplicaLimits } from "../default-limits.ts";
 import { Links } from "../test-support/links.test-support.ts";
@@ -23,15 +24,16 @@ it.each([
 
   for (const key of keys) await cluster.until(`the repair of ${key}`, () => isStoredOn(c, key));
 
-  // The promise floor of a restarted store refuses the copy, so two promises and two accepts carry the value too.
-  // That makes five copies. A sixth allows for accepts that time out before the timeout has adapted.
-  expect(Math.round(links.sentBytes / valueBytes)).toBeLessThanOrEqual(6 * count);
+  expect(Math.round(links.sentBytes / valueBytes)).toBe(count);
 });
 
 it.each([
-  [["a", "b", "c"], 1.25],
-  [["a", "b", "c", "d", "e"], 1.5],
-])("M13: repair among %j sends large new values at most %d times", async (names, copiesMax) => {
+  ["abc", 1],
+  ["abc", 20],
+  ["abcde", 1],
+  ["abcde", 20],
+])("M13: repair among %s sends large new values once, if %d were written at a time", async (letters, concurrency) => {
+  const names = letters.split("");
   const links = new Links();
   const cluster = await startVirtualCluster(names, 1, { limits: defaultReplicaLimits, transport: links.transport });
   onTestFinished(() => cluster.close());
@@ -39,11 +41,11 @@ it.each([
   const [keys, value] = [Array.from({ length: 20 }, (_, index) => `k${index}`), "v".repeat(1_000_000)];
   await cluster.put(c, "before", "v");
   c.crash();
-  for (const key of keys) await cluster.put(a, key, value);
+  await mapConcurrently(keys, concurrency, (key) => cluster.put(a, key, value));
   await c.restart();
   Object.assign(links, { bytesPerMs: 12_500, roundTripMs: 20, sentBytes: 0 });
 
   for (const key of keys) await cluster.until(`the repair of ${key}`, () => isStoredOn(c, key));
 
-  expect(links.sentBytes / (keys.length * value.length)).toBeLessThan(copiesMax);
+  expect(links.sentBytes / (keys.length * value.length)).toBeLessThan(1.1);
 });

@@ -84,7 +84,8 @@ export function promisesNeverDecrease(): Invariant {
 
 /**
  * M13: a store never promises or accepts below a promise that it has reported for an absent key, even if it has since
- * restarted or discarded that promise. The promises of stored registers are checked on the disk.
+ * restarted or discarded that promise. Only a value that the other stores have chosen may pass it. The promises of stored
+ * registers are checked on the disk.
  */
 export function reportedPromisesAreKept(): Invariant {
   /** The highest promise that each store has reported without storing a register, by key. */
@@ -123,7 +124,7 @@ export function reportedPromisesAreKept(): Invariant {
       }
       return undefined;
     },
-    onDurable: ({ store, writes, before }, { links }) =>
+    onDurable: ({ store, writes, before }, observer) =>
       firstProblem(writes, ([key, previous, current]) => {
         const promised = previous === undefined ? reported.get(store.id)?.get(key) : undefined;
         if (promised === undefined || current === undefined) return undefined;
@@ -131,8 +132,9 @@ export function reportedPromisesAreKept(): Invariant {
         if (compareBallots(promiseOf(current, store.floor), promised) < 0)
           return `${what}, but its new register has ${formatBallot(current.promised)}`;
         if (current.value === undefined || compareBallots(current.accepted, promised) >= 0) return undefined;
+        if (observer.isChosenWithout(store.id, key, current.accepted)) return undefined;
         // A catch-up copies values of earlier epochs regardless of promises (R7).
-        const joint = [store.configuration, links.get(before.epoch)?.configuration].find(
+        const joint = [store.configuration, observer.links.get(before.epoch)?.configuration].find(
           (each) => each?.kind === "joint",
         );
         return current.accepted.epoch < (joint?.epoch ?? 0)

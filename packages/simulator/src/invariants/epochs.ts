@@ -25,7 +25,7 @@ import { isRegisterResponse } from "./register-response.ts";
 /**
  * R1, R2, R4, R7: a requested ballot belongs to its frame's epoch, and a store promises or accepts only ballots of its
  * adopted epoch. The exception is a value copied from another store that accepted it: in a joint configuration
- * regardless of promises (R7), otherwise never below a promise or the floor (R29).
+ * regardless of promises (R7), otherwise never below the floor, nor below a promise unless it is chosen (R29, M13).
  */
 export function votesMatchAdoptedEpoch(): Invariant {
   return {
@@ -42,7 +42,8 @@ export function votesMatchAdoptedEpoch(): Invariant {
         const promised = promiseOf(previous, before.floor);
         const isAccepted =
           !isZeroBallot(current.accepted) && !sameBallot(current.accepted, previous?.accepted ?? zeroBallot);
-        if (isAccepted && compareBallots(current.accepted, promised) < 0) {
+        const isBelow = isAccepted && compareBallots(current.accepted, promised) < 0;
+        if (isBelow && !isChosenCopy(step, write, observer)) {
           return `${store.node} accepted ${formatBallot(current.accepted)} of ${key} below its promise of ${formatBallot(promised)}`;
         }
         if (isAccepted && isRepairWrite(step, write, observer)) continue;
@@ -68,14 +69,31 @@ export function votesMatchAdoptedEpoch(): Invariant {
   };
 }
 
+/** Whether an absent key has taken a value above the floor that the other stores have chosen (M13). */
+function isChosenCopy(
+  { store, before }: DurableStep,
+  [key, previous, current]: Write,
+  observer: ClusterObserver,
+): boolean {
+  if (current === undefined || previous?.value !== undefined) return false;
+  return (
+    compareBallots(current.accepted, before.floor) > 0 && observer.isChosenWithout(store.id, key, current.accepted)
+  );
+}
+
 /** Whether a new register may have inherited its promise from memory, where it can outlast an epoch (M13). */
 function isPromiseFromMemory({ ceiling }: StoreView, previous: Register | undefined, promised: Ballot): boolean {
   return previous === undefined && compareBallots(promised, ceiling) <= 0;
 }
 
 /** Whether a write repaired a missed value without making a new promise. */
-function isRepairWrite({ before }: DurableStep, [key, previous, current]: Write, observer: ClusterObserver): boolean {
+function isRepairWrite(
+  { store, before }: DurableStep,
+  [key, previous, current]: Write,
+  observer: ClusterObserver,
+): boolean {
   if (current === undefined || !observer.wasAccepted(key, current.accepted)) return false;
+  if (isPromiseFromMemory(store, previous, current.promised)) return true;
   // The same batch may contain a promise of the current epoch.
   const kept = [promiseOf(previous, before.floor), current.accepted];
   return current.promised.epoch >= before.epoch || kept.some((ballot) => sameBallot(current.promised, ballot));
