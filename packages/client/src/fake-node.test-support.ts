@@ -277,7 +277,7 @@ export class FakeNode {
       return { deleted };
     },
     /** Returns at most three keys per page, even if the limit is higher. */
-    List: ({ prefix, after, limit, snapshot, keys: wanted }: ListRequestReceived) => {
+    List: ({ prefix, after, limit, keys: wanted }: ListRequestReceived) => {
       if (wanted.length > 0) {
         const found = wanted.filter((key) => this.values.has(key));
         const entries = found.map((key) => ({ key, value: this.values.get(key), revision: `r-${key}`, version: 1 }));
@@ -287,7 +287,7 @@ export class FakeNode {
       const some = keys.slice(0, Math.min(limit || 3, 3));
       const entries = some.map((key) => ({ key, value: this.values.get(key), revision: `r-${key}`, version: 1 }));
       const next = keys.length > some.length ? some.at(-1) : "";
-      return { entries, next, mark: snapshot && next !== "" ? `mark of ${next}` : "" };
+      return { entries, next, mark: "" };
     },
     CompareAndSet: ({ key, value }: { key: string; value: Buffer }) => {
       this.values.set(key, Buffer.from(value));

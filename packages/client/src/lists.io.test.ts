@@ -86,16 +86,25 @@ describe("listing keys", () => {
     ]);
   });
 
-  it("asks for a list without a snapshot only if the option is false", async () => {
+  it("takes the snapshot for lost if an older node rejects its cursor", async () => {
+    const [node] = await startFakeNodes(1);
+    node.on["List"] = ({ after }: { after: string }) => {
+      if (after !== "") throw new NodeRejection(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied");
+      return { entries: [{ key: "k", value: Buffer.of(1), revision: "r", version: 1 }], next: "open", mark: "" };
+    };
+    expect(await rejectionOf(Array.fromAsync(connectTo([node]).listKeys()))).toMatchObject({ reason: "RANGE_CHANGED" });
+  });
+
+  it("asks for a snapshot, which an older node would not take otherwise, unless the option is false", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
-    const asked: boolean[] = [];
-    node.on["List"] = ({ noSnapshot = false }: { noSnapshot?: boolean }) => {
-      asked.push(noSnapshot);
+    const asked: string[] = [];
+    node.on["List"] = ({ snapshot = false, noSnapshot = false }: { snapshot?: boolean; noSnapshot?: boolean }) => {
+      asked.push(`${snapshot} ${noSnapshot}`);
       return { entries: [], next: "", mark: "" };
     };
     for (const snapshot of [undefined, true, false]) await client.listKeys({ snapshot }).next();
-    expect(asked).toEqual([false, false, true]);
+    expect(asked).toEqual(["true false", "true false", "false true"]);
   });
 
   it("returns entries in the order of the requested keys when they are read with snapshot()", async () => {

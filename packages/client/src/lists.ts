@@ -1,6 +1,6 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { ListPart, SessionOperation } from "@quorate/protos/contract";
-import { QuorateError } from "./error.ts";
+import { QuorateError, withMessage } from "./error.ts";
 import { significant } from "./input/options.ts";
 import {
   describeValue,
@@ -16,6 +16,7 @@ import { decodeJson } from "./input/json.ts";
 import type { Entry } from "./kv.ts";
 import { pageMax } from "./limits.ts";
 import type { ResponseTo, CallOptions, Operator } from "./operations/runner.ts";
+import { status } from "./status.ts";
 
 /** Options for a listing. `timeoutMs` applies to each page, not to the whole listing. */
 export interface ListOptions extends CallOptions {
@@ -29,8 +30,8 @@ export interface ListOptions extends CallOptions {
   readonly reverse?: boolean | undefined;
   /**
    * By default, all entries show one point in time, and the list rejects with `RANGE_CHANGED` if its node is lost after
-   * the first entry. With `false`, each entry was current at some moment, and the list continues on another node. With
-   * `true`, it is a snapshot even during a rolling upgrade; that cannot be combined with `after` or `limit`.
+   * the first entry. With `false`, each entry was current at some moment, and the list continues on another node. An
+   * explicit `true` cannot be combined with `after` or `limit`.
    */
   readonly snapshot?: boolean | undefined;
   /** Called about once per second until the snapshot is taken, with the number of keys that the node has compared. */
@@ -153,7 +154,8 @@ async function* iteratePages<Listed>(
   let [page, left, attempts, held] = [first, limit, 1, [] as readonly Listed[]];
   let hasYielded = false;
   while (left > 0) {
-    const fetched = await fetchPage({ ...page, limit: left < pageMax ? left : 0 }).catch((error: unknown) => {
+    const fetched = await fetchPage({ ...page, limit: left < pageMax ? left : 0 }).catch((thrown: unknown) => {
+      const error = page === first || first.noSnapshot === true ? thrown : asLostSnapshot(thrown);
       // Entries that have been yielded cannot be taken back.
       const isLost = error instanceof QuorateError && error.reason === "RANGE_CHANGED";
       if (!isLost || hasYielded || attempts++ === snapshotAttemptsMax) throw error;
@@ -176,6 +178,13 @@ async function* iteratePages<Listed>(
   }
 }
 
+/** A later page differs from the first only in its cursor, which a node of an older release rejects. */
+function asLostSnapshot(error: unknown): unknown {
+  if (!(error instanceof QuorateError) || error.reason !== "INVALID_ARGUMENT") return error;
+  const message = "the snapshot of this list is lost: an older node cannot continue it; start the list again";
+  return withMessage(error, message, { reason: "RANGE_CHANGED", code: status.ABORTED, metadata: {}, cause: error });
+}
+
 function firstPageOf(options: ListOptions): ListPart {
   requireOptionsWith(significant.selection, options, ...pageOptions);
   const { prefix = "", after = "", limit, reverse = false, snapshot = false, onProgress } = options;
@@ -193,7 +202,8 @@ function firstPageOf(options: ListOptions): ListPart {
     prefix,
     after,
     reverse,
-    snapshot,
+    // An older node takes a snapshot only on request, and only of a whole list.
+    snapshot: options.snapshot ?? (after === "" && limit === undefined),
     ...(options.snapshot === false && { noSnapshot: true }),
   };
 }

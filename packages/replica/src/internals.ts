@@ -2,6 +2,7 @@ import { withTimeout } from "@quorate/primitives";
 import type { Applied, Change } from "./api/change.ts";
 import type { ReplicaInternals } from "./api/replica.ts";
 import type { Core } from "./core.ts";
+import { mayHaveOlderVoter } from "./list-snapshots/protocol.ts";
 
 export interface InternalsOptions {
   /** Returns the current components, which are replaced when the store is reformatted. */
@@ -35,7 +36,7 @@ export function createInternals({ core, checkServing, change }: InternalsOptions
       checkServing(keys);
       return await core().transactions.lockFreeReader.read(keys, deadline, isWanted);
     },
-    canPauseWrites: () => configuration() === undefined || core().pauses.areSupported,
+    mayHaveOlderVoter: () => configuration() !== undefined && mayHaveOlderVoter(core()),
     get intents() {
       return core().intents;
     },

@@ -22,7 +22,7 @@ it("accepts a list of any instant between its call and its first entry", () => {
   ).toEqual([undefined, undefined, undefined, undefined]);
 });
 
-it("rejects a list that is stale, late or of two instants", () => {
+it("rejects a list that is stale, late or of two points in time", () => {
   expect(
     [
       [1, 0],

@@ -27,7 +27,7 @@ export function stateAfter({ isMover }: Pick<Writer, "isMover">, count: number):
 
 /**
  * Checks a list as one atomic read. `seen` has the slots of each writer. Each writer must appear as after some step, and
- * all those states must have held at one instant between the call and the first entry.
+ * all those states must have held at a single point in time between the call and the first entry.
  */
 export function findListProblem(
   writers: readonly Writer[],

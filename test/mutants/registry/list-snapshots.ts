@@ -107,7 +107,7 @@ export const listSnapshots: readonly Mutant[] = [
     rule: "L6",
     breaks: "a pause delays writes outside its range",
     rewrites: [inFile("pauses", "keys.some((key) => isInRange(key, range))", "true")],
-    killer: byPause("neither reads nor other writes"),
+    killer: bySimulator("lists"),
   },
   {
     name: "pause-without-limit",
@@ -121,7 +121,7 @@ export const listSnapshots: readonly Mutant[] = [
     rule: "L7",
     breaks: "a pause that is not renewed stays in force",
     rewrites: [inFile("pauses", "Math.min(ttlMs, ttlMsMax)", "ttlMsMax")],
-    killer: byPause("expires if its node dies"),
+    killer: bySimulator("lists"),
   },
   {
     name: "range-never-rests",
@@ -143,6 +143,27 @@ export const listSnapshots: readonly Mutant[] = [
     breaks: "writes stay paused while a rewrite waits for its round timeout",
     rewrites: [inFile("pause-request", " || this.#comparison.isStuckFor(ttlMs)", "")],
     killer: byPause("waits for a lost message"),
+  },
+  {
+    name: "pause-waits-for-silent-store",
+    rule: "L7",
+    breaks: "writes stay paused while a store of the quorum does not answer",
+    rewrites: [inFile("stalled-keys", "clock.now());\n      void this.#settle", "Infinity);\n      void this.#settle")],
+    killer: byPause("quorum is silent"),
+  },
+  {
+    name: "abandoned-list-rewrites",
+    rule: "L2, R54",
+    breaks: "a comparison rewrites the values that a store lacks although no request waits for it",
+    rewrites: [inFile("compared-range", "isAwaited: () => this.#waiters.size > 0", "isAwaited: () => true")],
+    killer: byTest(`${folder}/stalled-keys.test.ts`, "no request waits"),
+  },
+  {
+    name: "stalled-key-fetches-value",
+    rule: "L2, R54",
+    breaks: "a store that is asked for its ballot sends its value too, outside any window",
+    rewrites: [inFile("stalled-keys", ", omitsValue: true", "")],
+    killer: byTest(`${folder}/stalled-keys.test.ts`, "for its ballots"),
   },
   {
     name: "view-reads-live-store",

@@ -77,6 +77,30 @@ export function createMetrics(node: Services, sources: MetricsSources): Metrics 
   };
 }
 
+function addEventDistributions(registry: MetricRegistry) {
+  const frameMessages = registry.addDistribution(
+    "quorate_network_frame_messages",
+    "Messages per frame sent to a peer",
+    sizes,
+  );
+  const batchOperations = registry.addDistribution(
+    "quorate_disk_batch_operations",
+    "Acceptor responses per fsync",
+    sizes,
+  );
+  const batchSeconds = registry.addDistribution(
+    "quorate_disk_batch_fsync_duration_seconds",
+    "Latency of writing a batch, including fsync; investigate above 0.1 s",
+    durations,
+  );
+  const pauseSeconds = registry.addDistribution(
+    "quorate_list_write_pause_duration_seconds",
+    "Time for which a write waited while a list of its range took a snapshot",
+    durations,
+  );
+  return { frameMessages, batchOperations, batchSeconds, pauseSeconds };
+}
+
 function createEventObserver(registry: MetricRegistry, { onAdopted }: MetricsSources): (event: ReplicaEvent) => void {
   const observeOperation = addRequestMetrics(registry, durations);
   const conflicts = registry.addCounter(
@@ -99,21 +123,7 @@ function createEventObserver(registry: MetricRegistry, { onAdopted }: MetricsSou
     "quorate_absurd_counters_total",
     "Ballot counters from peers that were rejected as implausibly high",
   );
-  const frameMessages = registry.addDistribution(
-    "quorate_network_frame_messages",
-    "Messages per frame sent to a peer",
-    sizes,
-  );
-  const batchOperations = registry.addDistribution(
-    "quorate_disk_batch_operations",
-    "Acceptor responses per fsync",
-    sizes,
-  );
-  const batchSeconds = registry.addDistribution(
-    "quorate_disk_batch_fsync_duration_seconds",
-    "Latency of writing a batch, including fsync; investigate above 0.1 s",
-    durations,
-  );
+  const { frameMessages, batchOperations, batchSeconds, pauseSeconds } = addEventDistributions(registry);
   return (event) => {
     switch (event.kind) {
       case "frame-sent":
@@ -123,6 +133,8 @@ function createEventObserver(registry: MetricRegistry, { onAdopted }: MetricsSou
         return batchSeconds.observe(event.durationMs / 1_000);
       case "operation":
         return observeOperation(event);
+      case "write-paused":
+        return pauseSeconds.observe(event.durationMs / 1_000);
       case "conflict":
         return conflicts.inc({ phase: event.phase });
       case "forwarded":

@@ -218,6 +218,14 @@ export type ReplicaEvent =
       readonly operations: number;
       readonly durationMs: number;
     }
+  /** A write, which had `timeoutMs` left, has waited while these processes took snapshots for their lists. */
+  | {
+      readonly kind: "write-paused";
+      readonly keys: readonly string[];
+      readonly processes: readonly string[];
+      readonly durationMs: number;
+      readonly timeoutMs: number;
+    }
   | { readonly kind: "conflict"; readonly phase: "prepare" | "accept"; readonly highest: Ballot }
   | { readonly kind: "adopted"; readonly epoch: number; readonly joint: boolean }
   | { readonly kind: "retired"; readonly reason: "removed" | "aborted" }

@@ -380,7 +380,7 @@ export interface Replica {
    */
   list(query: ListQuery, deadline: number): Promise<Listing>;
   /**
-   * Like {@link Replica.list}, but all parts together show the committed state at one instant between the first call
+   * Like {@link Replica.list}, but all parts together show the committed state at a single point in time between the first call
    * and the first entry (L1 to L8). Parts may be empty until then. If writes leave no such instant, new ones pause
    * briefly. Rejects with RANGE_CHANGED if the node that took the snapshot has lost it.
    */
@@ -502,8 +502,8 @@ export interface ReplicaInternals {
     deadline: number,
     isWanted?: (contents: Contents) => boolean,
   ): Promise<Contents | undefined>;
-  /** Whether every connected voter can pause its writes. Otherwise a snapshot of a busy range may time out (L6). */
-  canPauseWrites(): boolean;
+  /** Whether some voter is not known to have peer protocol 9, and so may not understand the cursor of a snapshot (L8). */
+  mayHaveOlderVoter(): boolean;
   /** Orders writes behind the read-modify-writes that they would starve. */
   readonly intents: Intents;
   /**

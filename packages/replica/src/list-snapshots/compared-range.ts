@@ -14,7 +14,7 @@ export interface ComparedRangeOptions
     SubscribedQuorumOptions,
     PauseRequestOptions,
     Pick<Dependencies, "onFatal"> {
-  /** Whether a peer is believed to have all data, and space for more. */
+  /** Whether a peer is believed to have all data, space for more, and the current protocol version. */
   readonly isFit: (store: StoreId) => boolean;
   readonly estimateTailStart: (range: KeyRange, entriesMax: number) => Promise<string>;
 }
@@ -28,7 +28,7 @@ export interface Selection {
   readonly reverse: boolean;
 }
 
-/** The state of the selected keys at one instant. Its receiver must release the view. */
+/** The state of the selected keys at a single point in time. Its receiver must release the view. */
 export interface ConfirmedView {
   readonly view: View;
   /** Whether the view covers only the first keys of the selection. */
@@ -160,7 +160,8 @@ export class ComparedRange {
     const compared = reverse && wanted < Infinity ? await this.#findTail() : keys;
     const quorum = await this.#subscribe();
     if (quorum === undefined) return;
-    const comparison = new Comparison(this.#options, quorum, compared, this.#wakeup);
+    const owner = { wakeup: this.#wakeup, isAwaited: () => this.#waiters.size > 0 };
+    const comparison = new Comparison(this.#options, quorum, compared, owner);
     this.#comparison = comparison;
     try {
       await comparison.scan(reverse ? Infinity : wanted, this.#isWanted);

@@ -8,7 +8,7 @@ import type { KeyRanges } from "../list/key-ranges.ts";
 import type { Lister } from "../list/lister.ts";
 import type { ScannedKey } from "../list/pass.ts";
 import type { MemoryShare } from "./memory.ts";
-import { StalledKeys, type StalledKeysOptions } from "./stalled-keys.ts";
+import { StalledKeys, type StalledKeysOptions, type StalledKeysOwner } from "./stalled-keys.ts";
 import type { SubscribedQuorum, SubscribedQuorumOptions } from "./subscribed-quorum.ts";
 import { UnsettledKeys, unsettledBytesOf } from "./unsettled-keys.ts";
 import type { View } from "./view.ts";
@@ -21,6 +21,12 @@ export interface ComparisonOptions extends StalledKeysOptions, Pick<SubscribedQu
   readonly memory: MemoryShare;
   /** Runs the scan of one page in its turn, because each holds the page's values. */
   readonly inTurn: <Result>(scan: () => Promise<Result>) => Promise<Result>;
+}
+
+/** The lists that a comparison serves. */
+export interface ComparisonOwner extends Pick<StalledKeysOwner, "isAwaited"> {
+  /** Woken when no key is unsettled any more, or the comparison ends. */
+  readonly wakeup: Wakeup;
 }
 
 /** A view that has been fixed, and the acknowledgements that would confirm it. */
@@ -36,7 +42,7 @@ const pageEntriesMax = 1_000;
 const scannedMax = 1_000;
 
 /**
- * Compares some keys among the stores of one quorum, and finds the instants at which all hold the same registers
+ * Compares some keys among the stores of one quorum, and finds the points in time at which all hold the same registers
  * (L1 to L4). It ends for good if it misses a notification or a store fails.
  */
 export class Comparison {
@@ -60,8 +66,8 @@ export class Comparison {
   #attempt: Attempt | undefined;
   #isEnded = false;
 
-  /** `wakeup` is woken when no key is unsettled any more, or the comparison ends. */
-  constructor(options: ComparisonOptions, quorum: SubscribedQuorum, keys: KeyRanges, wakeup: Wakeup) {
+  constructor(options: ComparisonOptions, quorum: SubscribedQuorum, keys: KeyRanges, owner: ComparisonOwner) {
+    const { wakeup, isAwaited } = owner;
     this.#options = options;
     this.#wakeup = wakeup;
     this.quorum = quorum;
@@ -70,6 +76,7 @@ export class Comparison {
     this.#unsettled = new UnsettledKeys({ stores: quorum.stores.length, isTrusted, memory: options.memory });
     this.#stalled = new StalledKeys(options, {
       quorum,
+      isAwaited,
       unsettled: this.#unsettled,
       onHeld: (store, key, ballot, value) => this.#record(store, key, ballot, value),
       onAttempted: (entry) => {
@@ -88,7 +95,7 @@ export class Comparison {
     return this.#unsettled.size === 0;
   }
 
-  /** Whether a rewrite has been running for this long. Pausing the writes does not help then. */
+  /** Whether a key has waited this long for its stores. Pausing the writes does not help then. */
   isStuckFor(durationMs: number): boolean {
     return this.#stalled.isStuckFor(durationMs);
   }

@@ -1,13 +1,14 @@
 import { Semaphore } from "@quorate/primitives";
 import type { Ballot, StoreId } from "@quorate/synod";
 import { unsizedReadsMax } from "../api/unsized-reads.ts";
+import { ReadWindow } from "../peers/read-window.ts";
 import { RangeIndex, coveringRangeOf } from "../watch/range-index.ts";
 import type { SharedStreams, StreamsShare } from "../watch/shared-streams.ts";
 import { ComparedRange, type ComparedRangeOptions, type Selection } from "./compared-range.ts";
 import { tooManyListsError } from "./errors.ts";
 import { MemoryShare } from "./memory.ts";
 
-export interface ComparisonsOptions extends Omit<ComparedRangeOptions, "streams" | "memory" | "inTurn"> {
+export interface ComparisonsOptions extends Omit<ComparedRangeOptions, "streams" | "memory" | "inTurn" | "window"> {
   readonly sharedStreams: Pick<SharedStreams, "join">;
 }
 
@@ -34,7 +35,8 @@ export class Comparisons {
     });
     const scans = new Semaphore(unsizedReadsMax(options.limits, concurrentScansMax));
     const memory = new MemoryShare(options.limits, "comparisons");
-    this.#options = { ...options, streams: this.#streams, memory, inTurn: (scan) => scans.run(scan) };
+    const window = new ReadWindow(options);
+    this.#options = { ...options, streams: this.#streams, memory, window, inTurn: (scan) => scans.run(scan) };
   }
 
   find(selection: Selection): ComparedRange | undefined {

@@ -50,7 +50,7 @@ export class PauseRequest {
     const { quorum, keys } = this.#comparison;
     const [nowMs, { tripMs }] = [clock.now(), quorum];
     const ttlMs = Math.ceil(Math.max(ttl.msMin, ttl.trips * tripMs));
-    // A rewrite whose message was lost waits for the round timeout, however quiet the range is.
+    // After a lost message, or beside a dead store, a key stays unsettled until the round timeout, however quiet it is.
     if (waitingSinceMs === undefined || this.#comparison.isStuckFor(ttlMs)) return this.end();
     if (this.#running === undefined) {
       if (nowMs < waitingSinceMs + dueTrips * tripMs) return;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import type { SnapshotPart, SnapshotQuery } from "../api/listing.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
-import { wrapConnections } from "../test-support/latency.test-support.ts";
 import { type Lists, type Sent, compared, isAcceptOf, startLists, totalOf } from "./lists.test-support.ts";
 
 /** Keeps overlapping transfers in flight on these nodes. Returns a function that stops them, and counts them. */
@@ -128,22 +128,55 @@ describe("a pause", () => {
     expect([await listing, slowestMs]).toEqual([["0000=new", "0001=old"], expect.toSatisfy((ms) => ms < 60)]);
   });
 
-  it("is not sent on a connection of protocol version 8, whose lists still end when the range is quiet", async () => {
-    const kinds = new Set<string>();
-    const { a, fill, list } = await startLists("abc", {
-      transport: (inner) => {
-        const older = wrapConnections(inner, (connection) => (frame) => {
-          for (const { body } of frame.messages) kinds.add(body.kind);
-          connection.send(frame);
-        });
-        return { ...older, connect: (address) => Object.assign(older.connect(address), { localProtocol: 8 }) };
-      },
-    });
-    await fill(150, "1");
-    expect([a.replica.internal.canPauseWrites(), totalOf(await list(a)), kinds.has("pause")]).toEqual([
-      false,
-      150,
-      false,
-    ]);
+  it("does not last while a store of the quorum is silent (L7)", async () => {
+    const lists = await startLists("abc", { limits: { roundMs: 1_000 } });
+    const { script, a, c, list, fill, put, pause } = lists;
+    await fill(2, "old");
+    script.oneWayMs = (way) => (way.includes("c") ? 3 : 1);
+    script.drops = ({ way, body }) => way === "ba" && ["observed", "confirmed"].includes(body.kind);
+    script.holds = (sent) => isAcceptOf(sent, "k/0000") && sent.way.endsWith("b");
+    await put(a, "k/0000", "new");
+    const listing = list(a, compared);
+    let slowestMs = 0;
+    for (let writes = 0; writes < 20; writes++, await pause(10))
+      slowestMs = Math.max(slowestMs, await measure(lists, () => put(c, "k/0001", "old")));
+    expect([await listing, slowestMs]).toEqual([["0000=new", "0001=old"], expect.toSatisfy((ms) => ms < 60)]);
+  });
+});
+
+describe("beside a voter with protocol version 8", () => {
+  /** Starts a cluster in which c's connections, and those to it, have that version. */
+  async function startMixed(): Promise<Lists> {
+    const lists = await startLists("abc", { olderNodes: ["c"] });
+    lists.script.oneWayMs = () => 5;
+    return lists;
+  }
+
+  it("a list pauses the other voters, and sends that one no notice", async () => {
+    const lists = await startMixed();
+    const { script, a, b } = lists;
+    const stop = keepBusy(lists, [a, b], await lists.fill(40, "10"));
+    await lists.pause(100);
+    expect(totalOf(await lists.list(a, { entriesMax: 10 }))).toBe(400);
+    await stop();
+    expect(new Set(script.sent.filter(isNotice).map(({ way }) => way))).toEqual(new Set(["ab"]));
+    expect(a.replica.internal.mayHaveOlderVoter()).toBe(true);
+  });
+
+  it("a list fails and names that voter if its writes never leave the range quiet", async () => {
+    const lists = await startMixed();
+    const keys = await lists.fill(16, "10");
+    // b gets each write later than a does, so they always differ.
+    lists.script.oneWayMs = (way) => (way === "cb" ? 25 : 5);
+    const stop = keepBusy(lists, [lists.c], keys);
+    await lists.pause(100);
+    const query = { from: "k/", end: "k0", entriesMax: 100, bytesMax: 1e6 };
+    const readOn = async (before?: SnapshotQuery["before"]): Promise<SnapshotPart> => {
+      const part = await lists.a.replica.snapshot({ ...query, before }, lists.now() + 300);
+      return part.compared === undefined ? part : await readOn({ next: part.next ?? "", mark: part.mark ?? "" });
+    };
+    await expect(readOn()).rejects.toThrow("because c runs an older release");
+    await stop();
+    expect(totalOf(await lists.list(lists.a))).toBe(160);
   });
 });

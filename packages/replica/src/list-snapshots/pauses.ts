@@ -1,19 +1,20 @@
-import type { Member } from "@quorate/membership";
 import { Timer } from "@quorate/primitives";
-import type { StoreId } from "@quorate/synod";
+import type { ProposerId, StoreId } from "@quorate/synod";
 import type { PauseBody } from "../api/frame.ts";
 import type { KeyRange } from "../api/listing.ts";
-import { type PeerConnection, listProtocol } from "../api/ports.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 import { isInRange } from "../encoding/keys.ts";
 import { overlaps } from "../list/key-ranges.ts";
+import { otherVotersOf, supportsLists } from "./protocol.ts";
 
-export interface PausesOptions extends Pick<Dependencies, "self" | "process" | "clock" | "currentConfiguration"> {
+export interface PausesOptions
+  extends Pick<Dependencies, "self" | "process" | "clock" | "currentConfiguration" | "observe"> {
   readonly exchange: Pick<Dependencies["exchange"], "notify" | "connectionTo">;
   readonly limits: Pick<Dependencies["limits"], "pendingOperationsMax">;
 }
 
 interface Pause {
+  readonly process: ProposerId;
   readonly range: KeyRange;
   readonly sinceMs: number;
   /** When it has ended, or will expire. */
@@ -24,7 +25,7 @@ interface Pause {
 
 interface Waiter {
   readonly pauses: readonly Pause[];
-  readonly resolve: () => void;
+  readonly release: () => void;
 }
 
 /** A range rests this many times as long as it was paused. */
@@ -35,7 +36,7 @@ const ttlMsMax = 5_000;
 const pausesMax = 256;
 
 /**
- * Delays this node's new writes while a list waits for a quiet instant in their range (L6, L7). No list relies on that
+ * Delays this node's new writes while a list waits for their range to be quiet (L6, L7). No list relies on that
  * for its correctness, so a write passes rather than fail.
  */
 export class Pauses {
@@ -61,24 +62,22 @@ export class Pauses {
     return this.#waiters.length;
   }
 
-  /** Whether every voter that is connected understands the notice. */
-  get areSupported(): boolean {
-    return this.#otherVoters().every((member) => {
-      const connection = this.#options.exchange.connectionTo(member);
-      return connection.protocol === undefined || connection.store === null || supportsLists(connection);
-    });
-  }
-
   /** Returns undefined if a write to these keys may start, and otherwise resolves when it may. */
   admit(keys: readonly string[], deadline: number): Promise<void> | undefined {
     if (this.#inForce.length === 0) return undefined;
-    const { clock, limits } = this.#options;
+    const { clock, limits, observe } = this.#options;
     const pauses = this.#inForce.filter(({ range }) => keys.some((key) => isInRange(key, range)));
     if (pauses.length === 0) return undefined;
     return new Promise((resolve) => {
-      this.#waiters.push({ pauses, resolve });
+      const sinceMs = clock.now();
+      const release = (): void => {
+        const [durationMs, timeoutMs] = [clock.now() - sinceMs, deadline - sinceMs];
+        observe({ kind: "write-paused", keys, processes: pauses.map(({ process }) => process), durationMs, timeoutMs });
+        resolve();
+      };
+      this.#waiters.push({ pauses, release });
       const isFull = this.#waiters.length >= limits.pendingOperationsMax;
-      this.#releaseAtMs = Math.min(this.#releaseAtMs, isFull ? 0 : (clock.now() + deadline) / 2);
+      this.#releaseAtMs = Math.min(this.#releaseAtMs, isFull ? 0 : (sinceMs + deadline) / 2);
       this.#timer.fireBy(this.#releaseAtMs);
       if (isFull) this.#review();
     });
@@ -111,17 +110,12 @@ export class Pauses {
   stop(): void {
     this.#timer.stop();
     this.#inForce = [];
-    for (const { resolve } of this.#waiters.splice(0)) resolve();
-  }
-
-  #otherVoters(): readonly Member[] {
-    const { self, currentConfiguration } = this.#options;
-    return currentConfiguration.dataQuorumContext().members.filter(({ store }) => store !== self);
+    for (const { release } of this.#waiters.splice(0)) release();
   }
 
   #send(body: PauseBody, except: StoreId | undefined): void {
     const { exchange, currentConfiguration } = this.#options;
-    for (const member of this.#otherVoters()) {
+    for (const member of otherVotersOf(this.#options)) {
       if (member.store !== except && supportsLists(exchange.connectionTo(member)))
         exchange.notify(member, currentConfiguration.context(), body);
     }
@@ -131,7 +125,7 @@ export class Pauses {
     const [name, nowMs] = [`${process} ${id}`, this.#options.clock.now()];
     const known = this.#pauses.get(name);
     if (known === undefined ? this.#pauses.size >= pausesMax : known.isEnded) return;
-    const pause = known ?? { range: { from, end }, sinceMs: nowMs, untilMs: nowMs, isEnded: false };
+    const pause = known ?? { process, range: { from, end }, sinceMs: nowMs, untilMs: nowMs, isEnded: false };
     pause.isEnded = ttlMs === 0;
     pause.untilMs = pause.isEnded ? Math.min(pause.untilMs, nowMs) : nowMs + Math.min(ttlMs, ttlMsMax);
     this.#pauses.set(name, pause);
@@ -145,7 +139,7 @@ export class Pauses {
     this.#waiters = [];
     for (const waiter of waiters) {
       if (!releasesAll && waiter.pauses.some(({ untilMs }) => untilMs > nowMs)) this.#waiters.push(waiter);
-      else waiter.resolve();
+      else waiter.release();
     }
     if (this.#waiters.length === 0) this.#releaseAtMs = Number.POSITIVE_INFINITY;
     this.#inForce = [...this.#pauses.values()].filter(({ untilMs }) => untilMs > nowMs);
@@ -154,11 +148,6 @@ export class Pauses {
       else this.#timer.fireBy(Math.min(this.#releaseAtMs, pause.untilMs > nowMs ? pause.untilMs : restEndOf(pause)));
     }
   }
-}
-
-/** Whether both ends of a connection have the messages of lists. */
-export function supportsLists({ protocol = 0, localProtocol }: PeerConnection): boolean {
-  return Math.min(protocol, localProtocol) >= listProtocol;
 }
 
 function restEndOf({ sinceMs, untilMs }: Pause): number {

@@ -51,16 +51,16 @@ export class QuietPages {
     if (this.isListing) for (const pass of this.#passes.valuesFor(key)) doubt(pass, key);
   }
 
-  /** Resolves with a page that existed at one instant, provided that `isEnough` accepts it. */
+  /** Resolves with a page that existed at a single point in time, provided that `isEnough` accepts it. */
   async list(query: PageQuery, isEnough: (page: Listing) => boolean, deadline: number): Promise<Listing | undefined> {
     for (let passes = 0; passes < 2; passes++) {
       const number = ++this.#begun;
       const passed = await this.#pass(query, deadline);
       if (passed === undefined || !isEnough(passed.page)) return undefined;
       const { page, scans } = passed;
-      // The local store was unchanged throughout, so it agreed with its peer at the instant of that one read.
+      // The local store was unchanged throughout, so it agreed with its peer at the time of that one read.
       if (scans.reduce((reads, { stores }) => reads + stores.length - 1, 0) <= 1) return page;
-      // Several reads share no instant. But what was chosen before all of them, and is still current, was so then.
+      // Several reads share no point in time. But what was chosen before all of them, and is still current, was so then.
       const sum = checksumOf(scans, (key) => query.keys.has(key) && isCovered(key, page, query.reverse === true));
       const chosenBefore = this.#chosen.get(sum);
       if (chosenBefore !== undefined && chosenBefore < number) return page;

@@ -9,8 +9,9 @@ import { type QuorumContactOptions, hasQuorumContact } from "../proposer/quorum-
 import { type Lister, type PageQuery, type PageSource, keysAfter, toPageQuery } from "../list/lister.ts";
 import type { ConfirmedView, Selection } from "./compared-range.ts";
 import { Comparisons, type ComparisonsOptions } from "./comparisons.ts";
-import { snapshotLostError } from "./errors.ts";
+import { olderVoterError, snapshotLostError } from "./errors.ts";
 import { OpenLists, type OpenListsOptions } from "./open-lists.ts";
+import { type VoterOptions, findOlderVoter } from "./protocol.ts";
 import { QuietPages, type QuietPagesOptions } from "./quiet-pages.ts";
 import { RemoteViews, type RemoteViewsOptions } from "./remote-views.ts";
 import { type Token, formatToken, parseToken } from "./token.ts";
@@ -22,6 +23,7 @@ export type RangeSnapshotsOptions = Omit<ComparisonsOptions, "views"> &
   Omit<RemoteViewsOptions, "openLists"> &
   QuietPagesOptions &
   ViewsOptions &
+  VoterOptions &
   QuorumContactOptions &
   Pick<Dependencies, "self"> & {
     readonly lister: Pick<Lister, "listFrom">;
@@ -133,9 +135,15 @@ export class RangeSnapshots {
     if (confirmed !== undefined) return confirmed;
     this.#checkServing();
     range.keepFor(keptMs);
-    if (clock.now() >= deadline) throw timeoutError("not-applied", hasQuorumContact(this.#options));
+    if (clock.now() >= deadline) throw this.#timeoutError();
     const mark = formatToken({ kind: "waiting", wanted: selection.wanted });
     return { entries: [], next: query.keys.cover.from, mark, compared: query.hidesGaps ? 0 : range.compared };
+  }
+
+  #timeoutError(): OperationError {
+    const isContended = hasQuorumContact(this.#options);
+    const older = isContended ? findOlderVoter(this.#options) : undefined;
+    return older === undefined ? timeoutError("not-applied", isContended) : olderVoterError(older.node);
   }
 
   #checkServing(): void {

@@ -9,7 +9,7 @@ import type { Dependencies } from "../dependencies/dependencies.ts";
 import { timeoutError } from "../operations/errors.ts";
 import { snapshotLostError } from "./errors.ts";
 import type { OpenLists } from "./open-lists.ts";
-import { supportsLists } from "./pauses.ts";
+import { supportsLists } from "./protocol.ts";
 import type { ViewPage } from "./view.ts";
 
 export interface RemoteViewsOptions

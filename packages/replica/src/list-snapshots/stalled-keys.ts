@@ -5,17 +5,16 @@ import { unsizedReadsMax } from "../api/unsized-reads.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 import type { Lock } from "../encoding/transaction-state.ts";
 import { LockedBy } from "../operations/operation.ts";
-import { ReadWindow } from "../peers/read-window.ts";
+import type { ReadWindow } from "../peers/read-window.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { storedTransactionState } from "../transactions/lock-resolver.ts";
 import type { SubscribedQuorum } from "./subscribed-quorum.ts";
 import type { UnsettledKey, UnsettledKeys } from "./unsettled-keys.ts";
 
 export interface StalledKeysOptions
-  extends Pick<
-    Dependencies,
-    "self" | "clock" | "exchange" | "limits" | "roundMs" | "peers" | "currentConfiguration" | "ignoreOperationError"
-  > {
+  extends Pick<Dependencies, "self" | "clock" | "exchange" | "limits" | "ignoreOperationError"> {
+  /** Paces the rewrites of all comparisons together, because they share the node's links (R54). */
+  readonly window: Pick<ReadWindow, "admit">;
   readonly proposer: Pick<Proposer, "runIdentityRound">;
   readonly waitForUnlock: (key: string, lock: Lock, deadline: number) => Promise<void>;
 }
@@ -24,6 +23,8 @@ export interface StalledKeysOptions
 export interface StalledKeysOwner {
   readonly quorum: SubscribedQuorum;
   readonly unsettled: UnsettledKeys;
+  /** Whether a request waits for a view. Otherwise the list may be abandoned, and its values are left to repair. */
+  readonly isAwaited: () => boolean;
   /** A store holds this ballot. The local store also supplies the value. */
   readonly onHeld: (store: StoreId, key: string, ballot: Ballot, value: Uint8Array | undefined) => void;
   /** Called after each attempt to settle a key. */
@@ -42,9 +43,8 @@ const timeoutMs = 5_000;
 export class StalledKeys {
   readonly #options: StalledKeysOptions;
   readonly #owner: StalledKeysOwner;
-  readonly #window: ReadWindow;
   readonly #timer: Timer;
-  /** The keys that are being settled, and when each rewrite began. */
+  /** The keys that are being settled, and since when each waits for its stores. Infinity while it waits for anything else. */
   readonly #running = new Map<string, number>();
   #isWatching = false;
   #isStopped = false;
@@ -52,7 +52,6 @@ export class StalledKeys {
   constructor(options: StalledKeysOptions, owner: StalledKeysOwner) {
     this.#options = options;
     this.#owner = owner;
-    this.#window = new ReadWindow(options);
     this.#timer = new Timer(options.clock, () => this.#startDue());
   }
 
@@ -62,13 +61,11 @@ export class StalledKeys {
     this.#isWatching = true;
   }
 
-  /** Whether a rewrite has been running for this long, usually because one of its messages was lost. */
+  /** Whether a key has waited this long for its stores, usually because one is down or a message was lost. */
   isStuckFor(durationMs: number): boolean {
     const beforeMs = this.#options.clock.now() - durationMs;
     const { unsettled } = this.#owner;
-    return this.#running
-      .entries()
-      .some(([key, rewriteAtMs]) => rewriteAtMs < beforeMs && unsettled.get(key) !== undefined);
+    return this.#running.entries().some(([key, sinceMs]) => sinceMs < beforeMs && unsettled.get(key) !== undefined);
   }
 
   stop(): void {
@@ -82,12 +79,12 @@ export class StalledKeys {
 
   #startDue(): void {
     const { clock, limits, ignoreOperationError } = this.#options;
-    const { quorum, unsettled, onAttempted } = this.#owner;
+    const { quorum, unsettled, isAwaited, onAttempted } = this.#owner;
     const [dueMs, runningMax] = [clock.now() - quorum.tripMs, unsizedReadsMax(limits, concurrentMax)];
     for (const entry of unsettled.values()) {
-      if (entry.sinceMs > dueMs || this.#running.size >= runningMax) break;
+      if (entry.sinceMs > dueMs || this.#running.size >= runningMax || !isAwaited()) break;
       if (this.#running.has(entry.key)) continue;
-      this.#running.set(entry.key, Number.POSITIVE_INFINITY);
+      this.#running.set(entry.key, clock.now());
       void this.#settle(entry)
         .catch(ignoreOperationError)
         .then(() => {
@@ -110,6 +107,7 @@ export class StalledKeys {
     const { quorum, unsettled, onHeld, onUnfit } = this.#owner;
     const { key } = entry;
     const held = await this.#askQuorum(entry);
+    this.#running.set(key, Number.POSITIVE_INFINITY);
     if (this.#isStopped) return;
     if (held.size < quorum.stores.length) return onUnfit(quorum.stores.filter((store) => !held.has(store)));
     const present = [...held].filter(([, { accepted }]) => !sameBallot(accepted, zeroBallot));
@@ -126,11 +124,11 @@ export class StalledKeys {
   }
 
   async #rewrite(entry: UnsettledKey, localBytes: number | undefined): Promise<void> {
-    const { clock, proposer } = this.#options;
-    const end = await this.#window.admit(localBytes);
+    const { clock, proposer, window } = this.#options;
+    const end = await window.admit(localBytes);
     let bytes: number | undefined;
     try {
-      if (!this.#isCurrent(entry)) return;
+      if (!this.#isCurrent(entry) || !this.#owner.isAwaited()) return;
       this.#running.set(entry.key, clock.now());
       // A quorum that finds the key absent writes nothing, so every other attempt waits for all members.
       const needsAllMembers = entry.rewrites++ % 2 === 1;
@@ -141,7 +139,7 @@ export class StalledKeys {
     }
   }
 
-  /** Resolves with what each store holds. A store that does not answer in time is missing. */
+  /** Resolves with each store's ballot, and the local value. A store that does not answer in time is missing. */
   async #askQuorum({ key, ballot }: UnsettledKey): Promise<ReadonlyMap<StoreId, Observed>> {
     const { self, clock, exchange } = this.#options;
     const { members, asked, silenceMs, tripMs } = this.#owner.quorum;
@@ -158,7 +156,9 @@ export class StalledKeys {
         };
         const cancels = missing.map((member) => {
           const request =
-            member.store === self ? ({ kind: "read", key } as const) : ({ kind: "confirm", key, ballot } as const);
+            member.store === self
+              ? ({ kind: "read", key } as const)
+              : ({ kind: "confirm", key, ballot, omitsValue: true } as const);
           return exchange.request([member], asked.context, request, onResponse);
         });
         return () => cancels.forEach((cancel) => cancel());

@@ -196,7 +196,7 @@ export class MemoryReplica implements Replica {
     sizeAtHand: () => undefined,
     sizeAtMost: () => Number.POSITIVE_INFINITY,
     usesConditionalAccept: () => false,
-    canPauseWrites: () => true,
+    mayHaveOlderVoter: () => false,
     dominantOwner: () => undefined,
   };
 

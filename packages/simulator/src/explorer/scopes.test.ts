@@ -67,7 +67,7 @@ describe("model checking with one safety rule removed", () => {
     ["C4", "R14(b): a collection forgets a later promise", collectsPromises, "S6 two creations"],
     ["C5", "R10: the joint configuration decides about itself", jointDecidesItself, "S4 abandoned"],
     ["C6", "R7: a copy goes past promises", copiesPastPromises, "S8, after a write of the joint epoch"],
-    ["doubt", "R17: a register created anew forgets what was collected", forgetsCollected, "S6 retried, after"],
+    ["doubt", "R17: a register created again forgets what was collected", forgetsCollected, "S6 retried, after"],
     ["majority", "R14(a): a majority collects", collectsByMajority, "S6 two creations"],
   ];
 

@@ -14,6 +14,7 @@ import type { Invariant } from "./invariant.ts";
 import { listsAreInstants } from "./lists-are-instants.ts";
 import { framesAreValid, oneValuePerBallot, promisesNeverDecrease, reportedPromisesAreKept } from "./ballots.ts";
 import { resultsAreChosen } from "./client-results.ts";
+import { pausesAreBounded } from "./pauses-are-bounded.ts";
 import { revisionsIncrease } from "./revisions-increase.ts";
 import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, witnessStoresNoData } from "./roles.ts";
 import { seenBatchesArePersisted } from "./seen-batches-are-persisted.ts";
@@ -82,5 +83,6 @@ export function allInvariants(retainedLinks: number, now: () => number): readonl
     listsAreInstants(),
     changesAreRecorded(),
     movesCopyNothing(),
+    pausesAreBounded(now),
   ];
 }

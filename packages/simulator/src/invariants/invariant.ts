@@ -1,4 +1,4 @@
-import type { Frame } from "@quorate/replica";
+import type { Frame, ReplicaEvent } from "@quorate/replica";
 import type { Configuration } from "@quorate/membership";
 import type { Disk } from "../world/disk.ts";
 import type { DurableStep, StoreView, ClusterObserver } from "./cluster-observer.ts";
@@ -23,6 +23,13 @@ export interface SnapshotCheck {
   readonly check: (revisions: ReadonlyMap<string, string>, covers: (key: string) => boolean) => string | undefined;
 }
 
+/** A write that has waited for the pause of a list. */
+export interface PausedWrite extends Omit<Extract<ReplicaEvent, { readonly kind: "write-paused" }>, "kind"> {
+  readonly node: string;
+  /** Whether the process itself was stopped meanwhile, so that its timers were late. */
+  readonly hasStalled: boolean;
+}
+
 /** A property that must hold after every step. Each check returns a description of the violation, or undefined. */
 export interface Invariant {
   /** The property, as a sentence. */
@@ -42,6 +49,8 @@ export interface Invariant {
   readonly onReconfigured?: (configuration: Configuration, observer: ClusterObserver) => string | undefined;
   /** Called when a client asks for a snapshot of a range. */
   readonly onSnapshotCalled?: (observer: ClusterObserver) => SnapshotCheck;
+  /** Called when a write continues after a pause. */
+  readonly onWritePaused?: (write: PausedWrite) => string | undefined;
   /** Called when a client receives a result. */
   readonly onClientResult?: (result: ClientResult, observer: ClusterObserver) => string | undefined;
 }

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { InvariantHarness, ballot, binaryRegister, buildHistory } from "./invariant-harness.test-support.ts";
 import { listsAreInstants } from "./lists-are-instants.ts";
 
-it("a snapshot must show the keys as they were chosen at one instant of its call", () => {
+it("a snapshot must show the keys as they were chosen at a single point in time during its call", () => {
   const invariant = listsAreInstants();
   const harness = new InvariantHarness(invariant);
   for (const node of "abc") harness.adopt(node, buildHistory("a", "b", "c"));

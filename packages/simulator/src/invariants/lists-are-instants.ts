@@ -4,7 +4,7 @@ import { type ClusterObserver, configurationKey } from "./cluster-observer.ts";
 import type { Invariant } from "./invariant.ts";
 import { compareRevisions } from "./revisions-increase.ts";
 
-/** What the observer knows of one key at one instant. */
+/** What the observer knows of one key at a single point in time. */
 interface Known {
   /** The highest ballot that is certainly chosen, and the highest that may be. */
   readonly least: Ballot;
@@ -22,7 +22,7 @@ interface Written {
 const nothingChosen: Known = { least: zeroBallot, most: zeroBallot };
 
 /**
- * L1 to L8: a snapshot shows what was chosen at one instant between its call and its first entry. Clients' histories
+ * L1 to L8: a snapshot shows what was chosen at a single point in time between its call and its first entry. Clients' histories
  * show a violation only if other clients happen to observe the order of the writes.
  */
 export function listsAreInstants(): Invariant {
@@ -37,7 +37,7 @@ export function listsAreInstants(): Invariant {
     return isOverwritten ? `${revision} of ${key} was overwritten` : undefined;
   };
   return {
-    name: "a snapshot shows the chosen state of one instant",
+    name: "a snapshot shows the chosen state at a single point in time",
     rule: "L1 to L8",
     onDurable({ writes }, observer) {
       for (const [key, , register] of writes) {
@@ -66,7 +66,7 @@ export function listsAreInstants(): Invariant {
           const problems = new Set(instants.map(findProblem));
           return problems.has(undefined)
             ? undefined
-            : `at each instant, one of these held: ${[...problems].join("; ")}`;
+            : `at each point in time, one of these held: ${[...problems].join("; ")}`;
         },
       };
     },

@@ -84,6 +84,7 @@ const situations = [
   "a transaction was applied",
   "several transactions shared a group",
   "a snapshot was taken",
+  "a write waited for a list",
   "a snapshot had several parts",
   "a snapshot was continued on another node",
   "a cut was taken",

@@ -8,6 +8,8 @@ export class Owner {
   readonly name: string;
   alive = true;
   paused = false;
+  /** When its last pause ended. */
+  resumedAtMs: number = Number.NEGATIVE_INFINITY;
   /** The tasks that became due during the pause, in order. */
   backlog: Task[] = [];
   /** The last turn in which the process ran a task. It runs at most one per turn. */
@@ -136,6 +138,7 @@ export class VirtualTime {
   /** Ends a pause. The tasks that became due during it run immediately. */
   resume(owner: Owner): void {
     owner.paused = false;
+    owner.resumedAtMs = this.#nowMs;
     for (const late of owner.backlog.splice(0)) this.after(0, () => late.task?.(), owner);
   }
 

@@ -32,7 +32,7 @@ export function stateCommand(shell: Shell): Command {
     .option("--count-only", "print only the number of instances")
     .option("--limit <count>", "the maximum number of instances", parseCountArgument)
     .option("--order <order>", "sort by ID, ascend (default) or descend", parseOrderArgument)
-    .option("--snapshot", "list a snapshot even during a rolling upgrade; cannot be used with --limit")
+    .option("--snapshot", "list a snapshot, which is the default; cannot be used with --limit")
     .option(
       "--no-snapshot",
       "read each instance at its own moment; this starts sooner, and survives the loss of a node",

@@ -1,4 +1,5 @@
 import { finalizeHash, fnv1a } from "@quorate/primitives";
+import { keyBytesMax } from "../base/context.ts";
 
 /** Where a list continues. Clients pass it back as they would the last key, so a loop over pages needs no other field. */
 export interface ListCursor {
@@ -9,7 +10,7 @@ export interface ListCursor {
 }
 
 /** The separators need no escaping in a URL or a shell. */
-const cursorPattern = /^(.*)~([^~]{0,100})~([\da-f]{8})$/s;
+const cursorPattern = /^(.*)~([^~]{0,100})~([\da-f]{8})-*$/s;
 
 /** Any text without a matching checksum is a key. */
 export function parseCursor(text: string): ListCursor {
@@ -21,6 +22,11 @@ export function formatCursor({ after, mark }: ListCursor): string {
   // A key may itself look like a cursor.
   const isPlain = mark === "" && parseCursor(after).after === after;
   return isPlain ? after : `${after}~${mark}~${checksumOf(after, mark)}`;
+}
+
+/** Makes a cursor too long for a key. A node that knows no cursors then rejects it, instead of listing after that key. */
+export function padCursor(text: string): string {
+  return text.padEnd(keyBytesMax + 1, "-");
 }
 
 function checksumOf(after: string, mark: string): string {

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { type StoreNode, startStoreCluster } from "../../testing/store-nodes.test-support.ts";
+import { keyBytesMax } from "../base/context.ts";
 import { type PageQuery, keyPrefix, listKeys } from "./list.ts";
 
 const keys = ["a", "b", "c"];
@@ -43,13 +44,12 @@ describe("a loop over the pages of a list", () => {
     expect(await (await startNodes()).listAcrossWrites(query)).toBe(expected);
   });
 
-  it.each<[Partial<PageQuery>, boolean]>([
-    [{}, true],
-    [{ snapshot: true }, false],
-  ])("with %j continues after a plain key beside a voter that cannot pause: %s", async (query, isPlain) => {
-    const { first } = await startNodes();
-    vi.spyOn(first.replica().internal, "canPauseWrites").mockReturnValue(false);
-    expect((await readPage(first, query)).next === "a").toBe(isPlain);
+  it("is a snapshot beside an older voter, which rejects its cursor as too long for a key", async () => {
+    const { first, listAcrossWrites } = await startNodes();
+    expect((await readPage(first, {})).next?.length).toBeLessThan(100);
+    vi.spyOn(first.replica().internal, "mayHaveOlderVoter").mockReturnValue(true);
+    expect((await readPage(first, {})).next?.length).toBeGreaterThan(keyBytesMax);
+    expect(await listAcrossWrites({})).toBe("a=old,b=old,c=old");
   });
 
   it("cannot continue a snapshot that an older node validates only at its end", async () => {

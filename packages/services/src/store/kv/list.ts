@@ -5,7 +5,7 @@ import { pageBytesMax } from "../admission/cost.ts";
 import { readableRangesOf } from "../auth/readable-ranges.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { checkText, type KvContext } from "./kv.ts";
-import { type ListCursor, formatCursor, parseCursor } from "./list-cursor.ts";
+import { type ListCursor, formatCursor, padCursor, parseCursor } from "./list-cursor.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { AuthContext } from "../auth/context.ts";
 
@@ -66,7 +66,10 @@ export async function listPage<Entry>(
   const entries = await convert(found.entries);
   const { next, mark = "", compared } = found;
   const after = compared === undefined ? next?.slice(query.namespace.length) : cursor.after;
-  return { entries, next: after === undefined ? undefined : formatCursor({ after, mark }), compared };
+  if (after === undefined) return { entries, next: undefined };
+  const text = formatCursor({ after, mark });
+  const needsPadding = mark !== "" && node.replica().internal.mayHaveOlderVoter();
+  return { entries, next: needsPadding ? padCursor(text) : text, compared };
 }
 
 async function readPage(
@@ -80,9 +83,7 @@ async function readPage(
   const within = readableRangesOf(node.caller, namespace + prefix);
   const limits = { entriesMax: limit || defaultEntries, bytesMax: pageBytesMax };
   const page = { ...rangeOf(query, after), ...limits, keysOnly, reverse, within, selects };
-  // A voter that cannot pause its writes could keep the list waiting forever, and would take a cursor for a key.
-  if (noSnapshot || !(snapshot || mark !== "" || replica.internal.canPauseWrites()))
-    return { ...(await replica.list(page, deadline)), mark: undefined };
+  if (noSnapshot) return { ...(await replica.list(page, deadline)), mark: undefined };
   const before = mark === "" ? undefined : { next: namespace + after, mark };
   return await replica.snapshot({ ...page, before, isLimited: limit > 0 && !snapshot }, deadline);
 }

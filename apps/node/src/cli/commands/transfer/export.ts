@@ -42,7 +42,7 @@ export function exportCommand(shell: Shell): Command {
   return command
     .argument("[file]", 'the file to write; "-" is standard output', "-")
     .option("--prefix <prefix>", "export only keys with this prefix (default: all keys)")
-    .option("--snapshot", "read a snapshot even during a rolling upgrade")
+    .option("--snapshot", "read a snapshot, which is the default")
     .option("--no-snapshot", "read each key at its own moment; this starts sooner, and survives the loss of a node")
     .option("--no-ttl", "omit TTLs, so that an import makes every key permanent")
     .option("--allow-partial", "export the keys that you may read, even if that is not all of the prefix")
