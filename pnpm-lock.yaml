@@ -659,9 +659,12 @@ importers:
       '@quorate/primitives':
         specifier: workspace:*
         version: link:../primitives
-      '@quorate/replica':
+      '@quorate/synod':
         specifier: workspace:*
-        version: link:../replica
+        version: link:../synod
+      '@quorate/varint':
+        specifier: workspace:*
+        version: link:../varint
       abstract-level:
         specifier: 'catalog:'
         version: 3.1.1
@@ -671,6 +674,10 @@ importers:
       level:
         specifier: 'catalog:'
         version: 10.0.0
+    devDependencies:
+      '@quorate/replica':
+        specifier: workspace:*
+        version: link:../replica
 
   packages/synod: {}
 

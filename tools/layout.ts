@@ -66,10 +66,10 @@ const libraries: readonly Folder[] = [
   {
     path: "packages/store-level",
     name: "@quorate/store-level",
-    imports: ["@quorate/replica", "node:*"],
+    imports: ["@quorate/synod", "@quorate/varint", "node:*"],
     // Any other read of LevelDB could hold a snapshot during a write (R51).
     importsOfFile: { "src/leveldb/database.ts": ["level", "classic-level"] },
-    inTests: ["level", "classic-level"],
+    inTests: ["@quorate/replica", "level", "classic-level"],
   },
   {
     path: "packages/transport-grpc",

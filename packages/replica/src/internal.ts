@@ -93,5 +93,4 @@ export {
   lockStep,
 } from "./transactions/steps.ts";
 export { assertValidConfiguration } from "@quorate/membership";
-export { levelFields } from "@quorate/membership/internal";
 export { brandError } from "@quorate/primitives";

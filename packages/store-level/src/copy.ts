@@ -1,6 +1,6 @@
 import { copyFile, mkdir, readFile, readdir, realpath, rename, rm, stat, symlink } from "node:fs/promises";
 import { join } from "node:path";
-import type { Register, StoreHead, StorePage } from "@quorate/replica";
+import type { Register, StoreHead, StorePage } from "@quorate/synod/store";
 import { type DirectoryLock, lockDirectory } from "./directory-lock.ts";
 import { isHeldByProcess, lockedError, toFileCheckError } from "./directory.ts";
 import { Engine } from "./engine.ts";

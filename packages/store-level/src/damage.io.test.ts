@@ -1,7 +1,7 @@
 import { readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { Register, StoreBatch } from "@quorate/replica";
+import type { Register, StoreBatch } from "@quorate/synod/store";
 import { describe, expect, it } from "vitest";
 import { openLevelStore, StoreError } from "./index.ts";
 import { batchOf, copyStore, requireDefined, registerAt, scratchDirectory } from "./level-store.test-support.ts";

@@ -1,6 +1,6 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
-import type { StoreHead } from "@quorate/replica";
+import type { StoreHead } from "@quorate/synod/store";
 import { lockedError } from "./directory.ts";
 import { DirectoryMonitor } from "./directory-monitor.ts";
 import { removeFailedBatchMarkers, writeFailedBatchMarker } from "./disk-space/failed-write-marker.ts";

@@ -1,4 +1,4 @@
-import { brandError } from "@quorate/replica/internal";
+import { brandError } from "@quorate/primitives";
 
 /**
  * The stable code of a {@link StoreError}.

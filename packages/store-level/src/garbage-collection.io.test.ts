@@ -1,5 +1,6 @@
 import { mapConcurrently } from "@quorate/primitives";
-import type { AcceptorStore, Replica } from "@quorate/replica";
+import type { AcceptorStore } from "@quorate/synod/store";
+import type { Replica } from "@quorate/replica";
 import { formCluster, startTestCluster } from "@quorate/replica/test-support/cluster.test-support";
 import { ManualClock } from "@quorate/replica/test-support/manual-clock.test-support";
 import { expect, it, onTestFinished } from "vitest";

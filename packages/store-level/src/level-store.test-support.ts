@@ -1,7 +1,7 @@
 import { cp, link, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { AcceptorStore, Register, StoreBatch } from "@quorate/replica";
+import type { AcceptorStore, Register, StoreBatch } from "@quorate/synod/store";
 import type { ClassicLevel } from "classic-level";
 import { Level } from "level";
 import { onTestFinished } from "vitest";

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import { newestLevel } from "@quorate/replica";
+import { newestLevel } from "@quorate/synod/store";
 import { Level } from "level";
 import { describe, expect, it } from "vitest";
 import { crc32c } from "./files/crc32c.ts";

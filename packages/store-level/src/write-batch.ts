@@ -1,4 +1,4 @@
-import type { StoreBatch } from "@quorate/replica";
+import type { StoreBatch } from "@quorate/synod/store";
 import type { SpaceReclaimer } from "./disk-space/reclaim.ts";
 import type { Change } from "./leveldb/database.ts";
 import { assertCount } from "./records/assert-count.ts";

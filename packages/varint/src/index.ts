@@ -1,1 +1,1 @@
-export { readVarint, varintEnd, varintLength, writeVarint } from "./varint.ts";
+export { readShortestVarint, readVarint, varintEnd, varintLength, writeVarint } from "./varint.ts";

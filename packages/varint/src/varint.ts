@@ -57,6 +57,15 @@ export function readVarint(bytes: Uint8Array, offset: number, end: number): numb
   return readDigits(bytes, offset, end);
 }
 
+/**
+ * Reads the varint at `offset`, which occupies `varintLength(value)` bytes. Returns -1 if it is truncated by `end`,
+ * exceeds 2^53 - 1 or is not in its shortest form.
+ */
+export function readShortestVarint(bytes: Uint8Array, offset: number, end: number): number {
+  const value = readVarint(bytes, offset, end);
+  return value >= 0 && (bytes[offset + varintLength(value) - 1] as number) < 0x80 ? value : -1;
+}
+
 function readDigits(bytes: Uint8Array, offset: number, end: number): number {
   const last = Math.min(end, offset + digitsMax);
   let value = 0;

@@ -1,4 +1,4 @@
-import type { Ballot, Register, StoreId } from "@quorate/synod";
+import type { Ballot, StoreId } from "@quorate/synod";
 import { type Frame, type Message, type RequestBody, requestKinds } from "./frame.ts";
 
 /**
@@ -6,139 +6,16 @@ import { type Frame, type Message, type RequestBody, requestKinds } from "./fram
  * that the same code runs on a real disk and network, in a browser and in virtual time.
  */
 
-/**
- * The name of a metadata record. The replica encodes these records, and the store persists them with the registers.
- * Most are small, but one can be as large as a batch.
- */
-export type MetaName = string;
-
-/** A record of the index of pending work (R46). The replica encodes it, and the key is never empty. */
-export type IndexRecord = readonly [key: string, value: string];
-
-/** A set of writes that a store applies atomically and durably. */
-export interface StoreBatch {
-  /** The registers to write. An undefined register removes the key. */
-  readonly registers: readonly (readonly [key: string, register: Register | undefined])[];
-  /** The metadata records to write. An undefined value removes the record. */
-  readonly meta: readonly (readonly [name: MetaName, value: Uint8Array | undefined])[];
-  /** The index records to write, if the store has {@link AcceptorStore.listIndex}. Undefined removes a record. */
-  readonly index?: readonly (readonly [key: string, value: string | undefined])[];
-  /** The highest ballot counter that the replica has seen (R20). It is stored with the batch's sequence number. */
-  readonly counter: number;
-  /**
-   * The number of registers after this batch. The caller counts them, so the store only needs to persist the number.
-   */
-  readonly registersTotal: number;
-  /**
-   * If present, permanently raises the store's format level (R26). A release that does not support the level must
-   * refuse to open the store.
-   */
-  readonly level?: number;
-  /**
-   * Makes a series of batches atomic. After a batch sets this to true, and until one sets it to false, reopening the
-   * store erases it. A store that ignores this field keeps the batches written before a crash.
-   */
-  readonly isUnfinished?: boolean;
-}
-
-/** The state that a store reports when it is opened. */
-export interface StoreHead {
-  /** The sequence number of the last durable batch, or 0 if the store has never been written (R19). */
-  readonly sequence: number;
-  /** The number of registers: the `registersTotal` of the last batch. */
-  readonly registers: number;
-  /** The highest ballot counter, as stored with the last batch. */
-  readonly counter: number;
-  /** All metadata records. */
-  readonly meta: ReadonlyMap<MetaName, Uint8Array>;
-  /** The last storage format level that a batch recorded. Default: 1. */
-  readonly level?: number;
-}
-
-/** One page of a store's registers. */
-export interface StorePage {
-  /** The keys and their registers, in key order. */
-  readonly entries: readonly (readonly [key: string, register: Register])[];
-  /** Whether this is the last page. */
-  readonly last: boolean;
-}
-
-/** A point-in-time view of a store, unaffected by later writes. */
-export interface StoreSnapshot {
-  /**
-   * Like {@link AcceptorStore.list}. Resolves with undefined once the snapshot is closed or lost, as when the store is
-   * closed.
-   */
-  list(after: string | undefined, entriesMax: number, bytesMax: number, end?: string): Promise<StorePage | undefined>;
-  /** Releases the snapshot. */
-  close(): Promise<void>;
-}
-
-/**
- * The state of a store's free disk space. With `low`, only writes that free space or serve existing data are allowed.
- * With `none`, any write would make the store fail.
- */
-export type FreeSpace = "ample" | "low" | "none";
-
-/**
- * The durable storage of an acceptor. Batches are atomic, and are applied in call order. `write` resolves only after
- * the batch is durable (R18). A record that fails its integrity check is a storage error (R19). After any storage error
- * every method must reject, and the replica stops instead of serving from memory.
- */
-export interface AcceptorStore {
-  /** Opens and checks the store, and returns its state. Called once, before any other method. */
-  open(): Promise<StoreHead>;
-  /** Returns the register of each key, in the same order, with undefined for absent keys. */
-  get(keys: readonly string[]): Promise<readonly (Register | undefined)[]>;
-  /**
-   * Lists the registers after `after` in {@link compareKeys} order. A page has at most `entriesMax` entries and about
-   * `bytesMax` bytes, but at least one entry if any remain. `end` is a hint: the store may end the listing before that
-   * key.
-   */
-  list(after: string | undefined, entriesMax: number, bytesMax: number, end?: string): Promise<StorePage>;
-  /**
-   * Returns the highest keys in the range [`from`, `end`), in descending order. Without this method, a reverse listing
-   * scans the range from its start.
-   */
-  lastKeys?(from: string, end: string | undefined, entriesMax: number): Promise<readonly string[]>;
-  /**
-   * Returns the first `entriesMax` index records in the range [`from`, `end`), in {@link compareKeys} order. Their keys
-   * are separate from those of registers. Without this method and `getIndex`, the replica keeps the index in memory, and
-   * reads the whole store at every start to build it.
-   */
-  listIndex?(from: string, end: string | undefined, entriesMax: number): Promise<readonly IndexRecord[]>;
-  /** Returns the value of each index record, in the same order, with undefined for absent keys. */
-  getIndex?(keys: readonly string[]): Promise<readonly (string | undefined)[]>;
-  /**
-   * Takes a snapshot as of the last written batch. It is never called during a write. A store without this method
-   * cannot take part in backups (R25), and loses a long list if many of its keys are overwritten (L8).
-   */
-  snapshot?(): StoreSnapshot;
-  /** Writes a batch and resolves with its sequence number once it is durable. */
-  write(batch: StoreBatch): Promise<number>;
-  /**
-   * Makes a durable write that changes neither a record nor the sequence number. Without this method, a hung disk is
-   * noticed only when a batch is written.
-   */
-  probe?(): Promise<void>;
-  /**
-   * Returns the state of free disk space. Called before each request is processed. Without this method, space is
-   * assumed to be ample.
-   */
-  room?(): FreeSpace;
-  /**
-   * Returns roughly the size of the largest register that the store had when it was opened. Without this method, any
-   * register that is not cached may have the maximum size, so fewer operations on such keys run at once.
-   */
-  largestBytesAtOpen?(): number;
-  /**
-   * Durably removes all records and resets the sequence number to 0. Used to reformat the store of a removed member
-   * (R12).
-   */
-  erase(): Promise<void>;
-  /** Finishes pending writes and closes the store. It may be called more than once. */
-  close(): Promise<void>;
-}
+export type {
+  AcceptorStore,
+  FreeSpace,
+  IndexRecord,
+  MetaName,
+  StoreBatch,
+  StoreHead,
+  StorePage,
+  StoreSnapshot,
+} from "@quorate/synod/store";
 
 /** A connection to a peer. Frames may be silently lost, delayed, duplicated or reordered. */
 export interface PeerConnection {

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, statSync, statfsSync, writeFileSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { AcceptorStore } from "@quorate/replica";
+import type { AcceptorStore } from "@quorate/synod/store";
 import { eventually } from "@quorate/harness/wait";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { openLevelStore } from "../index.ts";

@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Timers, withTimeout } from "@quorate/primitives";
-import type { FreeSpace } from "@quorate/replica";
+import type { FreeSpace } from "@quorate/synod/store";
 
 const mebibyte = 1024 * 1024;
 

@@ -1,7 +1,7 @@
 // @isolated: replaces functions of LevelDB's binding
 import { appendFile, cp, readdir, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
-import type { Register } from "@quorate/replica";
+import type { Register } from "@quorate/synod/store";
 import { describe, expect, it } from "vitest";
 import { type HealedRecord, openLevelStore, openStoreCopy } from "../index.ts";
 import { compactAll, registerAt, requireDefined, scratchDirectory, withDatabase } from "../level-store.test-support.ts";

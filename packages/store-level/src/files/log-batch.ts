@@ -1,4 +1,4 @@
-import { varintLength, writeVarint } from "@quorate/replica";
+import { varintLength, writeVarint } from "@quorate/varint";
 import type { Change } from "../leveldb/database.ts";
 import { ByteReader } from "../records/bytes.ts";
 

@@ -1,5 +1,5 @@
 import { ClassicLevel } from "classic-level";
-import type { Register } from "@quorate/replica";
+import type { Register } from "@quorate/synod/store";
 import { openLevelStore } from "../index.ts";
 import { batchOf, registerAt, requireDefined } from "../level-store.test-support.ts";
 import { RecordCodec, batchRecordKey, decodeFormat, encodeTextKey, formatKey, kinds } from "../records/record.ts";

@@ -1,4 +1,4 @@
-import { readVarint, varintLength } from "@quorate/replica";
+import { readShortestVarint, varintLength } from "@quorate/varint";
 
 /** Thrown by {@link ByteReader} for bytes that do not decode; the caller says which record they belong to. */
 export class DecodeError extends Error {
@@ -68,7 +68,7 @@ export class ByteReader {
 
   /** A little-endian base-128 integer up to 2^53 - 1. */
   varint(): number {
-    const value = readVarint(this.#bytes, this.#at, this.#end);
+    const value = readShortestVarint(this.#bytes, this.#at, this.#end);
     if (value < 0) throw new DecodeError("a varint is truncated, above 2^53 - 1 or not in its shortest form");
     this.#at += varintLength(value);
     return value;

@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { StoreHead, Register } from "@quorate/replica";
-import { levelFields } from "@quorate/replica/internal";
+import type { StoreHead, Register } from "@quorate/synod/store";
 import type { Database } from "../leveldb/database.ts";
 import { readEntries, readKeys } from "../leveldb/scan.ts";
 import { DecodeError } from "./bytes.ts";
@@ -47,7 +46,7 @@ export async function readHead(database: Database, directory: string): Promise<O
   const last = await readLastBatch(database, directory, codec);
   if (last === undefined) await assertEmptyIfNoBatches(database, directory);
   const meta = await readMeta(database, directory, codec);
-  return { codec, head: { ...(last ?? noBatch), meta, ...levelFields(level) } };
+  return { codec, head: { ...(last ?? noBatch), meta, ...(level > 1 && { level }) } };
 }
 
 /** Returns the digest after the last batch, or undefined if that batch stored none. */

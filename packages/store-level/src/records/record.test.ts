@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
-import { type Register, newestLevel, varintLength, writeVarint } from "@quorate/replica";
+import { type Register, newestLevel } from "@quorate/synod/store";
+import { varintLength, writeVarint } from "@quorate/varint";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ByteReader, DecodeError } from "./bytes.ts";

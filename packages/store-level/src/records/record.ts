@@ -1,5 +1,7 @@
 import { crc32 } from "node:zlib";
-import { type Ballot, type Register, newestLevel, readVarint, varintLength, writeVarint } from "@quorate/replica";
+import type { Ballot } from "@quorate/synod";
+import { type Register, newestLevel } from "@quorate/synod/store";
+import { readShortestVarint, varintLength, writeVarint } from "@quorate/varint";
 import type { KeyDecoder } from "../leveldb/database.ts";
 import { ByteReader, DecodeError } from "./bytes.ts";
 
@@ -140,7 +142,7 @@ export function decodeDigest(record: Buffer): DigestRecord {
 
 /** Returns the sequence number in a batch record without verifying it, or a negative number if there is none. */
 export function sequenceInBatchRecord(record: Buffer): number {
-  return readVarint(record, 1, record.length);
+  return readShortestVarint(record, 1, record.length);
 }
 
 /** Encodes the format record. It contains the binding id, so its own checksum does not depend on that id. */

@@ -1,4 +1,3 @@
-import { levelFields } from "@quorate/replica/internal";
 import { StoreError } from "../error.ts";
 import type { Database } from "../leveldb/database.ts";
 import { readEntries } from "../leveldb/scan.ts";
@@ -22,7 +21,7 @@ export async function salvageHead(database: Database, directory: string): Promis
   const meta = await readRecords(database, kinds.meta, (key, value) =>
     tryDecode(() => [decodeTextKey(key), codec.decodeMeta(key, value)] as const),
   );
-  return { codec, head: { ...(lastBatchIn(ring) ?? noBatch), meta: new Map(meta), ...levelFields(level) } };
+  return { codec, head: { ...(lastBatchIn(ring) ?? noBatch), meta: new Map(meta), ...(level > 1 && { level }) } };
 }
 
 /** Returns the decoder's result, or undefined if the record is corrupt. */
