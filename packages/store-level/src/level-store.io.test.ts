@@ -1,25 +1,37 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { cp, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { acceptorStoreSuite } from "@quorate/replica/testing";
-import { describe, it } from "vitest";
+import type { AcceptorStore } from "@quorate/synod/store";
+import { describe, it, vi } from "vitest";
 import { openLevelStore } from "./index.ts";
+import { Database } from "./leveldb/database.ts";
 
 describe("LevelDB store conforms to the AcceptorStore contract", () => {
   acceptorStoreSuite({ describe, it }, async () => {
-    const directory = await mkdtemp(join(tmpdir(), "quorate-store-"));
-    const store = openLevelStore({ directory });
-    const stores = [store];
+    const folder = await mkdtemp(join(tmpdir(), "quorate-store-"));
+    const stores: AcceptorStore[] = [];
+    const create = (name: string): AcceptorStore => {
+      stores.push(openLevelStore({ directory: join(folder, name) }));
+      return stores.at(-1) as AcceptorStore;
+    };
     return {
-      store,
-      reopen: async () => {
-        const next = openLevelStore({ directory });
-        stores.push(next);
-        return next;
+      store: create("store"),
+      reopen: async () => create("store"),
+      async crash() {
+        await cp(join(folder, "store"), join(folder, "copy"), {
+          recursive: true,
+          filter: (file) => !file.endsWith("RESERVE"),
+        });
+        return create("copy");
       },
-      dispose: async () => {
+      async failNextWrite() {
+        vi.spyOn(Database.prototype, "write").mockRejectedValueOnce(new Error("IO error: Input/output error"));
+      },
+      async dispose() {
+        vi.restoreAllMocks();
         for (const opened of stores) await opened.close();
-        await rm(directory, { recursive: true });
+        await rm(folder, { recursive: true });
       },
     };
   });

@@ -27,13 +27,12 @@ export interface StoreBatch {
    */
   readonly registersTotal: number;
   /**
-   * If present, permanently raises the store's format level (R26). A release that does not support the level must
-   * refuse to open the store.
+   * If present, raises the store's format level (R26). The replica refuses a store above {@link newestLevel}.
    */
   readonly level?: number;
   /**
    * Makes a series of batches atomic. After a batch sets this to true, and until one sets it to false, reopening the
-   * store erases it. A store that ignores this field keeps the batches written before a crash.
+   * store erases it. A restore writes such a series to a store without a level, and gives `level` only in its last batch.
    */
   readonly isUnfinished?: boolean;
 }
@@ -63,8 +62,8 @@ export interface StorePage {
 /** A point-in-time view of a store, unaffected by later writes. */
 export interface StoreSnapshot {
   /**
-   * Like {@link AcceptorStore.list}. Resolves with undefined once the snapshot is closed or lost, as when the store is
-   * closed.
+   * Like {@link AcceptorStore.list}. Resolves with undefined once the snapshot is closed. It may also do so if the store
+   * has lost the snapshot or was closed.
    */
   list(after: string | undefined, entriesMax: number, bytesMax: number, end?: string): Promise<StorePage | undefined>;
   /** Releases the snapshot. */
@@ -78,9 +77,34 @@ export interface StoreSnapshot {
 export type FreeSpace = "ample" | "low" | "none";
 
 /**
- * The durable storage of an acceptor. Batches are atomic, and are applied in call order. `write` resolves only after
- * the batch is durable (R18). A record that fails its integrity check is a storage error (R19). After any storage error
- * every method must reject, and the replica stops instead of serving from memory.
+ * The durable storage of an acceptor. `acceptorStoreSuite` of `@quorate/replica/testing` checks these rules by name:
+ *
+ * - **Lifecycle.** `open` succeeds once. The other asynchronous methods reject before it and after `close`. `close` first
+ *   finishes the pending writes, and may be repeated.
+ * - **Durability.** Once `write` has resolved, its batch survives a crash (R18).
+ * - **Atomicity.** A batch is applied entirely or not at all, also if its write fails.
+ * - **Order.** Writes and erasures take effect in call order, even if the caller does not wait between them.
+ * - **Sequence.** The first batch has the number 1, and each further one, even an empty one, the next (R19).
+ * - **Head.** `open` reports the last batch's number, `counter` and `registersTotal`, and all metadata records. It writes
+ *   no batch, and reports zeros for a new store.
+ * - **Level.** `open` reports the last `level` that any batch had (R26).
+ * - **Unfinished.** `open` erases a store whose last `isUnfinished` was true.
+ * - **Fail-stop.** After a storage error, every asynchronous method but `close` rejects. A retry could report success for
+ *   data that the system has dropped.
+ * - **Arguments.** A call rejects if a key has an unpaired surrogate, which UTF-8 would turn into another key, or if
+ *   `counter` is negative. That changes nothing, and is not a storage error.
+ * - **Copies.** The store shares no bytes with its caller, who may modify those of a batch as soon as `write` has
+ *   returned its promise, and those of any result.
+ * - **Records.** A read returns exactly what the last resolved write left. Registers, metadata and index records have
+ *   separate keys. Every well-formed string is a distinct key, also the empty one, and an empty value is not a missing one.
+ * - **Listing.** Pages are as {@link AcceptorStore.list} describes.
+ * - **Erasure.** `erase` durably makes the store new again, without a level. No later call sees the old records.
+ * - **Snapshots.** A snapshot, if supported, lists the registers as they were when it was taken.
+ * - **Index.** A store has both `listIndex` and `getIndex` or neither. With them, it stores `StoreBatch.index`.
+ * - **Optional methods.** `lastKeys`, `probe`, `room` and `largestBytesAtOpen` do what they describe, if present.
+ *
+ * No suite can check three further duties: sync a batch to the device, so that it also survives a power failure; treat a
+ * damaged record as a storage error (R19); and let only one instance use the storage at a time.
  */
 export interface AcceptorStore {
   /** Opens and checks the store, and returns its state. Called once, before any other method. */
@@ -88,9 +112,10 @@ export interface AcceptorStore {
   /** Returns the register of each key, in the same order, with undefined for absent keys. */
   get(keys: readonly string[]): Promise<readonly (Register | undefined)[]>;
   /**
-   * Lists the registers after `after` in {@link compareKeys} order. A page has at most `entriesMax` entries and about
-   * `bytesMax` bytes, but at least one entry if any remain. `end` is a hint: the store may end the listing before that
-   * key.
+   * Lists the registers after `after` in {@link compareKeys} order. A page has as many entries as fit into
+   * `entriesMax` and `bytesMax`, but at least one if any remain. An entry counts with its value, and up to 300 bytes more
+   * if its key is short. `last` is true exactly if no entry follows. `end` is a hint: the store may act as if it had no
+   * keys from there on.
    */
   list(after: string | undefined, entriesMax: number, bytesMax: number, end?: string): Promise<StorePage>;
   /**
@@ -133,7 +158,7 @@ export interface AcceptorStore {
    * (R12).
    */
   erase(): Promise<void>;
-  /** Finishes pending writes and closes the store. It may be called more than once. */
+  /** Releases the storage. */
   close(): Promise<void>;
 }
 

@@ -12,6 +12,8 @@ describe("a memory store", () => {
     return {
       store: createMemoryStore(disk),
       reopen: async () => createMemoryStore(disk),
+      crash: async () => createMemoryStore(disk.clone()),
+      failNextWrite: null,
       dispose: async () => {},
     };
   });

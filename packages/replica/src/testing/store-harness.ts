@@ -1,4 +1,5 @@
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
+import { expectRejection } from "./store-samples.ts";
 
 /** A store and its storage, as used by one test of the conformance suite. */
 export interface StoreUnderTest {
@@ -6,14 +7,64 @@ export interface StoreUnderTest {
   readonly store: AcceptorStore;
   /** Returns a new, unopened store on the same storage. The suite closes the previous one first. */
   reopen(): Promise<AcceptorStore>;
-  /** Releases all resources. Called once, when the test ends. */
+  /**
+   * Returns a new, unopened store on the storage as a killed process would leave it now, such as a copy of its files. It
+   * must not close or flush `store` first.
+   */
+  crash(): Promise<AcceptorStore>;
+  /**
+   * Makes the next write of the open `store` fail in its storage, as late as possible. `reopen` must work afterwards. Null
+   * if the storage cannot fail, which leaves the rule Fail-stop unchecked.
+   */
+  readonly failNextWrite: (() => Promise<void>) | null;
+  /** Releases all resources, including the stores that are still open. Called once, when the test ends. */
   dispose(): Promise<void>;
 }
 
-/** Declares one test, which receives a new, unopened store. */
-export type StoreTest = (name: string, body: (subject: StoreUnderTest, store: AcceptorStore) => Promise<void>) => void;
+/** The names of the rules that {@link AcceptorStore} states. */
+type StoreRule =
+  | "Lifecycle"
+  | "Durability"
+  | "Atomicity"
+  | "Order"
+  | "Sequence"
+  | "Head"
+  | "Level"
+  | "Unfinished"
+  | "Fail-stop"
+  | "Arguments"
+  | "Copies"
+  | "Records"
+  | "Listing"
+  | "Erasure"
+  | "Snapshots"
+  | "Index"
+  | "Optional methods";
+
+/** Declares one test of a rule, which receives a new, unopened store. */
+export type StoreTest = (rule: StoreRule, name: string, body: StoreTestBody) => void;
+
+export type StoreTestBody = (subject: StoreUnderTest, store: AcceptorStore) => Promise<void>;
 
 export const empty: StoreBatch = { registers: [], meta: [], counter: 0, registersTotal: 0 };
+
+/** Throws unless every asynchronous method that needs an open store rejects. */
+export async function expectAllRejected(store: AcceptorStore, when: string): Promise<void> {
+  const calls = {
+    get: () => store.get(["key"]),
+    list: () => store.list(undefined, 1, 1),
+    lastKeys: () => store.lastKeys?.("", undefined, 1),
+    listIndex: () => store.listIndex?.("", undefined, 1),
+    getIndex: () => store.getIndex?.(["key"]),
+    probe: () => store.probe?.(),
+    write: () => store.write(empty),
+    erase: () => store.erase(),
+  };
+  for (const [name, call] of Object.entries(calls)) {
+    const result = call();
+    if (result !== undefined) await expectRejection(result, `${name} ${when}`);
+  }
+}
 
 /** Closes a store and returns a new, unopened one on the same storage. */
 export async function closeAndReopen(subject: StoreUnderTest, store: AcceptorStore): Promise<AcceptorStore> {

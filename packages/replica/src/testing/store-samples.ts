@@ -17,7 +17,7 @@ export function promiseOnlyRegister(counter: number): Register {
 
 /** A minimal assertion. `label` names the value in the failure message. */
 export function expect(actual: unknown, label = "the result"): { toEqual(wanted: unknown): void } {
-  return { toEqual: (wanted) => assertDeepEqual(withSortedMeta(actual), withSortedMeta(wanted), label) };
+  return { toEqual: (wanted) => assertDeepEqual(normalize(actual), normalize(wanted), label) };
 }
 
 /** The UTF-8 bytes of a text. */
@@ -57,20 +57,19 @@ export async function listAllPages(
   }
 }
 
-/** Resolves with `"rejected"` if the promise rejects, and otherwise with its wrapped value. */
-export async function rejectionOf(promise: Promise<unknown>): Promise<unknown> {
-  return await promise.then(
-    (value) => ({ resolved: value }),
-    () => "rejected",
-  );
+/** Throws unless the call rejects. `what` names it in the message. */
+export async function expectRejection(call: Promise<unknown>, what: string): Promise<void> {
+  const [{ status }] = await Promise.allSettled([call]);
+  if (status === "fulfilled") throw new Error(`expected ${what} to reject, but it resolved`);
 }
 
 function ballotOf(counter: number, proposer: string): Ballot {
   return { epoch: 1, counter, proposer: proposer as Ballot["proposer"] };
 }
 
-/** Metadata records are unordered, so their map is compared as entries sorted by name. */
-function withSortedMeta(value: unknown): unknown {
+/** In a head, the metadata records are unordered, and a missing level is 1. */
+function normalize(value: unknown): unknown {
   if (typeof value !== "object" || value === null || !("meta" in value) || !(value.meta instanceof Map)) return value;
-  return { ...value, meta: [...value.meta].toSorted(([a], [b]) => (a < b ? -1 : 1)) };
+  const { level = 1 } = value as { readonly level?: number };
+  return { ...value, level, meta: [...value.meta].toSorted(([a], [b]) => (a < b ? -1 : 1)) };
 }

@@ -1,5 +1,5 @@
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
-import { type StoreTest, closeAndReopen, empty } from "./store-harness.ts";
+import { type StoreTest, type StoreTestBody, closeAndReopen, empty } from "./store-harness.ts";
 import { checkAgainstModel } from "./store-model.ts";
 import {
   acceptedRegister,
@@ -7,29 +7,33 @@ import {
   expect,
   listAllPages,
   promiseOnlyRegister,
-  rejectionOf,
+  expectRejection,
   sampleKeys,
   sortedKeys,
 } from "./store-samples.ts";
 
 /** Tests a store's guarantees for single registers. */
 export function declareRegisterTests(test: StoreTest): void {
-  test("get returns registers in the order of the keys, and undefined for a missing key", async (_subject, store) => {
-    await store.open();
-    const [a, b] = [acceptedRegister(1, "a"), acceptedRegister(2, "b")];
-    await store.write({
-      ...empty,
-      registers: [
-        ["a", a],
-        ["b", b],
-      ],
-      registersTotal: 2,
-    });
-    expect(await store.get(["b", "none", "a", "b"])).toEqual([b, undefined, a, b]);
-    expect(await store.get([])).toEqual([]);
-  });
+  test(
+    "Records",
+    "get returns registers in the order of the keys, and undefined for a missing key",
+    async (_subject, store) => {
+      await store.open();
+      const [a, b] = [acceptedRegister(1, "a"), acceptedRegister(2, "b")];
+      await store.write({
+        ...empty,
+        registers: [
+          ["a", a],
+          ["b", b],
+        ],
+        registersTotal: 2,
+      });
+      expect(await store.get(["b", "none", "a", "b"])).toEqual([b, undefined, a, b]);
+      expect(await store.get([])).toEqual([]);
+    },
+  );
 
-  test("every form of register is unchanged after the store is reopened", async (subject, store) => {
+  test("Records", "every form of register is unchanged after the store is reopened", async (subject, store) => {
     await store.open();
     const register = acceptedRegister(3, "value");
     const high = { epoch: 2 ** 40, counter: 2 ** 52, proposer: register.promised.proposer };
@@ -46,29 +50,33 @@ export function declareRegisterTests(test: StoreTest): void {
     expect(await again.get(forms.map(([name]) => name))).toEqual(forms.map(([, form]) => form));
   });
 
-  test("a snapshot, if supported, returns the contents at its creation until it is closed", async (_, store) => {
-    await store.open();
-    const [before, after] = [acceptedRegister(1, "before"), acceptedRegister(2, "after")];
-    const write = (...registers: StoreBatch["registers"]) => store.write({ ...empty, registers, registersTotal: 2 });
-    await write(["a", before], ["b", before], ["c", before]);
-    const snapshot = store.snapshot?.();
-    if (snapshot === undefined) return;
-    await write(["a", after], ["b", undefined], ["d", after]);
-    expect(await snapshot.list(undefined, 2, 1000)).toEqual({
-      entries: [
-        ["a", before],
-        ["b", before],
-      ],
-      last: false,
-    });
-    expect(await snapshot.list("b", 100, 1000)).toEqual({ entries: [["c", before]], last: true });
-    expect(await store.get(["a", "b", "c", "d"])).toEqual([after, undefined, before, after]);
-    await snapshot.close();
-    expect(await snapshot.list(undefined, 2, 1000)).toEqual(undefined);
-    expect(await store.get(["a"])).toEqual([after]);
-  });
+  test(
+    "Snapshots",
+    "a snapshot, if supported, returns the contents at its creation until it is closed",
+    async (_, store) => {
+      await store.open();
+      const [before, after] = [acceptedRegister(1, "before"), acceptedRegister(2, "after")];
+      const write = (...registers: StoreBatch["registers"]) => store.write({ ...empty, registers, registersTotal: 2 });
+      await write(["a", before], ["b", before], ["c", before]);
+      const snapshot = store.snapshot?.();
+      if (snapshot === undefined) return;
+      await write(["a", after], ["b", undefined], ["d", after]);
+      expect(await snapshot.list(undefined, 2, 1000)).toEqual({
+        entries: [
+          ["a", before],
+          ["b", before],
+        ],
+        last: false,
+      });
+      expect(await snapshot.list("b", 100, 1000)).toEqual({ entries: [["c", before]], last: true });
+      expect(await store.get(["a", "b", "c", "d"])).toEqual([after, undefined, before, after]);
+      await snapshot.close();
+      expect(await snapshot.list(undefined, 2, 1000)).toEqual(undefined);
+      expect(await store.get(["a"])).toEqual([after]);
+    },
+  );
 
-  test("every well-formed string is a valid and distinct key", async (subject, store) => {
+  test("Records", "every well-formed string is a valid and distinct key", async (subject, store) => {
     await store.open();
     const keys = [
       "",
@@ -90,39 +98,47 @@ export function declareRegisterTests(test: StoreTest): void {
     expect(listed.entries.map(([key]) => key)).toEqual(sortedKeys(keys));
   });
 
-  test("modifying a buffer that was written or returned does not change the store", async (subject, store) => {
-    await store.open();
-    const value = bytesOf("value");
-    const meta = bytesOf("meta");
-    const written = store.write({
-      ...empty,
-      registers: [["key", { ...acceptedRegister(1, ""), value }]],
-      meta: [["m", meta]],
-      registersTotal: 1,
-    });
-    value.fill(0);
-    meta.fill(0);
-    await written;
-    for (let round = 0; round < 2; round++) {
-      const [register] = await store.get(["key"]);
-      expect(register?.value).toEqual(bytesOf("value"));
-      register?.value?.fill(0);
-      const page = await store.list(undefined, 1, 1);
-      expect(page.entries[0]?.[1].value).toEqual(bytesOf("value"));
-      page.entries[0]?.[1].value?.fill(0);
-    }
-    const { meta: kept } = await (await closeAndReopen(subject, store)).open();
-    expect(kept.get("m")).toEqual(bytesOf("meta"));
-  });
+  test(
+    "Copies",
+    "modifying a buffer that was written or returned does not change the store",
+    async (subject, store) => {
+      await store.open();
+      const value = bytesOf("value");
+      const meta = bytesOf("meta");
+      const written = store.write({
+        ...empty,
+        registers: [["key", { ...acceptedRegister(1, ""), value }]],
+        meta: [["m", meta]],
+        registersTotal: 1,
+      });
+      value.fill(0);
+      meta.fill(0);
+      await written;
+      for (let round = 0; round < 2; round++) {
+        const [register] = await store.get(["key"]);
+        expect(register?.value).toEqual(bytesOf("value"));
+        register?.value?.fill(0);
+        const page = await store.list(undefined, 1, 1);
+        expect(page.entries[0]?.[1].value).toEqual(bytesOf("value"));
+        page.entries[0]?.[1].value?.fill(0);
+      }
+      const { meta: kept } = await (await closeAndReopen(subject, store)).open();
+      expect(kept.get("m")).toEqual(bytesOf("meta"));
+    },
+  );
 
-  test("random writes, deletes, erases and reopens give the same contents as an in-memory map", async (subject) => {
-    for (const seed of [1, 2, 3]) await checkAgainstModel(subject, seed);
-  });
+  test(
+    "Records",
+    "random writes, deletes, erases and reopens give the same contents as an in-memory map",
+    async (subject) => {
+      for (const seed of [1, 2, 3]) await checkAgainstModel(subject, seed);
+    },
+  );
 }
 
 /** Tests a store's guarantees for listings. */
 export function declareListTests(test: StoreTest): void {
-  test("keys are sorted by code point, so that those above U+FFFF come last", async (_subject, store) => {
+  test("Listing", "keys are sorted by code point, so that those above U+FFFF come last", async (_subject, store) => {
     await store.open();
     const ordered = [
       "a",
@@ -143,7 +159,7 @@ export function declareListTests(test: StoreTest): void {
     expect((await store.list("\uffff", 1, 1)).entries[0]?.[0]).toEqual("\u{10000}");
   });
 
-  test("pages are contiguous, complete and sorted for any page limits", async (_subject, store) => {
+  test("Listing", "pages are contiguous, complete and sorted for any page limits", async (_subject, store) => {
     await store.open();
     const keys = sampleKeys(2500);
     for (let start = 0; start < keys.length; start += 500) {
@@ -163,7 +179,7 @@ export function declareListTests(test: StoreTest): void {
     }
   });
 
-  test("a page respects its limits, but always contains at least one entry", async (_subject, store) => {
+  test("Listing", "a page respects its limits, but always contains at least one entry", async (_subject, store) => {
     await store.open();
     const keys = sampleKeys(20).toSorted();
     const value = new Uint8Array(1000);
@@ -171,54 +187,65 @@ export function declareListTests(test: StoreTest): void {
     await store.write({ ...empty, registers, registersTotal: keys.length });
     const countPageEntries = async (entriesMax: number, bytesMax: number) =>
       (await store.list(undefined, entriesMax, bytesMax)).entries.length;
-    expect(await countPageEntries(7, 10 ** 6)).toEqual(7);
-    expect(await countPageEntries(7, 1)).toEqual(1);
-    expect(await countPageEntries(7, 0)).toEqual(1);
+    expect(await countPageEntries(7, 10 ** 6), "the entries with entriesMax 7").toEqual(7);
+    expect(await countPageEntries(7, 1), "the entries with bytesMax 1").toEqual(1);
+    expect(await countPageEntries(7, 0), "the entries with bytesMax 0").toEqual(1);
     const byBytes = await countPageEntries(100, 5500);
-    expect(byBytes >= 4 && byBytes <= 5).toEqual(true);
+    if (byBytes !== 4 && byBytes !== 5)
+      throw new Error(`expected 4 or 5 values of 1,000 bytes in 5,500, got ${byBytes}`);
   });
 
-  test("a page reports whether it is the last, even if it is exactly full", async (_subject, store) => {
+  test("Listing", "a page reports whether it is the last, even if it is exactly full", async (_subject, store) => {
     await store.open();
     const registers = ["a", "b", "c"].map((key) => [key, acceptedRegister(1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: 3 });
-    const isLastPage = async (after: string | undefined, entriesMax: number) =>
-      (await store.list(after, entriesMax, 10 ** 6)).last;
-    expect([await isLastPage(undefined, 2), await isLastPage(undefined, 3), await isLastPage(undefined, 4)]).toEqual([
-      false,
-      true,
-      true,
-    ]);
-    expect([await isLastPage("a", 1), await isLastPage("b", 1), await isLastPage("z", 1)]).toEqual([false, true, true]);
+    for (const [after, entriesMax, last] of [
+      [undefined, 2, false],
+      [undefined, 3, true],
+      [undefined, 4, true],
+      ["a", 1, false],
+      ["b", 1, true],
+      ["z", 1, true],
+    ] as const) {
+      const page = await store.list(after, entriesMax, 10 ** 6);
+      expect(page.last, `\`last\` for ${entriesMax} of a, b and c after ${after}`).toEqual(last);
+    }
   });
 
-  test("a listing starts after the key `after`, even if that key is missing, and skips deleted keys", async (_subject, store) => {
-    await store.open();
-    const registers = ["a", "b", "c", "d"].map((key) => [key, acceptedRegister(1, key)] as const);
-    await store.write({ ...empty, registers, registersTotal: 4 });
-    await store.write({
-      ...empty,
-      registers: [
-        ["c", undefined],
-        ["never", undefined],
-      ],
-      registersTotal: 3,
-    });
-    const keysAfter = async (after: string) => (await store.list(after, 10, 10 ** 6)).entries.map(([key]) => key);
-    expect(await keysAfter("a")).toEqual(["b", "d"]);
-    expect(await keysAfter("aa")).toEqual(["b", "d"]);
-    expect(await keysAfter("c")).toEqual(["d"]);
-    expect(await keysAfter("d")).toEqual([]);
-  });
+  test(
+    "Listing",
+    "a listing starts after the key `after`, even if that key is missing, and skips deleted keys",
+    async (_subject, store) => {
+      await store.open();
+      const registers = ["a", "b", "c", "d"].map((key) => [key, acceptedRegister(1, key)] as const);
+      await store.write({ ...empty, registers, registersTotal: 4 });
+      await store.write({
+        ...empty,
+        registers: [
+          ["c", undefined],
+          ["never", undefined],
+        ],
+        registersTotal: 3,
+      });
+      const keysAfter = async (after: string) => (await store.list(after, 10, 10 ** 6)).entries.map(([key]) => key);
+      expect(await keysAfter("a")).toEqual(["b", "d"]);
+      expect(await keysAfter("aa")).toEqual(["b", "d"]);
+      expect(await keysAfter("c")).toEqual(["d"]);
+      expect(await keysAfter("d")).toEqual([]);
+    },
+  );
 
-  test("a listing may stop at its upper bound, but omits no key below it", async (_subject, store) => {
+  test("Listing", "a listing may stop at its upper bound, but omits no key below it", async (_subject, store) => {
     await store.open();
     const registers = ["a", "b", "c", "d"].map((key) => [key, acceptedRegister(1, key)] as const);
     await store.write({ ...empty, registers, registersTotal: 4 });
     for (const end of ["b", "c", "cc", "e"]) {
       const { entries, last } = await store.list("a", 10, 10 ** 6, end);
       const needed = entries.flatMap(([key]) => (key < end ? [key] : []));
-      expect([needed, last]).toEqual([["b", "c", "d"].filter((key) => key < end), true]);
+      expect({ keys: needed, last }, `the page below ${end}`).toEqual({
+        keys: ["b", "c", "d"].filter((key) => key < end),
+        last: true,
+      });
     }
   });
 }
@@ -227,10 +254,10 @@ const listAll = (store: AcceptorStore) => store.listIndex?.("", undefined, 10_00
 
 /** Declares the tests of the optional index records. A store must implement both of their methods, or neither. */
 export function declareIndexTests(testAny: StoreTest): void {
-  const test: StoreTest = (name, body) =>
-    testAny(name, async (subject, store) => {
+  const test = (name: string, body: StoreTestBody): void =>
+    testAny("Index", name, async (subject, store) => {
       await store.open();
-      expect(typeof store.getIndex).toEqual(typeof store.listIndex);
+      expect(typeof store.getIndex, "the type of getIndex").toEqual(typeof store.listIndex);
       if (store.listIndex !== undefined) await body(subject, store);
     });
 
@@ -261,8 +288,9 @@ export function declareIndexTests(testAny: StoreTest): void {
 
   test("a batch writes its registers and index records together or not at all", async (_subject, store) => {
     const write = (key: string, indexKey: string) =>
-      rejectionOf(store.write({ ...empty, registers: [[key, acceptedRegister(1, "x")]], index: [[indexKey, ""]] }));
-    expect([await write("good", "\ud800"), await write("\ud800", "good")]).toEqual(["rejected", "rejected"]);
+      store.write({ ...empty, registers: [[key, acceptedRegister(1, "x")]], index: [[indexKey, ""]] });
+    await expectRejection(write("good", "\ud800"), "a write with an unpaired surrogate in an index key");
+    await expectRejection(write("\ud800", "good"), "a write with an unpaired surrogate in a key");
     expect([await store.get(["good"]), await listAll(store)]).toEqual([[undefined], []]);
   });
 
@@ -272,5 +300,36 @@ export function declareIndexTests(testAny: StoreTest): void {
     const again = await closeAndReopen(subject, store);
     await again.open();
     expect(await listAll(again)).toEqual([]);
+  });
+}
+
+/** Tests the optional methods other than those of snapshots and the index. */
+export function declareOptionalTests(test: StoreTest): void {
+  test("Optional methods", "lastKeys returns the highest keys of a range, in descending order", async (_, store) => {
+    await store.open();
+    if (store.lastKeys === undefined) return;
+    const registers = ["a", "b", "c", "\uffff", "\u{10000}"].map((key) => [key, acceptedRegister(1, key)] as const);
+    await store.write({ ...empty, registers, registersTotal: registers.length });
+    expect(await store.lastKeys("", undefined, 2), "the last two keys").toEqual(["\u{10000}", "\uffff"]);
+    expect(await store.lastKeys("a", "c", 10), "the keys from a to c").toEqual(["b", "a"]);
+  });
+
+  test("Optional methods", "probe changes neither a record nor the sequence number", async (subject, store) => {
+    await store.open();
+    await store.probe?.();
+    const again = await closeAndReopen(subject, store);
+    expect(await again.open(), "head").toEqual({ sequence: 0, registers: 0, counter: 0, meta: new Map() });
+    expect(await again.list(undefined, 10, 1000)).toEqual({ entries: [], last: true });
+  });
+
+  test("Optional methods", "room and largestBytesAtOpen return a state and a size at once", async (_, store) => {
+    await store.open();
+    const [room, bytes] = [
+      store.room ? store.room() : "ample",
+      store.largestBytesAtOpen ? store.largestBytesAtOpen() : 0,
+    ];
+    if (!["ample", "low", "none"].includes(room))
+      throw new Error(`expected room to be ample, low or none, got ${room}`);
+    if (typeof bytes !== "number" || !(bytes >= 0)) throw new Error(`expected a size in bytes, got ${bytes}`);
   });
 }
