@@ -128,6 +128,12 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       },
     },
   },
+  "docs/guides/custom-store.md": {
+    blocks: {
+      "node --test": { prints: /\bpass [1-9]\d\n.*fail 0$/m },
+      "node node.mts": { prints: /^visits: 1\nvisits: 2$/m },
+    },
+  },
   "docs/guides/embedding.md": {
     blocks: {
       "const peers": {

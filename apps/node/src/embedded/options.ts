@@ -1,5 +1,6 @@
 import { checkTimeout, checkToken } from "@quorate/client/local";
 import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
+import type { AcceptorStore } from "@quorate/synod/store";
 import type { FlagName } from "../start/settings/flags.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
 import { type FlagValue, UsageError } from "../start/settings/sources.ts";
@@ -19,6 +20,11 @@ export interface OpenOptions {
   readonly name?: string | undefined;
   /** The data directory. It belongs to one node and must never be restored from a copy. Default: `NAME.quorate`. */
   readonly dir?: string | undefined;
+  /**
+   * Creates a store to use instead of LevelDB. Each call must return a new, unopened store on the same storage. `dir`
+   * still holds the node's own files.
+   */
+  readonly store?: (() => AcceptorStore) | undefined;
   /**
    * Bootstraps a cluster: the URLs of all initial members by name, including this node. It must be the same on every
    * node. Without `peers`, `join` or `standby`, the node forms a single-node cluster. Ignored once `dir` belongs to a
@@ -113,6 +119,7 @@ const flagByOption = {
 } as const satisfies Partial<Record<keyof OpenOptions, FlagName>>;
 
 const optionsWithoutFlag: readonly (keyof OpenOptions)[] = [
+  "store",
   "machines",
   "tls",
   "peersOnly",
@@ -168,6 +175,7 @@ export function readOpenOptions(options: OpenOptions): OpenSettings {
     ...(readPeersOnly(options, read) && {
       tls: { ...read.tls, peersOnly: true, peerAdmission: readPeerAdmission(options.tls) },
     }),
+    createStore: readStoreFactory(options),
     token: token === "" ? undefined : checkToken(token),
     ...(http === undefined && { listenHttp: undefined }),
   };
@@ -188,6 +196,18 @@ function pathOptionsToFlags({
   return Object.entries({ dir: expand(dir), restore: files, passphraseFile: expand(passphraseFile) })
     .filter(([, value]) => value !== undefined)
     .map(([origin, value]) => [flagByOption[origin as keyof typeof flagByOption], { value, origin }]);
+}
+
+function readStoreFactory({ store }: OpenOptions): StartOptions["createStore"] {
+  if (store === undefined) return undefined;
+  const invalid = (got: string): UsageError =>
+    new UsageError(`\`store\` must be a function that returns a new AcceptorStore, got ${got}`);
+  if (typeof store !== "function") throw invalid(describeType(store));
+  return () => {
+    const created = store();
+    if (typeof created?.open !== "function") throw invalid(`one that returns ${describeType(created)}`);
+    return created;
+  };
 }
 
 function readPeersOnly({ peersOnly = false, tls: given }: OpenOptions, { listen, tls }: StartOptions): boolean {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@quorate/replica";
+import { type AcceptorStore, type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@quorate/replica";
 import { StoreError, openLevelStore } from "@quorate/store-level";
 import { systemRandom } from "@quorate/transport-grpc/system";
 import { messageOf } from "@quorate/primitives";
@@ -12,6 +12,7 @@ import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { requireRestored, restoreIfRequested } from "./joining/restore.ts";
 import { type Founding, explainClaim, findOtherCluster } from "./joining/second-cluster.ts";
 import type { NodeComponents } from "./compose.ts";
+import { prepareCustomDirectory, requireRecordedStore } from "./custom-store.ts";
 import { nodeMemoryPlan, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
@@ -58,6 +59,7 @@ export async function openStore(parts: NodeComponents, requested: OpenStoreOptio
   const { dataDirectory } = options;
   const { log } = parts.node;
   try {
+    if (options.createStore !== undefined) return await openCustomStore(parts, given);
     const damage = await resumeRecoveryWithQuorum(parts, options);
     if (damage !== undefined) return await openReplacement(parts, given, damage);
     try {
@@ -78,6 +80,13 @@ export async function openStore(parts: NodeComponents, requested: OpenStoreOptio
     if (!(error instanceof StoreError)) throw explainClaim(error, options);
     throw new StartRefusal(ExitCode.error, error.code, error.message, { cause: error });
   }
+}
+
+/** The node cannot move a custom store aside, so it does not replace a damaged one. */
+async function openCustomStore(parts: NodeComponents, given: OpenStoreOptions): Promise<OpenedStore> {
+  await prepareCustomDirectory(given.options.dataDirectory);
+  const isRestored = await restore(parts, given);
+  return { replica: await openReplicaOnStore(parts, given), options: given.options, isRestored };
 }
 
 function restore({ node, transport }: NodeComponents, given: OpenStoreOptions): Promise<boolean> {
@@ -162,7 +171,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
       log.error({ err: error }, "the disk is full; restarting to reopen the store");
       return exits.restart(store, error);
     }
-    if (!isCorruptionError(error)) return exits.fail(explainClaim(error, options));
+    if (!isCorruptionError(error) || options.createStore !== undefined) return exits.fail(explainClaim(error, options));
     log.error({ reason: reasonOf(error), err: error }, "the store is damaged; the node has stopped serving from it");
     const recorded = blankStoreIdentity(opening).then((blank) =>
       recordDamage(dataDirectory, firstLineOf(error), blank),
@@ -176,13 +185,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
     );
   };
   await persistLeaseAges(dataDirectory, leaseExpiry.ages, log);
-  const store = openLevelStore({
-    directory: dataDirectory,
-    writeBufferBytesMax: Math.floor(nodeMemoryPlan(options).parts.writeBuffers / 2),
-    onFailure: (error) => onReplicaEvent({ kind: "fatal", error }),
-    onRoom: (room) => logDiskSpace(room, log),
-    onHealed: (records) => log.warn({ records }, describeHealedRecords(records)),
-  });
+  const store = createStore(options, log, (error) => onReplicaEvent({ kind: "fatal", error }));
   const opening = openReplica({
     node: name,
     address: initialAddress(options),
@@ -202,13 +205,27 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
       slow.delays,
       node.tracing?.delays((store) => createNameResolver(node.replica().status(), name)(store)),
     ),
-    beforeVoting: () => rejectCopiedDirectory(options, parts.caller.encryptionFor),
+    async beforeVoting(member) {
+      if (options.createStore !== undefined) await requireRecordedStore(dataDirectory, member?.store);
+      await rejectCopiedDirectory(options, parts.caller.encryptionFor);
+    },
   });
   const replica = await opening;
   const memberFileSaved = saveMemberFile();
   // A removed node exits immediately, so wait until the file that records the removal is written.
   if (replica.status().stage.kind === "retired") await memberFileSaved;
   return replica;
+}
+
+function createStore(options: StartOptions, log: Logger, onFailure: (error: Error) => void): AcceptorStore {
+  if (options.createStore !== undefined) return options.createStore();
+  return openLevelStore({
+    directory: options.dataDirectory,
+    writeBufferBytesMax: Math.floor(nodeMemoryPlan(options).parts.writeBuffers / 2),
+    onFailure,
+    onRoom: (room) => logDiskSpace(room, log),
+    onHealed: (records) => log.warn({ records }, describeHealedRecords(records)),
+  });
 }
 
 /** Returns a function that records the replica's membership next to its store, one write at a time. It never rejects. */

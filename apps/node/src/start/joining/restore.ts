@@ -48,7 +48,8 @@ export async function restoreIfRequested(given: RestoreOptions): Promise<boolean
   if (restore === undefined || bootstrapMode.kind !== "form") return false;
   if ((await memberFile.read(dataDirectory)) !== undefined) return false;
   const before = await listDirectory(dataDirectory);
-  const hasNoStore = before?.includes("CURRENT") === false;
+  // Only a custom store itself can tell whether it has data.
+  const hasNoStore = options.createStore === undefined && before?.includes("CURRENT") === false;
   // Loaded lazily, because few starts need it.
   const { verifyBackupFiles } = await import("../../backup/backup-set.ts");
   let ownsStore = false;
@@ -155,7 +156,7 @@ async function runRestore(
     {
       node: options.name,
       address: initialAddress(options),
-      store: openLevelStore({ directory: options.dataDirectory }),
+      store: options.createStore?.() ?? openLevelStore({ directory: options.dataDirectory }),
       random: systemRandom,
       keyRepair,
       origin: () => origin,

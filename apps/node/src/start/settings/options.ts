@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { NodeId, Target } from "@quorate/membership";
+import type { AcceptorStore } from "@quorate/synod/store";
 import * as v from "valibot";
 import { messageOf } from "@quorate/primitives";
 import { type BackupFiles, stdioFileName } from "../../backup/files.ts";
@@ -26,6 +27,8 @@ export interface StartOptions {
   readonly name: NodeId;
   /** The absolute path of the data directory. */
   readonly dataDirectory: string;
+  /** Creates an unopened store to use instead of LevelDB, which only an embedded node can choose. */
+  readonly createStore?: (() => AcceptorStore) | undefined;
   readonly listen: NodeUrl;
   /** Undefined if there is no HTTP listener, which only an embedded node can choose. */
   readonly listenHttp: NodeUrl | undefined;
