@@ -230,7 +230,9 @@ it("a test cluster rejects invalid arguments with a message that explains the pr
   for (const duration of ["30", "30 minutes", "", "-1s", -1, Number.NaN]) {
     await expect(cluster.advance(duration)).rejects.toThrow('a string such as "30m"');
   }
-  expect(() => cluster.crash("n4")).toThrow("expected a node (n1, n2, n3) or a worker of this cluster, got 'n4'");
+  expect(() => cluster.crash("n4")).toThrow(
+    "expected a node (n1, n2, n3), a client or a worker of this cluster, got 'n4'",
+  );
 });
 
 it("a test cluster logs an error for a worker whose state machine is not in the cluster", async () => {

@@ -2,8 +2,9 @@ import type { Client, ReloadOptions, Worker } from "@quorate/client";
 import type { AnyMachine } from "@quorate/machine";
 import { inlineMachines } from "@quorate/services";
 import { type Incompatibility, checkCompatibility } from "@quorate/services/internal";
+import { ClientProcess } from "./client-process.ts";
 import { type Duration, millisecondsOf } from "./duration.ts";
-import type { Target } from "./networks.ts";
+import type { Partitionable } from "./networks.ts";
 import {
   type ClusterOptions,
   checkOption,
@@ -20,13 +21,15 @@ export interface TestClusterOptions extends ClusterOptions {
   readonly seed?: number | undefined;
 }
 
-/** The name of a node, or a worker that `client.work` returned. */
-export type Participant = string | Worker;
+/** The name of a node, a client of the cluster, or a worker that `client.work` returned. */
+export type Participant = string | Client | Worker;
 
 /** An in-memory cluster in virtual time. Close it with `close()` or `await using`. */
 export interface TestCluster extends AsyncDisposable {
   /** The real client. Each `client.work` starts a simulated process, which can crash on its own. */
   readonly client: Client;
+  /** Starts another client in a simulated process of its own, with its own connections and leases. */
+  connect(this: void): Client;
   /** The names of the nodes. */
   readonly nodes: readonly string[];
   /** The cluster's time, as Unix time in milliseconds. */
@@ -44,10 +47,13 @@ export interface TestCluster extends AsyncDisposable {
   settle(this: void, options?: { readonly timeout?: Duration | undefined }): Promise<void>;
   /** Resolves after the duration in virtual time. In a handler, it waits for the test to let that time pass. */
   sleep(this: void, duration: Duration): Promise<void>;
-  /** Kills a node or a worker. A node keeps its disk. A worker's running handlers are aborted, and their results are lost. */
+  /**
+   * Kills a node, a client or a worker. A node keeps its disk. A client's calls reject, and its leases and locks last until
+   * they expire. A worker's running handlers are aborted, and their results are lost.
+   */
   crash(this: void, participant: Participant): void;
   /** Starts a node or a worker again, after killing it if it is running. */
-  restart(this: void, participant: Participant): void;
+  restart(this: void, participant: Exclude<Participant, Client>): void;
   /** Restarts these nodes with other state machine code. Without names, it restarts all nodes. */
   deploy(this: void, machines: readonly AnyMachine[], ...nodes: readonly string[]): void;
   /**
@@ -57,11 +63,14 @@ export interface TestCluster extends AsyncDisposable {
   reload(this: void, machines: readonly AnyMachine[], options?: ReloadOptions): Promise<void>;
   /** Lists the stored states and pending work that these machines would fail on, as `quorate machines check` does. */
   check(this: void, machines: readonly AnyMachine[]): Promise<readonly Incompatibility[]>;
-  /** Cuts these nodes and workers off from the other nodes, the client and the other workers. These nodes still reach each other. A restart does not end a partition. */
+  /**
+   * Cuts these nodes, clients and workers off from all others. Only the nodes among them still reach each other. A restart
+   * does not end a partition.
+   */
   partition(this: void, ...participants: readonly Participant[]): void;
   /** Ends all partitions. */
   heal(this: void): void;
-  /** Stops the client, the workers and the nodes. Rejects if a node has failed with an internal error. */
+  /** Stops the clients, the workers and the nodes. Rejects if a node has failed with an internal error. */
   close(this: void): Promise<void>;
 }
 
@@ -86,16 +95,9 @@ export async function startCluster(world: World): Promise<TestCluster> {
     throw error;
   });
   const nodes = world.nodes.map(({ name }) => name);
-  const findParticipant = (participant: Participant): Target => {
-    world.checkOpen();
-    const found =
-      world.nodes.find(({ name }) => name === participant) ??
-      world.workers.find(({ handle }) => handle === participant);
-    checkOption(found !== undefined, `expected a node (${nodes.join(", ")}) or a worker of this cluster`, participant);
-    return found;
-  };
   return {
     client: world.client,
+    connect: () => world.connect(),
     nodes,
     get now() {
       return world.time.wallMs;
@@ -113,10 +115,16 @@ export async function startCluster(world: World): Promise<TestCluster> {
       throw new Error(`the cluster did not settle within ${limit} of virtual time: ${pending}`);
     },
     sleep: async (duration) => world.sleep(millisecondsOf("duration", duration), !world.driver.realIo.isInside),
-    crash: (participant) => void world.crash(findParticipant(participant)),
+    crash(participant) {
+      const found = findParticipant(world, participant);
+      if (found instanceof ClientProcess) world.crashClient(found);
+      else world.crash(found);
+    },
     restart(participant) {
-      const start = world.crash(findParticipant(participant));
-      start();
+      const found = findParticipant(world, participant);
+      if (found instanceof ClientProcess)
+        throw new TypeError("a client cannot be restarted; crash it, and call connect()");
+      world.crash(found)();
     },
     deploy(machines, ...names) {
       world.checkOpen();
@@ -142,11 +150,22 @@ export async function startCluster(world: World): Promise<TestCluster> {
       return problems;
     },
     partition(...participants) {
-      checkOption(participants.length > 0, "partition needs at least one node or worker", participants);
-      world.partition(participants.map(findParticipant));
+      checkOption(participants.length > 0, "partition needs at least one node, client or worker", participants);
+      world.partition(participants.map((each) => findParticipant(world, each)));
     },
     heal: () => world.heal(),
     close: () => world.close(),
     [Symbol.asyncDispose]: () => world.close(),
   };
+}
+
+function findParticipant(world: World, participant: Participant): Partitionable {
+  world.checkOpen();
+  const found =
+    world.nodes.find(({ name }) => name === participant) ??
+    world.clients.get(participant as Client) ??
+    world.workers.find(({ handle }) => handle === participant);
+  const nodes = world.nodes.map(({ name }) => name).join(", ");
+  checkOption(found !== undefined, `expected a node (${nodes}), a client or a worker of this cluster`, participant);
+  return found;
 }

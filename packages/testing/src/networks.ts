@@ -1,11 +1,15 @@
 import { Network, type Owner, type Stream, noFaults } from "@quorate/simulator/services";
 import { ClientNetwork, type SimulatedConnection } from "./client-network.ts";
+import type { ClientProcess } from "./client-process.ts";
 import type { TestNode } from "./node.ts";
 import type { Timeline } from "./timeline.ts";
 import type { WorkerProcess } from "./worker.ts";
 
-/** A process that can crash or be partitioned. */
+/** A process that can crash and restart. */
 export type Target = TestNode | WorkerProcess;
+
+/** A process that can be partitioned. A client is its own process, and a worker starts a new one at each restart. */
+export type Partitionable = Target | ClientProcess;
 
 /** The networks between the nodes and between clients and nodes, and their partitions. A partition outlasts a restart. */
 export class Networks {
@@ -16,7 +20,7 @@ export class Networks {
   readonly clients: ClientNetwork;
   readonly #nodes: () => readonly TestNode[];
   /** The targets that are cut off, each with an object that identifies its side of the partition. */
-  readonly #sides = new Map<Target, object>();
+  readonly #sides = new Map<Partitionable, object>();
 
   constructor(time: Timeline, stream: Stream, latencyMs: number, nodes: () => readonly TestNode[]) {
     const ignore = (): void => {};
@@ -36,26 +40,26 @@ export class Networks {
     });
     this.clients = new ClientNetwork({ time, stream }, this.latency, (url, client) => {
       const node = nodes().find((each) => each.url === url);
-      return node === undefined || this.isPartitioned(node) || this.#isPartitionedWorker(client)
+      return node === undefined || this.isPartitioned(node) || this.#isPartitionedClient(client)
         ? undefined
         : node.running;
     });
   }
 
-  isPartitioned(target: Target): boolean {
+  isPartitioned(target: Partitionable): boolean {
     return this.#sides.has(target);
   }
 
   /**
-   * Cuts the targets off from all other nodes, from the client and from the workers. The returned function reconnects
+   * Cuts the targets off from all other nodes, clients and workers. The returned function reconnects
    * those that no later partition has cut off again.
    */
-  partition(targets: readonly Target[]): () => void {
+  partition(targets: readonly Partitionable[]): () => void {
     const side = {};
     for (const target of targets) this.#sides.set(target, side);
     const processes = this.#nodes().flatMap((node) => (this.isPartitioned(node) ? [node.running] : []));
     this.dropConnections(
-      ({ client, server }) => processes.some((each) => each === server) || this.#isPartitionedWorker(client),
+      ({ client, server }) => processes.some((each) => each === server) || this.#isPartitionedClient(client),
     );
     this.#applyPeerPartitions();
     return () => {
@@ -75,8 +79,8 @@ export class Networks {
     for (const connection of this.clients.connections) if (selects(connection)) connection.drop();
   }
 
-  #isPartitionedWorker(client: Owner): boolean {
-    return [...this.#sides.keys()].some((target) => "handle" in target && target.process === client);
+  #isPartitionedClient(client: Owner): boolean {
+    return [...this.#sides.keys()].some((target) => ("handle" in target ? target.process : target) === client);
   }
 
   #applyPeerPartitions(): void {

@@ -9,7 +9,7 @@ import type { SimulatedConnection } from "./client-network.ts";
 import { ClientProcess } from "./client-process.ts";
 import { Driver } from "./driver.ts";
 import { IdleTime } from "./idle-time.ts";
-import { Networks, type Target } from "./networks.ts";
+import { Networks, type Partitionable, type Target } from "./networks.ts";
 import { TestNode } from "./node.ts";
 import { wrapClient } from "./observed-client.ts";
 import { findPendingWork, isCommitting } from "./pending-work.ts";
@@ -41,8 +41,10 @@ export class World {
   readonly driver: Driver;
   readonly nodes: readonly TestNode[];
   readonly workers: WorkerProcess[] = [];
-  /** The test's client. */
+  /** The test's first client. */
   readonly client: Client;
+  /** The processes of all clients of the test. */
+  readonly clients: Map<Client, ClientProcess> = new Map();
   readonly networks: Networks;
   /** Called for each write, client call and worker start. */
   onActivity = (): void => {};
@@ -51,7 +53,6 @@ export class World {
   faults = 0;
   readonly #options: WorldOptions;
   readonly #idle: IdleTime;
-  readonly #main: ClientProcess;
   /** How often each node or worker has crashed. */
   readonly #crashes = new Map<Target, number>();
   /** The reject functions of the pending sleeps. */
@@ -85,8 +86,22 @@ export class World {
         this.workers.every(({ running }) => running.size === 0),
       renewedLeases: () => this.#renewedLeases(),
     });
-    this.#main = this.#spawnClient("client");
-    this.client = this.#wrapClient(this.#main.client);
+    this.client = this.connect();
+  }
+
+  /** Starts a process with a client for the test. */
+  connect(): Client {
+    this.checkOpen();
+    const process = this.#spawnClient(this.clients.size === 0 ? "client" : `client ${this.clients.size + 1}`);
+    const client = this.#wrapClient(process.client);
+    this.clients.set(client, process);
+    return client;
+  }
+
+  /** Kills the process of a client, which releases nothing. */
+  crashClient(process: ClientProcess): void {
+    this.#idle.recordActivity();
+    this.#killClient(process);
   }
 
   /** Forms the cluster. Resolves at the start time, when every node serves. */
@@ -134,8 +149,8 @@ export class World {
     };
   }
 
-  /** Cuts nodes and workers off from all others. See {@link Networks.partition}. */
-  partition(targets: readonly Target[]): () => void {
+  /** Cuts nodes, clients and workers off from all others. See {@link Networks.partition}. */
+  partition(targets: readonly Partitionable[]): () => void {
     this.#idle.recordActivity();
     const end = this.networks.partition(targets);
     return () => {
@@ -155,13 +170,14 @@ export class World {
     return this.nodes.every((node) => this.#isReachable(node));
   }
 
-  /** Whether a call of the test's client may be in flight on this node. */
+  /** Whether a call of one of the test's clients may be in flight on this node. */
   isServingClient(node: TestNode): boolean {
     return this.#calls > 0 && this.clientConnections().some(({ server }) => server === node.running);
   }
 
   clientConnections(): readonly SimulatedConnection[] {
-    return [...this.networks.clients.connections].filter(({ client }) => client === this.#main);
+    const processes = new Set<unknown>(this.clients.values());
+    return [...this.networks.clients.connections].filter(({ client }) => processes.has(client));
   }
 
   /** Throws if the cluster was closed or has failed. */
@@ -206,6 +222,7 @@ export class World {
   }
 
   #wrapClient(client: Client): Client {
+    const workers: WorkerProcess[] = [];
     const work = (machine: Work["machine"], handlers: Work["handlers"], options: Work["options"]): unknown => {
       // The real client validates the arguments. With an aborted signal, its worker never polls.
       client.work(machine, handlers as AnyHandlers, { ...options, signal: AbortSignal.abort() });
@@ -223,11 +240,12 @@ export class World {
         },
       );
       this.workers.push(worker);
+      workers.push(worker);
       this.#recordActivity();
       return worker.handle;
     };
     const close = (): void => {
-      for (const worker of this.workers) worker.crash();
+      for (const worker of workers) worker.crash();
       client.close();
     };
     const extended = Object.create(client, {
@@ -260,8 +278,10 @@ export class World {
   }
 
   #renewedLeases(): readonly string[] | undefined {
-    const ids = [...this.#main.renewedLeases];
-    return ids.length === 0 || this.nodes.some((node) => this.#isReachable(node)) ? ids : undefined;
+    const holders = [...this.clients.values()].filter(({ alive, renewedLeases }) => alive && renewedLeases.size > 0);
+    const isServing = this.nodes.some((node) => this.#isReachable(node));
+    if (holders.some((holder) => !isServing || this.networks.isPartitioned(holder))) return undefined;
+    return holders.flatMap(({ renewedLeases }) => [...renewedLeases]);
   }
 
   #isReachable(node: TestNode): boolean {
@@ -295,7 +315,7 @@ export class World {
     if (this.#ended !== undefined) return;
     this.#ended = error;
     for (const worker of this.workers) worker.crash();
-    this.#killClient(this.#main);
+    for (const process of this.clients.values()) this.#killClient(process);
     for (const node of this.nodes) node.crash();
     for (const reject of this.#sleepers) reject(error);
   }
