@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { copyFileSync, globSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { readExamples, runExample } from "../../tools/checks/examples.ts";
 import { run, runPnpm } from "../../tools/run.ts";
 import { installMs, removeInstallations } from "../support/installations.ts";
 import { checkInstallation, installImage } from "./installation.ts";
@@ -14,10 +15,9 @@ const branch = `packed-by-test-${process.pid}`;
 const tarballPath = (name: string): string => join(folder, "packed", `quorate-${name}.tgz`);
 
 /** Creates an empty project. */
-function createProject(name: string): string {
-  const path = join(folder, name);
-  mkdirSync(path);
-  writeFileSync(join(path, "package.json"), JSON.stringify({ name, private: true, type: "module" }));
+function createProject(): string {
+  const path = mkdtempSync(join(folder, "project-"));
+  writeFileSync(join(path, "package.json"), JSON.stringify({ name: "user", private: true, type: "module" }));
   return path;
 }
 
@@ -38,19 +38,19 @@ async function git(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-/** Installs one tarball into a project of its own, with an empty home directory, and returns its `node_modules`. */
-async function installAlone(name: string): Promise<string> {
-  const [cwd, home] = [createProject(`with-${name}`), mkdtempSync(join(folder, "home-"))];
+/** Installs tarballs into a project of their own, with an empty home directory, and returns its `node_modules`. */
+async function install(...tarballs: readonly string[]): Promise<string> {
+  const [cwd, home] = [createProject(), mkdtempSync(join(folder, "home-"))];
   // Reuse the existing npm cache to avoid downloading packages again.
   const cache = await run("npm", ["config", "get", "cache"], { deadlineMs: hangMs });
-  const args = ["install", "--prefer-offline", "--cache", cache.stdout.trim(), tarballPath(name)];
+  const args = ["install", "--prefer-offline", "--cache", cache.stdout.trim(), ...tarballs];
   const installed = await run("npm", args, { cwd, env: { HOME: home }, deadlineMs: installMs });
   expect(installed.code, installed.output).toBe(0);
   return join(cwd, "node_modules");
 }
 
 it("every subcommand and lazily loaded module works when npm installs each program from its tarball", async (test) => {
-  const [server, gateway] = await Promise.all([installAlone("node"), installAlone("etcd")]);
+  const [server, gateway] = await Promise.all([install(tarballPath("node")), install(tarballPath("etcd"))]);
   await checkInstallation(test, {
     binaries: [join(server, ".bin"), join(gateway, ".bin"), dirname(process.execPath)],
     node: process.execPath,
@@ -77,14 +77,68 @@ it("npm run pack commits the built program to an installable branch, with its un
   }
 });
 
-it("pnpm installs a library from a single tarball", async () => {
-  const cwd = createProject("with-pnpm");
-  const installed = await runPnpm(["add", "--prefer-offline", "--ignore-scripts", tarballPath("store-level")], {
-    cwd,
-    deadlineMs: installMs,
+/** The names of the installed copies of quorate's packages, sorted. */
+function copiesIn(modules: string): readonly string[] {
+  const manifests = globSync(["@quorate/*/package.json", "**/node_modules/@quorate/*/package.json"], { cwd: modules });
+  return manifests.map((manifest) => basename(dirname(manifest))).toSorted();
+}
+
+async function expectStoreExampleToRun(modules: string): Promise<void> {
+  const [example] = readExamples("packages/store-level");
+  const result = await runExample(example, {
+    cwd: dirname(modules),
+    binaries: join(modules, ".bin"),
+    nodeArguments: [],
   });
-  expect(installed.code, installed.output).toBe(0);
-  const code = `import { openLevelStore } from "@quorate/store-level"; console.log(typeof openLevelStore);`;
-  const result = await run(process.execPath, ["--input-type=module", "--eval", code], { cwd, deadlineMs: hangMs });
-  expect(result.output).toBe("function\n");
+  expect(result).toMatchObject({ code: 0, stdout: "batch 1: hello\n" });
+}
+
+it("the LevelDB store installs without the replica, and runs its README's example", async () => {
+  const modules = await install(tarballPath("store-level"));
+  expect(copiesIn(modules)).toEqual(["primitives", "store-level", "synod", "varint"]);
+  await expectStoreExampleToRun(modules);
+});
+
+it("tarballs that npm installs together share one copy of each package", async () => {
+  const modules = await install(
+    ...["membership", "replica", "store-level", "transport-grpc", "client"].map(tarballPath),
+  );
+  const copies = copiesIn(modules);
+  expect(copies).toContain("synod");
+  expect(copies).toEqual([...new Set(copies)]);
+});
+
+it("tarballs that pnpm installs together share one copy of each package", async () => {
+  const cwd = createProject();
+  for (const args of [
+    ["config", "set", "--location", "project", "pnpmfile", join(folder, "packed/pnpmfile.cjs")],
+    ["add", "--prefer-offline", "--ignore-scripts", ...["store-level", "replica", "synod"].map(tarballPath)],
+  ]) {
+    const { code, output } = await runPnpm(args, { cwd, deadlineMs: installMs });
+    expect(code, output).toBe(0);
+  }
+  const copies = globSync("node_modules/.pnpm/@quorate+*", { cwd }).map(
+    (path) => /@quorate\+([a-z-]+)/.exec(path)?.[1],
+  );
+  expect(copies.map(String).toSorted()).toEqual([
+    "membership",
+    "primitives",
+    "replica",
+    "store-level",
+    "synod",
+    "varint",
+  ]);
+  await expectStoreExampleToRun(join(cwd, "node_modules"));
+});
+
+it("the program's tarball installs both commands without the other tarballs", async () => {
+  const copy = join(createProject(), "quorate.tgz");
+  copyFileSync(join(folder, "packed/quorate.tgz"), copy);
+  const modules = await install(copy);
+  for (const name of ["quorate", "quorate-etcd"]) {
+    const { code, output } = await run(process.execPath, [join(modules, ".bin", name), "--version"], {
+      deadlineMs: hangMs,
+    });
+    expect(code, output).toBe(0);
+  }
 });

@@ -35,7 +35,6 @@ async function installPackages(): Promise<void> {
   for (const name of ["examples", "protos"]) symlinkSync(join(root, name), join(clone, name));
   mkdirSync(shared);
   writeFileSync(join(shared, "package.json"), "{}");
-  // Without bundled copies of each other, the packages install several times faster.
   const tarballs = await packAll(shared);
   const others = ["xstate", "zod"].map((name) => `${name}@${catalogVersion(name)}`);
   await runOrThrow("npm", ["install", ...tarballs, ...others], shared);

@@ -8,10 +8,11 @@ import { extractPackage, unpackProgram } from "./program.ts";
 import { captureOutput, run } from "../run.ts";
 import { type Manifest, root } from "../workspace.ts";
 
-// `npm run pack [-- FOLDER]`: packs every published package into a self-contained tarball. Each bundles the workspace
-// packages that it depends on, so any package manager can install it without a registry that has them.
+// `npm run pack [-- FOLDER]`: packs every published package into a tarball that needs no registry for the others. It names
+// those that it depends on as files beside it, so that packages which are installed together share one copy of each.
 //
-// "The program" is `@quorate/node` with `@quorate/etcd` bundled, so that one installation has both commands.
+// "The program", `quorate.tgz`, is `@quorate/node` with `@quorate/etcd` and their workspace dependencies bundled, so that
+// one file has both commands.
 // `--branch NAME` also commits the program to a branch of this clone, from whose URL npm can install it.
 // `--program` also unpacks the program with all its dependencies into `program`, next to the tarballs.
 // `--image` also prepares the build context of the container image in `image`, next to the tarballs.
@@ -34,8 +35,10 @@ try {
     packages.set(manifest.name, { folder, manifest });
   }
   mkdirSync(target, { recursive: true });
-  for (const one of packages.values()) console.log(await packSelfContained(one, packages, target));
+  for (const one of packages.values()) console.log(await packWithSiblings(one, packages));
+  cpSync(join(import.meta.dirname, "pnpmfile.cjs"), join(target, "pnpmfile.cjs"));
   const program = await packProgram(packages);
+  console.log(program);
   if (values.branch !== undefined) console.log(await commitProgram(program, values.branch));
   if (values.program === true) {
     console.error("collecting the program's dependencies");
@@ -52,19 +55,44 @@ try {
   rmSync(work, { recursive: true });
 }
 
+function fileNameOf(name: string): string {
+  return `${name.replace("@", "").replace("/", "-")}.tgz`;
+}
+
+/** npm resolves a `file:` dependency of a tarball from that tarball's folder. pnpm needs `pnpmfile.cjs` to do so. */
+async function packWithSiblings(
+  { folder, manifest }: Unpacked,
+  packages: ReadonlyMap<string, Unpacked>,
+): Promise<string> {
+  const dependencies = Object.entries(manifest.dependencies ?? {}).map(
+    ([name, range]) => [name, packages.has(name) ? `file:${fileNameOf(name)}` : range] as const,
+  );
+  const staging = mkdtempSync(join(work, "linked-"));
+  cpSync(folder, join(staging, "package"), { recursive: true });
+  return await archive(
+    staging,
+    { ...manifest, dependencies: Object.fromEntries(dependencies) },
+    fileNameOf(manifest.name),
+  );
+}
+
+/** Writes the folder `package` in `staging` to a tarball in the target folder, with this manifest. */
+async function archive(staging: string, manifest: object, file: string): Promise<string> {
+  // Remove the scripts, or npm would rebuild the package when installing it from a Git repository.
+  writeFileSync(join(staging, "package/package.json"), `${JSON.stringify({ ...manifest, scripts: {} }, null, 2)}\n`);
+  await captureOutput("tar", ["-czf", join(target, file), "-C", staging, "package"]);
+  return join(target, file);
+}
+
 function packProgram(packages: ReadonlyMap<string, Unpacked>): Promise<string> {
   const { folder, manifest } = packages.get("@quorate/node") as Unpacked;
   const dependencies = { ...manifest.dependencies, "@quorate/etcd": manifest.version };
   const bin = { quorate: "./dist/main.js", "quorate-etcd": "./node_modules/@quorate/etcd/dist/main.js" };
   const program = { folder, manifest: { ...manifest, dependencies, bin } };
-  return packSelfContained(program, new Map([...packages, [manifest.name, program]]), work);
+  return packSelfContained(program, new Map([...packages, [manifest.name, program]]));
 }
 
-async function packSelfContained(
-  { manifest }: Unpacked,
-  packages: ReadonlyMap<string, Unpacked>,
-  folder: string,
-): Promise<string> {
+async function packSelfContained({ manifest }: Unpacked, packages: ReadonlyMap<string, Unpacked>): Promise<string> {
   const needed = withDependencies(manifest.name, packages);
   const staging = mkdtempSync(join(work, "whole-"));
   for (const [name, one] of needed) {
@@ -78,12 +106,7 @@ async function packSelfContained(
   // In the program, a bundled package depends on the one that contains it.
   delete dependencies[manifest.name];
   const bundleDependencies = [...needed.keys()].filter((name) => name !== manifest.name);
-  // Remove the scripts, or npm would rebuild the package when installing it from a Git repository.
-  const whole = { ...manifest, scripts: {}, dependencies, bundleDependencies };
-  writeFileSync(join(staging, "package/package.json"), `${JSON.stringify(whole, null, 2)}\n`);
-  const tarball = join(folder, `${manifest.name.replace("@", "").replace("/", "-")}.tgz`);
-  await captureOutput("tar", ["-czf", tarball, "-C", staging, "package"]);
-  return tarball;
+  return await archive(staging, { ...manifest, dependencies, bundleDependencies }, "quorate.tgz");
 }
 
 /** Commits the contents of the program's tarball on top of the branch. Returns the command that installs it. */
