@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { hangMs } from "@quorate/harness/wait";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { readExamples, runExample } from "../../tools/checks/examples.ts";
+import { type Example, readExamples, runExample } from "../../tools/checks/examples.ts";
 import { run, runPnpm } from "../../tools/run.ts";
 import { installMs, removeInstallations } from "../support/installations.ts";
 import { checkInstallation, installImage } from "./installation.ts";
@@ -84,7 +84,7 @@ function copiesIn(modules: string): readonly string[] {
 }
 
 async function expectStoreExampleToRun(modules: string): Promise<void> {
-  const [example] = readExamples("packages/store-level");
+  const [example] = readExamples("packages/store-level") as readonly [Example];
   const result = await runExample(example, {
     cwd: dirname(modules),
     binaries: join(modules, ".bin"),

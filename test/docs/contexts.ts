@@ -130,7 +130,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   },
   "docs/guides/custom-store.md": {
     blocks: {
-      "node --test": { prints: /\bpass [1-9]\d\n.*fail 0$/m },
+      "node --test": { before: "test -f sqlite-store.mts", prints: /\bpass [1-9]\d\n.*fail 0$/m },
       "node node.mts": { prints: /^visits: 1\nvisits: 2$/m },
     },
   },

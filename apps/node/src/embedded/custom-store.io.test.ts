@@ -26,7 +26,8 @@ it("a node on a custom store restarts, backs up and restores, and shares a clust
   const b = await start("b", { join: [a.url] });
   await a.close({ leave: true });
   expect(await greetingOf(b)).toBe("hello");
-  await expect(start("a", on(disk))).rejects.toMatchObject({ reason: "NOT_A_MEMBER" });
+  // Returning as a standby erases the store.
+  expect((await (await start("a", on(disk))).status()).role).toBe("standby");
 });
 
 it("a node does not start empty if its store was lost or exchanged", async () => {
