@@ -711,6 +711,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 'catalog:'
         version: 1.14.7
+      '@grpc/reflection':
+        specifier: 'catalog:'
+        version: 1.0.4(@grpc/grpc-js@1.14.7)
       '@quorate/primitives':
         specifier: workspace:*
         version: link:../primitives
@@ -798,6 +801,9 @@ importers:
       '@quorate/testing':
         specifier: workspace:*
         version: link:../packages/testing
+      '@quorate/transport-grpc':
+        specifier: workspace:*
+        version: link:../packages/transport-grpc
       '@quorate/xstate':
         specifier: workspace:*
         version: link:../packages/xstate

@@ -74,7 +74,7 @@ const libraries: readonly Folder[] = [
   {
     path: "packages/transport-grpc",
     name: "@quorate/transport-grpc",
-    imports: ["@quorate/replica", "@quorate/protos", "@grpc/grpc-js", "node:*"],
+    imports: ["@quorate/replica", "@quorate/protos", "@grpc/grpc-js", "@grpc/reflection", "node:*"],
   },
   {
     path: "packages/client",

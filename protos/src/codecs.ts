@@ -11,6 +11,7 @@ export { type ErrorDetails, encodeErrorDetails, errorDomain } from "./error-deta
 export { type Malformed, isMalformed, lenient } from "./lenient.ts";
 export { type ReceivedRequest, readRequests, splitRequests } from "./session/request.ts";
 export { type SessionResult, writeDraining, writeHeader, writeOwnerUrl, writeResponse } from "./session/response.ts";
+export { type ErrorReason, type WireStatus, statusOfReason } from "./error-status.ts";
 export { statusText } from "./status-text.ts";
 export { txnOf, txnResponseOf } from "./txn/txn.ts";
 export { DecodeError, WireReader } from "./wire/wire-reader.ts";

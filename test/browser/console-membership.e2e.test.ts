@@ -35,7 +35,7 @@ it("the console shows a node that waits to join, and a change that is aborted", 
     });
     await expectText(page, "Membership change", /membership change was aborted .*node-1 \(change aborted\)/);
     await page.reload();
-    await expectText(page, "Membership change", "the cluster keeps its previous members");
+    await expectText(page, "Membership change", /Aborted: add node-2.*aborted on request/s);
     expect(await panelText(page, "Membership change")).not.toContain("Adopting");
     await page.close();
   });

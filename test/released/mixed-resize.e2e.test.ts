@@ -29,6 +29,10 @@ it("coordinators of the previous release and of this one copy data between both,
       }
     })();
     const resize = async () => {
+      // The previous release would drop the record of a change.
+      await expect(current.removeMember("n3", { changeId: "early" })).rejects.toMatchObject({
+        reason: "MEMBER_OUTDATED",
+      });
       await current.replaceMember("n3", "n4", await startSpare("n4", script));
       await old.replaceMember("n4", "n5", await startSpare("n5"));
     };
@@ -40,5 +44,10 @@ it("coordinators of the previous release and of this one copy data between both,
       new TextDecoder().decode((await last.get(key))?.value) === valueOf(key) ? [] : key,
     );
     expect(lost.flat()).toEqual([]);
+
+    await last.upgrade();
+    const { result } = await last.addMember("n6", await startSpare("n6"), { changeId: "grow" });
+    expect((await last.reconfigurationStatus()).changes).toEqual([result]);
+    expect(result).toMatchObject({ id: "grow", state: "DONE" });
   });
 });

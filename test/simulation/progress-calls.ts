@@ -241,6 +241,7 @@ export const exemptMethods: Readonly<Record<string, readonly string[]>> = {
     "members",
     "reconfigurationStatus",
     "status",
+    "watchMembers",
   ],
   "the replica simulator checks the progress of membership changes": [
     "abortReconfiguration",

@@ -15,6 +15,7 @@ import {
   Cluster,
   type ChangeOptions,
   type Members,
+  type MembershipState,
   type NewMemberOptions,
   type TargetMember,
   type Progress,
@@ -63,6 +64,7 @@ import { NetworkSource } from "./watching/network.ts";
 import type { Source } from "./watching/source.ts";
 import { createWaitFor } from "./watching/wait-for.ts";
 import { type Watch, createWatch } from "./watching/watches.ts";
+import { watchMembership } from "./membership-watch.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
 import { ReloadingCredentials } from "./tls/renewal.ts";
@@ -224,15 +226,21 @@ export interface Client {
   removeMember(name: string, options?: ChangeOptions): Promise<Progress>;
   /** Replaces a member with the running node at `peerUrl`, in a single membership change. */
   replaceMember(oldName: string, newName: string, peerUrl: string, options?: NewMemberOptions): Promise<Progress>;
-  /** Changes to an arbitrary member set, in a single membership change. */
+  /** Changes to an arbitrary member set, in a single membership change. It also fills a wiped member again. */
   reconfigure(members: readonly TargetMember[], options?: ChangeOptions): Promise<Progress>;
   /**
    * Raises the cluster to the newest storage format level. Resolves immediately if it is already there. It cannot be
    * undone; see docs/operations/upgrading.md.
    */
   upgrade(options?: ChangeOptions): Promise<Progress>;
-  /** Reports the progress of the current membership change, if any. */
+  /** Reports the progress of the current membership change, if any, and the results of the last ones. */
   reconfigurationStatus(options?: CallOptions): Promise<ReconfigurationStatus>;
+  /**
+   * Yields the members, the running change and the last results, at once and whenever they change. A slow reader skips
+   * states. It moves to another node when one fails, and throws if none answers within `timeoutMs`, or when `signal` is
+   * aborted or the client is closed.
+   */
+  watchMembers(options?: CallOptions): AsyncIterable<MembershipState>;
   /** Aborts the membership change in progress. The old member set stays in effect. */
   abortReconfiguration(options?: CallOptions): Promise<Omit<Members, "joint" | "joining">>;
   /** Returns the status of the node at `endpoint`, without retries or failover. */
@@ -329,6 +337,7 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
     reconfigure: (members, options) => cluster.reconfigure(members, options),
     upgrade: (options) => cluster.upgrade(options),
     reconfigurationStatus: (options) => cluster.reconfigurationStatus(options),
+    watchMembers: (options) => watchMembership(runner, options),
     abortReconfiguration: (options) => cluster.abortReconfiguration(options),
     status: (endpoint, options) => fetchStatus(runner, endpoint, options),
     health: (endpoint, options) => callNode(runner, "health", endpoint, healthCheck, null, options),

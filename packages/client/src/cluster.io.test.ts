@@ -226,6 +226,7 @@ describe("members, reconfigurationStatus and abortReconfiguration", () => {
       progress: { phase: "CATCH_UP", keysDone: 1, keysTotal: 2, bytesDone: 144, epoch: 4 },
       old: [n1],
       new: [n2],
+      changes: [],
     });
     expect(await client.abortReconfiguration()).toEqual({ ...header, members: [n1] });
   });

@@ -1,4 +1,10 @@
-import type { ChangeProgressReceived, MemberReceived, ResponseHeaderReceived } from "@quorate/protos/contract";
+import type {
+  ChangeProgressReceived,
+  ChangeReceived,
+  MemberReceived,
+  MemberWatchResponseReceived,
+  ResponseHeaderReceived,
+} from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import type { Method } from "./connection/method.ts";
 import { QuorateError, withMessage, createError, invokeCallback } from "./error.ts";
@@ -89,12 +95,49 @@ export interface Progress {
   /** In phase `CATCH_UP`: how long the remaining keys take at the recent rate. Absent while none are being copied. */
   readonly remainingMs?: number;
   readonly epoch: number;
-  /** In phase `DONE`: the members of the new set that have not yet confirmed the new configuration, if any. */
+  /** In phase `DONE`: the members of the new set that have not confirmed the new configuration or did not answer, if any. */
   readonly silent?: readonly string[];
   /** In phase `DONE`: the cluster's storage format level. */
   readonly level?: number;
   /** In phase `DONE` of a dry run: what the change would do. */
   readonly preview?: ChangePreview;
+  /** The ID of the change, from phase `JOINT` on. Absent if no member changes, and below format level 8. */
+  readonly changeId?: string;
+  /** In phases `DONE` and `ABORTED`: the result, if there is a `changeId`. */
+  readonly result?: MembershipChange;
+}
+
+/** A membership change that has begun. Every member reports the same, whichever node coordinated it. */
+export interface MembershipChange {
+  readonly id: string;
+  /**
+   * A `COMMITTED` change can no longer abort. It is `DONE` once the responding node knows that a majority of the new
+   * members has adopted it, and only then can the removed nodes be turned off.
+   */
+  readonly state: "RUNNING" | "COMMITTED" | "DONE" | "ABORTED";
+  /** The epoch of its joint configuration. The next epoch commits or aborts it. */
+  readonly epoch: number;
+  /** The names of the requested members. */
+  readonly members: readonly string[];
+  /** The members that join. One whose store is replaced is in both `added` and `removed`. */
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
+  /** The members that keep their store at another URL. */
+  readonly moved: readonly string[];
+  /** If it was aborted: on request, or because of a silent node, data that a node did not store, or a safety check. */
+  readonly abortCause?: "REQUESTED" | "UNREACHABLE" | "COPY_FAILED" | "UNSAFE";
+  /** If it was aborted: the cause for a human reader. */
+  readonly detail?: string;
+}
+
+/** The members and their changes, as `watchMembers` reports them. */
+export interface MembershipState extends Pick<Members, "clusterId" | "epoch" | "joint" | "members" | "joining"> {
+  /** The store IDs of the members that the responding node cannot reach. */
+  readonly unreachable: readonly string[];
+  /** Undefined unless a change is in progress. */
+  readonly progress: Progress | undefined;
+  /** The last eight membership changes, oldest first. */
+  readonly changes: readonly MembershipChange[];
 }
 
 /** What a membership change would do. */
@@ -113,7 +156,12 @@ export interface ChangePreview {
 
 /** Options for a membership change. `timeoutMs` defaults to ten minutes. */
 export interface ChangeOptions extends CallOptions {
-  /** Rejects with `EPOCH_MISMATCH` unless the current configuration has this epoch. */
+  /**
+   * Makes a retry safe: if one of the last eight changes has this ID, the call follows that change instead of starting
+   * one, and ends as it does. Up to 64 letters, digits, dots, dashes, underscores or colons. Requires format level 8.
+   */
+  readonly changeId?: string | undefined;
+  /** Rejects with `EPOCH_MISMATCH` if another membership change has begun since this epoch. */
   readonly expectedEpoch?: number | undefined;
   /** Probes the nodes and validates the change without applying it. The result has a `preview`. */
   readonly dryRun?: boolean | undefined;
@@ -150,6 +198,8 @@ export interface ReconfigurationStatus {
   readonly old: readonly Member[];
   /** The member set after the change. */
   readonly new: readonly Member[];
+  /** The last eight membership changes, oldest first. They are recorded from format level 8 on. */
+  readonly changes: readonly MembershipChange[];
   /** A human-readable result of the last membership change that the responding node coordinated, if any. */
   readonly lastEnd?: string;
 }
@@ -194,6 +244,7 @@ export class Cluster {
       progress: response.inProgress && response.progress !== null ? progressOf(response.progress) : undefined,
       old: response.old.map(memberOf),
       new: response.new.map(memberOf),
+      changes: response.changes.map(changeOf),
       ...(response.lastEnd === "" ? {} : { lastEnd: response.lastEnd }),
     };
   }
@@ -266,12 +317,17 @@ export class Cluster {
     given: ChangeOptions,
   ): Promise<Progress> {
     requireOptionsWith(significantChangeOptions, given, ...changeOptionNames);
-    const { expectedEpoch, dryRun: _, allowDegraded: __, onProgress, ...options } = given;
+    const { changeId, expectedEpoch, dryRun: _, allowDegraded: __, onProgress, ...options } = given;
     const [dryRun, allowDegraded] = [readBooleanOption(given, "dryRun"), readBooleanOption(given, "allowDegraded")];
     const epoch = requireEpoch(expectedEpoch);
     const fullRequest = {
       ...request,
-      options: { dryRun, allowDegraded, ...(epoch === undefined ? {} : { expectedEpoch: epoch }) },
+      options: {
+        dryRun,
+        allowDegraded,
+        ...(epoch === undefined ? {} : { expectedEpoch: epoch }),
+        ...(changeId !== undefined && { changeId: requireText("changeId", changeId) }),
+      },
     };
     const seen: { last?: ChangeProgressReceived } = {};
     try {
@@ -290,8 +346,8 @@ export class Cluster {
   }
 }
 
-const significantChangeOptions = [...significant.condition, /^(roles?$|witness|learner|standby)/];
-const changeOptionNames = ["expectedEpoch", "dryRun", "allowDegraded", "onProgress"] as const;
+const significantChangeOptions = [...significant.condition, /^(roles?$|witness|learner|standby|change|id$)/];
+const changeOptionNames = ["changeId", "expectedEpoch", "dryRun", "allowDegraded", "onProgress"] as const;
 
 /** Accepts null and numbers. A string is rejected, because "false" would count as true. */
 function readBooleanOption(options: ChangeOptions, name: "dryRun" | "allowDegraded"): boolean {
@@ -339,6 +395,40 @@ export function roleAndZoneOf({ role, zone }: Pick<MemberReceived, "role" | "zon
   return { ...(role === "" ? {} : { role: role as MemberRole }), ...(zone === "" ? {} : { zone }) };
 }
 
+export function membershipStateOf(received: MemberWatchResponseReceived): MembershipState {
+  const { header, joint, members, joining, unreachable, progress, changes } = received;
+  const sets = { joint, members: members.map(memberOf), joining: joining.map(memberOf), unreachable };
+  return {
+    ...headerOf(header),
+    ...sets,
+    progress: progress ? progressOf(progress) : undefined,
+    changes: changes.map(changeOf),
+  };
+}
+
+function changeOf({
+  id,
+  state,
+  epoch,
+  members,
+  added,
+  removed,
+  moved,
+  abortCause,
+  detail,
+}: ChangeReceived): MembershipChange {
+  const change = {
+    id,
+    state: state as MembershipChange["state"],
+    epoch: parseUint64(epoch),
+    members,
+    added,
+    removed,
+    moved,
+  };
+  return abortCause === "ABORT_CAUSE_UNSPECIFIED" ? change : { ...change, abortCause, detail };
+}
+
 function previewOf(received: NonNullable<ChangeProgressReceived["preview"]>): ChangePreview {
   const { failuresToleratedBefore = 0, failuresToleratedAfter = 0, copyTo, keysToCopy, bytesToCopy } = received;
   return {
@@ -363,6 +453,8 @@ function progressOf(received: ChangeProgressReceived): Progress {
     epoch: parseUint64(epoch),
     ...(silent.length === 0 ? {} : { silent }),
     ...(preview && { preview: previewOf(preview) }),
+    ...(received.changeId !== "" && { changeId: received.changeId }),
+    ...(received.result && { result: changeOf(received.result) }),
     ...(level === "0" ? {} : { level: parseUint64(level) }),
   };
 }

@@ -17,6 +17,8 @@ export type {
   Member,
   MemberRole,
   Members,
+  MembershipChange,
+  MembershipState,
   NewMemberOptions,
   Progress,
   ReconfigurationStatus,

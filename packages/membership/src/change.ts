@@ -100,10 +100,12 @@ export interface Progress {
   readonly isAborting?: true;
   /** In the phase DONE, the new members that have not adopted the configuration yet or did not answer, if any. */
   readonly silent?: readonly NodeId[];
-  /** In the phase DONE of a dry run that the host has assessed, what the change would do. */
+  /** In the phase DONE of a dry run, what the change would do. */
   readonly preview?: Pick<ChangeAssessment, "failuresTolerated"> & {
     /** The voters that would receive a copy of the data. */
     readonly copyTo: readonly NodeId[];
+    /** The new members, if the host has not assessed them. */
+    readonly members?: readonly Member[];
   };
 }
 

@@ -25,8 +25,10 @@ export {
   type Header,
   type MemberView,
   type Membership,
+  type ResponseStream,
   type WireMember,
   describeMembers,
+  healthFromReplica,
   membershipOf,
   previewChange,
   requireMembership,
@@ -37,6 +39,7 @@ export {
   type ChangeOptions,
   type MembershipChange,
   type ReceivedOptions,
+  invalidArgument,
   parseChangeOptions,
 } from "./admin/requests.ts";
 export { type ChangeReport, reportChanges, runningProgress } from "./admin/results.ts";

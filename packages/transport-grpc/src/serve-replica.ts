@@ -1,8 +1,9 @@
+import type { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { isIP } from "node:net";
 import { connect, createSecureContext } from "node:tls";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
-import { BoundedMap } from "@quorate/primitives";
+import { BoundedMap, withTimeout } from "@quorate/primitives";
 import {
   type AcceptorStore,
   type Member,
@@ -55,6 +56,12 @@ export interface ServeReplicaOptions {
   readonly tls?: PeerTls | undefined;
   /** Allows an `http://` address beyond loopback, where any host that can connect can read and change all data. */
   readonly insecure?: boolean | undefined;
+  /**
+   * Also serves `quorate.v1.Cluster`, through which `quorate member` and grpcurl change the members. With `true`, every
+   * caller that can connect may do so: with `tls`, every holder of a certificate from its CA. A function, which requires
+   * `tls`, selects among those. Default: false.
+   */
+  readonly admin?: boolean | ((certificate: X509Certificate) => boolean) | undefined;
   /** Overrides for `defaultReplicaLimits`. All members must use the same size limits. */
   readonly limits?: Partial<ReplicaLimits> | undefined;
   /** Receives the replica's events, for logs and metrics. By default, problems are emitted as process warnings. */
@@ -81,6 +88,7 @@ export interface ServedReplica {
 }
 
 const drainMs = 5_000;
+const lastResponsesMs = 1_000;
 
 /**
  * Opens a replica on `store` and serves its peers over gRPC, with the system clock and the default limits. A replica on
@@ -114,13 +122,11 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
   };
   const transport = createGrpcTransport(transportOptions);
   const server = new Server(peerServerOptions(transportLimits));
-  const stopServing = async (): Promise<void> => {
-    await transport.close();
-    server.forceShutdown();
-  };
+  const stopServing = () => transport.close().then(() => stopServer(server, options));
   try {
     const { definition, implementation } = transport.service();
     server.addService(definition, implementation);
+    const admin = await serveAdmin(server, options, () => opened, observe);
     const address = await listen(server, options);
     const replica = await openReplica({
       ...ports,
@@ -146,6 +152,7 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
     if (warning !== undefined) globalThis.process.emitWarning(warning, { code: "QUORATE_ADDRESS_CHANGED" });
     const close = async (): Promise<void> => {
       try {
+        admin?.drain();
         await replica.drain(systemClock.now() + drainMs);
         await replica.close();
       } finally {
@@ -160,6 +167,25 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
   }
 }
 
+/** The service is loaded only if it is wanted, because reflection loads the descriptors of all messages. */
+async function serveAdmin(
+  server: Server,
+  { node, admin = false }: ServeReplicaOptions,
+  replica: () => Replica | undefined,
+  observe: Observer,
+): Promise<{ drain(): void } | undefined> {
+  if (admin === false) return undefined;
+  const { addAdminService } = await import("./admin-service.ts");
+  const authorize = admin === true ? undefined : admin;
+  return addAdminService(server, { node, replica, authorize, onError: (error) => observe({ kind: "error", error }) });
+}
+
+async function stopServer(server: Server, { admin = false }: ServeReplicaOptions): Promise<void> {
+  // A replica that has removed itself may be closed before its caller has received the result.
+  if (admin !== false) await withTimeout(systemClock, lastResponsesMs, new Promise((done) => server.tryShutdown(done)));
+  server.forceShutdown();
+}
+
 function transportLimitsFor({ payloadBytesMax, frameBytesMax }: ReplicaLimits): GrpcTransportOptions["limits"] {
   if (payloadBytesMax > frameBytesMax / 2) {
     // The transport drops a message that does not fit in a frame, so every write of such a payload would time out.
@@ -170,7 +196,10 @@ function transportLimitsFor({ payloadBytesMax, frameBytesMax }: ReplicaLimits): 
   return { ...defaultTransportLimits, frameBytesMax, queueBytesMax };
 }
 
-function checkOptions({ node, address, tls, insecure }: ServeReplicaOptions): void {
+function checkOptions({ node, address, tls, insecure, admin = false }: ServeReplicaOptions): void {
+  if (typeof admin !== "boolean" && (typeof admin !== "function" || tls === undefined)) {
+    throw new TypeError(`\`admin\` must be a boolean, or with \`tls\` a function, got a ${typeof admin}`);
+  }
   if (typeof node !== "string" || node === "") {
     throw new TypeError(`\`node\` must be a non-empty string, got ${JSON.stringify(node)}`);
   }

@@ -12,10 +12,12 @@ const text = labels.change;
 export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Element {
   const { status, membership, seen } = state;
   const change = status?.change ?? null;
+  const changes = status?.changes ?? [];
   return (
     <Panel label={text.title} class="live-panel">
       {change === null ? <p>{membership?.joint === true ? text.unheard : text.none}</p> : <Progress change={change} />}
-      {status?.lastChange !== undefined && (
+      {changes.length > 0 && <RecordedChanges changes={changes} />}
+      {changes.length === 0 && status?.lastChange !== undefined && (
         <>
           <h3>{text.last}</h3>
           <p class="live-sentence">{status.lastChange}.</p>
@@ -37,6 +39,30 @@ export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Eleme
       )}
     </Panel>
   );
+}
+
+type Changes = NonNullable<LiveState["status"]>["changes"];
+
+function RecordedChanges({ changes }: { readonly changes: Changes }): JSX.Element {
+  return (
+    <>
+      <h3>{text.recorded}</h3>
+      <ol class="live-changes" reversed>
+        {changes.toReversed().map((change) => (
+          <li key={change.id}>
+            <strong>{text.states[change.state] ?? change.state}</strong>: {describeSteps(change)}{" "}
+            <code>{change.id}</code>
+            {change.detail !== undefined && <p class="live-sentence">{change.detail}.</p>}
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}
+
+function describeSteps(change: Changes[number]): string {
+  const steps = (["added", "removed", "moved"] as const).filter((step) => change[step].length > 0);
+  return steps.map((step) => `${text.steps[step]} ${change[step].join(", ")}`).join("; ");
 }
 
 function Progress({ change }: { readonly change: ChangeProgress }): JSX.Element {

@@ -188,6 +188,16 @@ export function decodeStatus(fields: Fields) {
       target: change.texts("target"),
       isAborting: change.has("isAborting"),
     },
+    /** The last membership changes of the cluster, oldest first. */
+    changes: fields.list("changes").map((each) => ({
+      id: each.text("id"),
+      /** One of `RUNNING`, `COMMITTED`, `DONE` and `ABORTED`. */
+      state: each.text("state"),
+      added: each.texts("added"),
+      removed: each.texts("removed"),
+      moved: each.texts("moved"),
+      detail: each.optionalText("detail"),
+    })),
     /** How the last change that this node coordinated ended. */
     lastChange: fields.optionalText("lastChange"),
     problems: fields.list("problems").map(decodeProblem),

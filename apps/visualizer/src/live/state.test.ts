@@ -59,6 +59,7 @@ const statusText = {
   members: 3,
   registers: 4,
   durableSequence: 9,
+  changes: [],
   pendingOperations: 0,
   held: 0,
   alarms: 2,

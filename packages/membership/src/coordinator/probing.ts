@@ -87,10 +87,15 @@ function finishProbe(state: ChangeState, stage: Probing): ChangeStage {
   const preview = {
     failuresTolerated: assessment?.failuresTolerated,
     copyTo: votersIn(joining).map(({ node }) => node),
+    ...(assessment === undefined && { members: targetMembers(stage) }),
   };
   // Only the search for wiped members has waited for all of them.
   const silent = stage.wiped === undefined ? [] : unverifiedMembers(stage).map(({ node }) => node);
-  const progress = { ...progressOf(state), ...(assessment && { preview }), ...(silent.length > 0 && { silent }) };
+  const progress = {
+    ...progressOf(state),
+    ...(!isUnchanged(stage) && { preview }),
+    ...(silent.length > 0 && { silent }),
+  };
   return createFinalStage({ kind: "done", link: current }, progress);
 }
 

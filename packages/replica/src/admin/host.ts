@@ -1,7 +1,14 @@
-import { type Configuration, type Member, type Progress, type Role, roleOf } from "@quorate/membership";
+import {
+  type Configuration,
+  type Member,
+  type Progress,
+  type Role,
+  failuresTolerated,
+  roleOf,
+} from "@quorate/membership";
 import { notAppliedError } from "../api/error.ts";
 import type { Clock } from "../api/ports.ts";
-import type { Replica } from "../api/replica.ts";
+import type { Replica, ReplicaStatus } from "../api/replica.ts";
 
 // This folder implements the service `quorate.v1.Cluster` for every program that serves it. Its messages are plain
 // objects in the shape of cluster.proto; the program authorizes the calls, and encodes the messages and errors.
@@ -105,13 +112,28 @@ export function toWireMember(member: Member): Omit<WireMember, "zone"> {
   return { name: member.node, storeId: member.store, peerUrl: member.address, role: roleOf(member) };
 }
 
+/** Derives the health from the replica's own requests, for a host that does not survey the members. */
+export function healthFromReplica({ configuration, standings }: ReplicaStatus): ReturnType<AdminHost["health"]> {
+  const unreachable = standings.filter(({ answers }) => !answers).map(({ store }) => store);
+  // The replica does not track the members during a change.
+  if (configuration?.kind !== "stable") return { unreachable };
+  return { unreachable, failuresTolerated: toleratedIn(configuration, unreachable) };
+}
+
+function toleratedIn(configuration: Configuration, unreachable: readonly string[]): number {
+  return failuresTolerated(configuration, ({ store }) => !unreachable.includes(store));
+}
+
 /** Builds the result of a dry run. The coordinator has no preview of a request that leaves the members as they are. */
 export async function previewChange(
   host: AdminHost,
-  { failuresTolerated, copyTo }: Progress["preview"] = { copyTo: [] },
+  { failuresTolerated: assessed, copyTo, members }: Progress["preview"] = { copyTo: [] },
 ): Promise<WirePreview> {
-  const current = host.health().failuresTolerated;
-  const { before = current, after = current } = failuresTolerated ?? {};
+  const { failuresTolerated: current, unreachable } = host.health();
+  const { configuration } = host.replica().status();
+  const estimated =
+    members && configuration?.kind === "stable" ? toleratedIn({ ...configuration, members }, unreachable) : current;
+  const { before = current, after = estimated } = assessed ?? {};
   const tolerated = before !== undefined &&
     after !== undefined && { failuresToleratedBefore: before, failuresToleratedAfter: after };
   if (copyTo.length === 0) return { ...tolerated, copyTo: [], keysToCopy: 0, bytesToCopy: 0 };

@@ -259,11 +259,13 @@ describe("member and reconfig commands", () => {
   });
 
   it("reconfig status reports the last result when idle, and reconfig abort lists the members", async () => {
-    const idle = await runCli(["reconfig", "status"], { answers: { reconfigurationStatus: { inProgress: false } } });
+    const idle = await runCli(["reconfig", "status"], {
+      answers: { reconfigurationStatus: { inProgress: false, changes: [] } },
+    });
     expect(idle).toMatchObject({ code: 0, stdout: "no change is running\n", stderr: "" });
     const lastEnd = "aborted: n4 did not answer";
     const after = await runCli(["reconfig", "status"], {
-      answers: { reconfigurationStatus: { inProgress: false, lastEnd } },
+      answers: { reconfigurationStatus: { inProgress: false, changes: [], lastEnd } },
     });
     expect(after).toMatchObject({ stdout: idle.stdout, stderr: expect.stringContaining(lastEnd) });
     const aborted = await runCli(["reconfig", "abort"], {

@@ -1,4 +1,4 @@
-import type { Member, Members } from "@quorate/client";
+import type { Member, Members, Progress } from "@quorate/client";
 import { shellQuote } from "@quorate/primitives";
 import { type Command, Option } from "commander";
 import { ExitCode } from "../../base/exit-code.ts";
@@ -101,7 +101,10 @@ function promoteCommand(shell: Shell): Command {
     async (name: string, flags: ChangeFlags) => {
       const change = { subject: `standby "${name}"`, done: `standby ${name} promoted` };
       await runChange(command, shell, flags, change, async ({ client }, options) => {
-        const { peerUrl } = findStandby(name, await client.members({ signal: options.signal }));
+        const list = await client.members({ signal: options.signal });
+        // An earlier attempt with this ID may have promoted it.
+        const promoted = flags.changeId === undefined ? undefined : list.members.find((member) => member.name === name);
+        const { peerUrl } = promoted ?? findStandby(name, list);
         return await client.addMember(name, peerUrl, options);
       });
     },
@@ -134,8 +137,10 @@ function removeCommand(shell: Shell): Command {
   return addChangeFlags(command.argument("<name>", "the name of the member or standby")).action(
     async (name: string, flags: ChangeFlags) => {
       // Unregistering a standby is not a membership change, so DONE is the only phase that it reports.
-      const describeRemoval = (_: unknown, phases: ReadonlySet<string>): string =>
-        phases.size === 1 && phases.has("DONE") ? `standby ${name} unregistered` : `member ${name} removed`;
+      const describeRemoval = ({ changeId }: Progress, phases: ReadonlySet<string>): string =>
+        changeId === undefined && phases.size === 1 && phases.has("DONE")
+          ? `standby ${name} unregistered`
+          : `member ${name} removed`;
       const change = { subject: `member "${name}"`, done: describeRemoval };
       await runChange(command, shell, flags, change, ({ client }, options) => client.removeMember(name, options));
     },

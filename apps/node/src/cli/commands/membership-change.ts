@@ -13,6 +13,7 @@ import { CHANGE, runWithClient, type Session } from "../command.ts";
 
 /** The flags of every membership change. */
 export interface ChangeFlags {
+  readonly changeId?: string;
   readonly dryRun?: true;
   readonly expectedEpoch?: number;
   readonly allowDegraded?: true;
@@ -21,10 +22,15 @@ export interface ChangeFlags {
 /** Adds the flags of a membership change to a command. */
 export function addChangeFlags(command: Command): Command {
   return addCommonChangeFlags(
-    command.option(
-      "--allow-degraded",
-      "proceed even if a new member fails before it has all data, or if failed members, links or disks, or missing TLS or state machines make the change unsafe",
-    ),
+    command
+      .option(
+        "--change-id <id>",
+        "identify the change; if a recent one has this ID, follow it and report its result instead of starting another",
+      )
+      .option(
+        "--allow-degraded",
+        "proceed even if a new member fails before it has all data, or if failed members, links or disks, or missing TLS or state machines make the change unsafe",
+      ),
   );
 }
 
@@ -34,7 +40,7 @@ export function addCommonChangeFlags(command: Command): Command {
     .option("--dry-run", "probe the members and validate the change without applying it")
     .option(
       "--expected-epoch <epoch>",
-      "proceed only if the current configuration has this epoch; otherwise exit with code 4",
+      "proceed only if no other membership change has begun since this epoch; otherwise exit with code 4",
       parseEpochArgument,
     );
 }
@@ -66,6 +72,7 @@ export async function runChange(
         phases.add(progress.phase);
         line.show(progress);
       },
+      changeId: flags.changeId,
       expectedEpoch: flags.expectedEpoch,
       dryRun: flags.dryRun,
       allowDegraded: flags.allowDegraded,
@@ -98,7 +105,7 @@ function interruptedError(signal: AbortSignal, outcome: string): CommandError {
 }
 
 function writeResult({ shell, writeOut }: Session, dryRun: boolean, done: string, last: Progress): void {
-  const { phase, epoch, keysDone, keysTotal, bytesDone, silent = [], level, preview } = last;
+  const { phase, epoch, keysDone, keysTotal, bytesDone, silent = [], level, preview, result } = last;
   if (writeOut === undefined || writeOut === "simple") {
     const sentence = dryRun
       ? `dry run: nothing changed, the change is possible from epoch ${epoch}${preview === undefined ? "" : formatPreview(preview)}`
@@ -108,7 +115,7 @@ function writeResult({ shell, writeOut }: Session, dryRun: boolean, done: string
   }
   const columns = ["PHASE", "EPOCH", "KEYS DONE", "KEYS TOTAL", "DRY RUN"];
   const row = [phase, String(epoch), String(keysDone), String(keysTotal), String(dryRun)];
-  const document = { phase, epoch, keysDone, keysTotal, bytesDone, silent, dryRun, level, preview };
+  const document = { phase, epoch, keysDone, keysTotal, bytesDone, silent, dryRun, level, preview, result };
   if (preview !== undefined) {
     columns.push("TOLERATED BEFORE", "TOLERATED AFTER", "DATA TO COPY");
     row.push(String(preview.failuresToleratedBefore), String(preview.failuresToleratedAfter), formatCopy(preview));

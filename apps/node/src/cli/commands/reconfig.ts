@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { parseMembersArgument, type NamedUrl } from "../arguments.ts";
 import { type ChangeFlags, runChange, addChangeFlags } from "./membership-change.ts";
+import { describeChange, watchChanges } from "./change-results.ts";
 import { buildMemberRows, buildMemberTable } from "./member-list.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { describeProgress } from "../progress.ts";
@@ -59,16 +60,21 @@ export function reconfigCommand(shell: Shell): Command {
 }
 
 function statusCommand(shell: Shell): Command {
-  const command = defineCommand("status", "show the membership change in progress, if any", [
-    "reconfig status",
-    "reconfig status -w json",
-  ]);
+  const command = defineCommand(
+    "status",
+    "show the membership change in progress, if any, and the result of the last one",
+    ["reconfig status", "reconfig status -w json", "reconfig status --watch"],
+  );
+  command.option("--watch", "keep printing the members, the progress and the results as they change");
   return setReadAction(command, shell, async (session) => {
+    if (command.getOptionValue("watch") === true) return await watchChanges(session);
     const status = await session.client.reconfigurationStatus();
     if (session.writeOut === "json") return writeJson(shell.stdout, status);
     if (!status.inProgress) {
       // Scripts compare the line on stdout, so additional information goes to stderr.
-      if (status.lastEnd !== undefined)
+      const last = status.changes.at(-1);
+      if (last !== undefined) shell.stderr.write(`last ${describeChange(last)}\n`);
+      else if (status.lastEnd !== undefined)
         shell.stderr.write(`result of the last change that this node coordinated: ${status.lastEnd}\n`);
       return void shell.stdout.write("no change is running\n");
     }

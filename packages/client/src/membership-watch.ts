@@ -1,0 +1,108 @@
+import { type MemberWatchResponseReceived, services } from "@quorate/protos/calls";
+import type { SessionHeader } from "@quorate/protos/contract";
+import { type MembershipState, membershipStateOf } from "./cluster.ts";
+import type { Call, Ended } from "./connection/call.ts";
+import type { Endpoint } from "./connection/endpoint.ts";
+import type { CallResult } from "./connection/method.ts";
+import { decodeHeader } from "./connection/unary-call.ts";
+import { requireOptions } from "./input/validate.ts";
+import { backoffMsMin, memberWatchMs } from "./limits.ts";
+import type { CallOptions, Runner } from "./operations/runner.ts";
+import { sleep, waitWithTimeout } from "./wait.ts";
+
+const name = "watch of the members";
+const { path, requestSerialize, responseDeserialize } = services.Cluster.MemberWatch;
+
+/** Yields the state of the membership whenever it changes, and moves to another node when a stream ends. */
+export async function* watchMembership(
+  runner: Runner,
+  options: CallOptions = {},
+): AsyncGenerator<MembershipState, void> {
+  requireOptions(options);
+  let last: MembershipState | undefined;
+  for (;;) {
+    const stream = await runner.openStream(name, options, StateStream.open);
+    try {
+      for (let received; (received = await nextState(runner, stream, options)) !== undefined;) {
+        const state = membershipStateOf(received);
+        // The next node may lag, or repeat the state.
+        if (state.epoch < (last?.epoch ?? 0) || JSON.stringify(state) === JSON.stringify(last)) continue;
+        last = state;
+        yield state;
+      }
+    } finally {
+      stream.close();
+    }
+    await sleep(runner.platform, backoffMsMin, options.signal);
+  }
+}
+
+/** Resolves with undefined if the stream must be opened again. Only a new stream shows that a quiet node is alive. */
+function nextState(
+  runner: Runner,
+  stream: StateStream,
+  options: CallOptions,
+): Promise<MemberWatchResponseReceived | undefined> {
+  return runner.runCancellable(name, options, async (_, stop, interruption) => {
+    const waited = await waitWithTimeout(runner.platform, stream.next(), memberWatchMs, stop);
+    if (waited.kind === "stopped") throw interruption("not-applied");
+    if (waited.kind === "late") return undefined;
+    const { value } = waited;
+    if (!("kind" in value)) return value;
+    if (value.kind !== "error") return undefined;
+    const { error, shouldRetry } = runner.classifyNodeError(stream.endpoint, value);
+    if (shouldRetry) return undefined;
+    throw error;
+  });
+}
+
+/** One stream. Each message has the complete state, so it keeps only the latest. */
+class StateStream {
+  readonly endpoint: Endpoint;
+  header: SessionHeader | null = null;
+  #call: Call | undefined;
+  #unread: MemberWatchResponseReceived | undefined;
+  #ended: Ended | undefined;
+  #wake: () => void = () => {};
+
+  private constructor(endpoint: Endpoint) {
+    this.endpoint = endpoint;
+  }
+
+  static open(this: void, endpoint: Endpoint, limitMs: number, stop: AbortSignal): Promise<CallResult<StateStream>> {
+    const stream = new StateStream(endpoint);
+    return endpoint.waitUntilOpen(stream, limitMs, stop, (settle) => {
+      stream.#call = endpoint.startBidiCall(path, {
+        message(bytes) {
+          stream.#unread = responseDeserialize(bytes);
+          stream.#wake();
+          if (stream.header !== null) return;
+          stream.header = decodeHeader(stream.#unread.header);
+          settle({ kind: "answered", response: stream });
+        },
+        ended(how) {
+          stream.#ended = how;
+          stream.#wake();
+          if (stream.header === null)
+            settle(how.kind === "error" ? { kind: "refused", error: how } : { kind: "unsent" });
+        },
+      });
+      if (stream.#call === undefined) return settle({ kind: "unsent" });
+      stream.#call.write(requestSerialize({ withChanges: true }));
+      stream.#call.end();
+    });
+  }
+
+  async next(): Promise<MemberWatchResponseReceived | Ended> {
+    for (;;) {
+      const next = this.#unread ?? this.#ended;
+      this.#unread = undefined;
+      if (next !== undefined) return next;
+      await new Promise<void>((wake) => (this.#wake = wake));
+    }
+  }
+
+  close(): void {
+    this.#call?.cancel();
+  }
+}

@@ -1,0 +1,153 @@
+import { X509Certificate } from "node:crypto";
+import {
+  Metadata,
+  type Server,
+  type ServerErrorResponse,
+  type ServerWritableStream,
+  type sendUnaryData,
+} from "@grpc/grpc-js";
+import { ReflectionService } from "@grpc/reflection";
+import { escapeLines, toError } from "@quorate/primitives";
+import {
+  clusterIdKey,
+  cutText,
+  encodeErrorDetails,
+  errorDetailsKey,
+  isMalformed,
+  lenient,
+  packageDefinition,
+  services,
+  statusOfReason,
+  statusText,
+} from "@quorate/protos";
+import { OperationError, type Replica } from "@quorate/replica";
+import {
+  type AdminHost,
+  type ChangeRpc,
+  MemberWatches,
+  type ReceivedOptions,
+  type ResponseStream,
+  abortChange,
+  changeMsMax,
+  changeRpcs,
+  listMembers,
+  parseChangeOptions,
+  readChangeStatus,
+  streamChange,
+} from "@quorate/replica/internal";
+import { adminHostOf } from "./admin-host.ts";
+import { systemClock } from "./system.ts";
+
+/** The options of {@link addAdminService}. */
+export interface AdminOptions {
+  readonly node: string;
+  /** Returns the replica, or undefined while it opens. */
+  readonly replica: () => Replica | undefined;
+  /** Decides whether the holder of a certificate that TLS has verified may call the service. Default: yes. */
+  readonly authorize: ((certificate: X509Certificate) => boolean) | undefined;
+  /** Receives the errors that no caller can be told about. */
+  readonly onError: (error: Error) => void;
+}
+
+/** The most general call type of grpc-js that the service uses. A unary call lacks the methods that write. */
+type Call = ServerWritableStream<never, object>;
+type Handler<Result> = (request: never, call: Call, deadline: number) => Promise<Result> | Result;
+
+/** Leaves time to send an error before the caller's deadline. */
+const responseMarginMs = 100;
+
+/** Serves `quorate.v1.Cluster` and gRPC reflection. `drain` ends the watches before the replica stops. */
+export function addAdminService(server: Server, options: AdminOptions): { drain(): void } {
+  const host = adminHostOf(options.node, options.replica);
+  const watches = new MemberWatches(host, () => host.replica().role() !== undefined);
+  const run = async <Result>(handler: Handler<Result>, call: Call): Promise<Result> => {
+    checkCall(host, options, call);
+    const leftMs = Number(call.getDeadline()) - Date.now();
+    const timeoutMs = Math.min(changeMsMax, leftMs - Math.min(responseMarginMs, leftMs / 10));
+    return await handler(call.request, call, systemClock.now() + timeoutMs);
+  };
+  const unary = (handler: Handler<object>) => (call: Call, respond: sendUnaryData<object>) =>
+    void run(handler, call)
+      .then((response) => respond(null, { header: host.header(), ...response }))
+      .catch((error: unknown) => respond(toErrorResponse(error, options)));
+  const streaming = (handler: Handler<void>) => (call: Call) =>
+    void run(handler, call).then(
+      () => call.end(),
+      (error: unknown) => call.cancelled || call.emit("error", toErrorResponse(error, options)),
+    );
+  const changes = Object.entries(changeRpcs).map(([name, rpc]) => [name, streaming(changeHandler(host, rpc))]);
+  server.addService(lenient(services.Cluster), {
+    ...Object.fromEntries(changes),
+    MemberList: unary(() => listMembers(host)),
+    MemberWatch: streaming((request, call) => watches.serve(request, toStream(call))),
+    ReconfigurationStatus: unary((_, __, deadline) => readChangeStatus(host, deadline)),
+    Abort: unary((_, __, deadline) => abortChange(host, deadline)),
+  });
+  new ReflectionService(packageDefinition, { services: ["quorate.v1.Cluster"] }).addToServer(server);
+  return watches;
+}
+
+function changeHandler(host: AdminHost, { decode, validate }: ChangeRpc<never>): Handler<void> {
+  return (request, call, deadline) => {
+    // A replica has no zone.
+    validate?.(request, () => false);
+    const change = decode(request);
+    const options = parseChangeOptions(change, (request as { readonly options: ReceivedOptions | null }).options);
+    return streamChange(host, change, options, toStream(call), deadline);
+  };
+}
+
+/** An error whose reason the replica does not have. */
+class PermissionError extends Error {}
+
+/** Throws unless the caller is authorized, means this cluster, and has sent a request that can be honored. */
+function checkCall(host: AdminHost, { authorize }: AdminOptions, call: Call): void {
+  const raw = call.getAuthContext().sslPeerCertificate?.raw;
+  if (authorize !== undefined && (raw === undefined || !authorize(new X509Certificate(raw))))
+    throw new PermissionError("the caller's certificate may not manage the members");
+  const { clusterId: found, member } = host.header();
+  for (const given of call.metadata.get(clusterIdKey).map(String)) {
+    if (found === "") throw new OperationError("NOT_READY", "not-applied", `${member} has not joined a cluster yet`);
+    if (given === found) continue;
+    const expected = cutText(given, 100);
+    const message = `${member} belongs to cluster ${found}, expected cluster ${JSON.stringify(expected)}`;
+    throw new OperationError("CLUSTER_ID_MISMATCH", "not-applied", message, { expected, found });
+  }
+  const request: unknown = call.request;
+  const problem = isMalformed(request)
+    ? `the request message cannot be decoded: ${request.malformed.message}`
+    : call.metadata.get("idempotency-key").length > 0 && "idempotency-key is not supported; set options.change_id";
+  if (problem !== false) throw new OperationError("INVALID_ARGUMENT", "not-applied", problem);
+}
+
+function toStream(call: Call): ResponseStream<object> {
+  const isClosed = (): boolean => call.cancelled || call.destroyed || call.writableEnded;
+  return {
+    get unsent() {
+      return call.writableLength;
+    },
+    isClosed,
+    onClose: (listener) => (isClosed() ? listener() : call.on("cancelled", listener)),
+    write: (response) => void (isClosed() || call.write(response)),
+  };
+}
+
+/** Converts an error into a gRPC status, with the reason and the outcome in its trailers. */
+function toErrorResponse(thrown: unknown, { onError }: AdminOptions): ServerErrorResponse {
+  const error = toError(thrown);
+  const isDenied = error instanceof PermissionError;
+  if (!isDenied && !(error instanceof OperationError)) onError(error);
+  const other = {
+    reason: isDenied ? "PERMISSION_DENIED" : "INTERNAL",
+    outcome: isDenied ? "not-applied" : "unknown",
+    metadata: {},
+  } as const;
+  const { reason, outcome, metadata: facts } = error instanceof OperationError ? error : other;
+  const [{ code }, message] = [statusOfReason[reason], statusText(escapeLines(error.message))];
+  const metadata = new Metadata();
+  metadata.set("quorate-reason", reason);
+  metadata.set("quorate-outcome", outcome);
+  metadata.set(errorDetailsKey, encodeErrorDetails({ code, message, reason, metadata: facts }));
+  // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- the contract holds gRPC status codes as plain numbers
+  return { name: reason, message, code, details: message, metadata };
+}
