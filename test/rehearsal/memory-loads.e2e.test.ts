@@ -13,7 +13,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { etcdApi, etcdLoads } from "./support/memory/etcd-loads.ts";
 import { MemoryLimits } from "./support/memory/limits.ts";
 import { type Api, type Load, type Target, callAll } from "./support/memory/loads.ts";
-import { fewLargePuts, nodeApi, nodeLoads, pausingLoads } from "./support/memory/node-loads.ts";
+import { fewLargePuts, grantAllLeases, nodeApi, nodeLoads, pausingLoads } from "./support/memory/node-loads.ts";
 
 // Select cases by name, as in `npm run rehearse -- memory-loads -t "3 voters of 256 MiB.*gzip"`.
 
@@ -61,6 +61,11 @@ for (const sizeMiB of [128, 256, 512]) {
   rehearse(`9 voters of ${sizeMiB} MiB`, sizeMiB, startNodes(9), nodeApi, {
     ...fewLargePuts,
     ...Object.fromEntries(ofNine),
+  });
+  const beside = Object.entries(nodeLoads).filter(([name]) => /^(small puts|large puts|500|transactions)/.test(name));
+  rehearse(`the most leases at ${sizeMiB} MiB`, sizeMiB, startNodes(3), nodeApi, {
+    grants: grantAllLeases,
+    ...Object.fromEntries(beside),
   });
 }
 rehearse("3 etcd members of 384 MiB", 384, startMembers(0), etcdApi, etcdLoads);

@@ -49,6 +49,13 @@ describe("CongestionWindow", () => {
     expect(createGrownWindow().size).toBe(limits.sizeMax);
   });
 
+  it("does not take a queue for the baseline because one slow request ran alone", () => {
+    const window = createGrownWindow();
+    roundTrip(window, 500);
+    window.record(1, 1, 500);
+    expect(window.baselineMs).toBe(5);
+  });
+
   it("does not grow while it is mostly unused", () => {
     expect(roundTrip(new CongestionWindow(limits), 5, 0.25)).toBe(limits.sizeMin);
   });

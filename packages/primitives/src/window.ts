@@ -27,6 +27,8 @@ export class CongestionWindow {
   /** The mean duration of about one window of the latest work, and the size of that work. */
   #meanMs = 0;
   #meanSize = 0;
+  /** The mean size of the other work that was in flight with it. */
+  #meanAhead = 0;
 
   constructor(limits: CongestionLimits) {
     this.#limits = limits;
@@ -41,6 +43,11 @@ export class CongestionWindow {
   /** The estimated duration of work without queueing. Infinite before the first sample. */
   get baselineMs(): number {
     return this.#baselineMs;
+  }
+
+  /** The mean duration of the latest work. Always 0 for background work. */
+  get meanMs(): number {
+    return this.#meanMs;
   }
 
   /**
@@ -76,9 +83,12 @@ export class CongestionWindow {
       return;
     }
     this.#meanSize = Math.min(this.#size, this.#meanSize + size);
-    this.#meanMs += (tookMs - this.#meanMs) * (size < this.#meanSize ? size / this.#meanSize : 1);
-    // No smaller window could have made this work faster, so it shows whether the work itself has become slower.
-    const isUnqueued = inFlight - size < this.#limits.sizeMin;
+    const weight = size < this.#meanSize ? size / this.#meanSize : 1;
+    this.#meanMs += (tookMs - this.#meanMs) * weight;
+    this.#meanAhead += (inFlight - size - this.#meanAhead) * weight;
+    // No smaller window could have made this work faster, so it shows whether the work itself has become slower. The
+    // mean must not be that of a larger window's queue.
+    const isUnqueued = inFlight - size < this.#limits.sizeMin && this.#meanAhead < 2 * this.#limits.sizeMin;
     if (isUnqueued || this.#meanMs < this.#baselineMs) this.#baselineMs = this.#meanMs;
   }
 

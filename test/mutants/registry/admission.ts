@@ -283,4 +283,26 @@ export const admission: readonly Mutant[] = [
     ],
     killer: byTest("packages/services/src/api/admission.test.ts", "not read in time"),
   },
+  {
+    name: "hopeless-request-runs",
+    rule: "R89",
+    breaks: "an overloaded node starts a request that cannot finish in time",
+    rewrites: [
+      { file: "packages/services/src/store/admission/lane.ts", from: "availableMs < runMs", to: "availableMs < 0" },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "could not finish in time"),
+  },
+  {
+    name: "announced-calls-unlimited",
+    rule: "R89",
+    breaks: "an overloaded node reads the messages of calls that it will refuse",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/lane.ts",
+        from: "this.#turns.announced++ * requestBytes",
+        to: "0",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "refuses the headers"),
+  },
 ];

@@ -163,8 +163,8 @@ async function pause(
   // A renewal must not wait for the retries of other operations.
   if (error.metadata["lane"] === "control")
     return await sleep(platform, Math.min(delayMs, startBy - platform.now()), stop);
-  pacing.turn ??= overloadRetries.begin();
-  if ((await pacing.turn?.wait(delayMs, startBy, stop)) !== true) throw error;
+  pacing.turn ??= overloadRetries.begin(Math.max((platform.now() + startBy) / 2, startBy - writeReserveMs));
+  if ((await pacing.turn?.wait(delayMs, stop)) !== true) throw error;
 }
 
 /**

@@ -21,9 +21,9 @@ const refusalOf = (lane: string) => ({
 
 it("retries a limited number of operations after the node's delay, and the next one when one ends", async () => {
   const retries = new OverloadRetries(platform);
-  const turns = Array.from({ length: overloadRetriesMax + 2 }, () => retries.begin()!);
+  const turns = Array.from({ length: overloadRetriesMax + 2 }, () => retries.begin(Date.now() + 10_000)!);
   const results: boolean[] = [];
-  for (const turn of turns) void turn.wait(250, Date.now() + 10_000, stop).then((mayRetry) => results.push(mayRetry));
+  for (const turn of turns) void turn.wait(250, stop).then((mayRetry) => results.push(mayRetry));
   await vi.advanceTimersByTimeAsync(249);
   expect(results).toEqual([]);
   await vi.advanceTimersByTimeAsync(1_000);
@@ -33,18 +33,35 @@ it("retries a limited number of operations after the node's delay, and the next 
   expect(results.length).toBeGreaterThan(overloadRetriesMax);
 });
 
-it("gives up an operation that has waited for its turn for half of its time, or behind too many", async () => {
+it("gives up an operation whose turn does not come in time, or that is behind too many", async () => {
   const retries = new OverloadRetries(platform);
-  const waits = Array.from({ length: overloadWaitersMax }, () => retries.begin()!.wait(250, Date.now() + 10_000, stop));
-  expect(retries.begin()).toBeUndefined();
+  const waits = Array.from({ length: overloadWaitersMax }, () => retries.begin(Date.now() + 5_000)!.wait(250, stop));
+  expect(retries.begin(Date.now() + 5_000)).toBeUndefined();
   await vi.advanceTimersByTimeAsync(5_000);
   expect((await Promise.all(waits)).filter(Boolean)).toHaveLength(overloadRetriesMax);
+});
+
+it("does not retry an operation again when little of its time is left", async () => {
+  const turn = new OverloadRetries(platform).begin(Date.now() + 1_000)!;
+  const first = turn.wait(250, stop);
+  await vi.advanceTimersByTimeAsync(800);
+  expect([await first, await turn.wait(250, stop)]).toEqual([true, false]);
+});
+
+it.for(["a success", "idleness"])("ends the throttle after %s, but not because the node is silent", (cause) => {
+  const retries = new OverloadRetries(platform);
+  retries.recordFailure(refusalOf("keys"));
+  vi.advanceTimersByTime(5_000);
+  expect(retries.refuseLocally(Date.now(), false)).toBeDefined();
+  if (cause === "a success") retries.recordSuccess();
+  else retries.refuseLocally(Date.now(), true);
+  expect(Array.from({ length: 5 }, () => retries.refuseLocally(Date.now(), false)).filter(Boolean)).toEqual([]);
 });
 
 it("sends two new operations per success while requests for keys are refused, and all a second later", () => {
   const retries = new OverloadRetries(platform);
   const countSent = () =>
-    Array.from({ length: 5 }, () => retries.refuseLocally(Date.now())).filter((one) => !one).length;
+    Array.from({ length: 5 }, () => retries.refuseLocally(Date.now(), true)).filter((one) => !one).length;
   retries.recordFailure(refusalOf("machines"));
   expect(countSent()).toBe(5);
   const refusal = refusalOf("keys");

@@ -10,8 +10,8 @@ const sendsPerSuccess = 2;
 
 /** The retries of one operation. */
 export interface RetryTurn {
-  /** Waits until the operation may be sent again, or until `startBy`. Resolves with false if its turn did not come. */
-  wait(delayMs: number, startBy: number, stop: AbortSignal): Promise<boolean>;
+  /** Waits until the operation may be sent again. Resolves with false if its turn did not come in time. */
+  wait(delayMs: number, stop: AbortSignal): Promise<boolean>;
   /** Call it when the operation has ended. */
   end(): void;
 }
@@ -41,6 +41,8 @@ export class OverloadRetries {
   }
 
   recordSuccess(): void {
+    if (this.#refusal === undefined) return;
+    if (this.#platform.now() >= this.#throttlesUntil) this.#refusal = undefined;
     this.#credit = Math.min(overloadWaitersMax, this.#credit + sendsPerSuccess);
   }
 
@@ -49,39 +51,43 @@ export class OverloadRetries {
     const delayMs = retryAfterMsOf(failure);
     if (delayMs === undefined || failure.metadata["lane"] !== "keys" || failure === this.#refusal) return;
     const now = this.#platform.now();
-    if (now >= this.#throttlesUntil) this.#credit = 0;
+    if (this.#refusal === undefined) this.#credit = 0;
     this.#refusal = failure;
     // Long enough for the retries, which show whether the node is still overloaded.
     this.#throttlesUntil = now + 4 * delayMs;
   }
 
-  /** Returns the node's latest refusal if a new operation on a key should be treated as refused, without sending it. */
-  refuseLocally(now: number): SessionFailure | undefined {
-    if (now >= this.#throttlesUntil) return undefined;
+  /**
+   * Returns the node's latest refusal if a new operation on a key should be treated as refused, without sending it. A
+   * node that is silent has not recovered, so while other operations run, only a success ends this.
+   */
+  refuseLocally(now: number, isAlone: boolean): SessionFailure | undefined {
+    if (isAlone && now >= this.#throttlesUntil) this.#refusal = undefined;
+    if (this.#refusal === undefined) return undefined;
     if (this.#credit === 0) return this.#refusal;
     this.#credit--;
     return undefined;
   }
 
-  /** Call it at an operation's first refusal. Returns undefined if too many operations are waiting already. */
-  begin(): RetryTurn | undefined {
+  /**
+   * Call it at an operation's first refusal. Returns undefined if too many operations are waiting already. No turn comes
+   * after `lastTurnAt`: on an overloaded node, a write with little time left would end with an unknown outcome.
+   */
+  begin(lastTurnAt: number): RetryTurn | undefined {
     if (this.#operations >= overloadWaitersMax) return undefined;
     this.#operations++;
     const platform = this.#platform;
     const [granted, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     let isQueued = false;
     return {
-      wait: async (delayMs, startBy, stop) => {
-        const leftMs = startBy - platform.now();
-        await sleep(platform, Math.min(withJitter(2 * delayMs, 1 / 2, platform.random()), leftMs), stop);
+      wait: async (delayMs, stop) => {
+        const pauseMs = withJitter(2 * delayMs, 1 / 2, platform.random());
+        if (platform.now() + pauseMs > lastTurnAt) return false;
+        await sleep(platform, pauseMs, stop);
         if (isQueued) return true;
         isQueued = true;
         void this.#turns.run(() => (granted.resolve(), ended.promise));
-        // The oldest gets the next turn, and must have time left to finish.
-        return (
-          (await waitWithTimeout(platform, granted.promise, startBy - leftMs / 2 - platform.now(), stop)).kind !==
-          "late"
-        );
+        return (await waitWithTimeout(platform, granted.promise, lastTurnAt - platform.now(), stop)).kind !== "late";
       },
       end: () => {
         this.#operations--;

@@ -176,7 +176,7 @@ export class Runner implements DirectCallOwner, Operator {
     if (endpoint === undefined || session === undefined || resolved.signal?.aborted === true) {
       return this.runWithRetries(operation, kind, resolved) as Promise<ResponseTo<Operation>>;
     }
-    const error = "key" in operation ? this.pool.overloadRetries.refuseLocally(time) : undefined;
+    const error = "key" in operation ? this.pool.overloadRetries.refuseLocally(time, this.operations === 1) : undefined;
     if (error !== undefined) {
       const refused = { startedAt: time, endpoint, answer: { kind: "refused", error } } as const;
       return this.runWithRetries(operation, kind, resolved, refused) as Promise<ResponseTo<Operation>>;

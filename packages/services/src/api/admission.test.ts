@@ -96,6 +96,26 @@ describe("R89: a lane", () => {
     await early;
   });
 
+  it("refuses a request that could not finish in time while it sheds load, although it has room", async () => {
+    const { cluster, call, running } = await start();
+    const work = () => cluster.sleep(400);
+    await Promise.allSettled(times(30, () => call({ work })));
+    const started = running.started;
+    await expect(call({ work, timeoutMs: 500 })).rejects.toMatchObject(refused);
+    await call({ work, timeoutMs: 1_000 });
+    expect(running.started).toBe(started + 1);
+  });
+
+  it("refuses the headers of calls beyond its queue before their messages arrive, while it sheds load", async () => {
+    const { cluster, node, call } = await start();
+    const countAccepted = () => times(1_000, () => node.gate.announce("keys")).filter((refusal) => !refusal).length;
+    expect(countAccepted()).toBe(1_000);
+    await Promise.allSettled(times(30, () => call()));
+    expect(countAccepted()).toBeLessThan(200);
+    await cluster.sleep(1);
+    expect(node.gate.announce("keys")).toBeUndefined();
+  });
+
   it("ends the hold on a sender if its waiting request is failed as overdue", async () => {
     const { node, call } = await start(planWith({ keys: 1 }));
     const [pipeline, resume] = [new Pipeline(node), vi.fn<() => void>()];

@@ -23,7 +23,7 @@ import {
   repeatCall,
 } from "./loads.ts";
 
-const { KV, Session } = services;
+const { KV, Lease, Session } = services;
 const root = protobuf.Root.fromJSON(schema).resolveAll();
 
 function callOf<Request>(
@@ -134,6 +134,20 @@ const putsBesidePausedVoter: Load = async (target) => {
 export const fewLargePuts: Readonly<Record<string, Load>> = {
   "four npm clients with large puts": (target) =>
     floodWithClients(target, 4, (client, key) => client.put(key, largeValue)),
+};
+
+/** Grants leases until a node refuses one for lack of memory. They stay for the loads that follow. */
+export const grantAllLeases: Load = async ({ urls: [url], count }) => {
+  using stack = new DisposableStack();
+  const [session, grant] = [open(stack, url), callOf(Lease.Grant, { ttlMs: 3_600_000 })];
+  const grantUntilRefused = async (): Promise<void> => {
+    for (let refusals = 0; refusals < 5;) {
+      const label = await callHttp2(session, grant, hangMs);
+      count(label);
+      refusals = label === "ok" ? 0 : await sleep(500, refusals + 1);
+    }
+  };
+  await Promise.all(Array.from({ length: 64 }, grantUntilRefused));
 };
 
 /** The loads that need a third voter to pause. */

@@ -110,6 +110,11 @@ export class Gate {
     return this.#lanes[lane].refuseIfFull();
   }
 
+  /** See {@link Lane.announce}. */
+  announce(lane: LaneName): ServiceError | undefined {
+    return this.#lanes[lane].announce();
+  }
+
   /** Admits a request whose message has been received. */
   enter(permit: Permit, name: LaneName): void {
     const lane = this.#lanes[name];

@@ -50,6 +50,8 @@ export class Permit {
 
 /** Measures the turns of the event loop in which it is asked. */
 class TurnTimer {
+  /** The requests that were announced in this turn. */
+  announced = 0;
   readonly #clock: BaseContext["clock"];
   #beganAtMs: number | undefined;
   #previousMs = 0;
@@ -66,6 +68,7 @@ class TurnTimer {
       this.#clock.defer(() => {
         this.#previousMs = this.#clock.now() - now;
         this.#beganAtMs = undefined;
+        this.announced = 0;
       });
     }
     return Math.max(this.#previousMs, now - this.#beganAtMs);
@@ -194,8 +197,21 @@ export class Lane {
       isBehind ||
       bytes >= this.#waitingBytesMax ||
       this.#expectedWaitMs > this.#node.requestTimeoutMs / 4 ||
-      (isShedding && load >= (this.#window?.size ?? this.#options.bytesMax));
+      (isShedding && load >= this.#windowSize);
     if (!isFull) return undefined;
+    this.#shed();
+    return this.refuse();
+  }
+
+  /**
+   * Like {@link refuseIfFull}, for a request whose message is still to come. A client may send the headers of hundreds
+   * before the first message, and a refusal after the message costs twice as much.
+   */
+  announce(): ServiceError | undefined {
+    const refusal = this.refuseIfFull();
+    if (refusal !== undefined || !this.#isShedding) return refusal;
+    const load = this.#load + this.#waiting.load + this.#turns.announced++ * requestBytes;
+    if (load < 2 * this.#windowSize) return undefined;
     this.#shed();
     return this.refuse();
   }
@@ -242,6 +258,10 @@ export class Lane {
     return this.#node.clock.now() < this.#shedsUntilMs;
   }
 
+  get #windowSize(): number {
+    return this.#window?.size ?? this.#options.bytesMax;
+  }
+
   /** Waiting requests may use the memory that the running ones leave. */
   get #waitingBytesMax(): number {
     return Math.max(this.#options.bytesMax / 4, this.#options.bytesMax - this.#bytes);
@@ -260,7 +280,10 @@ export class Lane {
     return Math.max(now - (this.#oldest?.sinceMs ?? now), windows * tookMs);
   }
 
+  /** A request may wait for `availableMs`, and has as long again to run. A shedding lane has enough with time to spare. */
   #refuseIfLate(availableMs: number): ServiceError | undefined {
+    const runMs = (this.#load > 0 ? this.#window?.meanMs : this.#window?.baselineMs) ?? 0;
+    if (this.#isShedding && Number.isFinite(runMs) && availableMs < runMs) return this.#refuseAfter(availableMs);
     return this.#waiting.count === 0 || this.#expectedWaitMs < availableMs ? undefined : this.#refuseAfter(availableMs);
   }
 
