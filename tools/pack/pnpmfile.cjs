@@ -5,7 +5,8 @@ exports.hooks = {
   readPackage(manifest) {
     if (!manifest.name?.startsWith("@quorate/")) return manifest;
     for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
-      if (range.startsWith("file:")) manifest.dependencies[name] = `file:${resolve(__dirname, range.slice("file:".length))}`;
+      if (range.startsWith("file:"))
+        manifest.dependencies[name] = `file:${resolve(__dirname, range.slice("file:".length))}`;
     }
     return manifest;
   },

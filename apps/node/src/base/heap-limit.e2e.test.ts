@@ -35,7 +35,7 @@ it.each([
 });
 
 it.each([
-  [128, 76],
+  [128, 70],
   [512, 252],
   [1_024, 608],
 ])("counts the whole default heap at %i MiB of memory", (memory, heap) => {
@@ -52,11 +52,11 @@ it.each([false, true])("sizes the value cache for a lowered heap limit (machines
 });
 
 it.each([
-  [128, "", 32],
-  [512, "", 126],
-  [512, "--max-old-space-size=400", 224],
+  [128, "", 6],
+  [512, "", 112],
+  [512, "--max-old-space-size=128", 66],
 ])("at %i MiB with NODE_OPTIONS=%s, gives leases and watches %i MiB", (memory, nodeOptions, budget) => {
   const limit = `process.constrainedMemory = () => ${memory * mebibyte}`;
-  const expression = `(${limit}, ${importOf("../start/settings/limits.ts")}.nodeMemoryPlan({ machineFiles: [] }).stateBytes)`;
+  const expression = `(${limit}, ${importOf("../start/settings/limits.ts")}.nodeMemoryPlan({ machineFiles: [] }).parts.state)`;
   expect(evaluateMebibytes(expression, heapFlags(memory * mebibyte, nodeOptions), nodeOptions)).toBe(budget);
 });

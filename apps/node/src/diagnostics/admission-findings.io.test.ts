@@ -21,7 +21,7 @@ it("doctor and the metrics show the memory plan, and the use, wait and refusals 
       ({ urgency, check, found, todo = "" }) => `${urgency} ${check}: ${found} | ${todo}`,
     );
   expect(await diagnose()).toEqual([
-    expect.stringMatching(/^ok memory plan: .*keys 8 KiB, .*; outside the plan, 1 GiB for leases/),
+    expect.stringMatching(/^ok memory plan: .*state 533.3 MiB, .*keys 8 KiB, .*; one request may load/),
     expect.stringMatching(/^ok lanes: receiving 0 B of .*, keys 0 B of 8 KiB, /),
   ]);
 

@@ -18,9 +18,8 @@ export function diagnoseAdmission({ member, memoryPlan, lanes = [] }: Examined):
   if (memoryPlan === undefined) return [];
   const findings = new Findings(member);
   const parts = Object.entries(memoryPlan.parts).map(([name, bytes]) => `${name} ${formatSize(bytes)}`);
-  const state = `outside the plan, ${formatSize(memoryPlan.stateBytes)} for leases, locks, watches and waiting calls`;
   const request = `one request may load ${formatSize(memoryPlan.requestValuesBytes)} of values`;
-  findings.ok("memory plan", `${parts.join(", ")}; ${state}; ${request}`);
+  findings.ok("memory plan", `${parts.join(", ")}; ${request}`);
   findings.ok("lanes", lanes.map(describeLane).join(", "));
   for (const lane of lanes.filter(({ refusedRecently }) => refusedRecently)) {
     const what = lane.shedding ? "is shedding load" : "has refused requests in the last minute";

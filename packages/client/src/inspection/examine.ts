@@ -59,7 +59,7 @@ export interface SecurityFinding {
 export interface MemoryPlan {
   /** The size of each part, in bytes. The names may change in any release. */
   readonly parts: Readonly<Record<string, number>>;
-  /** The amount from which the limits on leases, locks, watches and waiting calls follow. It is not one of the parts. */
+  /** The amount from which the limits on leases, locks, watches and waiting calls follow. They share the part `state`. */
   readonly stateBytes: number;
   /** The most that the stored values of one request may total. */
   readonly requestValuesBytes: number;

@@ -101,9 +101,10 @@ describe("R89: a lane", () => {
     const work = () => cluster.sleep(400);
     await Promise.allSettled(times(30, () => call({ work })));
     const started = running.started;
+    const onIdleLane = call({ timeoutMs: 500 });
     await expect(call({ work, timeoutMs: 500 })).rejects.toMatchObject(refused);
-    await call({ work, timeoutMs: 1_000 });
-    expect(running.started).toBe(started + 1);
+    await Promise.all([onIdleLane, call({ work, timeoutMs: 1_000 })]);
+    expect(running.started).toBe(started + 2);
   });
 
   it("refuses the headers of calls beyond its queue before their messages arrive, while it sheds load", async () => {

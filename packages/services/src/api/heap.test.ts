@@ -18,7 +18,8 @@ const overloaded = { reason: "OVERLOADED", outcome: "not-applied" };
 
 /** By default, the node has memory for ten waiting calls and five sessions. */
 async function setUp(stateBytes = 20 * callBytes) {
-  const cluster = await VirtualCluster.of(["a"], { optionsOf: () => ({ memory: planWith({}, { stateBytes }) }) });
+  const memory = planWith({ connections: 15 * callBytes }, { stateBytes });
+  const cluster = await VirtualCluster.of(["a"], { optionsOf: () => ({ memory }) });
   const node = cluster.node("a");
   const warnings = () =>
     currentHealth(node)
@@ -138,7 +139,7 @@ it("grants leases although the witness has little memory", async () => {
   const node = cluster.node("a");
   await node.surveyor.update(node);
   expect(node.surveyor.reports).toHaveLength(3);
-  expect(node.heap.leaseBytesMax).toBe(1.25 * node.ttlBytesMax);
+  expect(node.heap.leaseBytesMax).toBe(Math.floor(1.25 * node.ttlBytesMax));
 });
 
 it("keeps a bounded reserve for workers and limiters when clients have used the memory for leases", async () => {

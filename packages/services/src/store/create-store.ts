@@ -105,7 +105,7 @@ function createStoreServices(node: LocalNode, options: StoreOptions, above: Stor
     valueBytesMax,
     ttlBytesMax,
     gate: new Gate(base, attached, memory, valueBytesMax),
-    heap: new HeapBudget(base, ttlBytesMax, {
+    heap: new HeapBudget(base, memory, {
       leaseBytes: () => leaseExpiry.ages.bytes,
       heldLocks: lockMaintenance.held,
       bytesMaxElsewhere: above.storedBytesMaxElsewhere,

@@ -25,7 +25,7 @@ function stubProcess(overrides: Readonly<Record<string, unknown>>): void {
 
 describe("heapFlags", () => {
   it.each([
-    [128, ["--max-semi-space-size=4", "--max-old-space-size=64"]],
+    [128, ["--max-semi-space-size=2", "--max-old-space-size=64"]],
     [512, ["--max-semi-space-size=16", "--max-old-space-size=204"]],
     [1_500, ["--max-semi-space-size=32", "--max-old-space-size=750"]],
     [65_536, ["--max-semi-space-size=32", "--initial-old-space-size=96"]],

@@ -1,6 +1,7 @@
 import type { BaseContext } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { reserveShare } from "./cost.ts";
+import type { MemoryPlan } from "./plan.ts";
 
 /** One use of the heap, and the limit beyond which it is rejected. */
 export interface HeapUsage {
@@ -29,19 +30,17 @@ export const callBytes = 12_000;
 /** The shares of the budget. Watches yield to all other uses, down to their minimum, because they can be evicted. */
 const shares = {
   calls: 1 / 2,
-  sessions: 1 / 4,
   locks: 1 / 4,
   /** Leases, held locks and calls together. Their separate limits add up to more than the heap. */
   combined: 5 / 4,
   /** What calls and held locks each keep of that, so that leases cannot stop them entirely. */
   guaranteed: 1 / 16,
-  watchesMax: 4 / 5,
-  watchesSmall: 1 / 4,
+  watchesMax: 3 / 2,
   watchesMin: 1 / 5,
 };
 
-/** The heap of an idle node. It is half of the smallest heap, where watches therefore get only `watchesSmall`. */
-const programBytes = 26_000_000;
+/** The plan's part for connections includes a session on each. A proxy's connection carries several. */
+const sessionsShare = 1 / 3;
 
 /** Divides the heap among the state that grows with clients and outlasts a request timeout. */
 export class HeapBudget {
@@ -51,19 +50,20 @@ export class HeapBudget {
   #sessionBytes = 0;
   readonly #name: string;
   readonly #bytesMax: number;
+  readonly #sessionBytesMax: number;
   readonly #stored: StoredState;
 
-  constructor({ name }: Pick<BaseContext, "name">, bytesMax: number, stored: StoredState) {
+  constructor({ name }: Pick<BaseContext, "name">, { stateBytes, parts }: MemoryPlan, stored: StoredState) {
     this.#name = name;
-    this.#bytesMax = bytesMax;
+    this.#bytesMax = stateBytes;
+    this.#sessionBytesMax = Math.floor(sessionsShare * parts.connections);
     this.#stored = stored;
   }
 
   /** Returns the memory that the other uses currently leave for watches. */
   readonly watchBytesMax = (): number => {
-    const others = this.#stored.leaseBytes() + this.#stored.heldLocks.bytes + this.#callBytes + this.#sessionBytes;
-    const spare = Math.max(shares.watchesSmall * this.#bytesMax, this.#bytesMax - programBytes);
-    return Math.max(shares.watchesMin * this.#bytesMax, Math.min(shares.watchesMax * this.#bytesMax, spare) - others);
+    const others = this.#stored.leaseBytes() + this.#stored.heldLocks.bytes + this.#callBytes;
+    return Math.max(shares.watchesMin * this.#bytesMax, shares.watchesMax * this.#bytesMax - others);
   };
 
   /** The memory that this node's calls currently leave for leases and held locks. */
@@ -144,7 +144,7 @@ export class HeapBudget {
   }
 
   get sessionUsage(): HeapUsage {
-    const bytesMax = Math.floor(shares.sessions * this.#bytesMax);
+    const bytesMax = this.#sessionBytesMax;
     return { use: "sessions", bytes: this.#sessionBytes, bytesMax, advice: "share one client per process" };
   }
 

@@ -282,8 +282,9 @@ export class Lane {
 
   /** A request may wait for `availableMs`, and has as long again to run. A shedding lane has enough with time to spare. */
   #refuseIfLate(availableMs: number): ServiceError | undefined {
-    const runMs = (this.#load > 0 ? this.#window?.meanMs : this.#window?.baselineMs) ?? 0;
-    if (this.#isShedding && Number.isFinite(runMs) && availableMs < runMs) return this.#refuseAfter(availableMs);
+    // An idle lane refuses nothing, or it would never learn that the work has become faster.
+    const runMs = this.#isShedding && this.#load > 0 ? (this.#window?.meanMs ?? 0) : Number.NEGATIVE_INFINITY;
+    if (availableMs < runMs) return this.#refuseAfter(availableMs);
     return this.#waiting.count === 0 || this.#expectedWaitMs < availableMs ? undefined : this.#refuseAfter(availableMs);
   }
 

@@ -12,6 +12,16 @@ it.each([false, true])("fits all parts into every supported size of memory (sand
   }
 });
 
+it.each([128, 256, 512, 1_024])(
+  "leaves room on the heap of a node of %i MiB when its state is at the limit",
+  (size) => {
+    const oldBytes = Math.max(64, 0.4 * size) * mebibyte;
+    const { parts, stateBytes } = planMemory({ memoryBytes: size * mebibyte, heapBytes: 1.25 * oldBytes });
+    expect(1.5 * stateBytes).toBeLessThanOrEqual(parts.state);
+    expect(28 * mebibyte + parts.state + parts.keys + parts.cachedRegisters).toBeLessThan(0.85 * oldBytes);
+  },
+);
+
 it("gives a node below its minimum the lanes of the smallest one", () => {
   const [tiny, least] = [64, 128].map((size) => planMemory({ memoryBytes: size * mebibyte }).parts);
   expect([tiny?.garbage, tiny?.keys]).toEqual([least?.garbage, least?.keys]);

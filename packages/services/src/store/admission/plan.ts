@@ -4,6 +4,8 @@ const mebibyte = 1024 * 1024;
 
 /** The baseline of a node: its source and compiled code, loaded modules and native libraries. */
 const programBytes = 52 * mebibyte;
+/** The part of that which is on the JavaScript heap. */
+const programHeapBytes = 28 * mebibyte;
 /** Two state machine processes, one of them a spare, and the copies of states that the node exchanges with them. */
 const sandboxBytes = 136 * mebibyte;
 /** The measured memory of a client's connection with one open stream. */
@@ -55,11 +57,12 @@ const heapParts = [
 ] as const;
 /** By default, the heap is at least 40% of the memory. */
 const memoryPerHeapByte = 2.5;
-/** The heap of the smallest nodes. Its part above half of their memory is a margin for garbage. */
-const smallestHeapBytes = 80 * mebibyte;
+/** The limits that follow from `stateBytes` add up to this many times as much. */
+const statePerLimit = 3 / 2;
+const stateBytesMin = 6 * mebibyte;
 
 type SharedPart = keyof typeof sharedParts;
-type FixedPart = "kernel" | "program" | "sandbox" | "youngGeneration" | "packedRegisters" | "connections";
+type FixedPart = "kernel" | "program" | "sandbox" | "youngGeneration" | "packedRegisters" | "connections" | "state";
 
 const weights = sum(Object.values(sharedParts).map(([weight]) => weight));
 
@@ -77,7 +80,7 @@ export interface MemoryPlan {
   readonly memoryBytes: number;
   /** From {@link minimumMemoryBytes} on, these add up to at most the memory. */
   readonly parts: Readonly<Record<FixedPart | SharedPart, number>>;
-  /** The limit from which those of leases, locks, watches and waiting calls follow. It is not a part: see heap.ts. */
+  /** The limit from which those of leases, locks, watches and waiting calls follow. See heap.ts. */
   readonly stateBytes: number;
   /** The most that the stored values of one request may total. Such a request runs alone in its lane. */
   readonly requestValuesBytes: number;
@@ -91,10 +94,11 @@ export function planMemory({ memoryBytes, heapBytes = memoryBytes, hasSandbox = 
   // A lowered heap limit shrinks what is on the heap. The sandbox uses none of it.
   const forHeap = divide(memoryPerHeapByte * heapBytes, false).parts;
   for (const name of heapParts) parts[name] = Math.min(parts[name], forHeap[name]);
+  parts.state = Math.floor(Math.min(parts.state, Math.max(stateBytesMin, (heapBytes - programHeapBytes) / 2)));
   const totalBytes = sum(Object.values(parts));
   if (totalBytes > memoryBytes && memoryBytes >= minimumMemoryBytes(0, hasSandbox))
     throw new Error(`internal error: the memory plan needs ${totalBytes} of ${memoryBytes} bytes`);
-  const stateBytes = Math.floor(Math.min(heapBytes, memoryBytes / (heapBytes <= smallestHeapBytes ? 2 : 1)) / 2);
+  const stateBytes = Math.floor(parts.state / statePerLimit);
   const streams = Math.floor(Math.min(2 ** 20, spareBytes / connectionBytes));
   return { memoryBytes, parts, stateBytes, requestValuesBytes: Math.floor(spareBytes / 8), streams };
 }
@@ -105,7 +109,9 @@ export function minimumMemoryBytes(valueBytesMax: number, hasSandbox: boolean): 
 }
 
 function divide(memory: number, hasSandbox: boolean) {
-  const semiSpace = mebibyte * Math.min(32, 2 ** Math.floor(Math.log2(Math.max(1, memory / mebibyte / 32))));
+  // The smallest node needs part of the young generation's share for its state.
+  const semiSpace =
+    mebibyte * (memory < 160 * mebibyte ? 2 : Math.min(32, 2 ** Math.floor(Math.log2(memory / mebibyte / 32))));
   const fixed = {
     // The kernel charges socket buffers and page tables to the process.
     kernel: Math.floor(memory / 16),
@@ -115,17 +121,20 @@ function divide(memory: number, hasSandbox: boolean) {
     packedRegisters: Math.min(8 * ampleMemoryBytes, Math.max(0, Math.floor((memory - ampleMemoryBytes) / 8))),
   };
   // The smallest node has memory for 128 connections. A node below its minimum gets the same limits.
-  const leastBytes = weights * mebibyte + 128 * connectionBytes;
+  const leastBytes = weights * mebibyte + 128 * connectionBytes + stateBytesMin;
   const spareBytes = Math.max(leastBytes, memory - sum(Object.values(fixed)));
-  const affordable = 128 + (spareBytes - leastBytes) / 3 / connectionBytes;
+  // Connections and state may each take a third of what a larger node has beyond that.
+  const thirdBytes = (spareBytes - leastBytes) / 3;
+  const affordable = 128 + thirdBytes / connectionBytes;
+  const state = stateBytesMin + thirdBytes;
   const connections = connectionBytes * Math.floor(Math.min(affordable, memory / (mebibyte / 4)));
-  const unit = (spareBytes - connections) / weights;
+  const unit = (spareBytes - connections - state) / weights;
   const shares = Object.entries(sharedParts).map(([name, [weight, mebibytesMax]]) => [
     name,
     Math.floor(Math.min(weight * unit, mebibytesMax * mebibyte)),
   ]);
   return {
-    parts: { ...fixed, connections, ...(Object.fromEntries(shares) as Record<SharedPart, number>) },
+    parts: { ...fixed, connections, state, ...(Object.fromEntries(shares) as Record<SharedPart, number>) },
     spareBytes,
   };
 }
