@@ -299,10 +299,17 @@ export const admission: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/store/admission/lane.ts",
-        from: "this.#turns.announced++ * requestBytes",
+        from: "this.#turns.announced * requestBytes",
         to: "0",
       },
     ],
     killer: byTest("packages/services/src/api/admission.test.ts", "refuses the headers"),
+  },
+  {
+    name: "new-streams-unlimited",
+    rule: "R89",
+    breaks: "every connection may open all its streams in one turn of the event loop",
+    rewrites: [{ file: "apps/node/src/grpc/http2-server.ts", from: "opened <= streamsMax ||", to: "opened > 0 ||" }],
+    killer: byTest("apps/node/src/grpc/http2-server.io.test.ts", "on all connections together"),
   },
 ];

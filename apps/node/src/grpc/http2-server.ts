@@ -31,6 +31,29 @@ export function adjustHttp2Servers(server: Server, answer: Answer, onCreated: (c
   });
 }
 
+/**
+ * Returns a listener for new sessions that bounds the streams which all of them open in one turn of the event loop.
+ * Node.js frees a stream only after the turn, even if it is refused, and a turn reads from every connection. Once a
+ * lower limit is on its way to a client, HTTP/2 refuses its further streams without any memory. gRPC clients repeat those.
+ */
+export function limitStreamsPerTurn(streamsMax: number): (session: ServerHttp2Session) => void {
+  let opened = 0;
+  const reset = (): void => void (opened = 0);
+  return (session) => {
+    let isHeld = false;
+    const release = (): void => {
+      isHeld = false;
+      if (!session.destroyed) session.settings({ maxConcurrentStreams: streamsMax });
+    };
+    session.on("stream", () => {
+      if (opened++ === 0) setImmediate(reset);
+      if (opened <= streamsMax || isHeld || session.destroyed) return;
+      isHeld = true;
+      session.settings({ maxConcurrentStreams: 0 }, release);
+    });
+  };
+}
+
 function interceptStreams(server: Http2Server, answer: Answer): void {
   const emit = server.emit.bind(server) as (event: string, ...args: unknown[]) => boolean;
   const emitUnanswered = (event: string, ...args: unknown[]): boolean =>

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { type Cost, costOfRead, costOfWrite, overheadOf } from "../store/admission/cost.ts";
+import { type Cost, costOfRead, costOfWrite, overheadOf, requestBytes } from "../store/admission/cost.ts";
 import { busyLanes, laneOf, planWith } from "../store/admission/gate.test-support.ts";
 import type { LaneName } from "../store/admission/gate.ts";
 import { Permit } from "../store/admission/lane.ts";
@@ -107,14 +107,12 @@ describe("R89: a lane", () => {
     expect(running.started).toBe(started + 2);
   });
 
-  it("refuses the headers of calls beyond its queue before their messages arrive, while it sheds load", async () => {
-    const { cluster, node, call } = await start();
+  it("refuses the headers of calls beyond its memory before their messages arrive, and more while it sheds load", async () => {
+    const { cluster, node } = await start(planWith({ keys: 500 * requestBytes }));
     const countAccepted = () => times(1_000, () => node.gate.announce("keys")).filter((refusal) => !refusal).length;
-    expect(countAccepted()).toBe(1_000);
-    await Promise.allSettled(times(30, () => call()));
-    expect(countAccepted()).toBeLessThan(200);
+    expect(countAccepted()).toBe(500);
     await cluster.sleep(1);
-    expect(node.gate.announce("keys")).toBeUndefined();
+    expect(countAccepted()).toBe(171);
   });
 
   it("ends the hold on a sender if its waiting request is failed as overdue", async () => {

@@ -147,7 +147,7 @@ export function commonLoads(api: Api): Readonly<Record<string, Load>> {
     "refused gzip puts that inflate to a message": inflating(api.messageBytes - 4_096),
     "refused gzip puts that inflate to 1 GB": (target) =>
       flood(target, { streams: 100 }, () => ({ ...put, body: bomb })),
-    "all connections with small puts": busy(16, (caller) => api.put(`small-${caller}`, small)),
+    "all connections with small puts": busy(100, (caller) => api.put(`small-${caller}`, small)),
     "all connections with large puts": busy(2, putsOf(largeValue)),
     "all connections with gzip puts": busy(2, putsOf(Buffer.alloc(mebibyte), "gzip")),
     "all connections with large gets": busy(2, () => api.get("large")),

@@ -55,8 +55,11 @@ export function nodeHeapProfile(memory: number): HeapProfile {
 function nodeCollectorFlags(mebibytes: number): string[] {
   // The heap may double between full collections. On a large host, V8 would let it quadruple.
   if (mebibytes >= largeMebibytes) return ["--heap-growing-percent=100"];
+  if (mebibytes >= smallMebibytes) return [];
   // On a busy host, a background thread frees buffers later than new ones arrive.
-  return mebibytes < smallMebibytes ? ["--no-concurrent-array-buffer-sweeping", "--heap-growing-percent=30"] : [];
+  const flags = ["--no-concurrent-array-buffer-sweeping", "--heap-growing-percent=30"];
+  // V8's middle tier can take 35 MiB to compile the path of a request. Without it, a node only warms up later.
+  return mebibytes < smallMebibytes / 2 ? [...flags, "--no-maglev"] : flags;
 }
 
 /**

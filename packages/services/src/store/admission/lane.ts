@@ -50,7 +50,7 @@ export class Permit {
 
 /** Measures the turns of the event loop in which it is asked. */
 class TurnTimer {
-  /** The requests that were announced in this turn. */
+  /** The requests that were announced in this turn, and have not entered. */
   announced = 0;
   readonly #clock: BaseContext["clock"];
   #beganAtMs: number | undefined;
@@ -58,6 +58,11 @@ class TurnTimer {
 
   constructor(clock: BaseContext["clock"]) {
     this.#clock = clock;
+  }
+
+  announce(): void {
+    this.durationMs();
+    this.announced++;
   }
 
   /** The duration of the current turn so far, or of the previous one if that is longer. */
@@ -160,6 +165,7 @@ export class Lane {
     permit.bytes = bytes;
     const { clock, deadlines } = this.#node;
     const now = clock.now();
+    if (this.#turns.announced > 0) this.#turns.announced--;
     if (permit.startBy !== Number.POSITIVE_INFINITY) {
       const refusal = this.refuseIfFull() ?? this.#refuseIfLate(permit.startBy - now);
       if (refusal !== undefined) return permit.decide(refusal);
@@ -205,13 +211,16 @@ export class Lane {
 
   /**
    * Like {@link refuseIfFull}, for a request whose message is still to come. A client may send the headers of hundreds
-   * before the first message, and a refusal after the message costs twice as much.
+   * before the first message. Each takes memory, and a refusal after the message costs twice as much.
    */
   announce(): ServiceError | undefined {
     const refusal = this.refuseIfFull();
-    if (refusal !== undefined || !this.#isShedding) return refusal;
-    const load = this.#load + this.#waiting.load + this.#turns.announced++ * requestBytes;
-    if (load < 2 * this.#windowSize) return undefined;
+    if (refusal !== undefined) return refusal;
+    const comingBytes = this.#turns.announced * requestBytes;
+    const hasRoom = this.#isShedding
+      ? this.#load + this.#waiting.load + comingBytes < 2 * this.#windowSize
+      : this.#waiting.bytes + comingBytes < this.#waitingBytesMax;
+    if (hasRoom) return void this.#turns.announce();
     this.#shed();
     return this.refuse();
   }
