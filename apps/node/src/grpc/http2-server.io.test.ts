@@ -19,7 +19,9 @@ it("R89: refuses the streams that exceed the limit on all connections together, 
     stream.respond({}, { endStream: true });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const sessions = Array.from({ length: 5 }, () => connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`));
+  const sessions = Array.from({ length: 5 }, () =>
+    connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`),
+  );
   onTestFinished(() => {
     for (const session of sessions) session.destroy();
     server.close();
