@@ -1,3 +1,4 @@
+import { subscribe } from "node:diagnostics_channel";
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
 import type { Server } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/calls";
@@ -31,6 +32,13 @@ export function adjustHttp2Servers(server: Server, answer: Answer, onCreated: (c
   });
 }
 
+/** The event `stream` comes too late for a connection's first data: Node.js has created all its streams by then. */
+const onStreamCreated = new WeakMap<object, () => void>();
+subscribe("http2.server.stream.created", (message) => {
+  const { stream } = message as { readonly stream: ServerHttp2Stream };
+  onStreamCreated.get(stream.session ?? stream)?.();
+});
+
 /**
  * Returns a listener for new sessions that bounds the streams which all of them open in one turn of the event loop.
  * Node.js frees a stream only after the turn, even if it is refused, and a turn reads from every connection. Once a
@@ -45,7 +53,7 @@ export function limitStreamsPerTurn(streamsMax: number): (session: ServerHttp2Se
       isHeld = false;
       if (!session.destroyed) session.settings({ maxConcurrentStreams: streamsMax });
     };
-    session.on("stream", () => {
+    onStreamCreated.set(session, () => {
       if (opened++ === 0) setImmediate(reset);
       if (opened <= streamsMax || isHeld || session.destroyed) return;
       isHeld = true;
