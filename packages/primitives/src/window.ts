@@ -8,7 +8,7 @@ export interface CongestionLimits {
   /** The queueing delay that the work may cause. Slow work varies more, and may add a quarter of its duration. */
   readonly delayMsMax: number;
   /**
-   * Background work yields: it takes any delay beyond its shortest duration for a queue, whoever causes it. Other work
+   * Background work yields: it treats any delay beyond its shortest duration as a queue, whatever its cause. Other work
    * may be of mixed duration, and accepts what it takes at the smallest size as normal.
    */
   readonly isBackground?: boolean;

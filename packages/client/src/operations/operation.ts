@@ -164,7 +164,10 @@ async function pause(
   if (error.metadata["lane"] === "control")
     return await sleep(platform, Math.min(delayMs, startBy - platform.now()), stop);
   pacing.turn ??= overloadRetries.begin(Math.max((platform.now() + startBy) / 2, startBy - writeReserveMs));
-  if ((await pacing.turn?.wait(delayMs, stop)) !== true) throw error;
+  if ((await pacing.turn?.wait(delayMs, stop)) === true) return;
+  // A caller that repeats a call which fails without any I/O would keep the event loop from running.
+  await sleep(platform, 1, stop);
+  throw error;
 }
 
 /**

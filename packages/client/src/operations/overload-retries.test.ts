@@ -52,7 +52,8 @@ it.for(["a success", "idleness"])("ends the throttle after %s, but not because t
   const retries = new OverloadRetries(platform);
   retries.recordFailure(refusalOf("keys"));
   vi.advanceTimersByTime(5_000);
-  expect(retries.refuseLocally(Date.now(), false)).toBeDefined();
+  const isRefused = [1, 2].map(() => retries.refuseLocally(Date.now(), false) !== undefined);
+  expect(isRefused, "only a probe is sent").toEqual([false, true]);
   if (cause === "a success") retries.recordSuccess();
   else retries.refuseLocally(Date.now(), true);
   expect(Array.from({ length: 5 }, () => retries.refuseLocally(Date.now(), false)).filter(Boolean)).toEqual([]);

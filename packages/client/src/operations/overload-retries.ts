@@ -8,6 +8,9 @@ import { sleep, waitWithTimeout } from "../wait.ts";
 /** While a node refuses requests for keys, the client sends this many new ones for each that succeeds. */
 const sendsPerSuccess = 2;
 
+/** Operations with a short timeout are never retried, so one is sent this often to find out whether the node has recovered. */
+const probeMs = 250;
+
 /** The retries of one operation. */
 export interface RetryTurn {
   /** Waits until the operation may be sent again. Resolves with false if its turn did not come in time. */
@@ -34,6 +37,7 @@ export class OverloadRetries {
   #operations = 0;
   #refusal: SessionFailure | undefined;
   #throttlesUntil = 0;
+  #probedAt = 0;
   #credit = 0;
 
   constructor(platform: Platform) {
@@ -64,8 +68,9 @@ export class OverloadRetries {
   refuseLocally(now: number, isAlone: boolean): SessionFailure | undefined {
     if (isAlone && now >= this.#throttlesUntil) this.#refusal = undefined;
     if (this.#refusal === undefined) return undefined;
-    if (this.#credit === 0) return this.#refusal;
-    this.#credit--;
+    if (this.#credit > 0) this.#credit--;
+    else if (now >= Math.max(this.#throttlesUntil, this.#probedAt + probeMs)) this.#probedAt = now;
+    else return this.#refusal;
     return undefined;
   }
 

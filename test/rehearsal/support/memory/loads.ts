@@ -98,13 +98,20 @@ function everyRpc(api: Api, requestsOf: typeof largestRequests, encoding: Encodi
       requestsOf(type, api, covered).map((one) => ({ path, ...one })),
     );
     const pending = new Set<string>();
-    await mapConcurrently(requests, 16, async ({ path, name, encode }) => {
+    await mapConcurrently(requests, 4, async ({ path, name, encode }) => {
       using stack = new DisposableStack();
       pending.add(`${path} with ${name}`);
       // A watch would stay open.
       const timeoutMs = /Watch|Observe/.test(path) ? 1_000 : callMs;
-      const label = await callHttp2(open(stack, url), { path, body: encodeBody(encode(), encoding) }, timeoutMs);
-      count(label);
+      const [session, call] = [open(stack, url), { path, body: encodeBody(encode(), encoding) }];
+      // A small node refuses most of these while it runs one, but each must reach its handler.
+      const isOverloaded = (label: string): boolean => /^OVERLOADED not-applied|too many requests/.test(label);
+      count(
+        await eventually(`${path} with ${name} to be admitted`, async () => {
+          const label = await callHttp2(session, call, timeoutMs);
+          return isOverloaded(label) ? undefined : label;
+        }),
+      );
       if (!servers.every((server) => server.running())) throw new Error(`a server ended:\n${[...pending].join("\n")}`);
       pending.delete(`${path} with ${name}`);
     });
