@@ -23,7 +23,7 @@ import {
   repeatCall,
 } from "./loads.ts";
 
-const { KV, Lease, Session } = services;
+const { KV, Lease, Maintenance, Session } = services;
 const root = protobuf.Root.fromJSON(schema).resolveAll();
 
 function callOf<Request>(
@@ -124,6 +124,18 @@ const unreadSessions: Load = async (target) => {
   await flood(target, { connections: target.connections }, () => call);
 };
 
+/** The file exceeds the memory of the smallest node. Half of the callers read none of it. One follows alone. */
+const backupsOfLargeKeys: Load = async (target) => {
+  const puts = Array.from({ length: 128 }, (_, index) => nodeApi.put(`read-${index}`, largeValue));
+  await callAll(target.urls[0], puts);
+  const call = callOf(Maintenance.SaveBackup, {});
+  await flood(target, { connections: 32, urls: target.urls }, (caller) =>
+    caller % 2 ? call : { ...call, stall: "unread" },
+  );
+  await callAll(target.urls[0], [call]);
+  target.count("ok");
+};
+
 /** What a node sends to a peer that does not read stays in its queues. */
 const putsBesidePausedVoter: Load = async (target) => {
   using stack = new DisposableStack();
@@ -173,4 +185,5 @@ export const nodeLoads: Readonly<Record<string, Load>> = {
     () => `{"then":[${"{},".repeat(240_000)}{}]}`,
   ),
   "refused reads of 128 large keys": readsOfLargeKeys,
+  "backups, read and unread": backupsOfLargeKeys,
 };
