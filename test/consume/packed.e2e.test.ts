@@ -54,7 +54,8 @@ it("every subcommand and lazily loaded module works when npm installs each progr
   await checkInstallation(test, {
     binaries: [join(server, ".bin"), join(gateway, ".bin"), dirname(process.execPath)],
     node: process.execPath,
-    packages: [join(server, "@quorate/node"), join(gateway, "@quorate/etcd")],
+    // The visualizer's modules are for a browser.
+    packages: [...globSync(join(server, "@quorate/!(visualizer)")), join(gateway, "@quorate/etcd")],
   });
 });
 
