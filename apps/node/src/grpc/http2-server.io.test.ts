@@ -1,7 +1,6 @@
 import { once } from "node:events";
-import { type ClientHttp2Session, connect, constants, createServer } from "node:http2";
+import { type ClientHttp2Session, type ServerHttp2Stream, connect, constants, createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
-import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { limitStreamsPerTurn } from "./http2-server.ts";
 
@@ -14,7 +13,7 @@ async function request(session: ClientHttp2Session): Promise<number> {
 it("R89: refuses the streams that exceed the limit on all connections together, and serves them when repeated", async () => {
   const server = createServer({ settings: { maxConcurrentStreams: 20 } }).on("session", limitStreamsPerTurn(20));
   let served = 0;
-  server.on("stream", (stream) => {
+  server.on("stream", (stream: ServerHttp2Stream) => {
     served++;
     stream.respond({}, { endStream: true });
   });
@@ -27,7 +26,7 @@ it("R89: refuses the streams that exceed the limit on all connections together, 
     server.close();
   });
   await Promise.all(sessions.map((session) => once(session, "localSettings")));
-  await Promise.all(sessions.map((session) => promisify(session.ping.bind(session))(Buffer.alloc(8))));
+  await Promise.all(sessions.map((session) => new Promise((resolve) => session.ping(resolve))));
 
   const codes = await Promise.all(sessions.flatMap((session) => Array.from({ length: 20 }, () => request(session))));
   // Each further connection gets one stream in before it is held.
