@@ -107,6 +107,15 @@ export const adminService: readonly Mutant[] = [
     killer: byService("stays valid after a backup"),
   },
   {
+    name: "backup-restarts-probing",
+    rule: "R57",
+    breaks: "frequent backups keep a change from starting",
+    rewrites: [
+      { file: `${membership}/coordinator/probing.ts`, from: ": followBackup(stage, event.link)", to: ": stage" },
+    ],
+    killer: byService("stays valid if a backup is taken at reconfig-probe"),
+  },
+  {
     name: "expected-epoch-ignores-changes",
     rule: "G4, R57",
     breaks: "a delayed request undoes a later change",

@@ -1,7 +1,14 @@
 import { type StoreId, isQuorum, majority, quorumOf } from "@quorate/synod";
 import type { ChangeEvent, ChangeRejection, Effect, EventOf, Target } from "../change.ts";
 import { type HeartbeatResponses, type MemberSets, findMissingMembers, joiningMembersOf } from "../commit-rule.ts";
-import { type Member, enterJoint, membersNotIn, storesIn, validateMembers } from "../configuration.ts";
+import {
+  type ConfigurationEntry,
+  type Member,
+  enterJoint,
+  membersNotIn,
+  storesIn,
+  validateMembers,
+} from "../configuration.ts";
 import { type PlanEntry, checkEncryption, listsSameMembers, validateProbeResponse } from "../plan.ts";
 import { majorityOfVoters, roleFields, suspendedIn, votersIn } from "../roles.ts";
 import { type ChangeStage, type ChangeState, type Probing, progressOf } from "./change-state.ts";
@@ -27,7 +34,7 @@ export function handleProbingEvent(state: ChangeState, stage: Probing, event: Ch
       const isLater = configuration.epoch > stage.current.configuration.epoch;
       return isLater && (isUnchanged(stage) || suspendedIn(configuration) !== undefined)
         ? rejectChange(state, concurrentChangeRejection(configuration))
-        : stage;
+        : followBackup(stage, event.link);
     }
     case "probed":
       return handleProbeResponse(state, markIfWiped(stage, event), event);
@@ -42,6 +49,18 @@ export function handleProbingEvent(state: ChangeState, stage: Probing, event: Ch
     default:
       return stage;
   }
+}
+
+/**
+ * Builds the change on a configuration that only a backup separates from the current one. Otherwise its proposal would
+ * lose, and frequent backups could keep a change with a long probe from ever starting (R57).
+ */
+function followBackup(stage: Probing, { configuration, ballot }: ConfigurationEntry): Probing {
+  const current = stage.current.configuration;
+  if (stage.probesOnly || configuration.kind !== "stable" || configuration.epoch <= current.epoch) return stage;
+  const isSame =
+    current.since !== undefined && configuration.since === current.since && configuration.level === current.level;
+  return isSame ? { ...stage, current: { configuration, ballot } } : stage;
 }
 
 /** Advances once all required nodes have responded, and fails on timeout. */

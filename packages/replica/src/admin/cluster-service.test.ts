@@ -313,6 +313,21 @@ describe("a member list", () => {
 });
 
 describe("an expected epoch", () => {
+  it.each([
+    ["reconfig-probe", 1],
+    ["reconfig-decide-joint", 2],
+  ] as const)("stays valid if a backup is taken at %s", async (step, attempts) => {
+    const [n1, n2] = await start();
+    const [held, messages] = [holdAt(step), [] as ChangeMessage[]];
+    const changing = call(n1, add(await cluster.start("n4")), { expectedEpoch: "3", changeId: "grow" }, messages);
+    const release = await held;
+    await (await n2.replica.cut(cluster.now() + 5_000)).close();
+    await cluster.pause(200);
+    release();
+    expect((await changing)?.result?.state).toBe("DONE");
+    expect(messages.filter(({ phase }) => phase === "JOINT")).toHaveLength(attempts);
+  });
+
   it("stays valid after a backup, but not after a membership change", async () => {
     const [n1] = await start();
     await (await n1.replica.cut(cluster.now() + 5_000)).close();

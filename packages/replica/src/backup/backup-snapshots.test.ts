@@ -120,7 +120,7 @@ describe("backup snapshot (R25)", () => {
       if (c.replica.status().lastChange !== undefined) second ??= reconfigureTo([b, c]);
       return "deliver";
     });
-    await expect(reconfigureTo([a, c])).rejects.toMatchObject({ reason: "EPOCH_MISMATCH", outcome: "not-applied" });
+    await expect(reconfigureTo([a, b, c])).rejects.toMatchObject({ reason: "EPOCH_MISMATCH", outcome: "not-applied" });
     await second;
     const { configuration } = a.replica.status();
     expect(configuration?.kind === "stable" && configuration.members.map(({ node }) => node)).toEqual(["b", "c"]);
