@@ -56,6 +56,13 @@ describe("CongestionWindow", () => {
     expect(window.baselineMs).toBe(5);
   });
 
+  it("expects work to be fast again as soon as the queue has drained", () => {
+    const window = createGrownWindow();
+    for (let count = 0; count < 3; count++) roundTrip(window, 2_000);
+    expect(window.expectedMs(limits.sizeMax)).toBeGreaterThan(1_000);
+    expect(window.expectedMs(1)).toBeLessThan(10);
+  });
+
   it("does not grow while it is mostly unused", () => {
     expect(roundTrip(new CongestionWindow(limits), 5, 0.25)).toBe(limits.sizeMin);
   });

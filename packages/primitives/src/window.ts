@@ -45,9 +45,10 @@ export class CongestionWindow {
     return this.#baselineMs;
   }
 
-  /** The mean duration of the latest work. Always 0 for background work. */
-  get meanMs(): number {
-    return this.#meanMs;
+  /** Estimates the duration of new work beside this much other work, from the latest. 0 before the first sample. */
+  expectedMs(inFlight: number): number {
+    if (this.#meanMs === 0) return 0;
+    return this.#baselineMs + (this.#meanMs - this.#baselineMs) * Math.min(1, inFlight / Math.max(1, this.#meanAhead));
   }
 
   /**

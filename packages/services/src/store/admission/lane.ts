@@ -292,7 +292,7 @@ export class Lane {
   /** A request may wait for `availableMs`, and has as long again to run. A shedding lane has enough with time to spare. */
   #refuseIfLate(availableMs: number): ServiceError | undefined {
     // An idle lane refuses nothing, or it would never learn that the work has become faster.
-    const runMs = this.#isShedding && this.#load > 0 ? (this.#window?.meanMs ?? 0) : Number.NEGATIVE_INFINITY;
+    const runMs = this.#isShedding && this.#load > 0 ? (this.#window?.expectedMs(this.#load) ?? 0) : -Infinity;
     if (availableMs < runMs) return this.#refuseAfter(availableMs);
     return this.#waiting.count === 0 || this.#expectedWaitMs < availableMs ? undefined : this.#refuseAfter(availableMs);
   }
