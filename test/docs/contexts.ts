@@ -32,6 +32,8 @@ export interface PageContext {
 
 const rehearsed = { notRun: "needs Docker or Kubernetes; `npm run rehearse` reads this block and runs it" };
 const installed = { notRun: "builds for minutes; a test in test/consume reads this block and runs it" };
+const downloadsModules = { notRun: "needs the network; .ci/install-tools installs the same programs" };
+const builtByExamples = { notRun: "a test in test/examples reads this block and runs it" };
 /** The benchmarks take up to hours. With `--list`, they validate their arguments and print the selected workloads. */
 const listsWorkloads = { before: "use_scripts --list", prints: /^put\/256\/128B/m };
 
@@ -238,7 +240,10 @@ export const contexts: Readonly<Record<string, PageContext>> = {
         after: "command -v python",
         prints: /\.venv\/bin\/python$/m,
       },
-      "python client.py": { prints: /bye\nREVISION_MISMATCH not-applied\nvisits: 2\n[^]*visits: 3\n/ },
+      "python controller.py": {
+        prints: /^change \S+: DONE added=n4 removed=n1 [^]*^members: converged on n2\S+ n3\S+ n4\S+$[^]*^counted \d+$/m,
+      },
+      "python hello.py": { prints: /bye\nREVISION_MISMATCH not-applied\nvisits: 2\n[^]*visits: 3\n/ },
       "-cacert": {
         before: `stop_all
           quorate cert n1=10.0.0.1
@@ -343,6 +348,8 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     setup: `cp "$REPOSITORY/examples/shop/src/shop.ts" .`,
     blocks: { "await simulate(": { prints: /^seed \d+ failed in the invariant: the card was charged \d times/m } },
   },
+  "examples/go/README.md": { blocks: { "go install": downloadsModules, "go build": builtByExamples } },
+  "examples/python/README.md": { blocks: { "pip install": downloadsModules, "grpc_tools.protoc": builtByExamples } },
   "examples/shop/README.md": {
     blocks: {
       "vitest run": { prints: /\b9 passed/ },

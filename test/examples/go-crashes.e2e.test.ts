@@ -1,0 +1,4 @@
+import { go } from "./support/programs.ts";
+import { testCrashes } from "./support/resize-cases.ts";
+
+testCrashes(go);
