@@ -152,6 +152,13 @@ export const listSnapshots: readonly Mutant[] = [
     killer: byPause("quorum is silent"),
   },
   {
+    name: "slow-page-restarts-scan",
+    rule: "L1",
+    breaks: "one slow page discards a long scan",
+    rewrites: [inFile("comparison", "Math.max(this.quorum.silenceMs, this.#scanMs)", "this.quorum.silenceMs")],
+    killer: byTest(`${folder}/stalled-keys.test.ts`, "a long scan survives"),
+  },
+  {
     name: "abandoned-list-rewrites",
     rule: "L2, R54",
     breaks: "a comparison rewrites the values that a store lacks although no request waits for it",

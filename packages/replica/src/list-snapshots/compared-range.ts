@@ -206,7 +206,9 @@ export class ComparedRange {
     const { clock, self } = this.#options;
     const { quorum, keys } = comparison;
     const onFailure = (): void => {
-      if (++this.#failedPauses % failedPausesMax === 0) comparison.end(quorum.stores.filter((store) => store !== self));
+      const isPatient = clock.now() - scannedAtMs < comparison.patienceMs;
+      if (++this.#failedPauses % failedPausesMax === 0 && !isPatient)
+        comparison.end(quorum.stores.filter((store) => store !== self));
     };
     const pause = new PauseRequest(this.#options, comparison, { failures: () => this.#failedPauses, onFailure });
     const updatePause = (): void => {

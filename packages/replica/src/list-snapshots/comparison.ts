@@ -64,6 +64,8 @@ export class Comparison {
   /** The lowest key that may be live. A queue can have far more tombstones before it than keys after it. */
   #firstUsed: string | undefined;
   #attempt: Attempt | undefined;
+  /** The time that the scan has taken so far. */
+  #scanMs = 0;
   #isEnded = false;
 
   constructor(options: ComparisonOptions, quorum: SubscribedQuorum, keys: KeyRanges, owner: ComparisonOwner) {
@@ -77,6 +79,7 @@ export class Comparison {
     this.#stalled = new StalledKeys(options, {
       quorum,
       isAwaited,
+      patienceMs: () => this.patienceMs,
       unsettled: this.#unsettled,
       onHeld: (store, key, ballot, value) => this.#record(store, key, ballot, value),
       onAttempted: (entry) => {
@@ -89,6 +92,11 @@ export class Comparison {
 
   get isRunning(): boolean {
     return !this.#isEnded && this.quorum.isIntact;
+  }
+
+  /** How long to wait for a store before trying others. Waiting is cheaper than a restart until it has taken as long. */
+  get patienceMs(): number {
+    return Math.max(this.quorum.silenceMs, this.#scanMs);
   }
 
   get isSettled(): boolean {
@@ -147,7 +155,8 @@ export class Comparison {
 
   /** Scans the keys, or only as far as the first `wanted` that may be live. Stops early if `isWanted` returns false. */
   async scan(wanted: number, isWanted: () => boolean): Promise<void> {
-    const { memory } = this.#options;
+    const { memory, clock } = this.#options;
+    const startedAtMs = clock.now();
     let missing = wanted;
     for (let from = this.keys.firstFrom(""); from !== undefined && this.isRunning;) {
       if (!isWanted()) return this.end();
@@ -170,7 +179,8 @@ export class Comparison {
         upTo = scanned.key;
         break;
       }
-      this.advancedAtMs = this.#options.clock.now();
+      this.advancedAtMs = clock.now();
+      this.#scanMs = this.advancedAtMs - startedAtMs;
       from = upTo === undefined ? undefined : this.keys.firstFrom(keyAfter(upTo));
     }
   }
@@ -181,9 +191,16 @@ export class Comparison {
     const { stores } = this.quorum;
     const request = { entriesMax, maySkip: true, among: (store: StoreId) => stores.includes(store) };
     const scan = () => lister.scanOrSkip({ ...this.keys.cover, from }, request, clock.now() + this.quorum.silenceMs);
-    const page = await inTurn(scan).catch(ignoreOperationError);
-    if (page?.stores.length !== stores.length) this.end(this.isRunning ? stores.filter((store) => store !== self) : []);
-    return this.isRunning ? page : undefined;
+    for (
+      let attempts = Math.ceil(this.patienceMs / this.quorum.silenceMs);
+      attempts > 0 && this.isRunning;
+      attempts--
+    ) {
+      const page = await inTurn(scan).catch(ignoreOperationError);
+      if (page?.stores.length === stores.length && this.isRunning) return page;
+    }
+    this.end(this.isRunning ? stores.filter((store) => store !== self) : []);
+    return undefined;
   }
 
   /** Returns whether the key may be live. */
@@ -220,7 +237,7 @@ export class Comparison {
       this.keys.within(this.#firstUsed === undefined ? noKeys : { from: this.#firstUsed, end: undefined }),
     );
     const attempt: Attempt = { number: streams.requestAcknowledgement(), isSpoiled: false };
-    const untilMs = clock.now() + quorum.silenceMs;
+    const untilMs = clock.now() + this.patienceMs;
     const findSilent = () => quorum.stores.filter((store) => !quorum.hasAcknowledged(store, attempt.number));
     this.#attempt = attempt;
     while (this.isRunning && !attempt.isSpoiled && findSilent().length > 0) {

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { type Lists, isAcceptOf, startLists } from "./lists.test-support.ts";
+import { compareKeys } from "../encoding/keys.ts";
+import { type Lists, compared, isAcceptOf, startLists } from "./lists.test-support.ts";
 
 /** Starts a cluster in which b has missed the last write of each key, and is the only peer that answers a. */
 async function startLagging(): Promise<Lists> {
@@ -30,4 +31,21 @@ it("a comparison rewrites nothing while no request waits for it (L2, R54)", asyn
   await pause(1_000);
   expect([waiting.entries, script.sent.filter((sent) => isAcceptOf(sent))]).toEqual([[], []]);
   expect(await list(a, {}, await part(a, {}, waiting))).toHaveLength(200);
+});
+
+it("a long scan survives a page that takes longer than the round timeout (L1)", async () => {
+  const { script, a, list, fill, until, pause } = await startLists("abc", {
+    limits: { roundMs: 200, pageEntriesMax: 10 },
+  });
+  await fill(300, "1");
+  script.oneWayMs = () => 10;
+  script.sent.length = 0;
+  const cursors = () => script.sent.flatMap(({ body }) => (body.kind === "scan" ? [body.after] : []));
+  const listing = list(a, compared);
+  await until("most keys are scanned", () => cursors().length > 25);
+  script.drops = ({ body }) => body.kind === "scanned";
+  await pause(300);
+  script.drops = () => false;
+  expect(await listing).toHaveLength(300);
+  expect(cursors()).toEqual(cursors().toSorted(compareKeys));
 });

@@ -25,6 +25,8 @@ export interface StalledKeysOwner {
   readonly unsettled: UnsettledKeys;
   /** Whether a request waits for a view. Otherwise the list may be abandoned, and its values are left to repair. */
   readonly isAwaited: () => boolean;
+  /** How long a store may take to answer. */
+  readonly patienceMs: () => number;
   /** A store holds this ballot. The local store also supplies the value. */
   readonly onHeld: (store: StoreId, key: string, ballot: Ballot, value: Uint8Array | undefined) => void;
   /** Called after each attempt to settle a key. */
@@ -142,9 +144,9 @@ export class StalledKeys {
   /** Resolves with each store's ballot, and the local value. A store that does not answer in time is missing. */
   async #askQuorum({ key, ballot }: UnsettledKey): Promise<ReadonlyMap<StoreId, Observed>> {
     const { self, clock, exchange } = this.#options;
-    const { members, asked, silenceMs, tripMs } = this.#owner.quorum;
+    const { members, asked, tripMs } = this.#owner.quorum;
     const held = new Map<StoreId, Observed>();
-    const untilMs = clock.now() + silenceMs;
+    const untilMs = clock.now() + this.#owner.patienceMs();
     for (let waitMs = 4 * tripMs; held.size < members.length && clock.now() < untilMs; waitMs *= 2) {
       if (this.#isStopped) break;
       const missing = members.filter(({ store }) => !held.has(store));

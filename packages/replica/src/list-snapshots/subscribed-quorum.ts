@@ -72,7 +72,7 @@ export class SubscribedQuorum {
     return tripMsTo(this.#options, this.stores);
   }
 
-  /** How long a store may take to answer before another quorum is tried. */
+  /** The time after which a store that has not answered is late. */
   get silenceMs(): number {
     return Math.max(this.#options.roundMs, 8 * this.tripMs);
   }
