@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { root } from "../../tools/workspace.ts";
 
-// Tests deployments as a user would run them: `npm run rehearse [-- alerts|image|compose|kubernetes|unit|etcd|gateway-scale|resize|move|churn|backups|memory]`
+// Tests deployments as a user would run them: `npm run rehearse [-- alerts|image|compose|kubernetes|unit|etcd|gateway-scale|resize|move|churn|backups|lists|memory]`
 
 const vitest = join(root, "node_modules/vitest/vitest.mjs");
 const config = join(import.meta.dirname, "vitest.config.ts");

@@ -6,14 +6,18 @@ import { type ClientOptions, ClientLoops, countOutcome } from "./clients.ts";
 import { type Writer, findListProblem, slots } from "./list-history.ts";
 
 interface ListLoadOptions extends ClientOptions {
-  /** The number of constant keys between those of the writers. */
+  /** The number of accounts between the keys of the writers. Their total is 0. */
   readonly keys: number;
+  /** Whether the accounts exist already. */
+  readonly isFilled?: boolean;
   readonly writers: number;
+  /** The number of clients that transfer between the accounts. Default: none. */
+  readonly transfers?: number;
   /** The average pause between two lists. A writer pauses for a twentieth of it. */
   readonly pauseMs: number;
 }
 
-const prefix = "list/";
+export const prefix = "list/";
 const keysPerTransaction = 100;
 
 /** Writers whose keys span all pages of a range, and a client that checks each list of it as one atomic read (L1 to L8). */
@@ -21,7 +25,7 @@ export class ListLoad extends ClientLoops {
   /** Counts by operation, outcome and reason. */
   readonly outcomes: Map<string, number> = new Map();
   readonly problems: string[] = [];
-  /** Resolves when the constant keys exist, and the lists begin. */
+  /** Resolves when the accounts exist, and the lists begin. */
   readonly filled: Promise<void>;
   readonly #keys: number;
   readonly #writers: readonly Writer[];
@@ -30,8 +34,18 @@ export class ListLoad extends ClientLoops {
     super(options);
     this.#keys = options.keys;
     this.#writers = Array.from({ length: options.writers }, (_, id) => ({ id, isMover: id % 2 === 1, steps: [] }));
-    this.filled = this.#fill();
+    this.filled = options.isFilled === true ? Promise.resolve() : this.#fill();
     for (const writer of this.#writers) this.repeat(options.pauseMs / 20, (client) => this.#step(client, writer));
+    for (let index = 0; index < (options.transfers ?? 0); index++) {
+      this.repeat(options.pauseMs / 20, async (client, random) => {
+        await this.filled;
+        await countOutcome(
+          this.outcomes,
+          "transfer",
+          transfer(client, random.below(this.#keys), random.below(this.#keys)),
+        );
+      });
+    }
     this.repeat(options.pauseMs, async (client, random) => {
       await this.filled;
       await countOutcome(this.outcomes, "list", this.#check(client, random));
@@ -76,23 +90,34 @@ export class ListLoad extends ClientLoops {
   async #check(client: Client, random: Random): Promise<void> {
     const seen = new Map<number, Map<number, number>>();
     const call = performance.now();
-    let [firstEntry, constant] = [Infinity, 0];
+    let [firstEntry, accounts, total] = [Infinity, 0, 0];
     for await (const { key, value } of client.list({ prefix, reverse: random.chance(0.3) })) {
       if (firstEntry === Infinity) firstEntry = performance.now();
       const [, , id, slot] = key.split("/");
-      if (id === undefined) constant++;
+      if (id === undefined) [accounts, total] = [accounts + 1, total + numberOf(value)];
       else seen.getOrInsertComputed(Number(id), () => new Map()).set(Number(slot), numberOf(value));
     }
     if (this.signal.aborted) return;
     const problem =
-      constant === this.#keys
+      accounts === this.#keys && total === 0
         ? findListProblem(this.#writers, seen, { call, firstEntry })
-        : `it has ${constant} of ${this.#keys} constant keys`;
+        : `it has ${accounts} of ${this.#keys} accounts, whose total is ${total}`;
     if (problem !== undefined) this.problems.push(`a list showed no state that existed: ${problem}`);
   }
 }
 
-function keyAt(position: number): string {
+/** Moves 1 between two accounts. A balance keeps the size of its value. */
+export async function transfer(client: Client, from: number, to: number): Promise<void> {
+  await client.transaction(async (tx) => {
+    const add = async (position: number, amount: number): Promise<void> => {
+      const value = (await tx.get(keyAt(position)))?.value;
+      await tx.put(keyAt(position), String(numberOf(value) + amount).padEnd(value?.length ?? 0));
+    };
+    await Promise.all(from === to ? [add(from, 0)] : [add(from, -1), add(to, 1)]);
+  });
+}
+
+export function keyAt(position: number): string {
   return prefix + String(position).padStart(7, "0");
 }
 
