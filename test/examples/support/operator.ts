@@ -75,8 +75,9 @@ export class Operator {
         await restart();
       } else {
         await restart();
-        // A request that changes nothing is held at the last failpoint too.
-        await this.#controller.waitFor(this.#fleet.step === "reconfig-done" ? /^change /m : /^members: /m);
+        // Outside the joint configuration, the successor's own request can be held on another node.
+        const mayBeHeld = this.#fleet.step === "reconfig-probe" || this.#fleet.step === "reconfig-done";
+        await this.#controller.waitFor(mayBeHeld ? /^change /m : /^members: /m);
         await coordinator.kill();
       }
     });
