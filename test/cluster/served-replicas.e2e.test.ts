@@ -39,7 +39,7 @@ it("with mutual TLS, only the selected certificate changes the members, and a wi
   const options = {
     address: "https://127.0.0.1:0",
     tls,
-    admin: ({ subject }: { subject: string }) => subject === "CN=operator",
+    admin: async ({ subject }: { subject: string }) => subject === "CN=operator",
   };
   const members = [await start("a", options), await start("b", options), await start("c", options)] as const;
   const [a, b, c] = members;

@@ -44,7 +44,7 @@ export interface AdminOptions {
   /** Returns the replica, or undefined while it opens. */
   readonly replica: () => Replica | undefined;
   /** Decides whether the holder of a certificate that TLS has verified may call the service. Default: yes. */
-  readonly authorize: ((certificate: X509Certificate) => boolean) | undefined;
+  readonly authorize: ((certificate: X509Certificate) => boolean | Promise<boolean>) | undefined;
   /** Receives the errors that no caller can be told about. */
   readonly onError: (error: Error) => void;
 }
@@ -61,7 +61,7 @@ export function addAdminService(server: Server, options: AdminOptions): { drain(
   const host = adminHostOf(options.node, options.replica);
   const watches = new MemberWatches(host, () => host.replica().role() !== undefined);
   const run = async <Result>(handler: Handler<Result>, call: Call): Promise<Result> => {
-    checkCall(host, options, call);
+    await checkCall(host, options, call);
     const leftMs = Number(call.getDeadline()) - Date.now();
     const timeoutMs = Math.min(changeMsMax, leftMs - Math.min(responseMarginMs, leftMs / 10));
     return await handler(call.request, call, systemClock.now() + timeoutMs);
@@ -101,10 +101,12 @@ function changeHandler(host: AdminHost, { decode, validate }: ChangeRpc<never>):
 class PermissionError extends Error {}
 
 /** Throws unless the caller is authorized, means this cluster, and has sent a request that can be honored. */
-function checkCall(host: AdminHost, { authorize }: AdminOptions, call: Call): void {
+async function checkCall(host: AdminHost, { authorize }: AdminOptions, call: Call): Promise<void> {
   const raw = call.getAuthContext().sslPeerCertificate?.raw;
-  if (authorize !== undefined && (raw === undefined || !authorize(new X509Certificate(raw))))
-    throw new PermissionError("the caller's certificate may not manage the members");
+  // JavaScript can return anything, and a promise would count as true.
+  const verdict: unknown =
+    authorize === undefined || (raw !== undefined && (await authorize(new X509Certificate(raw))));
+  if (verdict !== true) throw new PermissionError("the caller's certificate may not manage the members");
   const { clusterId: found, member } = host.header();
   for (const given of call.metadata.get(clusterIdKey).map(String)) {
     if (found === "") throw new OperationError("NOT_READY", "not-applied", `${member} has not joined a cluster yet`);

@@ -61,7 +61,7 @@ export interface ServeReplicaOptions {
    * caller that can connect may do so: with `tls`, every holder of a certificate from its CA. A function, which requires
    * `tls`, selects among those. Default: false.
    */
-  readonly admin?: boolean | ((certificate: X509Certificate) => boolean) | undefined;
+  readonly admin?: boolean | ((certificate: X509Certificate) => boolean | Promise<boolean>) | undefined;
   /** Overrides for `defaultReplicaLimits`. All members must use the same size limits. */
   readonly limits?: Partial<ReplicaLimits> | undefined;
   /** Receives the replica's events, for logs and metrics. By default, problems are emitted as process warnings. */

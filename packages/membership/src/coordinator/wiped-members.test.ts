@@ -55,3 +55,10 @@ it("keeps the planned members once the search has ended, because they may have b
   expect(entriesAfter([...ticks.slice(0, 3), [1_500, blankAt("https://n3")]])).toBe("keep keep probe probe");
   expect(entriesAfter([...ticks, [2_000, blankAt("https://n3")]])).toBe("keep keep keep probe");
 });
+
+it("does not take the successor of a member for a wiped store if the coordinator has missed the replacement", () => {
+  const { node, store } = member("3b");
+  const answer = { node, store, stage: "member", cluster, version: 1 } as const;
+  const stage = stageAfter(`${secure} 3@https://n3`, [[0, { kind: "probed", address: "https://n3", answer }]]);
+  expect(stage).toMatchObject({ kind: "probing", entries: [{ kind: "keep" }, { kind: "keep" }, { kind: "keep" }] });
+});

@@ -28,6 +28,8 @@ export function markIfWiped(stage: Probing, { address, answer }: EventOf<"probed
   const present = current.configuration.members.find(({ node }) => node === answer.node);
   if (wiped === undefined || present === undefined || joining.has(address)) return stage;
   if (findMember(current.configuration, answer.store) !== undefined) return stage;
+  // This node has missed the member's replacement. The heartbeats bring it the newer configuration.
+  if (answer.cluster === stage.cluster && answer.stage === "member") return stage;
   const planned = stage.entries.find((entry) => {
     const target = entry.kind === "keep" ? entry.member : entry.target;
     return target.node === answer.node && target.address === address;
