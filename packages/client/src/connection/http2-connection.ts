@@ -95,8 +95,10 @@ export class Http2Connection implements Connection {
     identity: Pick<Encryption, "token">,
     options: SecureClientSessionOptions = {},
   ): Http2Attempt {
+    const dialing = new AbortController();
     const session = connect(url, {
       ...options,
+      ...{ signal: dialing.signal },
       settings: { enablePush: false, initialWindowSize: flowControlWindowBytes },
       // The client's limit on pending operations already bounds the memory.
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
@@ -113,7 +115,13 @@ export class Http2Connection implements Connection {
       });
       session.once("close", () => resolve(undefined));
     });
-    return { ready, cancel: () => session.destroy(), failure: () => failure };
+    const cancel = (): void => {
+      const { connecting } = session;
+      session.destroy();
+      // Node.js would keep the socket until the kernel gives up, which takes two minutes.
+      if (connecting) dialing.abort();
+    };
+    return { ready, cancel, failure: () => failure };
   }
 
   /** The server's limit on concurrent calls. Undefined if it has none, like every node. */
