@@ -50,6 +50,7 @@ const dedicatedRows: readonly Row[] = [
     [
       ratePanel("quorate_proposer_requests_total", "Operations", "{{op}} {{outcome}}"),
       quantilePanel("quorate_proposer_request_duration_seconds", "Request latency", "instance, op"),
+      quantilePanel("quorate_list_write_pause_duration_seconds", "Writes paused by lists"),
       ratePanel("quorate_proposer_outcome_unknown_total", "Outcome unknown"),
       gaugePanel("quorate_proposer_pending", "Pending operations"),
       gaugePanel("quorate_requests_in_flight", "Requests in flight"),
