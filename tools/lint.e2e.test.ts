@@ -75,7 +75,7 @@ const forbidden: readonly (readonly [file: string, source: string, rule: string]
   ["apps/node/src/net/a.ts", `import "../grpc/server.ts";`, "no-restricted-imports"],
   ["apps/node/src/net/tls/b.ts", `import "../../grpc/server.ts";`, "no-restricted-imports"],
   ["apps/node/src/net/tls/c.ts", `import "../../main.ts";`, "no-restricted-imports"],
-  ["packages/store-level/src/a.ts", `import "@quorate/synod";`, "no-restricted-imports"],
+  ["packages/store-level/src/a.ts", `import "@quorate/replica";`, "no-restricted-imports"],
   ["packages/store-level/src/b.ts", `import "level";`, "no-restricted-imports"],
   ["packages/store-level/src/leveldb/c.ts", `import "classic-level";`, "no-restricted-imports"],
   ["packages/transport-grpc/src/a.ts", `import "@quorate/membership";`, "no-restricted-imports"],
@@ -138,7 +138,7 @@ const forbidden: readonly (readonly [file: string, source: string, rule: string]
 
 const allowed: readonly (readonly [file: string, source: string])[] = [
   ["packages/membership/src/ok.ts", `export { zeroBallot } from "@quorate/synod";`],
-  ["packages/store-level/src/ok.ts", `export * from "@quorate/replica/testing";`],
+  ["packages/store-level/src/ok.ts", `export * from "@quorate/synod/store";`],
   ["packages/store-level/src/leveldb/database.ts", `export { Level } from "level";`],
   ["packages/client/src/ok.ts", `import type { Machine } from "@quorate/machine"; export type M = Machine;`],
   ["packages/synod/src/ok.test.ts", `import "vitest"; import "node:fs"; import "./index.ts";`],
