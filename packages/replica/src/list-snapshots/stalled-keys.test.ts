@@ -47,5 +47,5 @@ it("a long scan survives a page that takes longer than the round timeout (L1)", 
   await pause(300);
   script.drops = () => false;
   expect(await listing).toHaveLength(300);
-  expect(cursors()).toEqual(cursors().toSorted(compareKeys));
+  expect(cursors()).toEqual(cursors().toSorted((one = "", other = "") => compareKeys(one, other)));
 });
