@@ -1,7 +1,6 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { noTls } from "../tls/secure.ts";
 import { Http2Connection } from "./http2-connection.ts";
 
 it("closes the socket of a connection attempt that is cancelled before the host answers", () => {
@@ -10,6 +9,10 @@ it("closes the socket of a connection attempt that is cancelled before the host 
   subscribe("net.client.socket", onSocket);
   onTestFinished(() => void unsubscribe("net.client.socket", onSocket));
   const neverResolve = (): void => {};
-  Http2Connection.open("http://localhost:1", { isGiven: false, current: () => noTls }, neverResolve).cancel();
+  Http2Connection.open(
+    "http://localhost:1",
+    { isGiven: false, current: () => expect.unreachable() },
+    neverResolve,
+  ).cancel();
   expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true]);
 });
