@@ -30,9 +30,9 @@ export const admission: readonly Mutant[] = [
     breaks: "a request runs although it is reported as not applied",
     rewrites: [
       {
-        file: "packages/services/src/store/admission/lane.ts",
-        from: "if (refusal !== undefined) return permit.decide(refusal);",
-        to: "if (refusal !== undefined) permit.decide(refusal);",
+        file: "packages/services/src/api/pipeline.ts",
+        from: "refusal ? Promise.reject(refusal) :",
+        to: "refusal ? (void this.#runCounted(context, operation, input, running), Promise.reject(refusal)) :",
       },
     ],
     killer: byTest("packages/services/src/api/admission.test.ts", "if its queue is full"),

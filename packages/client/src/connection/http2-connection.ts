@@ -96,9 +96,9 @@ export class Http2Connection implements Connection {
     options: SecureClientSessionOptions = {},
   ): Http2Attempt {
     const dialing = new AbortController();
+    const socketOptions = { ...options, signal: dialing.signal };
     const session = connect(url, {
-      ...options,
-      ...{ signal: dialing.signal },
+      ...socketOptions,
       settings: { enablePush: false, initialWindowSize: flowControlWindowBytes },
       // The client's limit on pending operations already bounds the memory.
       maxSessionMemory: Number.MAX_SAFE_INTEGER,

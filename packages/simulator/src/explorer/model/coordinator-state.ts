@@ -285,7 +285,7 @@ function keyOfChange(change: ChangeState | undefined): string {
       return `${step} ${stage.joint.id} ${stage.aborting}`;
     case "joint": {
       const abort = stage.task.kind === "consult" ? stage.task.abort : undefined;
-      return `${step} ${stage.link.configuration.id} ${ballotLabel(stage.link.ballot)} ${abort}`;
+      return `${step} ${stage.link.configuration.id} ${ballotLabel(stage.link.ballot)} ${JSON.stringify(abort)}`;
     }
     case "leaving":
       return `${step} ${stage.link.configuration.id} ${ballotLabel(stage.link.ballot)}`;
