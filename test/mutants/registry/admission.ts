@@ -32,7 +32,7 @@ export const admission: readonly Mutant[] = [
       {
         file: "packages/services/src/api/pipeline.ts",
         from: "refusal ? Promise.reject(refusal) :",
-        to: "refusal ? (void this.#runCounted(context, operation, input, running), Promise.reject(refusal)) :",
+        to: "refusal ? (void operation.run(context, input, call), Promise.reject(refusal)) :",
       },
     ],
     killer: byTest("packages/services/src/api/admission.test.ts", "if its queue is full"),
