@@ -63,3 +63,12 @@ export function withDeadline<Result>(
 ): Promise<Result> {
   return withTimeout<Result, never>(timers, deadline - timers.now(), task, () => Promise.reject(timeoutError()));
 }
+
+/** The time reserved for sending a response. An error from the server is more informative than the caller's own timeout. */
+const responseMarginMs = 50;
+
+/** The time available to an operation whose caller waits for `callerMs`. */
+export function timeoutOf(limitMs: number, callerMs: number): number {
+  const margin = Math.min(responseMarginMs, callerMs / 10);
+  return Math.max(0, Math.min(limitMs, callerMs - margin));
+}

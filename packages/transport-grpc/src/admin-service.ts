@@ -1,18 +1,10 @@
 import { X509Certificate } from "node:crypto";
-import {
-  Metadata,
-  type Server,
-  type ServerErrorResponse,
-  type ServerWritableStream,
-  type sendUnaryData,
-} from "@grpc/grpc-js";
+import type { Server, ServerErrorResponse, ServerWritableStream, sendUnaryData } from "@grpc/grpc-js";
 import { ReflectionService } from "@grpc/reflection";
-import { escapeLines, toError } from "@quorate/primitives";
+import { escapeLines, timeoutOf, toError, withTimeout } from "@quorate/primitives";
 import {
   clusterIdKey,
   cutText,
-  encodeErrorDetails,
-  errorDetailsKey,
   isMalformed,
   lenient,
   packageDefinition,
@@ -36,6 +28,7 @@ import {
   streamChange,
 } from "@quorate/replica/internal";
 import { adminHostOf } from "./admin-host.ts";
+import { errorResponseOf } from "./error-response.ts";
 import { systemClock } from "./system.ts";
 
 /** The options of {@link addAdminService}. */
@@ -53,8 +46,8 @@ export interface AdminOptions {
 type Call = ServerWritableStream<never, object>;
 type Handler<Result> = (request: never, call: Call, deadline: number) => Promise<Result> | Result;
 
-/** Leaves time to send an error before the caller's deadline. */
-const responseMarginMs = 100;
+/** How long a call waits for `authorize`. */
+const authorizeMsMax = 10_000;
 
 /** Serves `quorate.v1.Cluster` and gRPC reflection. `drain` ends the watches before the replica stops. */
 export function addAdminService(server: Server, options: AdminOptions): { drain(): void } {
@@ -62,8 +55,7 @@ export function addAdminService(server: Server, options: AdminOptions): { drain(
   const watches = new MemberWatches(host, () => host.replica().role() !== undefined);
   const run = async <Result>(handler: Handler<Result>, call: Call): Promise<Result> => {
     await checkCall(host, options, call);
-    const leftMs = Number(call.getDeadline()) - Date.now();
-    const timeoutMs = Math.min(changeMsMax, leftMs - Math.min(responseMarginMs, leftMs / 10));
+    const timeoutMs = timeoutOf(changeMsMax, Number(call.getDeadline()) - Date.now());
     return await handler(call.request, call, systemClock.now() + timeoutMs);
   };
   const unary = (handler: Handler<object>) => (call: Call, respond: sendUnaryData<object>) =>
@@ -103,9 +95,11 @@ class PermissionError extends Error {}
 /** Throws unless the caller is authorized, means this cluster, and has sent a request that can be honored. */
 async function checkCall(host: AdminHost, { authorize }: AdminOptions, call: Call): Promise<void> {
   const raw = call.getAuthContext().sslPeerCertificate?.raw;
-  // JavaScript can return anything, and a promise would count as true.
+  // JavaScript can return anything.
   const verdict: unknown =
-    authorize === undefined || (raw !== undefined && (await authorize(new X509Certificate(raw))));
+    authorize === undefined ||
+    (raw !== undefined &&
+      (await withTimeout(systemClock, authorizeMsMax, Promise.try(authorize, new X509Certificate(raw)), refuseLate)));
   if (verdict !== true) throw new PermissionError("the caller's certificate may not manage the members");
   const { clusterId: found, member } = host.header();
   for (const given of call.metadata.get(clusterIdKey).map(String)) {
@@ -122,6 +116,14 @@ async function checkCall(host: AdminHost, { authorize }: AdminOptions, call: Cal
   if (problem !== false) throw new OperationError("INVALID_ARGUMENT", "not-applied", problem);
 }
 
+function refuseLate(): never {
+  throw new OperationError(
+    "NOT_READY",
+    "not-applied",
+    `the \`admin\` function did not return within ${authorizeMsMax / 1_000}s`,
+  );
+}
+
 function toStream(call: Call): ResponseStream<object> {
   const isClosed = (): boolean => call.cancelled || call.destroyed || call.writableEnded;
   return {
@@ -134,7 +136,6 @@ function toStream(call: Call): ResponseStream<object> {
   };
 }
 
-/** Converts an error into a gRPC status, with the reason and the outcome in its trailers. */
 function toErrorResponse(thrown: unknown, { onError }: AdminOptions): ServerErrorResponse {
   const error = toError(thrown);
   const isDenied = error instanceof PermissionError;
@@ -144,12 +145,7 @@ function toErrorResponse(thrown: unknown, { onError }: AdminOptions): ServerErro
     outcome: isDenied ? "not-applied" : "unknown",
     metadata: {},
   } as const;
-  const { reason, outcome, metadata: facts } = error instanceof OperationError ? error : other;
-  const [{ code }, message] = [statusOfReason[reason], statusText(escapeLines(error.message))];
-  const metadata = new Metadata();
-  metadata.set("quorate-reason", reason);
-  metadata.set("quorate-outcome", outcome);
-  metadata.set(errorDetailsKey, encodeErrorDetails({ code, message, reason, metadata: facts }));
-  // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- the contract holds gRPC status codes as plain numbers
-  return { name: reason, message, code, details: message, metadata };
+  const { reason, outcome, metadata } = error instanceof OperationError ? error : other;
+  const message = statusText(escapeLines(error.message));
+  return errorResponseOf({ code: statusOfReason[reason].code, message, reason, outcome, metadata });
 }

@@ -1,13 +1,11 @@
 import type { TLSSocket } from "node:tls";
 import {
-  Metadata,
   type Server,
   type ServerDuplexStream,
   type ServerErrorResponse,
   type UntypedHandleCall,
   type sendUnaryData,
 } from "@grpc/grpc-js";
-import { encodeErrorDetails, errorDetailsKey } from "@quorate/protos/contract";
 import {
   type AccessRule,
   type Credentials,
@@ -17,6 +15,7 @@ import {
   type Services,
   toWireError,
 } from "@quorate/services/internal";
+import { errorResponseOf } from "@quorate/transport-grpc/internal";
 import { catchListenerErrors } from "../net/isolate.ts";
 import { cachedCommonName } from "../net/tls/certified-name.ts";
 import { abortStream, limitReadAhead, streamOf } from "./private-fields.ts";
@@ -77,15 +76,7 @@ export function createStreamAuthorizer(rpc: RpcServer, rule: AccessRule<unknown>
 
 /** Converts an error into a gRPC status, with the reason and the outcome in its trailers. */
 export function toErrorResponse(services: Services, method: string, thrown: unknown): ServerErrorResponse {
-  const { code, message, reason, outcome, metadata: facts } = toWireError(services, method, thrown);
-  const metadata = new Metadata();
-  metadata.set("quorate-reason", reason);
-  metadata.set("quorate-outcome", outcome);
-  // A stock client with a retry policy honors this.
-  if (facts["retryAfterMs"] !== undefined) metadata.set("grpc-retry-pushback-ms", facts["retryAfterMs"]);
-  metadata.set(errorDetailsKey, encodeErrorDetails({ code, message, reason, metadata: facts }));
-  // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- the services hold gRPC status codes as plain numbers
-  return { name: reason, message, code, details: message, metadata };
+  return errorResponseOf(toWireError(services, method, thrown));
 }
 
 /** Returns a function that ends a call with the status for anything thrown, and never throws itself (R28). */

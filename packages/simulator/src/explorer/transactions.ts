@@ -172,7 +172,7 @@ class TransactionTransitions {
       const { key, transaction, finish: found } = settler;
       const { registers } = this.#applyStep(key, unlockStep(transaction, found?.write));
       this.#emitStep(`${key} is freed of ${transaction}`, { registers, settler: undefined });
-      return this.#emitStep("whoever met a hold dies", { settler: undefined });
+      return this.#emitStep("the process that met a hold crashes", { settler: undefined });
     }
     for (const [key, { marks }] of Object.entries(before)) {
       const record = marks?.commitRecord;

@@ -1,3 +1,4 @@
+import { timeoutOf } from "@quorate/primitives";
 import {
   type ReceivedRequest,
   type SessionAnswer,
@@ -10,7 +11,6 @@ import { smallBytes } from "../../store/admission/cost.ts";
 import type { LaneName } from "../../store/admission/gate.ts";
 import type { Permit } from "../../store/admission/lane.ts";
 import type { RequestContext } from "../../assembly/services.ts";
-import { timeoutOf } from "../../store/base/context.ts";
 import { ServiceError, toSessionFailure } from "../../store/base/error.ts";
 import { type Stream, fixedLaneOf, malformedError, toWireError } from "../operation.ts";
 import { operationFor } from "../operations/session.ts";

@@ -1,5 +1,5 @@
 import { type Feature, supports } from "@quorate/membership";
-import type { DeadlineTimer } from "@quorate/primitives";
+import { type DeadlineTimer, timeoutOf } from "@quorate/primitives";
 import type { Clock, LocalIndex, Random, Replica, ReplicaStatus } from "@quorate/replica";
 import { ServiceError } from "./error.ts";
 
@@ -44,10 +44,6 @@ export function clusterSupports({ replica }: Pick<BaseContext, "replica">, featu
 }
 
 /**
- * The time reserved for sending the response. An error from the node is more informative than the client's own timeout.
- */
-const responseMarginMs = 50;
-/**
  * How long after its deadline a request that still has no result is failed. The replica responds by the deadline, so a
  * later response means that something is broken.
  */
@@ -73,12 +69,6 @@ export function deadlineOf(clock: Clock, limitMs: number, callerMs: number): num
 /** The deadline of an operation that starts now and gets the full request timeout. */
 export function requestDeadline({ clock, requestTimeoutMs }: BaseContext): number {
   return clock.now() + requestTimeoutMs;
-}
-
-/** The time available to an operation whose client waits for `callerMs`. */
-export function timeoutOf(limitMs: number, callerMs: number): number {
-  const margin = Math.min(responseMarginMs, callerMs / 10);
-  return Math.max(0, Math.min(limitMs, callerMs - margin));
 }
 
 /** The error for an operation that has no result well after its deadline. */
