@@ -57,12 +57,12 @@ const startStandalone: Start = async (cluster, limits) => {
 for (const sizeMiB of [128, 256, 512]) {
   rehearse(`3 voters of ${sizeMiB} MiB`, sizeMiB, startNodes(3), nodeApi, { ...nodeLoads, ...pausingLoads });
   rehearse(`a voter down at ${sizeMiB} MiB`, sizeMiB, startNodes(3, 1), nodeApi, nodeLoads);
-  const ofNine = Object.entries(nodeLoads).filter(([name]) => /^(large puts on|transactions)/.test(name));
+  const ofNine = Object.entries(nodeLoads).filter(([name]) => /^large puts on|transactions of/.test(name));
   rehearse(`9 voters of ${sizeMiB} MiB`, sizeMiB, startNodes(9), nodeApi, {
     ...fewLargePuts,
     ...Object.fromEntries(ofNine),
   });
-  const beside = Object.entries(nodeLoads).filter(([name]) => /^(small puts|large puts|500|transactions)/.test(name));
+  const beside = Object.entries(nodeLoads).filter(([name]) => /^(small puts|large puts|500)|transactions of/.test(name));
   rehearse(`the most leases at ${sizeMiB} MiB`, sizeMiB, startNodes(3), nodeApi, {
     grants: grantAllLeases,
     ...Object.fromEntries(beside),

@@ -11,6 +11,7 @@ const mebibyte = 1024 * kibibyte;
  * write.
  */
 const transactionBytesMax = 1.7 * mebibyte;
+const leastTransactionBytesMax = 1.2 * mebibyte;
 const writeBytes = 80;
 
 /** Sizes and counts, up to those in docs/reference/limits.md. */
@@ -85,7 +86,9 @@ function randomSizes(stream: Stream): Sizes {
   // A bug at one limit often shows only if another limit is reached too.
   const isExtreme = stream.chance(0.2);
   const keyBytes = isExtreme ? 1_024 : randomUpTo(stream, 16, 1_024);
-  const share = Math.floor(transactionBytesMax / keysPerTransaction) - keyBytes - writeBytes;
+  const hasLeastMemory = stream.fork("memory").chance(0.5);
+  const bytesMax = hasLeastMemory ? leastTransactionBytesMax : transactionBytesMax;
+  const share = Math.floor(bytesMax / keysPerTransaction) - keyBytes - writeBytes;
   return {
     valueBytesMax,
     keyBytes,
@@ -93,7 +96,7 @@ function randomSizes(stream: Stream): Sizes {
     valueBytes: randomUpTo(stream, 8, keysPerTransaction === 1 ? valueBytesMax : Math.min(valueBytesMax, share)),
     keysPerTransaction,
     keysPerLease: isExtreme ? stream.between(400, 1_000) : randomUpTo(stream, 1, 1_000),
-    hasLeastMemory: stream.chance(0.5),
+    hasLeastMemory,
     leaseEnding: stream.pick(["revoked", "abandoned"] as const),
   };
 }

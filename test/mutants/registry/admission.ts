@@ -173,7 +173,7 @@ export const admission: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/store/admission/gate.ts",
-        from: "storedBytes > this.plan.requestValuesBytes",
+        from: "storedBytes > requestValuesBytes",
         to: "false",
       },
     ],

@@ -24,7 +24,7 @@ export interface AccessRule<Input> {
 export interface Operation<Input, Output> extends AccessRule<Input> {
   /** The lane of the gate in which it runs. Default: `keys`. */
   readonly lane?: LaneName | ((cost: Cost) => LaneName);
-  /** What its memory depends on. Must not throw: admission precedes validation. Default: it handles no large values. */
+  /** What its memory depends on. Must not throw: admission precedes validation. Default: the lengths of its lists. */
   readonly cost?: (input: Input) => Cost;
   /** The longest that the operation may take; `requestTimeoutMs` by default. */
   readonly timeoutMs?: (services: Services) => number;

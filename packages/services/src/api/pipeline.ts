@@ -1,4 +1,5 @@
 import type { Wait } from "@quorate/primitives";
+import { costOfInput } from "../store/admission/cost.ts";
 import type { LaneName } from "../store/admission/gate.ts";
 import { Permit } from "../store/admission/lane.ts";
 import type { RequestContext, Services } from "../assembly/services.ts";
@@ -81,7 +82,7 @@ export class Pipeline {
     call: PendingCall<Output>,
   ): void {
     const { inFlight, deadlines, gate, clock } = this.#services;
-    const cost = operation.cost?.(input);
+    const cost = (operation.cost ?? costOfInput)(input);
     const running: Running = { call };
     inFlight.begin();
     const overdueAt = call.deadline + graceMs + gracePhases * phaseLatencyMs(this.#services);
@@ -156,7 +157,9 @@ export class Pipeline {
     if (!operation.blocks) return this.#runTraced(context, operation, input, running);
     try {
       const { heap } = this.#services;
-      const release = operation.isAdministrative ? heap.openSession() : heap.openCall(operation.lane === "control");
+      const release = operation.isAdministrative
+        ? heap.openSession()
+        : heap.openCall(operation.lane === "control", costOfInput(input).elements);
       return this.#runTraced(context, operation, input, running).finally(release);
     } catch (error) {
       return Promise.reject(toClientError(context, running.call.name, error));

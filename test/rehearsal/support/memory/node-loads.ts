@@ -105,15 +105,20 @@ const readsOfLargeKeys: Load = async (target) => {
   await flood(target, { streams: 2 * calls.length }, (caller) => calls.at(caller % calls.length)!);
 };
 
+function transactionOf(valueBytes: number, caller: number): Http2Call {
+  const value = largeValue.subarray(0, valueBytes);
+  return callOf(KV.Txn, {
+    success: Array.from({ length: 128 }, (_, index) => ({ put: { key: `txn-${caller}-${index}`, value } })),
+  });
+}
+
+const floodTransactions = (target: Target, valueBytes: number): Promise<void> =>
+  flood(target, { streams: 16, urls: target.urls }, (caller) => transactionOf(valueBytes, caller));
+
 /** Whether one finishes during the flood depends on the host's speed, so one follows alone. */
-const largeTransactions: Load = async (target) => {
-  const value = largeValue.subarray(0, 20_000);
-  const transactionOf = (caller: number): Http2Call =>
-    callOf(KV.Txn, {
-      success: Array.from({ length: 128 }, (_, index) => ({ put: { key: `txn-${caller}-${index}`, value } })),
-    });
-  await flood(target, { streams: 16, urls: target.urls }, transactionOf);
-  await callAll(target.urls[0], [transactionOf(-1)]);
+const largeTransactions = (valueBytes: number): Load => async (target) => {
+  await floodTransactions(target, valueBytes);
+  await callAll(target.urls[0], [transactionOf(valueBytes, -1)]);
   target.count("ok");
 };
 
@@ -176,7 +181,10 @@ export const nodeLoads: Readonly<Record<string, Load>> = {
   "500 npm clients with large puts": (target) =>
     floodWithClients(target, 500, (client, key) => client.put(key, largeValue)),
   "refused: all connections with unread sessions": unreadSessions,
-  "transactions of 2.5 MB": largeTransactions,
+  // With the values that they overwrite, these are the largest that commit without locks.
+  "transactions of 1 MB": largeTransactions(7_800),
+  "transactions of 1.3 MB, the most of the smallest node": largeTransactions(10_500),
+  "refused on the smallest node: transactions of 2.7 MB": (target) => floodTransactions(target, 21_500),
   "REST puts of large values": floodHttp(200, "PUT", "/v1/kv/large", () => largeValue),
   "refused REST transactions at their widest": floodHttp(
     16,

@@ -23,15 +23,18 @@ export function collectUnusedBuffers(
   const isSmall = memory < ampleMemoryBytes;
   const bytesMax = isSmall ? planMemory({ memoryBytes: memory, hasSandbox: hasMachines }).parts.garbage : youngBytesMax;
   let baseline = bufferBytes();
-  let needsMajor = false;
-  const poll = (): void => {
+  const isExceeded = (): boolean => {
     const now = bufferBytes();
     baseline = Math.min(baseline, now);
-    const isExceeded = now - baseline > bytesMax;
-    if (isExceeded) collect({ type: needsMajor ? "major" : "minor" });
-    needsMajor = isExceeded && isSmall && !needsMajor;
-    // Buffers are released in the background, so the next poll lowers the baseline to the amount that survived.
-    if (isExceeded && !needsMajor) baseline = now;
+    return now - baseline > bytesMax;
+  };
+  const poll = (): void => {
+    if (!isExceeded()) return;
+    collect({ type: "minor" });
+    // One more turn of the event loop could copy several large values.
+    if (isSmall && isExceeded()) collect({ type: "major" });
+    // A large node releases buffers in the background, so the next poll lowers the baseline to the amount that survived.
+    baseline = bufferBytes();
   };
   // The interval is short, so that little data arrives between checks.
   setInterval(poll, isSmall ? 20 : 50).unref();

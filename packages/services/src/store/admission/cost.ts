@@ -12,7 +12,7 @@ export const pageBytesMax: number = 1024 * 1024;
 /** The measured heap use of a request until its response, and what each register that it names adds. */
 export const requestBytes: number = 6 * 1024;
 const registerBytes = 2 * 1024;
-const elementBytes = 256;
+export const elementBytes = 256;
 /** A name is copied into the register's key, into maps and into the frames for peers. */
 const bytesPerCharacter = 8;
 /** An entry of a page, apart from its value. */
@@ -30,7 +30,7 @@ export interface Cost {
   /** The most registers that it reads besides, as a list does. Their values total at most a page. */
   readonly entries: number;
   readonly isWrite: boolean;
-  /** The number of its comparisons and operations, each of which is decoded into objects. */
+  /** The number of elements in its lists, each of which is decoded into objects. */
   readonly elements: number;
 }
 
@@ -38,6 +38,15 @@ const none: readonly string[] = [];
 
 /** The cost of a request that carries no values, and loads none that can be large. */
 export const leastCost: Cost = costOfWrite(none);
+
+/** The cost of such a request with the elements of its lists. A few bytes of a message can decode to an object. */
+export function costOfInput(input: unknown): Cost {
+  const elements = Object.values(input ?? {}).reduce<number>(
+    (sum, field) => sum + (Array.isArray(field) ? field.length : 0),
+    0,
+  );
+  return elements === 0 ? leastCost : costOfWrite(none, 0, elements);
+}
 
 export function costOfRead(registers: readonly string[], entries = 0): Cost {
   return { registers, valueBytes: 0, entries, isWrite: false, elements: 0 };
@@ -64,4 +73,13 @@ export function pageBytesOf({ entries }: Cost, largestBytes: number): number {
  */
 export function copiesPerWrite(members: number): number {
   return 4 + 2 * Math.max(2, members - 1);
+}
+
+/**
+ * The most that the values in a transaction may total. They travel and are stored as one record, and every voter may
+ * run such a transaction at once, so they take six times the memory of values that are read. The largest value fits
+ * beside some small ones.
+ */
+export function txnBytesMaxOf(requestValuesBytes: number, valueBytesMax: number): number {
+  return Math.floor(Math.max(requestValuesBytes / 6, valueBytesMax + 16 * smallBytes));
 }

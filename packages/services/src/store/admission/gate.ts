@@ -3,7 +3,7 @@ import { Semaphore } from "@quorate/primitives";
 import type { Replica } from "@quorate/replica";
 import { type BaseContext, clusterOf } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
-import { type Cost, copiesPerRead, copiesPerWrite, overheadOf, pageBytesOf, reserveShare, smallBytes } from "./cost.ts";
+import { type Cost, copiesPerRead, copiesPerWrite, overheadOf, pageBytesOf, reserveShare, smallBytes, txnBytesMaxOf } from "./cost.ts";
 import { Lane, type LaneUsage, Permit } from "./lane.ts";
 import type { MemoryPlan } from "./plan.ts";
 import { Responses } from "./responses.ts";
@@ -41,6 +41,7 @@ export class Gate {
   readonly responses: Responses;
   readonly #node: BaseContext;
   readonly #attached: () => Replica | undefined;
+  readonly #txnBytesMax: number;
   readonly #receiving: Lane;
   readonly #unmeasured: Lane;
   readonly #lanes: Readonly<Record<LaneName, Lane>>;
@@ -55,6 +56,7 @@ export class Gate {
     this.plan = plan;
     this.#node = node;
     this.#attached = attached;
+    this.#txnBytesMax = txnBytesMaxOf(plan.requestValuesBytes, valueBytesMax);
     const createSmall = (name: DataLane): Lane => {
       const onAdmitted = (permit: Permit): void => this.#route(permit, this.#large[name]);
       return new Lane(node, { name, bytesMax: parts[name], window: windows[name], onAdmitted });
@@ -203,7 +205,11 @@ export class Gate {
   /** Starts a small request, or moves it to the lane for large ones. */
   #place(permit: Permit, large: Lane, storedBytes: number): void {
     const { cost } = permit;
-    if (storedBytes > this.plan.requestValuesBytes) return permit.decide(this.#tooLargeError(storedBytes));
+    const { requestValuesBytes } = this.plan;
+    if (storedBytes > requestValuesBytes)
+      return permit.decide(this.#tooLargeError("the stored values of one request", requestValuesBytes, storedBytes));
+    if (cost.registers.length > 1 && cost.valueBytes > this.#txnBytesMax)
+      return permit.decide(this.#tooLargeError("the values in a transaction", this.#txnBytesMax, cost.valueBytes));
     const readBytes = storedBytes + (cost.entries === 0 ? 0 : pageBytesOf(cost, this.sizes.largest));
     const written = writtenRegisterOf(cost);
     const isSmall = Math.max(cost.valueBytes, readBytes) <= smallBytes;
@@ -217,9 +223,9 @@ export class Gate {
     large.enter(permit, overheadOf(cost) + ownBytes);
   }
 
-  #tooLargeError(bytes: number): ServiceError {
-    const [limit, actual] = [String(this.plan.requestValuesBytes), String(bytes)];
-    const problem = `the stored values of one request must total at most ${limit} bytes on ${this.#node.name}, got ${actual}`;
+  #tooLargeError(what: string, bytesMax: number, bytes: number): ServiceError {
+    const [limit, actual] = [String(bytesMax), String(bytes)];
+    const problem = `${what} must total at most ${limit} bytes on ${this.#node.name}, got ${actual}`;
     const advice = "use fewer keys per request, or give the nodes more memory";
     return new ServiceError("VALUE_TOO_LARGE", `${problem}; ${advice}`, { limit, actual });
   }

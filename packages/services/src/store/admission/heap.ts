@@ -1,6 +1,6 @@
 import type { BaseContext } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
-import { reserveShare } from "./cost.ts";
+import { elementBytes, reserveShare } from "./cost.ts";
 import type { MemoryPlan } from "./plan.ts";
 
 /** One use of the heap, and the limit beyond which it is rejected. */
@@ -94,13 +94,12 @@ export class HeapBudget {
     ];
   }
 
-  /** Counts a stream or a waiting call until the returned function is called, exactly once. Throws OVERLOADED. */
-  openCall(hasPriority = false): () => void {
-    const usage = this.#callUsage;
-    if (usage.bytes + callBytes > (hasPriority ? 1 + reserveShare : 1) * usage.bytesMax)
-      throw this.#overloadedError(usage);
-    this.#callBytes += callBytes;
-    return () => void (this.#callBytes -= callBytes);
+  /** Counts a stream, or a waiting call with the elements of its request, until the returned function is called, exactly once. Throws OVERLOADED. */
+  openCall(hasPriority = false, elements = 0): () => void {
+    const [usage, bytes] = [this.#callUsage, callBytes + elements * elementBytes];
+    if (usage.bytes + bytes > (hasPriority ? 1 + reserveShare : 1) * usage.bytesMax) throw this.#overloadedError(usage);
+    this.#callBytes += bytes;
+    return () => void (this.#callBytes -= bytes);
   }
 
   /** Like {@link openCall}, for a session or an administrative stream. */

@@ -1,5 +1,7 @@
+import { keyBytesMax } from "../base/context.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { machinePrefix } from "../base/instance-register.ts";
+import { checkText } from "../kv/kv.ts";
 import {
   type KeyHolders,
   type MemberToken,
@@ -138,6 +140,7 @@ function applyUsersChange(before: Users, change: UsersChange): Users {
         throw new ServiceError("OVERLOADED", detail, { limit: String(tokensMax) });
       });
     case "revokeToken": {
+      checkText("token", change.token, keyBytesMax);
       const owner = before.users.find(({ tokens }) => tokens.some(({ id }) => id === change.token));
       if (owner === undefined) throw nameNotFoundError("token", change.token);
       return updateUser(before, owner.name, (user) => {
