@@ -62,7 +62,9 @@ for (const sizeMiB of [128, 256, 512]) {
     ...fewLargePuts,
     ...Object.fromEntries(ofNine),
   });
-  const beside = Object.entries(nodeLoads).filter(([name]) => /^(small puts|large puts|500)|transactions of/.test(name));
+  const beside = Object.entries(nodeLoads).filter(([name]) =>
+    /^(small puts|large puts|500)|transactions of/.test(name),
+  );
   rehearse(`the most leases at ${sizeMiB} MiB`, sizeMiB, startNodes(3), nodeApi, {
     grants: grantAllLeases,
     ...Object.fromEntries(beside),

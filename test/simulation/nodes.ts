@@ -260,7 +260,8 @@ function serveRestLock({ services, pipeline }: RpcServer, events: CallEvents): C
 function limitCallsAtFirst({ heap, clock }: Services, callsMax: number): void {
   const openCall = heap.openCall.bind(heap);
   heap.openCall = (hasPriority, elements) => {
-    if (callBytesOf({ heap }) < (hasPriority ? 9 / 8 : 1) * callsMax * callBytes) return openCall(hasPriority, elements);
+    if (callBytesOf({ heap }) < (hasPriority ? 9 / 8 : 1) * callsMax * callBytes)
+      return openCall(hasPriority, elements);
     throw new ServiceError("OVERLOADED", "waiting calls have reached their limit", {
       limit: String(callsMax * callBytes),
     });

@@ -26,7 +26,7 @@ export async function* watchMembership(
       for (let received; (received = await nextState(runner, stream, options)) !== undefined;) {
         const state = membershipStateOf(received);
         // The next node may lag, or repeat the state.
-        if (state.epoch < (last?.epoch ?? 0) || JSON.stringify(state) === JSON.stringify(last)) continue;
+        if (last !== undefined && (isBehind(state, last) || JSON.stringify(state) === JSON.stringify(last))) continue;
         last = state;
         yield state;
       }
@@ -35,6 +35,12 @@ export async function* watchMembership(
     }
     await sleep(runner.platform, backoffMsMin, options.signal);
   }
+}
+
+/** Within one epoch, the members learn at different times that a change is done. */
+export function isBehind(state: MembershipState, last: MembershipState): boolean {
+  const isDone = ({ changes }: MembershipState): boolean => changes.at(-1)?.state === "DONE";
+  return state.epoch < last.epoch || (state.epoch === last.epoch && isDone(last) && !isDone(state));
 }
 
 /** Resolves with undefined if the stream must be opened again. Only a new stream shows that a quiet node is alive. */

@@ -180,6 +180,32 @@ export const admission: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/admission.test.ts", "before it reads them"),
   },
   {
+    name: "transaction-writes-any-size",
+    rule: "R89",
+    breaks: "a transaction may write more than the memory of the node holds",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "cost.valueBytes > this.#txnBytesMax",
+        to: "false",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "but not a single large value"),
+  },
+  {
+    name: "elements-cost-nothing",
+    rule: "R89",
+    breaks: "the decoded elements of a request are not counted",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/cost.ts",
+        from: "Array.isArray(field) ? field.length : 0",
+        to: "0",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "the elements of a request count"),
+  },
+  {
     name: "unsent-responses-unlimited",
     rule: "R89",
     breaks: "large requests run while their responses pile up",

@@ -67,6 +67,8 @@ export function parseInput<Value>(problem: string, next: string, parse: () => Va
   }
 }
 
+const afterAbort = "a node that was to be added needs an empty directory, and --change-id a new ID";
+
 const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   INVALID_ARGUMENT: "correct the value and try again",
   VALUE_TOO_LARGE: "store a smaller value, or raise --max-value-bytes on every node",
@@ -102,7 +104,7 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   RANGE_CHANGED: "run the command again, or pass --no-snapshot if the keys need not show one point in time",
   RECONFIG_IN_PROGRESS:
     "wait for the current membership change (`quorate reconfig status`) or abort it (`quorate reconfig abort`)",
-  RECONFIG_ABORTED: "check the named member, link or disk, then retry",
+  RECONFIG_ABORTED: `check the named member, link or disk, then retry; ${afterAbort}`,
   NO_QUORUM: "restore a majority of the members; `quorate doctor` shows which are down, and how to recover",
   NOT_READY: "wait until the node is ready, or use another endpoint",
   DRAINING: "the node is shutting down; use another endpoint",
@@ -239,7 +241,7 @@ function suggestNextStep(
     return `nothing was changed; \`quorate ${context.stateCommand}\` shows the status, revision and effects of the instance`;
   }
   if (reason === "RECONFIG_ABORTED" && !message.includes(AUTOMATIC_ABORT)) {
-    return "`quorate member list` shows the current members; repeat the change if you still need it";
+    return `\`quorate member list\` shows the current members; repeat the change if you still need it; ${afterAbort}`;
   }
   if (context.command === "backup save" && (reason === "NO_QUORUM" || reason === "MEMBER_UNREACHABLE")) {
     return backupAdvice;

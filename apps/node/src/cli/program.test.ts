@@ -171,6 +171,7 @@ describe("error reporting", () => {
       const { code, stderr } = await runCli(["member", "remove", "n2"], { answers });
       expect(code).toBe(4);
       expect(stderr.includes("the named member")).toBe(asks);
+      expect(stderr).toContain("--change-id a new ID");
     },
   );
 

@@ -3,12 +3,13 @@ import { type Cost, costOfRead, costOfWrite, overheadOf, requestBytes } from "..
 import { busyLanes, laneOf, planWith } from "../store/admission/gate.test-support.ts";
 import type { LaneName } from "../store/admission/gate.ts";
 import { Permit } from "../store/admission/lane.ts";
-import type { MemoryPlan } from "../store/admission/plan.ts";
+import { type MemoryPlan, planMemory } from "../store/admission/plan.ts";
 import { anyUser } from "../store/auth/context.ts";
 import { deadlineExceededError, localIndex } from "../store/base/context.ts";
 import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
 import type { Operation } from "./operation.ts";
 import { put, txn } from "./operations/kv.ts";
+import { list as listLeases } from "./operations/leases.ts";
 import { Pipeline } from "./pipeline.ts";
 
 const small = costOfRead(["kv/k"]);
@@ -230,6 +231,39 @@ it("R89: rejects a transaction whose stored values exceed the node's memory, bef
   await expect(get(3)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE", outcome: "not-applied" });
   expect([read.mock.calls, busyLanes(node)]).toEqual([[], []]);
   expect((await get(2)).results).toHaveLength(2);
+});
+
+it("R89: rejects a transaction whose own values exceed the node's memory, but not a single large value", async () => {
+  const { node, invoke } = await start(planMemory({ memoryBytes: 128 * 2 ** 20 }));
+  const write = (...sizes: number[]) => {
+    const success = sizes.map((size, at) => ({ kind: "put", key: `k${at}`, value: new Uint8Array(size) }) as const);
+    return invoke(txn, { compare: [], success, failure: [], preview: false });
+  };
+  await expect(write(700_000, 700_000)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE", outcome: "not-applied" });
+  expect(busyLanes(node)).toEqual([]);
+  expect((await write(2 ** 20, 200_000)).results).toHaveLength(2);
+});
+
+describe("R89: the elements of a request count", () => {
+  const input = { claims: times(1_000, () => ({})) };
+
+  it("in its lane", async () => {
+    const { node, invoke } = await start();
+    const run = async () => laneOf(node, "control").bytes;
+    expect(await invoke({ permission: () => anyUser, lane: "control", run }, input)).toBeGreaterThan(250_000);
+  });
+
+  it("while it waits for an event", async () => {
+    const { node, invoke } = await start();
+    const usedBytes = async () => node.heap.usages[0]?.bytes;
+    expect(await invoke({ permission: () => anyUser, blocks: true, run: usedBytes }, input)).toBeGreaterThan(250_000);
+    expect(await usedBytes()).toBe(0);
+  });
+});
+
+it("rejects a cursor of a lease list that is longer than a key", async () => {
+  const { invoke } = await start();
+  await expect(invoke(listLeases, { after: "x".repeat(5_000), limit: 0 })).rejects.toThrow("after must be at most");
 });
 
 it("R89: refuses a transaction as overloaded, not as too large, if the sizes of its keys are not read in time", async () => {

@@ -116,11 +116,13 @@ const floodTransactions = (target: Target, valueBytes: number): Promise<void> =>
   flood(target, { streams: 16, urls: target.urls }, (caller) => transactionOf(valueBytes, caller));
 
 /** Whether one finishes during the flood depends on the host's speed, so one follows alone. */
-const largeTransactions = (valueBytes: number): Load => async (target) => {
-  await floodTransactions(target, valueBytes);
-  await callAll(target.urls[0], [transactionOf(valueBytes, -1)]);
-  target.count("ok");
-};
+const largeTransactions =
+  (valueBytes: number): Load =>
+  async (target) => {
+    await floodTransactions(target, valueBytes);
+    await callAll(target.urls[0], [transactionOf(valueBytes, -1)]);
+    target.count("ok");
+  };
 
 const unreadSessions: Load = async (target) => {
   await callAll(target.urls[0], [nodeApi.put("large", largeValue)]);

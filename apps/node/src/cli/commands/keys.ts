@@ -49,7 +49,7 @@ export function getCommand(shell: Shell): Command {
     )
     .option("--limit <count>", "with --prefix: the maximum number of keys", parseCountArgument)
     .option("--order <order>", "with --prefix: sort by key, ascend (default) or descend", parseOrderArgument)
-    .option("--snapshot", "with --prefix: read a snapshot, which is the default")
+    .option("--snapshot", "with --prefix: read a snapshot, which is the default; cannot be used with --limit")
     .option(
       "--no-snapshot",
       "with --prefix: read each key at its own moment; this starts sooner, and survives the loss of a node",

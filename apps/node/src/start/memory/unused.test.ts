@@ -17,3 +17,17 @@ it("newly allocated buffers trigger one minor garbage collection, and surviving 
   expect([510, 520, 520, 505, 515, 525].map(countCollectionsAt)).toEqual([0, 1, 1, 1, 1, 2]);
   expect(collect).toHaveBeenLastCalledWith({ type: "minor" });
 });
+
+it.each([
+  [10, ["minor"]],
+  [20, ["minor", "major"]],
+])("on a small node, %i MiB of buffers that survive a minor collection cause %j in one poll", (survivors, types) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  let held = 10 * mebibyte;
+  const collect = vi.fn<(options: { type: string }) => void>(() => void (held = survivors * mebibyte));
+  collectUnusedBuffers(128 * mebibyte, collect, () => held);
+  held = 20 * mebibyte;
+  vi.advanceTimersToNextTimer();
+  expect(collect.mock.calls.map(([{ type }]) => type)).toEqual(types);
+});

@@ -3,7 +3,16 @@ import { Semaphore } from "@quorate/primitives";
 import type { Replica } from "@quorate/replica";
 import { type BaseContext, clusterOf } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
-import { type Cost, copiesPerRead, copiesPerWrite, overheadOf, pageBytesOf, reserveShare, smallBytes, txnBytesMaxOf } from "./cost.ts";
+import {
+  type Cost,
+  copiesPerRead,
+  copiesPerWrite,
+  overheadOf,
+  pageBytesOf,
+  reserveShare,
+  smallBytes,
+  txnBytesMaxOf,
+} from "./cost.ts";
 import { Lane, type LaneUsage, Permit } from "./lane.ts";
 import type { MemoryPlan } from "./plan.ts";
 import { Responses } from "./responses.ts";
