@@ -8,10 +8,9 @@ import { mapConcurrently } from "@quorate/primitives";
 import { expect, it, onTestFinished } from "vitest";
 import { countOutcome } from "../chaos/load/clients.ts";
 import { keyAt, prefix } from "../chaos/load/lists.ts";
-import { sameUrlFlags, withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
-import { formWithAccounts, percentileOf, startTransfers, voters } from "./support/lists/accounts.ts";
+import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
+import { formWithAccounts, percentileOf, startTransfers } from "./support/lists/accounts.ts";
 import { MemoryLimits } from "./support/memory/limits.ts";
-import { waitForRepair } from "./support/repair.ts";
 
 /** The number of keys is a power of ten, so that a prefix selects a tenth of them. */
 const digits = Number(process.env["LIST_DIGITS"] ?? 6);
@@ -22,12 +21,6 @@ const withinMs = 30 * 60_000;
 it(`${keys} busy keys are exported from nodes of 128 MiB, beside stalled clients`, { timeout: withinMs }, async () => {
   using limits = new MemoryLimits(128);
   const rehearse = async (cluster: Cluster): Promise<void> => {
-    await formWithAccounts(cluster, keys);
-    await Promise.all(cluster.runningNodes().map((node) => node.stop()));
-    const restart = (name: string) =>
-      cluster.start(name, sameUrlFlags(cluster, name), { ...limits.settingsOf(name), settle: false });
-    await Promise.all(voters.map(restart));
-    await waitForRepair(cluster, withinMs);
     const clientOf = (name: string): Client => {
       const client = connect({ endpoints: [cluster.node(name).info.grpcUrl], discovery: false, timeoutMs: hangMs });
       onTestFinished(() => client.close());
@@ -39,6 +32,7 @@ it(`${keys} busy keys are exported from nodes of 128 MiB, beside stalled clients
         run,
         (peaks) => console.log(`${what} (${limits.method}): ${peaks}`),
       );
+    await check("restoring the keys and adding two voters", () => formWithAccounts(cluster, keys, undefined, limits));
     await using transfers = startTransfers(["n1", "n2", "n3", "n1"].map(clientOf), keys, keys / 10);
 
     const outcomes = new Map<string, number>();

@@ -7,6 +7,7 @@ import { keyRepair } from "../backup/key-repair.ts";
 import { withSurvivors } from "../backup/survivors.ts";
 import { expandHome } from "../base/home.ts";
 import { initialAddress } from "../start/joining/address.ts";
+import { levelStoreOptions } from "../start/settings/limits.ts";
 import { readOptions } from "../start/settings/options.ts";
 
 /** The options of {@link rescue}. */
@@ -52,7 +53,7 @@ export async function rescue({ name, advertise, ...given }: RescueOptions): Prom
     const target = {
       node: options.name,
       address: initialAddress(options),
-      store: openLevelStore({ directory: dir }),
+      store: openLevelStore(levelStoreOptions({ ...options, dataDirectory: dir })),
       random: systemRandom,
       keyRepair,
       origin: () => ({ cluster: survey.cluster }),

@@ -13,7 +13,7 @@ import { requireRestored, restoreIfRequested } from "./joining/restore.ts";
 import { type Founding, explainClaim, findOtherCluster } from "./joining/second-cluster.ts";
 import type { NodeComponents } from "./compose.ts";
 import { prepareCustomDirectory, requireRecordedStore } from "./custom-store.ts";
-import { nodeMemoryPlan, replicaLimits } from "./settings/limits.ts";
+import { levelStoreOptions, replicaLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { firstLineOf } from "../base/text.ts";
@@ -220,8 +220,7 @@ async function openReplicaOnStore(parts: NodeComponents, given: OpenStoreOptions
 function createStore(options: StartOptions, log: Logger, onFailure: (error: Error) => void): AcceptorStore {
   if (options.createStore !== undefined) return options.createStore();
   return openLevelStore({
-    directory: options.dataDirectory,
-    writeBufferBytesMax: Math.floor(nodeMemoryPlan(options).parts.writeBuffers / 2),
+    ...levelStoreOptions(options),
     onFailure,
     onRoom: (room) => logDiskSpace(room, log),
     onHealed: (records) => log.warn({ records }, describeHealedRecords(records)),

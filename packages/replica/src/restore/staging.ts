@@ -41,8 +41,12 @@ export class Staging implements StagedRegisters {
 
   /** Writes registers that do not exist yet. */
   async add(page: readonly BackupEntry[]): Promise<void> {
-    this.count += page.length;
-    await this.#write(page.map((entry) => [entry.key, entry]));
+    // A page of small values can have tens of thousands, each of which takes far more memory in a batch.
+    for (let at = 0; at < page.length; at += entriesMax) {
+      const part = page.slice(at, at + entriesMax);
+      this.count += part.length;
+      await this.#write(part.map((entry) => [entry.key, entry]));
+    }
   }
 
   async get(key: string): Promise<BackupEntry | undefined> {

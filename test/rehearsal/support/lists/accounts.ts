@@ -7,6 +7,7 @@ import { BackupWriter } from "../../../../apps/node/src/backup/format/writer.ts"
 import { keyAt, transfer } from "../../../chaos/load/lists.ts";
 import { createSeededRandom } from "../../../chaos/random.ts";
 import { withClient } from "../../../cluster/support/cluster-fixture.ts";
+import type { MemoryLimits } from "../memory/limits.ts";
 import { waitForRepair } from "../repair.ts";
 
 export const voters = ["n1", "n2", "n3"];
@@ -19,6 +20,7 @@ export async function formWithAccounts(
   cluster: Cluster,
   count: number,
   flagsOf: (name: string) => readonly string[] = () => [],
+  limits?: MemoryLimits,
 ): Promise<void> {
   const path = join(cluster.directory, "accounts.backup");
   await using file = await open(path, "w");
@@ -35,7 +37,7 @@ export async function formWithAccounts(
   await writer.end();
   const start = (name: string) => {
     const flags = name === "n1" ? ["--form", "--restore", path] : ["--wait-to-join"];
-    return cluster.start(name, [...flagsOf(name), ...flags], { settle: false });
+    return cluster.start(name, [...flagsOf(name), ...flags], { ...limits?.settingsOf(name), settle: false });
   };
   const members = (await Promise.all(voters.map(start))).map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
   // Copying a million keys takes longer than `form` waits.

@@ -16,6 +16,7 @@ import { systemClock, systemRandom } from "@quorate/transport-grpc/system";
 import type { Logger } from "../../base/log.ts";
 import { memberFile } from "../metadata-files.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
+import { levelStoreOptions } from "../settings/limits.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { initialAddress } from "./address.ts";
 import { explainClaim } from "./second-cluster.ts";
@@ -156,7 +157,7 @@ async function runRestore(
     {
       node: options.name,
       address: initialAddress(options),
-      store: options.createStore?.() ?? openLevelStore({ directory: options.dataDirectory }),
+      store: options.createStore?.() ?? openLevelStore(levelStoreOptions(options)),
       random: systemRandom,
       keyRepair,
       origin: () => origin,

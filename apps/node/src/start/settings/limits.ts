@@ -28,6 +28,12 @@ export function nodeMemoryPlan(options: CodeOptions): MemoryPlan {
   });
 }
 
+/** The directory of the node's LevelDB store, and its share of the memory. */
+export function levelStoreOptions(options: StartOptions): { directory: string; writeBufferBytesMax: number } {
+  const { writeBuffers } = nodeMemoryPlan(options).parts;
+  return { directory: options.dataDirectory, writeBufferBytesMax: Math.floor(writeBuffers / 2) };
+}
+
 /** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */
 export function replicaLimits(options: StartOptions): ReplicaLimits {
   const { requestTimeoutMs, reconfigTimeoutMs, valueBytesMax } = options;
