@@ -8,7 +8,7 @@ export { resolveToken } from "./cli/token.ts";
 export { type GatewayProblem, encodeGatewayReport } from "./diagnostics/gateway-report.ts";
 export { fromSnapshot } from "./embedded/from-snapshot.ts";
 export { onceResponseClosed } from "./net/response-close.ts";
-export { streamResetLimits } from "./net/stream-resets.ts";
+export { limitStreamsPerTurn, streamLimits } from "./net/stream-limits.ts";
 export { withTrustedIssuers } from "./net/tls/chain.ts";
 export { type RevocationList, nextUpdateOf, parseRevocationList, revocationIdOf } from "./net/tls/revocation-list.ts";
 export { presentedChainOf, recordChains } from "./net/tls/verify-caller.ts";

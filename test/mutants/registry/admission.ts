@@ -335,7 +335,7 @@ export const admission: readonly Mutant[] = [
     name: "new-streams-unlimited",
     rule: "R89",
     breaks: "every connection may open all its streams in one turn of the event loop",
-    rewrites: [{ file: "apps/node/src/grpc/http2-server.ts", from: "opened <= streamsMax ||", to: "opened > 0 ||" }],
-    killer: byTest("apps/node/src/grpc/http2-server.io.test.ts", "on all connections together"),
+    rewrites: [{ file: "apps/node/src/net/stream-limits.ts", from: "opened <= streamsMax ||", to: "opened > 0 ||" }],
+    killer: byTest("apps/node/src/net/stream-limits.io.test.ts", "on all connections together"),
   },
 ];

@@ -1,4 +1,4 @@
-import { type HeapProfile, usableHeapBytes } from "@quorate/node/memory";
+import { type HeapProfile, ampleMemoryBytes, usableHeapBytes } from "@quorate/node/memory";
 
 /** The settings of V8 for a process whose memory is mostly long-lived data. */
 export function gatewayHeapProfile(memoryBytes: number): HeapProfile {
@@ -10,6 +10,8 @@ export function gatewayHeapProfile(memoryBytes: number): HeapProfile {
     // V8 otherwise starts a full collection for every 64 MiB of new buffers, however large the heap is, so the
     // time to load a namespace would be quadratic in its size.
     "--external-memory-accounted-in-global-limit",
+    // On a busy host, a background thread frees buffers later than new ones arrive.
+    ...(memoryBytes < ampleMemoryBytes ? ["--no-concurrent-array-buffer-sweeping"] : []),
   ];
   // The old generation keeps V8's limit. With a lower one, a large existing namespace might not load.
   return { semiSpaceMebibytes, collectorFlags };

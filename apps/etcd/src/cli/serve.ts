@@ -77,7 +77,12 @@ export async function runGateway(
   let gateway: Gateway | undefined;
   const tls = { certificates: loadCertificates(files.server, log), tlsPolicy, trustsCommonNames: flags.clientCertAuth };
   const nodeMetrics = async (): Promise<string> => (await backend?.nodeMetrics?.()) ?? "";
-  const ports = { ...tls, connectionsMax: budget.connections, windowBytesMax: 2 * budget.bufferedBytes };
+  const ports = {
+    ...tls,
+    connectionsMax: budget.connections,
+    windowBytesMax: 2 * budget.bufferedBytes,
+    streamsMax: budget.calls,
+  };
   const server = new Server({ ...ports, maxRequestBytes, maxTxnOps, limits: budget, registry, nodeMetrics, log });
   const peers = new PeerTunnels(loadCertificates(files.peer, log), plaintextUrl === undefined, tlsPolicy);
   try {

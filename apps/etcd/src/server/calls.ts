@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { countReceived } from "@quorate/node/memory";
 import { Semaphore } from "@quorate/primitives";
 import type { Logger } from "pino";
 import type { Credentials } from "../gateway/api.ts";
@@ -219,6 +220,7 @@ export class Calls {
     if (bytes <= call.reservedBytes) return;
     if (bytes <= smallRequestBytes) this.#budget.update(call, bytes);
     else if (!this.#budget.admit(call, bytes)) throw tooManyRequests;
+    countReceived(bytes - call.reservedBytes);
     call.reservedBytes = bytes;
   }
 

@@ -6,7 +6,13 @@ import type { Readable, Writable } from "node:stream";
 import tls from "node:tls";
 import { Listener as Ports } from "@quorate/client/listen";
 import { trustIntermediates } from "@quorate/client/tls";
-import { onceResponseClosed, presentedChainOf, recordChains, streamResetLimits } from "@quorate/node/internal";
+import {
+  limitStreamsPerTurn,
+  onceResponseClosed,
+  presentedChainOf,
+  recordChains,
+  streamLimits,
+} from "@quorate/node/internal";
 import { messageOf } from "@quorate/primitives";
 import type { Logger } from "pino";
 import { AcceptQueue } from "./accept-queue.ts";
@@ -60,6 +66,8 @@ export interface ListenerOptions {
   readonly connectionsMax?: number | undefined;
   /** The total of the wide flow control windows, all of which can arrive in one turn of the event loop. */
   readonly windowBytesMax?: number | undefined;
+  /** The new HTTP/2 streams of all connections in one turn of the event loop. */
+  readonly streamsMax?: number | undefined;
 }
 
 const handshakeMs = 10_000;
@@ -71,7 +79,7 @@ const http2Options = {
   settings: { initialWindowSize: 256 * 1_024 },
   // `Calls` limits streams and memory for the whole process. The default would refuse calls during a large response.
   maxSessionMemory: 2 ** 20,
-  ...streamResetLimits,
+  ...streamLimits,
 };
 
 /** Serves HTTP/1.1 and HTTP/2 on the same ports, with or without TLS. */
@@ -101,6 +109,8 @@ export class Listener {
     // The server enforces its timeouts only after this event.
     this.#http1.emit("listening");
     this.#http2.on("stream", (stream: http2.ServerHttp2Stream, headers) => this.#handleStream(stream, headers));
+    const { streamsMax = Number.POSITIVE_INFINITY } = options;
+    this.#http2.on("session", limitStreamsPerTurn(streamsMax, http2.getDefaultSettings().maxConcurrentStreams));
     this.#http2.on("session", (session) => {
       const { windowBytesMax = Number.POSITIVE_INFINITY } = options;
       // Further connections keep the 64 KiB with which HTTP/2 starts.

@@ -1,16 +1,9 @@
-import { subscribe } from "node:diagnostics_channel";
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
 import type { Server } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/calls";
 import { timerMsMax } from "@quorate/primitives";
-import { streamResetLimits } from "../net/stream-resets.ts";
+import { streamLimits } from "../net/stream-limits.ts";
 import { customizeHttp2Servers, renewStreamTables } from "./private-fields.ts";
-
-/**
- * A client can open more than the permitted streams before it has read the limit. It repeats the refused ones, so they
- * must not end its connection.
- */
-const refusedStreamLimits = { maxSessionInvalidFrames: 100_000, maxSessionRejectedStreams: 100_000 };
 
 const backupPaths: ReadonlySet<unknown> = new Set([
   services.Maintenance.Backup.path,
@@ -25,41 +18,11 @@ type Answer = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => boole
  * accepts connections.
  */
 export function adjustHttp2Servers(server: Server, answer: Answer, onCreated: (created: Http2Server) => void): void {
-  customizeHttp2Servers(server, { ...streamResetLimits, ...refusedStreamLimits }, (created) => {
+  customizeHttp2Servers(server, streamLimits, (created) => {
     created.prependListener("stream", (_, headers) => dropDistantTimeout(headers));
     interceptStreams(created, answer);
     onCreated(created.on("session", skipUnanswerablePings).on("session", renewStreamTables));
   });
-}
-
-/** The event `stream` comes too late for a connection's first data: Node.js has created all its streams by then. */
-const onStreamCreated = new WeakMap<object, () => void>();
-subscribe("http2.server.stream.created", (message) => {
-  const { stream } = message as { readonly stream: ServerHttp2Stream };
-  onStreamCreated.get(stream.session ?? stream)?.();
-});
-
-/**
- * Returns a listener for new sessions that bounds the streams which all of them open in one turn of the event loop.
- * Node.js frees a stream only after the turn, even if it is refused, and a turn reads from every connection. Once a
- * lower limit is on its way to a client, HTTP/2 refuses its further streams without any memory. gRPC clients repeat those.
- */
-export function limitStreamsPerTurn(streamsMax: number): (session: ServerHttp2Session) => void {
-  let opened = 0;
-  const reset = (): void => void (opened = 0);
-  return (session) => {
-    let isHeld = false;
-    const release = (): void => {
-      isHeld = false;
-      if (!session.destroyed) session.settings({ maxConcurrentStreams: streamsMax });
-    };
-    onStreamCreated.set(session, () => {
-      if (opened++ === 0) setImmediate(reset);
-      if (opened <= streamsMax || isHeld || session.destroyed) return;
-      isHeld = true;
-      session.settings({ maxConcurrentStreams: 0 }, release);
-    });
-  };
 }
 
 function interceptStreams(server: Http2Server, answer: Answer): void {
