@@ -31,8 +31,8 @@ export const admission: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/api/pipeline.ts",
-        from: "refusal ? Promise.reject(refusal) :",
-        to: "refusal ? (void operation.run(context, input, call), Promise.reject(refusal)) :",
+        from: "else this.#refuse(running, refusal);",
+        to: "else (void operation.run(context, input, call), this.#refuse(running, refusal));",
       },
     ],
     killer: byTest("packages/services/src/api/admission.test.ts", "if its queue is full"),

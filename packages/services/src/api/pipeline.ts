@@ -28,7 +28,7 @@ interface Running {
   readonly call: PendingCall<never>;
   /** Pending until the call is answered. The replica enforces deadlines itself; this catches a handler that hangs. */
   wait?: Wait;
-  permit?: Permit;
+  permit?: Permit | undefined;
   /** Ends the hold that its wait has put on its sender. */
   resume?: (() => void) | undefined;
 }
@@ -89,7 +89,8 @@ export class Pipeline {
     running.wait = deadlines.add(overdueAt, this.#onOverdue, running);
     const decide = (refusal?: ServiceError): void => {
       endHold(running);
-      this.#run(context, operation, input, running, refusal);
+      if (refusal === undefined) this.#run(context, operation, input, running);
+      else this.#refuse(running, refusal);
     };
     if (operation.blocks) return decide();
     const permit = new Permit(call.startBy ?? (clock.now() + call.deadline) / 2, decide, cost);
@@ -121,12 +122,18 @@ export class Pipeline {
       if (matches(running.call)) this.#fail(running, deadlineExceededError());
   }
 
+  /** Lets go of the input at once, because a session can have thousands of requests refused before the first is answered. */
+  #refuse(running: Running, refusal: ServiceError): void {
+    running.permit?.release();
+    running.permit = undefined;
+    void Promise.resolve().then(() => this.#fail(running, refusal));
+  }
+
   #run<Input, Output>(
     context: RequestContext,
     operation: Operation<Input, Output>,
     input: Input,
     running: Running,
-    refusal: ServiceError | undefined,
   ): void {
     const { call } = running;
     const resolve = (output: Output): void => {
@@ -135,8 +142,7 @@ export class Pipeline {
       call.resolve(output as never);
     };
     const { generation } = context.code;
-    const result = refusal ? Promise.reject(refusal) : this.#runCounted(context, operation, input, running);
-    result.then(resolve, (error: unknown) => {
+    this.#runCounted(context, operation, input, running).then(resolve, (error: unknown) => {
       if (!isOutdated(error)) return this.#fail(running, error);
       void retryAfterReload(context, error, generation, {
         deadline: call.deadline,
