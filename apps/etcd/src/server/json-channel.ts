@@ -11,6 +11,8 @@ import { type Exchange, respond } from "./listener.ts";
 /** The HTTP status for each gRPC code. */
 const httpStatuses = [200, 408, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401];
 const jsonType = "application/json";
+/** A request is copied this many times as often as one of gRPC: as text, as parsed strings and from base64. */
+const textCopies = 2;
 
 /** The fields of an error differ between builds of etcd 3.5, so errors have those of all. */
 export function respondWithError(exchange: Exchange, { code, message }: EtcdError): void {
@@ -45,7 +47,10 @@ export class JsonChannel implements Channel {
     return this.#objects.pending.length;
   }
 
-  *read(chunk: Buffer): Iterable<Uint8Array> {
+  *read(chunk: Buffer, reserve?: (bytes: number) => void): Iterable<Uint8Array> {
+    // Requests that were refused halfway would leave more garbage than the admitted ones use.
+    const announcedBytes = Number(this.#exchange.headers["content-length"] ?? 0);
+    reserve?.(textCopies * Math.max(announcedBytes, this.bufferedBytes + chunk.length));
     for (const text of this.#objects.push(chunk)) {
       const request = fromJson(this.#rpc.method.request.type, text);
       if (request.length > this.#maxBytes) throw messageTooLarge(request.length, this.#maxBytes);

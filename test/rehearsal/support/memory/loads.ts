@@ -63,9 +63,12 @@ export async function flood(
 ): Promise<void> {
   using stack = new DisposableStack();
   const sessions = urls.flatMap((url) => Array.from({ length: connections }, () => open(stack, url)));
-  const callers = Array.from({ length: sessions.length * streams }, (_, index) => {
+  const length = sessions.length * streams;
+  // This process opens all streams before it sends any, which takes seconds.
+  const timeoutMs = callMs + length / 5;
+  const callers = Array.from({ length }, (_, index) => {
     const [session, call] = [sessions.at(index % sessions.length)!, callOf(index)];
-    return repeatCall(target, () => callHttp2(session, call, call.stall === undefined ? callMs : floodMs));
+    return repeatCall(target, () => callHttp2(session, call, call.stall === undefined ? timeoutMs : floodMs));
   });
   await Promise.all(callers);
 }
