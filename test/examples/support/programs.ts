@@ -62,7 +62,8 @@ async function buildCopy(readme: string, cwd: string, prelude: string, env: Envi
   cpSync(dirname(readme), cwd, { recursive: true, filter: (path) => !/\/(bin|gen|quorate|\.venv)$/.test(path) });
   symlinkSync(protos, join(cwd, "../../protos"));
   const commands = parseBlocks(readme, readFileSync(readme, "utf8")).at(-1)?.code;
-  const { code, stderr } = await runCommand("bash", ["-ec", `${prelude}\n${commands}`], {
+  // With a socket as its input, bash would read ~/.bashrc, which may change PATH.
+  const { code, stderr } = await runCommand("bash", ["--norc", "-ec", `${prelude}\n${commands}`], {
     cwd,
     env,
     timeoutMs: 5 * hangMs,
