@@ -1,7 +1,6 @@
-import { keyBytesMax } from "../base/context.ts";
+import { cutText } from "@quorate/protos/codecs";
 import { ServiceError, invalidArgument } from "../base/error.ts";
 import { machinePrefix } from "../base/instance-register.ts";
-import { checkText } from "../kv/kv.ts";
 import {
   type KeyHolders,
   type MemberToken,
@@ -140,7 +139,6 @@ function applyUsersChange(before: Users, change: UsersChange): Users {
         throw new ServiceError("OVERLOADED", detail, { limit: String(tokensMax) });
       });
     case "revokeToken": {
-      checkText("token", change.token, keyBytesMax);
       const owner = before.users.find(({ tokens }) => tokens.some(({ id }) => id === change.token));
       if (owner === undefined) throw nameNotFoundError("token", change.token);
       return updateUser(before, owner.name, (user) => {
@@ -229,6 +227,8 @@ function nameExistsError(what: string, name: string): ServiceError {
   return new ServiceError("NAME_EXISTS", `${what} ${JSON.stringify(name)} already exists`, { [what]: name });
 }
 
-function nameNotFoundError(what: string, name: string): ServiceError {
+function nameNotFoundError(what: string, given: string): ServiceError {
+  // No name or token ID is this long, and the error would be copied several times.
+  const name = cutText(given, 1_024);
   return new ServiceError("NAME_NOT_FOUND", `${what} ${JSON.stringify(name)} does not exist`, { [what]: name });
 }
