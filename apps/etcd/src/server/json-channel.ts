@@ -11,7 +11,7 @@ import { type Exchange, respond } from "./listener.ts";
 /** The HTTP status for each gRPC code. */
 const httpStatuses = [200, 408, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401];
 const jsonType = "application/json";
-/** A request is copied this many times as often as one of gRPC: as text, as parsed strings and from base64. */
+/** A request counts this many times its size, because it also exists as text, as parsed strings and as decoded bytes. */
 const textCopies = 2;
 
 /** The fields of an error differ between builds of etcd 3.5, so errors have those of all. */
