@@ -110,7 +110,7 @@ export class Listener {
     this.#http1.emit("listening");
     this.#http2.on("stream", (stream: http2.ServerHttp2Stream, headers) => this.#handleStream(stream, headers));
     const { streamsMax = Number.POSITIVE_INFINITY } = options;
-    this.#http2.on("session", limitStreamsPerTurn(streamsMax, http2.getDefaultSettings().maxConcurrentStreams));
+    this.#http2.on("session", limitStreamsPerTurn(streamsMax));
     this.#http2.on("session", (session) => {
       const { windowBytesMax = Number.POSITIVE_INFINITY } = options;
       // Further connections keep the 64 KiB with which HTTP/2 starts.

@@ -49,6 +49,12 @@ async function waitForPings(session: ClientHttp2Session): Promise<void> {
   for (let pings = 0; pings < 5; pings++) await once(session, "ping");
 }
 
+it("announces no limit on streams, from which a client would conclude that the node is a proxy", async () => {
+  const session = (await startServer())();
+  await waitForServer(session);
+  expect(session.remoteSettings.maxConcurrentStreams).toBe(2 ** 32 - 1);
+});
+
 it("a put survives the cancellation of 1,500 other calls on its connection", async () => {
   const session = (await startServer())();
   const finishPut = startPut(session);

@@ -11,7 +11,7 @@ async function request(session: ClientHttp2Session): Promise<number> {
 }
 
 it("R89: refuses the streams that exceed the limit on all connections together, and serves them when repeated", async () => {
-  const server = createServer({ settings: { maxConcurrentStreams: 20 } }).on("session", limitStreamsPerTurn(20));
+  const server = createServer().on("session", limitStreamsPerTurn(20));
   let served = 0;
   server.on("stream", (stream: ServerHttp2Stream) => {
     served++;
@@ -33,4 +33,7 @@ it("R89: refuses the streams that exceed the limit on all connections together, 
   expect(served).toBe(24);
   expect(codes.filter((code) => code === constants.NGHTTP2_REFUSED_STREAM)).toHaveLength(76);
   for (const session of sessions) expect(await request(session)).toBe(constants.NGHTTP2_NO_ERROR);
+  expect(sessions.map(({ remoteSettings }) => remoteSettings.maxConcurrentStreams)).toEqual(
+    sessions.map(() => 2 ** 32 - 1),
+  );
 });

@@ -13,6 +13,8 @@ export const streamLimits = {
   maxSessionRejectedStreams: 100_000,
 } as const;
 
+const unlimitedStreams = 2 ** 32 - 1;
+
 /** The event `stream` comes too late for a connection's first data: Node.js has created all its streams by then. */
 const onStreamCreated = new WeakMap<object, () => void>();
 subscribe("http2.server.stream.created", (message) => {
@@ -24,19 +26,16 @@ subscribe("http2.server.stream.created", (message) => {
  * Returns a listener for new sessions that bounds the streams which all of them open in one turn of the event loop.
  * Node.js frees a stream only after the turn, even if it is refused, and a turn reads from every connection. Once a
  * lower limit is on its way to a client, HTTP/2 refuses its further streams without any memory. gRPC clients repeat those.
- * The limit of a connection then returns to `concurrentMax`.
+ * Otherwise a connection has no limit, because quorate's client takes a server with one for a proxy.
  */
-export function limitStreamsPerTurn(
-  streamsMax: number,
-  concurrentMax: number = streamsMax,
-): (session: ServerHttp2Session) => void {
+export function limitStreamsPerTurn(streamsMax: number): (session: ServerHttp2Session) => void {
   let opened = 0;
   const reset = (): void => void (opened = 0);
   return (session) => {
     let isHeld = false;
     const release = (): void => {
       isHeld = false;
-      if (!session.destroyed) session.settings({ maxConcurrentStreams: concurrentMax });
+      if (!session.destroyed) session.settings({ maxConcurrentStreams: unlimitedStreams });
     };
     onStreamCreated.set(session, () => {
       if (opened++ === 0) setImmediate(reset);

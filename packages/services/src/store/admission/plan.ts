@@ -84,7 +84,7 @@ export interface MemoryPlan {
   readonly stateBytes: number;
   /** The most that the stored values of one request may total. Such a request runs alone in its lane. */
   readonly requestValuesBytes: number;
-  /** The concurrent streams of one connection, and the new ones of all connections in one turn of the event loop. */
+  /** The new streams of all connections in one turn of the event loop. */
   readonly streams: number;
 }
 
