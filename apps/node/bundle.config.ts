@@ -80,6 +80,9 @@ async function bundle(name: string, plugins: readonly Plugin[]): Promise<string>
     format: "cjs",
     // load-bundle.ts runs a bundle as a script, which cannot use import().
     supported: { "dynamic-import": false },
+    // V8 keeps the source in memory, with two bytes per character if one comment has a character outside Latin-1.
+    minifyWhitespace: true,
+    lineLimit: 200,
     define: { "import.meta.url": "bundleUrl" },
     logOverride: { "empty-import-meta": "error" },
     banner: {

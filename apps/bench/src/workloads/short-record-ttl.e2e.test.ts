@@ -27,7 +27,7 @@ it("the hook shortens the TTL as the services package declares it", async () => 
 
 it("the hook shortens the TTL as the server's bundle declares it", async () => {
   const source = readFileSync(new URL("../../../node/dist/cli/server.cjs", import.meta.url), "utf8");
-  const declaration = source.split("\n").find((line) => line.includes(" recordTtlMs = ")) ?? "";
+  const declaration = /[;{}\n]recordTtlMs=[^;]+;/.exec(source)?.[0] ?? "";
   expect((await runWithHook(declaration, "cli/server.cjs")).stdout).toBe(String(RECORD_TTL_MS));
 });
 

@@ -5,8 +5,8 @@ import { RECORD_TTL_MS } from "./workload.ts";
 // minutes in every release, so it is replaced as its module loads. Each run would otherwise wait that long.
 
 const RECORD_MODULE = /\/(idempotency\/record\.[jt]s|cli\/server\.cjs)$/;
-/** The bundle assigns its constants on a line of their own. */
-const DECLARATION = /(const |^ +)recordTtlMs = [^;]+;/m;
+/** The bundle assigns its constants apart from their declaration, without spaces. */
+const DECLARATION = /(const |[;{}\n] *)recordTtlMs ?=[^;]+;/;
 
 registerHooks({
   load(url, context, nextLoad) {

@@ -1,5 +1,6 @@
+import { isAscii } from "node:buffer";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -55,4 +56,8 @@ it("the bundled CLI runs a command even if the code cache cannot be written", as
   writeFileSync(join(home, ".cache"), "");
   onTestFinished(() => rmSync(join(home, ".cache")));
   expect(await runBuiltCli("version")).toMatchObject({ status: 0, stderr: "" });
+});
+
+it("the server's bundle is ASCII, so that V8 keeps one byte per character", () => {
+  expect(isAscii(readFileSync(new URL("cli/server.cjs", dist)))).toBe(true);
 });
