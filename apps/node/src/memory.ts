@@ -3,6 +3,6 @@
 export { usableHeapBytes } from "./base/heap-limit.ts";
 export { ampleMemoryBytes } from "@quorate/services/plan";
 export { limitWorkerMemory, processMemoryBytes } from "./base/memory-limit.ts";
-export { countReceived } from "./base/received-bytes.ts";
+export { countReceived, discardInput } from "./base/received-bytes.ts";
 export { type HeapProfile, checkHeapSettings, configureHeap } from "./start/memory/heap.ts";
 export { collectUnusedBuffers } from "./start/memory/unused.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { countReceived } from "@quorate/node/memory";
+import { countReceived, discardInput } from "@quorate/node/memory";
 import { Semaphore } from "@quorate/primitives";
 import type { Logger } from "pino";
 import type { Credentials } from "../gateway/api.ts";
@@ -267,7 +267,7 @@ export class Calls {
     } catch (error) {
       this.#end(call, error instanceof EtcdError ? error : cancelled);
     } finally {
-      channel.input.resume();
+      discardInput(channel.input);
     }
   }
 
@@ -305,7 +305,7 @@ export class Calls {
     clearTimeout(call.timer);
     if (call.isStream || error !== undefined) call.ending.abort(cancelled);
     call.channel.end(error);
-    call.channel.input.resume();
+    discardInput(call.channel.input);
     const { handled, durations } = call.metrics;
     const code = error?.code ?? 0;
     handled[code] = (handled[code] ?? 0) + 1;

@@ -1,3 +1,4 @@
+import { discardInput } from "@quorate/node/memory";
 import type { Registry } from "prom-client";
 import { type Gateway, type HealthCheck, etcdVersion } from "../gateway/api.ts";
 import { type Exchange, respond } from "./listener.ts";
@@ -19,7 +20,7 @@ export async function serveMonitoring(
   { registry, nodeMetrics }: { readonly registry: Registry; readonly nodeMetrics?: NodeMetrics | undefined },
 ): Promise<void> {
   const [path = "", query] = exchange.url.split("?");
-  exchange.input.resume();
+  discardInput(exchange.input);
   const selected = probes.filter(([root, name]) => path === root || path === `${root}/${name}`);
   if (selected.length === 0 && !/^\/(health|version|metrics)$/.test(path))
     return respond(exchange, 404, "404 page not found\n");

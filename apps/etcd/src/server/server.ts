@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { MetricRegistry } from "@quorate/node/internal";
+import { discardInput } from "@quorate/node/memory";
 import { withTimeout } from "@quorate/primitives";
 import type { Gateway } from "../gateway/api.ts";
 import { timers } from "../log/timing.ts";
@@ -89,7 +90,7 @@ export class Server {
     const channel = new GrpcChannel(stream, headers, this.#messageBytesMax);
     const rpc = this.#rpcs.get(path);
     if (rpc !== undefined) return this.#calls.start(rpc, channel, credentials, this.#gateway?.hasLeader === true);
-    stream.resume();
+    discardInput(stream);
     channel.end(unsupported(path));
   }
 
@@ -107,7 +108,7 @@ export class Server {
       const channel = new JsonChannel(exchange, rpc, this.#messageBytesMax, this.#elementsMax);
       return this.#calls.start(rpc, channel, credentials, this.#gateway?.hasLeader === true);
     }
-    exchange.input.resume();
+    discardInput(exchange.input);
   }
 
   #serveMonitoring(exchange: Exchange): void {

@@ -4,6 +4,7 @@ import { eventually, hangMs } from "@quorate/harness/wait";
 import { laneOf, planWith } from "@quorate/services/store/admission/gate.test-support";
 import { ManualClock } from "@quorate/services/store/base/manual-clock.test-support";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { pollAfterReceiving } from "../base/received-bytes.ts";
 import { createRestFixture } from "./rest.test-support.ts";
 import { createRoutes } from "./server.ts";
 
@@ -119,4 +120,17 @@ describe("the memory of a large REST body", () => {
     }
     await until(() => expect(statuses()).toEqual(["201"]));
   });
+});
+
+it.each([
+  ["is stored", put("a"), "201", bytes],
+  ["is too large", head("a", "content-length: 500000") + "x".repeat(500_000), "413", 400_000],
+  ["has no route", head("a", "content-length: 500000").replace("/kv", "/no") + "x".repeat(500_000), "404", 400_000],
+])("an upload that %s counts toward the next garbage collection", async (_, text, status, countedBytes) => {
+  const poll = vi.fn<() => void>();
+  pollAfterReceiving(countedBytes, poll);
+  onTestFinished(() => pollAfterReceiving(Number.POSITIVE_INFINITY, poll));
+  const { socket, statuses, until } = await start();
+  socket.write(text);
+  await until(() => expect([statuses(), poll.mock.calls.length]).toEqual([[status], 1]));
 });

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { FastifyRequest } from "fastify";
 import { type LaneName, type Services, Permit, fixedLaneOf, smallBytes } from "@quorate/services/internal";
+import { countReceived, discardInput } from "../base/received-bytes.ts";
 import { StallTimer, longStallMsMax, stallMsMax } from "../net/stall-timer.ts";
 import { routeOf } from "./adapter.ts";
 import { type Exchange, connectionOf } from "./connection.ts";
@@ -78,6 +79,7 @@ function collectBody(
       // The length of a chunked body is unknown, so the maximum is reserved, but only once it has become large.
       const isLarge = contentLength === undefined && bytes <= smallBytes && bytes + chunk.length > smallBytes;
       bytes += chunk.length;
+      countReceived(chunk.length);
       stallTimer?.refresh();
       if (bytes > limit) return fail(bodyTooLargeError(`more than ${limit}`, limit));
       chunks.push(chunk);
@@ -93,7 +95,7 @@ function collectBody(
       if (exchange !== undefined) exchange.onBroken = undefined;
       payload.off("data", onData).off("end", onEnd).off("close", onClose);
       // Discard the rest of the body: closing with unread data would reset the connection and lose the response.
-      payload.resume();
+      discardInput(payload);
     };
     // The listeners come before the wait for memory, during which the client may disconnect.
     if (exchange !== undefined) exchange.onBroken = fail;

@@ -10,6 +10,7 @@ import type { Certificates } from "../net/tls/certificates.ts";
 import { createClientVerifier } from "../net/tls/client-verification.ts";
 import { logTlsAttempts } from "../net/tls/first-byte.ts";
 import { addRoutes, sendErrorResponse } from "./adapter.ts";
+import { discardInput } from "../base/received-bytes.ts";
 import { readBody } from "./body.ts";
 import { waitForResponseSent, connectionOf } from "./connection.ts";
 import { checkHeaders, handleExpectContinue, handleParserError } from "./framing.ts";
@@ -161,6 +162,7 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
     request.is404 ? undefined : readBody(node, request, payload),
   );
   server.addHook("onSend", (_, reply, payload, done) => {
+    if (!reply.request.raw.complete) discardInput(reply.request.raw);
     const bytes = Buffer.isBuffer(payload) || typeof payload === "string" ? payload.length : 0;
     if (bytes > smallBytes) {
       const unsent = node.gate.responses.open(() => reply.raw.destroy());
