@@ -44,11 +44,13 @@ async function expectReplacements(program: string): Promise<void> {
     wait "\${pid[1]}"
     await 5 'reads hello'
     quorate member list --endpoints "\${url[5]}"
+    quorate doctor --endpoints "\${url[5]}"
     quorate reconfig status --endpoints "\${url[2]}" 2>&1`;
   const binaries = join(project, "node_modules/.bin");
   const result = await runExample({ language: "sh", code, place: "here" }, { cwd, binaries, nodeArguments: [] });
   expect(result.code, result.output).toBe(0);
   expect(result.stdout.match(/^m\d(?=, )/gm)?.toSorted()).toEqual(["m2", "m4", "m5"]);
+  expect(result.stdout).toContain("serve only the admin RPC");
   expect(result.stdout).toContain("last change second (add m5; remove m1): DONE");
 }
 

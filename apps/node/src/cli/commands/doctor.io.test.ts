@@ -66,6 +66,15 @@ describe("quorate doctor", () => {
     expect(findings[0]).toMatchObject({ urgency: "must", about: "n1", check: "quorum", todo: expect.any(String) });
   });
 
+  it.each([
+    [[], 0, /^note {2}cluster endpoints: .* only the admin RPC/],
+    [["n2"], 5, /cluster members: n2 is unreachable/],
+  ])("diagnoses replicas with only the admin RPC from their members: %j", async (unreachable, exitCode, text) => {
+    const adminOnly = { examine: createClientError("UNIMPLEMENTED", "not-applied", 12), members: { unreachable } };
+    const { code, stdout } = await runCli(["doctor", "--endpoints", "http://n1:1"], { answers: adminOnly });
+    expect([code, stdout]).toEqual([exitCode, expect.stringMatching(text)]);
+  });
+
   it("exits with 5 if no member responds", async () => {
     const silent = { examine: createClientError("UNREACHABLE", "not-applied", 14) };
     const { code, stdout } = await runCli(["doctor", "--endpoints", "http://n1:1"], { answers: silent });
