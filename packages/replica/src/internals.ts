@@ -3,6 +3,7 @@ import type { Applied, Change } from "./api/change.ts";
 import type { ReplicaInternals } from "./api/replica.ts";
 import type { Core } from "./core.ts";
 import { mayHaveOlderVoter } from "./list-snapshots/protocol.ts";
+import { hasLostQuorum } from "./proposer/quorum-contact.ts";
 
 export interface InternalsOptions {
   /** Returns the current components, which are replaced when the store is reformatted. */
@@ -37,6 +38,7 @@ export function createInternals({ core, checkServing, change }: InternalsOptions
       return await core().transactions.lockFreeReader.read(keys, deadline, isWanted);
     },
     mayHaveOlderVoter: () => configuration() !== undefined && mayHaveOlderVoter(core()),
+    hasLostQuorum: () => configuration() !== undefined && hasLostQuorum(core()),
     get intents() {
       return core().intents;
     },

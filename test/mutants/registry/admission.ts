@@ -167,6 +167,19 @@ export const admission: readonly Mutant[] = [
     killer: byTest("packages/services/src/api/admission.test.ts", "in order, whatever their sizes"),
   },
   {
+    name: "lost-quorum-looks-like-overload",
+    rule: "R89",
+    breaks: "a node without a quorum tells its clients to send fewer requests",
+    rewrites: [
+      {
+        file: "packages/services/src/store/admission/gate.ts",
+        from: "attached()?.internal.hasLostQuorum() === true",
+        to: "false",
+      },
+    ],
+    killer: byTest("packages/services/src/api/admission.test.ts", "for lack of a quorum"),
+  },
+  {
     name: "transaction-loads-any-size",
     rule: "R89",
     breaks: "a transaction may load more than the memory of the node",
@@ -186,7 +199,7 @@ export const admission: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/store/admission/gate.ts",
-        from: "cost.valueBytes > this.#txnBytesMax",
+        from: "cost.valueBytes > this.txnValuesBytes",
         to: "false",
       },
     ],

@@ -275,6 +275,21 @@ it("R89: refuses a transaction as overloaded, not as too large, if the sizes of 
   await expect(invoke(txn, { compare: [], success, failure: [], preview: false })).rejects.toMatchObject(refused);
 });
 
+it("R89: a lane that is full for lack of a quorum says so, and reports no overload", async () => {
+  const memory = planWith({ keys: 20 * smallBytes });
+  const cluster = await VirtualCluster.of(["a", "b", "c"], { optionsOf: () => ({ memory }) });
+  await Promise.all([cluster.stop("b"), cluster.stop("c")]);
+  const [node, deadline] = [cluster.node("a"), cluster.now() + 8_000];
+  const write = (key: number) =>
+    new Pipeline(node)
+      .invoke(node, put, { key: `${key}`, value: new Uint8Array(1) }, { name: "put", deadline, isClosed: () => false })
+      .catch(({ reason, outcome }) => `${reason} ${outcome}`);
+  const running = times(10, write);
+  await cluster.sleep(1_500);
+  const ends = await Promise.all([...running, ...times(100, write)]);
+  expect([new Set(ends), laneOf(node, "keys").refused]).toEqual([new Set(["NO_QUORUM not-applied"]), 0]);
+});
+
 describe("R89: unsent responses beyond their limit", () => {
   const large = { cost: costOfWrite(["kv/k"], 100_000) };
 

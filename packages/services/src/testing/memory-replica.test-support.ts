@@ -197,6 +197,7 @@ export class MemoryReplica implements Replica {
     sizeAtMost: () => Number.POSITIVE_INFINITY,
     usesConditionalAccept: () => false,
     mayHaveOlderVoter: () => false,
+    hasLostQuorum: () => false,
     dominantOwner: () => undefined,
   };
 

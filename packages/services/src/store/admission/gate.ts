@@ -13,7 +13,7 @@ import {
   smallBytes,
   txnBytesMaxOf,
 } from "./cost.ts";
-import { Lane, type LaneUsage, Permit } from "./lane.ts";
+import { Lane, type LaneOptions, type LaneUsage, Permit } from "./lane.ts";
 import type { MemoryPlan } from "./plan.ts";
 import { Responses } from "./responses.ts";
 import { RegisterSizes } from "./sizes.ts";
@@ -46,11 +46,12 @@ const windows = {
  */
 export class Gate {
   readonly plan: MemoryPlan;
+  /** The most that the values in a transaction may total. */
+  readonly txnValuesBytes: number;
   readonly sizes: RegisterSizes;
   readonly responses: Responses;
   readonly #node: BaseContext;
   readonly #attached: () => Replica | undefined;
-  readonly #txnBytesMax: number;
   readonly #receiving: Lane;
   readonly #unmeasured: Lane;
   readonly #lanes: Readonly<Record<LaneName, Lane>>;
@@ -65,16 +66,19 @@ export class Gate {
     this.plan = plan;
     this.#node = node;
     this.#attached = attached;
-    this.#txnBytesMax = txnBytesMaxOf(plan.requestValuesBytes, valueBytesMax);
+    this.txnValuesBytes = txnBytesMaxOf(plan.requestValuesBytes, valueBytesMax);
+    const noQuorum = new ServiceError("NO_QUORUM", `${node.name} cannot reach a quorum; it is safe to try again`);
+    const explain = () => (attached()?.internal.hasLostQuorum() === true ? noQuorum : undefined);
+    const create = (options: LaneOptions): Lane => new Lane(node, { ...options, explain });
     const createSmall = (name: DataLane): Lane => {
       const onAdmitted = (permit: Permit): void => this.#route(permit, this.#large[name]);
-      return new Lane(node, { name, bytesMax: parts[name], window: windows[name], onAdmitted });
+      return create({ name, bytesMax: parts[name], window: windows[name], onAdmitted });
     };
     const createLarge = (name: string, bytesMax: number): Lane =>
-      new Lane(node, { name, bytesMax, window: windows.large, isBlocked: () => this.responses.isFull });
-    this.#receiving = new Lane(node, { name: "receiving", bytesMax: parts.receiving });
-    this.#unmeasured = new Lane(node, { name: "unmeasured", bytesMax: parts.unmeasured });
-    const control = new Lane(node, { name: "control", bytesMax: parts.control });
+      create({ name, bytesMax, window: windows.large, isBlocked: () => this.responses.isFull });
+    this.#receiving = create({ name: "receiving", bytesMax: parts.receiving });
+    this.#unmeasured = create({ name: "unmeasured", bytesMax: parts.unmeasured });
+    const control = create({ name: "control", bytesMax: parts.control });
     this.#lanes = { control, keys: createSmall("keys"), machines: createSmall("machines") };
     this.#large = {
       keys: createLarge("large-keys", parts.largeKeys),
@@ -217,8 +221,8 @@ export class Gate {
     const { requestValuesBytes } = this.plan;
     if (storedBytes > requestValuesBytes)
       return permit.decide(this.#tooLargeError("the stored values of one request", requestValuesBytes, storedBytes));
-    if (cost.registers.length > 1 && cost.valueBytes > this.#txnBytesMax)
-      return permit.decide(this.#tooLargeError("the values in a transaction", this.#txnBytesMax, cost.valueBytes));
+    if (cost.registers.length > 1 && cost.valueBytes > this.txnValuesBytes)
+      return permit.decide(this.#tooLargeError("the values in a transaction", this.txnValuesBytes, cost.valueBytes));
     const readBytes = storedBytes + (cost.entries === 0 ? 0 : pageBytesOf(cost, this.sizes.largest));
     const written = writtenRegisterOf(cost);
     const isSmall = Math.max(cost.valueBytes, readBytes) <= smallBytes;

@@ -100,6 +100,8 @@ export interface LaneOptions {
   readonly window?: Required<Pick<CongestionLimits, "sizeMin" | "sizeFirst" | "delayMsMax">>;
   /** Whether no request may start at present. The owner calls {@link Lane.wake} when that changes. */
   readonly isBlocked?: () => boolean;
+  /** Returns the error for a refusal whose cause is not the load. */
+  readonly explain?: () => ServiceError | undefined;
   /** Receives a permit that the lane has admitted. Default: lets its work start. */
   readonly onAdmitted?: (permit: Permit) => void;
 }
@@ -225,8 +227,10 @@ export class Lane {
     return this.refuse();
   }
 
-  /** Counts a refusal, and returns its error. */
+  /** Returns the error of a refusal, and counts it if the load is its cause. */
   refuse(): ServiceError {
+    const other = this.#options.explain?.();
+    if (other !== undefined) return other;
     this.#refused++;
     return this.#refusal;
   }
