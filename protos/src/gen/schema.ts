@@ -1592,7 +1592,8 @@ export const schema: Namespace = {
               "fields": {
                 "parts": { "rule": "repeated", "type": "MemoryPart", "id": 1 },
                 "stateBytes": { "type": "uint64", "id": 2 },
-                "requestValuesBytes": { "type": "uint64", "id": 3 }
+                "requestValuesBytes": { "type": "uint64", "id": 3 },
+                "txnValuesBytes": { "type": "uint64", "id": 4 }
               }
             },
             "MemoryPart": {

@@ -21,7 +21,9 @@ it("doctor and the metrics show the memory plan, and the use, wait and refusals 
       ({ urgency, check, found, todo = "" }) => `${urgency} ${check}: ${found} | ${todo}`,
     );
   expect(await diagnose()).toEqual([
-    expect.stringMatching(/^ok memory plan: .*state 533.3 MiB, .*keys 8 KiB, .*; one request may load/),
+    expect.stringMatching(
+      /^ok memory plan: .*state 533.3 MiB, .*keys 8 KiB, .*; one request may load .* transaction of [1-9]/,
+    ),
     expect.stringMatching(/^ok lanes: receiving 0 B of .*, keys 0 B of 8 KiB, /),
   ]);
 

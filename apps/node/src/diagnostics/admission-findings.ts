@@ -18,7 +18,10 @@ export function diagnoseAdmission({ member, memoryPlan, lanes = [] }: Examined):
   if (memoryPlan === undefined) return [];
   const findings = new Findings(member);
   const parts = Object.entries(memoryPlan.parts).map(([name, bytes]) => `${name} ${formatSize(bytes)}`);
-  const request = `one request may load ${formatSize(memoryPlan.requestValuesBytes)} of values`;
+  const [loaded, written] = [memoryPlan.requestValuesBytes, memoryPlan.txnValuesBytes].map((bytes) =>
+    formatSize(bytes),
+  );
+  const request = `one request may load ${loaded} of values, and the memory suffices for a transaction of ${written}`;
   findings.ok("memory plan", `${parts.join(", ")}; ${request}`);
   findings.ok("lanes", lanes.map(describeLane).join(", "));
   for (const lane of lanes.filter(({ refusedRecently }) => refusedRecently)) {

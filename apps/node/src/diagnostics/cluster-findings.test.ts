@@ -91,7 +91,7 @@ describe("diagnoseCluster", () => {
       { ...counts, name: "keys", refusedRecently: false },
       { ...counts, name: "sending", refusedRecently: true },
     ];
-    const memoryPlan = { parts: {}, stateBytes: 0, requestValuesBytes: 0 };
+    const memoryPlan = { parts: {}, stateBytes: 0, requestValuesBytes: 0, txnValuesBytes: 0 };
     const findings = diagnoseCluster(createSurvey(reportsWithOverride("n2", { lanes, memoryPlan })));
     expect(findings.filter(({ urgency }) => urgency !== "ok")).toMatchObject([
       { urgency: "note", about: "n2", check: "overload", todo: expect.stringContaining("clients that do not read") },

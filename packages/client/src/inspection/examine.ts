@@ -63,6 +63,8 @@ export interface MemoryPlan {
   readonly stateBytes: number;
   /** The most that the stored values of one request may total. */
   readonly requestValuesBytes: number;
+  /** The most that the memory allows the values in a transaction to total. */
+  readonly txnValuesBytes: number;
 }
 
 /** The state of one of the queues in which requests wait for admission. */
@@ -144,11 +146,12 @@ export async function fetchDiagnostics(runner: Runner, endpoint: string, options
   };
 }
 
-function decodeMemoryPlan({ parts, stateBytes, requestValuesBytes }: MemoryPlanReceived): MemoryPlan {
+function decodeMemoryPlan({ parts, stateBytes, requestValuesBytes, txnValuesBytes }: MemoryPlanReceived): MemoryPlan {
   return {
     parts: Object.fromEntries(parts.map(({ name, bytes }) => [name, parseUint64(bytes)])),
     stateBytes: parseUint64(stateBytes),
     requestValuesBytes: parseUint64(requestValuesBytes),
+    txnValuesBytes: parseUint64(txnValuesBytes),
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Wait } from "@quorate/primitives";
-import { costOfInput } from "../store/admission/cost.ts";
+import { type Cost, costOfInput } from "../store/admission/cost.ts";
 import type { LaneName } from "../store/admission/gate.ts";
 import { Permit } from "../store/admission/lane.ts";
 import type { RequestContext, Services } from "../assembly/services.ts";
@@ -26,6 +26,7 @@ const earlyReasons: ReadonlySet<ErrorReason | undefined> = new Set([
 /** A call in flight. */
 interface Running {
   readonly call: PendingCall<never>;
+  readonly cost: Cost;
   /** Pending until the call is answered. The replica enforces deadlines itself; this catches a handler that hangs. */
   wait?: Wait;
   permit?: Permit | undefined;
@@ -83,7 +84,7 @@ export class Pipeline {
   ): void {
     const { inFlight, deadlines, gate, clock } = this.#services;
     const cost = (operation.cost ?? costOfInput)(input);
-    const running: Running = { call };
+    const running: Running = { call, cost };
     inFlight.begin();
     const overdueAt = call.deadline + graceMs + gracePhases * phaseLatencyMs(this.#services);
     running.wait = deadlines.add(overdueAt, this.#onOverdue, running);
@@ -165,7 +166,7 @@ export class Pipeline {
       const { heap } = this.#services;
       const release = operation.isAdministrative
         ? heap.openSession()
-        : heap.openCall(operation.lane === "control", costOfInput(input).elements);
+        : heap.openCall(operation.lane === "control", running.cost.elements);
       return this.#runTraced(context, operation, input, running).finally(release);
     } catch (error) {
       return Promise.reject(toClientError(context, running.call.name, error));

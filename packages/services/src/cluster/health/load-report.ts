@@ -20,9 +20,10 @@ export class LoadReport {
 
   describe({ clock, gate }: LoadContext): Pick<ExamineResponse, "memoryPlan" | "lanes"> {
     this.sample({ clock, gate });
-    const { plan, usages } = gate;
+    const { plan, txnValuesBytes, usages } = gate;
+    const parts = Object.entries(plan.parts).map(([name, bytes]) => ({ name, bytes }));
     return {
-      memoryPlan: { ...plan, parts: Object.entries(plan.parts).map(([name, bytes]) => ({ name, bytes })) },
+      memoryPlan: { ...plan, txnValuesBytes, parts },
       lanes: usages.map(({ isShedding, waitedMs, ...lane }) => ({
         ...lane,
         waitedMs: Math.round(waitedMs),

@@ -7,10 +7,12 @@ export interface MemoryPlan {
   'parts'?: (_quorate_v1_MemoryPart)[];
   'stateBytes'?: (number | string | Long);
   'requestValuesBytes'?: (number | string | Long);
+  'txnValuesBytes'?: (number | string | Long);
 }
 
 export interface MemoryPlan__Output {
   'parts': (_quorate_v1_MemoryPart__Output)[];
   'stateBytes': (string);
   'requestValuesBytes': (string);
+  'txnValuesBytes': (string);
 }
