@@ -11,22 +11,20 @@ export type QuorumContactOptions = Pick<
 
 /** Whether a quorum appears to be working. It only selects the explanation of a timeout. */
 export function hasQuorumContact(options: QuorumContactOptions): boolean {
+  const { clock, phases, roundMs } = options;
   // Members that cannot receive or sync still send frames.
-  return !hasTimedOutRecently(options) && hearsQuorum(options);
+  if (clock.now() - phases.timedOutAtMs < slowFactor * roundMs) return false;
+  return hasHeardQuorum(options, Math.max(refreshMs, timeoutFactor * phases.latencyMs));
 }
 
 /** Whether a quorum has fallen silent. A busy one may be late, and an idle one silent, but not both. */
 export function hasLostQuorum(options: QuorumContactOptions): boolean {
-  return hasTimedOutRecently(options) && !hearsQuorum(options);
+  return !options.phases.hadQuorum && !hasHeardQuorum(options, options.roundMs);
 }
 
-function hasTimedOutRecently({ clock, phases, roundMs }: QuorumContactOptions): boolean {
-  return clock.now() - phases.timedOutAtMs < slowFactor * roundMs;
-}
-
-function hearsQuorum({ self, clock, peers, phases, currentConfiguration }: QuorumContactOptions): boolean {
+function hasHeardQuorum({ self, clock, peers, currentConfiguration }: QuorumContactOptions, withinMs: number): boolean {
   const { members, quorum } = currentConfiguration.dataQuorumContext();
-  const sinceMs = clock.now() - Math.max(refreshMs, timeoutFactor * phases.latencyMs);
+  const sinceMs = clock.now() - withinMs;
   const stores = members.map(({ store }) => store);
   const active = stores.filter((store) => store === self || (peers.lastFrameAtMs(store) ?? sinceMs) > sinceMs);
   return isQuorum(quorum, active);

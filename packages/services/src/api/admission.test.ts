@@ -1,3 +1,4 @@
+import { deleteChange, putChange } from "@quorate/machine";
 import { describe, expect, it, vi } from "vitest";
 import { type Cost, costOfRead, costOfWrite, overheadOf, requestBytes } from "../store/admission/cost.ts";
 import { busyLanes, laneOf, planWith } from "../store/admission/gate.test-support.ts";
@@ -288,6 +289,18 @@ it("R89: a lane that is full for lack of a quorum says so, and reports no overlo
   await cluster.sleep(1_500);
   const ends = await Promise.all([...running, ...times(100, write)]);
   expect([new Set(ends), laneOf(node, "keys").refused]).toEqual([new Set(["NO_QUORUM not-applied"]), 0]);
+});
+
+it("R89: a full lane reports overload while only a minority is down", async () => {
+  const cluster = await VirtualCluster.of(["a", "b", "c"]);
+  const node = cluster.node("a");
+  await cluster.stop("c");
+  // The collection of a tombstone waits for all members.
+  await node.replica().change("kv/k", putChange(new Uint8Array(1)), cluster.now() + 1_000);
+  await node.replica().change("kv/k", deleteChange(), cluster.now() + 1_000);
+  const reasons = new Set<string>();
+  for (let step = 0; step < 300; step++) reasons.add(await cluster.sleep(100).then(() => node.gate.refuseMessage().reason));
+  expect([...reasons]).toEqual(["OVERLOADED"]);
 });
 
 describe("R89: unsent responses beyond their limit", () => {
