@@ -2,6 +2,7 @@ import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { pollAfterReceiving } from "../../base/received-bytes.ts";
 import { ampleMemoryBytes, planMemory } from "@quorate/services/plan";
+import { loadPageRelease } from "./free-pages.ts";
 
 /** Runs a garbage collection synchronously. */
 type Collect = (options: { readonly type: "minor" | "major" }) => void;
@@ -22,6 +23,7 @@ export function collectUnusedBuffers(
 ): void {
   const isSmall = memory < ampleMemoryBytes;
   const bytesMax = isSmall ? planMemory({ memoryBytes: memory, hasSandbox: hasMachines }).parts.garbage : youngBytesMax;
+  let releasePages: (() => void) | undefined;
   let baseline = bufferBytes();
   const isExceeded = (): boolean => {
     const now = bufferBytes();
@@ -32,7 +34,10 @@ export function collectUnusedBuffers(
     if (!isExceeded()) return;
     collect({ type: "minor" });
     // One more turn of the event loop could copy several large values.
-    if (isSmall && isExceeded()) collect({ type: "major" });
+    if (isSmall && isExceeded()) {
+      collect({ type: "major" });
+      (releasePages ??= loadPageRelease())();
+    }
     // A large node releases buffers in the background, so the next poll lowers the baseline to the amount that survived.
     baseline = bufferBytes();
   };
