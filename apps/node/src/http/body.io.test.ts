@@ -1,5 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { connect } from "node:net";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { eventually, hangMs } from "@quorate/harness/wait";
 import { laneOf, planWith } from "@quorate/services/store/admission/gate.test-support";
 import { ManualClock } from "@quorate/services/store/base/manual-clock.test-support";
@@ -133,4 +135,19 @@ it.each([
   const { socket, statuses, until } = await start();
   socket.write(text);
   await until(() => expect([statuses(), poll.mock.calls.length]).toEqual([[status], 1]));
+});
+
+it("an idle connection does not keep the body of its last request", async () => {
+  const { requests, socket, statuses, until, expectHeld } = await start();
+  socket.write(head("a"));
+  await expectHeld(bytes);
+  const chunks: WeakRef<Buffer>[] = [];
+  requests[0]?.on("data", (chunk: Buffer) => chunks.push(new WeakRef(chunk)));
+  socket.write("x".repeat(bytes));
+  await until(() => expect(statuses()).toEqual(["201"]));
+  setFlagsFromString("--expose-gc");
+  await until(() => {
+    (runInNewContext("gc") as () => void)();
+    expect(new Set(chunks.map((chunk) => chunk.deref()))).toEqual(new Set([undefined]));
+  });
 });

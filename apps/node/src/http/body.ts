@@ -93,7 +93,8 @@ function collectBody(
     const cleanUp = (): void => {
       stallTimer?.stop();
       if (exchange !== undefined) exchange.onBroken = undefined;
-      payload.off("data", onData).off("end", onEnd).off("close", onClose);
+      // An idle connection keeps its last request, and any of these listeners would keep the body with it.
+      payload.off("data", onData).off("end", onEnd).off("close", onClose).off("error", onClose).on("error", ignore);
       // Discard the rest of the body: closing with unread data would reset the connection and lose the response.
       discardInput(payload);
     };
@@ -129,3 +130,5 @@ function bodyTooLargeError(actual: string, limit: number): HttpError {
   const detail = `the request body must be at most ${limit} bytes, got ${actual}; --max-value-bytes sets the limit for values`;
   return new HttpError(413, "VALUE_TOO_LARGE", detail);
 }
+
+function ignore(): void {}

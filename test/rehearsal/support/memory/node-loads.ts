@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { Agent, type IncomingMessage, request as requestHttp } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError, connect } from "@quorate/client";
 import { hangMs } from "@quorate/harness/wait";
@@ -143,6 +145,19 @@ const backupsOfLargeKeys: Load = async (target) => {
   target.count("ok");
 };
 
+/** Each connection makes one call, and then stays open. */
+const idleRestConnections: Load = async ({ httpUrl, count }) => {
+  using stack = new DisposableStack();
+  for (let index = 0; index < 120; index++) {
+    const agent = stack.adopt(new Agent({ keepAlive: true }), (own) => own.destroy());
+    const body = index % 2 === 0 ? largeValue : undefined;
+    const call = requestHttp(`${httpUrl}/v1/kv/large`, { agent, method: body === undefined ? "GET" : "PUT" }).end(body);
+    const [response] = (await once(call, "response", { signal: AbortSignal.timeout(hangMs) })) as [IncomingMessage];
+    await once(response.resume(), "end");
+    count((response.statusCode ?? 0) < 300 ? "ok" : `HTTP ${response.statusCode}`);
+  }
+};
+
 /** What a node sends to a peer that does not read stays in its queues. */
 const putsBesidePausedVoter: Load = async (target) => {
   using stack = new DisposableStack();
@@ -187,6 +202,7 @@ export const nodeLoads: Readonly<Record<string, Load>> = {
   "transactions of 1 MB": largeTransactions(7_800),
   "transactions of 1.3 MB, the most of the smallest node": largeTransactions(10_500),
   "refused on the smallest node: transactions of 2.7 MB": (target) => floodTransactions(target, 21_500),
+  "idle REST connections after large puts and gets": idleRestConnections,
   "REST puts of large values": floodHttp(200, "PUT", "/v1/kv/large", () => largeValue),
   "refused REST transactions at their widest": floodHttp(
     16,
