@@ -86,6 +86,15 @@ export const transactionRecords: readonly Mutant[] = [
     killer: byTest(attemptTests, "is removed from a store that alone accepted it"),
   },
   {
+    name: "sweep-ignores-timeouts",
+    rule: "M9",
+    breaks: "the members recover all records at once, however many time out, and congest the cluster for good",
+    rewrites: [
+      { file: "packages/replica/src/transactions/record-sweep.ts", from: "timeoutMs !== undefined || ", to: "" },
+    ],
+    killer: byTest(attemptTests, "is swept one at a time"),
+  },
+  {
     name: "scan-ignores-records",
     rule: "M10, M12",
     breaks: "the scan for a new or returning voter does not flag the keys that have a record",

@@ -6,7 +6,7 @@ import { decodeText, encodeText } from "../encoding/text.ts";
 import { type TestClusterOptions, type TestNode, formCluster } from "../test-support/cluster.test-support.ts";
 import { withOneWayLatency } from "../test-support/latency.test-support.ts";
 import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
-import { abandonedDelayMs } from "./recovery.ts";
+import { abandonedDelayMs, checkIntervalMs } from "./recovery.ts";
 
 type Kind = Message["body"]["kind"];
 type Loss = (kind: Kind, from: TestNode, to: TestNode) => boolean;
@@ -157,6 +157,31 @@ describe("M6: the transaction of a crashed proposer", () => {
     await cluster.until("the record is gone", () => n1.replica.status().held === 0);
     const [a, b] = await read(n2, "ab");
     expect(a).toBe(b);
+  });
+
+  it("is swept one at a time while recoveries time out, and soon after they succeed again (M9)", async () => {
+    const repair = { everyMs: 1e9, hurryMs: 1e9, entriesMax: 1 };
+    const limits = { repair, roundMs: 1_000, payloadBytesMax: 100_000, waitingBytesMax: 300_000 };
+    const { cluster, n1, n2, network, append } = await start({ limits });
+    network.loses = (kind) => kind === "acceptAll";
+    const outcomes = ["ab", "cd", "ef", "gh", "ij", "kl"].map((keys) => append(n1, keys, "1").catch(() => "failed"));
+    await cluster.pause(100);
+    n1.crash();
+    await Promise.all(outcomes);
+    const attemptsAtMs: number[] = [];
+    network.loses = (kind, from, to) => {
+      if (kind === "prepareAll" && to === n2) attemptsAtMs.push(cluster.now());
+      return kind === "promisedAll" || isRepair(kind, from, to);
+    };
+    await n1.restart();
+    await cluster.pause(30_000);
+    const gapsMs = attemptsAtMs.slice(1).map((atMs, index) => atMs - (attemptsAtMs[index] as number));
+    expect([n1.replica.status().held, gapsMs.length > 3]).toEqual([12, true]);
+    // Each attempt times out after a second.
+    expect(Math.min(...gapsMs)).toBeGreaterThanOrEqual(1_000 + checkIntervalMs);
+    network.loses = isRepair;
+    await cluster.pause(15_000);
+    expect(n1.replica.status().held).toBe(0);
   });
 
   it("is not listed by a node that alone accepted it (M8)", async () => {

@@ -9,7 +9,7 @@ import { cleanupTimeoutMs } from "./lock-resolver.ts";
 import { type TransactionRecoveryOptions, abandonedDelayMs, checkIntervalMs, concurrencyMax } from "./recovery.ts";
 
 export interface RecordSweepOptions
-  extends Pick<Dependencies, "clock" | "random" | "ignoreOperationError">,
+  extends Pick<Dependencies, "clock" | "random" | "currentConfiguration" | "ignoreOperationError">,
     Pick<TransactionRecoveryOptions, "isMember" | "limits"> {
   readonly host: Pick<AcceptorHost, "records">;
   readonly proposer: Pick<Proposer, "runStep" | "multiKey">;
@@ -49,30 +49,48 @@ export class RecordSweep {
   }
 
   async #sweep(): Promise<void> {
-    const { host, clock, random, isMember, limits } = this.#options;
+    const { host, clock, random, isMember } = this.#options;
     const records = host.records.listUnfinished();
     const nowMs = clock.now();
     const dueAtMs = new Map(records.map(({ id }) => [id, this.#dueAtMs.get(id) ?? nowMs + abandonedDelayMs(random)]));
-    const due = isMember() ? records.filter(({ id }) => (dueAtMs.get(id) as number) <= nowMs) : [];
+    const dueMsOf = ({ id }: TransactionRecord): number => dueAtMs.get(id) as number;
+    const due = isMember() ? records.filter((record) => dueMsOf(record) <= nowMs) : [];
+    // The order is random, so that a record that cannot be recovered does not hold up the others for good.
+    due.sort((one, other) => dueMsOf(one) - dueMsOf(other));
     // A record that survives its rounds waits again.
     for (const { id } of due) dueAtMs.delete(id);
     this.#dueAtMs = dueAtMs;
     this.#isRunning = true;
-    const recordsMax = unsizedReadsMax(limits, concurrencyMax);
-    await mapConcurrently(due, recordsMax, (record) => this.#remove(record).catch(this.#options.ignoreOperationError));
+    const pauseMs = due.length === 0 ? 0 : await this.#remove(due);
     this.#isRunning = false;
-    if (host.records.unfinishedKeyCount > 0) this.start();
+    if (host.records.unfinishedKeyCount > 0) this.#timer.start(checkIntervalMs + pauseMs);
   }
 
-  async #remove(record: TransactionRecord): Promise<void> {
-    const { host, proposer, clock } = this.#options;
-    if ((await proposer.multiKey.recover(record, 0, undefined)) === "no-quorum") return;
-    // The record stays if the recovery was preempted, if its quorum did not include this store, or if others have already
+  /**
+   * Resolves with the time to pause. Every member may sweep the same records, and a recovery fetches the whole transaction
+   * from each. So one that times out ends the sweep, and the pause lets about one member at a time try again.
+   */
+  async #remove(records: readonly TransactionRecord[]): Promise<number> {
+    const { host, proposer, clock, random, limits, currentConfiguration, ignoreOperationError } = this.#options;
+    const { length: members } = currentConfiguration.dataQuorumContext().members;
+    const recordsMax = Math.ceil(unsizedReadsMax(limits, concurrencyMax) / members);
+    const answered: string[] = [];
+    let timeoutMs: number | undefined;
+    await mapConcurrently(records, recordsMax, async (record) => {
+      if (timeoutMs !== undefined || host.records.unfinishedKeysOf(record.id).length === 0) return;
+      const startMs = clock.now();
+      const end = await proposer.multiKey.recover(record, 0, undefined).catch(ignoreOperationError);
+      if (end === "no-quorum") timeoutMs = clock.now() - startMs;
+      else if (end !== undefined) answered.push(record.id);
+    });
+    // A record stays if the recovery was preempted, if its quorum did not include this store, or if others have already
     // deleted theirs. Otherwise the notice to forget it is on its way. The rounds below take tickets if they need them.
-    await sleep(clock, checkIntervalMs);
-    const keys = host.records.unfinishedKeysOf(record.id);
-    await mapConcurrently(keys, concurrencyMax, (key) =>
-      proposer.runStep(key, rewrite, clock.now() + cleanupTimeoutMs),
+    if (answered.length > 0) await sleep(clock, checkIntervalMs);
+    await mapConcurrently(answered, recordsMax, (id) =>
+      mapConcurrently(host.records.unfinishedKeysOf(id), concurrencyMax, (key) =>
+        proposer.runStep(key, rewrite, clock.now() + cleanupTimeoutMs),
+      ).catch(ignoreOperationError),
     );
+    return timeoutMs === undefined ? 0 : (random.uint32() / 2 ** 32) * members * timeoutMs;
   }
 }
