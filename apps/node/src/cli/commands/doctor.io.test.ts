@@ -67,10 +67,14 @@ describe("quorate doctor", () => {
   });
 
   it.each([
-    [[], 0, /^note {2}cluster endpoints: .* only the admin RPC/],
-    [["n2"], 5, /cluster members: n2 is unreachable/],
-  ])("diagnoses replicas with only the admin RPC from their members: %j", async (unreachable, exitCode, text) => {
-    const adminOnly = { examine: createClientError("UNIMPLEMENTED", "not-applied", 12), members: { unreachable } };
+    [{}, 0, /^note {2}cluster endpoints: .* only the admin RPC/],
+    [{ unreachable: ["s1"] }, 5, /cluster members: n1 is unreachable/],
+    [{ diskFull: ["s1"] }, 5, /cluster space: the disk of n1 is full/],
+  ])("diagnoses replicas with only the admin RPC from their members: %j", async (health, exitCode, text) => {
+    const adminOnly = {
+      examine: createClientError("UNIMPLEMENTED", "not-applied", 12),
+      members: { members, ...health },
+    };
     const { code, stdout } = await runCli(["doctor", "--endpoints", "http://n1:1"], { answers: adminOnly });
     expect([code, stdout]).toEqual([exitCode, expect.stringMatching(text)]);
   });
