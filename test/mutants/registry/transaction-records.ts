@@ -89,9 +89,7 @@ export const transactionRecords: readonly Mutant[] = [
     name: "sweep-ignores-timeouts",
     rule: "M9",
     breaks: "the members recover all records at once, however many time out, and congest the cluster for good",
-    rewrites: [
-      { file: "packages/replica/src/transactions/record-sweep.ts", from: "timeoutMs !== undefined || ", to: "" },
-    ],
+    rewrites: [{ file: "packages/replica/src/transactions/record-sweep.ts", from: "timeoutMs > 0 || ", to: "" }],
     killer: byTest(attemptTests, "is swept one at a time"),
   },
   {

@@ -9,7 +9,7 @@ import { cleanupTimeoutMs } from "./lock-resolver.ts";
 import { type TransactionRecoveryOptions, abandonedDelayMs, checkIntervalMs, concurrencyMax } from "./recovery.ts";
 
 export interface RecordSweepOptions
-  extends Pick<Dependencies, "clock" | "random" | "currentConfiguration" | "ignoreOperationError">,
+  extends Pick<Dependencies, "clock" | "random" | "roundMs" | "currentConfiguration" | "ignoreOperationError">,
     Pick<TransactionRecoveryOptions, "isMember" | "limits"> {
   readonly host: Pick<AcceptorHost, "records">;
   readonly proposer: Pick<Proposer, "runStep" | "multiKey">;
@@ -68,29 +68,47 @@ export class RecordSweep {
 
   /**
    * Resolves with the time to pause. Every member may sweep the same records, and a recovery fetches the whole transaction
-   * from each. So one that times out ends the sweep, and the pause lets about one member at a time try again.
+   * from each. So a step that times out ends the sweep, and the pause lets about one member at a time try again.
    */
   async #remove(records: readonly TransactionRecord[]): Promise<number> {
-    const { host, proposer, clock, random, limits, currentConfiguration, ignoreOperationError } = this.#options;
+    const { proposer, clock, random, limits, roundMs, currentConfiguration, ignoreOperationError } = this.#options;
     const { length: members } = currentConfiguration.dataQuorumContext().members;
     const recordsMax = Math.ceil(unsizedReadsMax(limits, concurrencyMax) / members);
-    const answered: string[] = [];
-    let timeoutMs: number | undefined;
-    await mapConcurrently(records, recordsMax, async (record) => {
-      if (timeoutMs !== undefined || host.records.unfinishedKeysOf(record.id).length === 0) return;
-      const startMs = clock.now();
-      const end = await proposer.multiKey.recover(record, 0, undefined).catch(ignoreOperationError);
-      if (end === "no-quorum") timeoutMs = clock.now() - startMs;
-      else if (end !== undefined) answered.push(record.id);
+    let timeoutMs = 0;
+    /** Resolves with the records for which a step has succeeded. */
+    const runStep = async (
+      some: readonly TransactionRecord[],
+      step: (record: TransactionRecord) => Promise<boolean>,
+    ) => {
+      const results = await mapConcurrently(some, recordsMax, async (record) => {
+        if (timeoutMs > 0 || this.#keysOf(record).length === 0) return [];
+        const startMs = clock.now();
+        if (await step(record).catch(ignoreOperationError)) return [record];
+        if (clock.now() - startMs >= roundMs) timeoutMs = Math.min(clock.now() - startMs, cleanupTimeoutMs);
+        return [];
+      });
+      return results.flat();
+    };
+    const answered = await runStep(records, async (record) => {
+      return (await proposer.multiKey.recover(record, 0, undefined)) !== "no-quorum";
     });
     // A record stays if the recovery was preempted, if its quorum did not include this store, or if others have already
-    // deleted theirs. Otherwise the notice to forget it is on its way. The rounds below take tickets if they need them.
+    // deleted theirs. Otherwise the notice to forget it is on its way.
     if (answered.length > 0) await sleep(clock, checkIntervalMs);
-    await mapConcurrently(answered, recordsMax, (id) =>
-      mapConcurrently(host.records.unfinishedKeysOf(id), concurrencyMax, (key) =>
-        proposer.runStep(key, rewrite, clock.now() + cleanupTimeoutMs),
-      ).catch(ignoreOperationError),
+    await runStep(answered, (record) => this.#rewriteKeys(record));
+    return timeoutMs === 0 ? 0 : (random.uint32() / 2 ** 32) * members * timeoutMs;
+  }
+
+  /** These rounds take tickets if they need them. */
+  async #rewriteKeys(record: TransactionRecord): Promise<true> {
+    const { proposer, clock } = this.#options;
+    await mapConcurrently(this.#keysOf(record), concurrencyMax, (key) =>
+      proposer.runStep(key, rewrite, clock.now() + cleanupTimeoutMs),
     );
-    return timeoutMs === undefined ? 0 : (random.uint32() / 2 ** 32) * members * timeoutMs;
+    return true;
+  }
+
+  #keysOf({ id }: TransactionRecord): readonly string[] {
+    return this.#options.host.records.unfinishedKeysOf(id);
   }
 }

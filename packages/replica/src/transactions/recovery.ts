@@ -106,11 +106,14 @@ export class TransactionRecovery {
     const state = storedTransactionState(await registerOf(key));
     const tracked = this.#tracked.get(key);
     if (state === undefined || tracked === undefined) return;
-    // Check again later, whatever the result of this attempt.
-    tracked.dueAtMs = clock.now() + abandonedDelayMs(random);
     this.#window.postpone(tracked, checkIntervalMs);
-    if (state.commitRecord !== undefined) await lockResolver.resolveCommitRecord(key, state.commitRecord);
-    else if (state.lock !== undefined) await lockResolver.resolveLock(key, state.lock);
+    try {
+      if (state.commitRecord !== undefined) await lockResolver.resolveCommitRecord(key, state.commitRecord);
+      else if (state.lock !== undefined) await lockResolver.resolveLock(key, state.lock);
+    } finally {
+      // The wait begins after the attempt, or every member would repeat one that times out without a pause.
+      tracked.dueAtMs = clock.now() + abandonedDelayMs(random);
+    }
   }
 }
 
