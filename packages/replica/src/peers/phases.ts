@@ -86,8 +86,8 @@ const late = { kind: "late" } as const;
 export class Phases {
   /** When a phase last timed out after a whole round time without a quorum. */
   timedOutAtMs: number = Number.NEGATIVE_INFINITY;
-  /** Whether the last phase reached a quorum, or lost to another proposer. */
-  hadQuorum = true;
+  /** Since when no phase has reached a quorum, or lost to another proposer. Infinite if the last one has. */
+  quorumMissedAtMs: number = Number.POSITIVE_INFINITY;
   /** Keys on which a store has missed a transaction. It refuses every successor until it gets an ordinary accept (M16). */
   readonly refusedKeys: Map<string, true> = new BoundedMap(refusedKeysMax);
   readonly #options: PhasesOptions;
@@ -106,6 +106,10 @@ export class Phases {
     this.#localTimeouts = new AdaptiveTimeout(options.roundMs);
     this.#rules = createPhaseRules(options.ballots);
     this.#timer = new Timer(options.clock, () => this.#timeOutDuePhases());
+  }
+
+  get hadQuorum(): boolean {
+    return this.quorumMissedAtMs === Number.POSITIVE_INFINITY;
   }
 
   /** The moving average of the phase latency. */
@@ -286,7 +290,9 @@ export class Phases {
     if (body.kind === "collect") return;
     if (verdict.kind === "late" && tookMs >= this.#timeouts.roundMs) this.timedOutAtMs = this.#options.clock.now();
     // Background work may wait for all members.
-    if (until === undefined) this.hadQuorum = !lacksQuorum(verdict);
+    if (until !== undefined) return;
+    if (!lacksQuorum(verdict)) this.quorumMissedAtMs = Number.POSITIVE_INFINITY;
+    else if (this.hadQuorum) this.quorumMissedAtMs = this.#options.clock.now();
   }
 
   /** Sends the request of a phase, and returns the function to call at its end. */

@@ -19,7 +19,9 @@ export function hasQuorumContact(options: QuorumContactOptions): boolean {
 
 /** Whether a quorum has fallen silent. A busy one may be late, and an idle one silent, but not both. */
 export function hasLostQuorum(options: QuorumContactOptions): boolean {
-  return !options.phases.hadQuorum && !hasHeardQuorum(options, options.roundMs);
+  const { clock, phases, roundMs } = options;
+  // After a stall of this process, phases time out before the waiting frames are read.
+  return clock.now() - phases.quorumMissedAtMs >= roundMs && !hasHeardQuorum(options, roundMs);
 }
 
 function hasHeardQuorum({ self, clock, peers, currentConfiguration }: QuorumContactOptions, withinMs: number): boolean {

@@ -286,7 +286,7 @@ it("R89: a lane that is full for lack of a quorum says so, and reports no overlo
       .invoke(node, put, { key: `${key}`, value: new Uint8Array(1) }, { name: "put", deadline, isClosed: () => false })
       .catch(({ reason, outcome }) => `${reason} ${outcome}`);
   const running = times(10, write);
-  await cluster.sleep(1_500);
+  await cluster.sleep(2_500);
   const ends = await Promise.all([...running, ...times(100, write)]);
   expect([new Set(ends), laneOf(node, "keys").refused]).toEqual([new Set(["NO_QUORUM not-applied"]), 0]);
 });
@@ -299,7 +299,8 @@ it("R89: a full lane reports overload while only a minority is down", async () =
   await node.replica().change("kv/k", putChange(new Uint8Array(1)), cluster.now() + 1_000);
   await node.replica().change("kv/k", deleteChange(), cluster.now() + 1_000);
   const reasons = new Set<string>();
-  for (let step = 0; step < 300; step++) reasons.add(await cluster.sleep(100).then(() => node.gate.refuseMessage().reason));
+  for (let step = 0; step < 300; step++)
+    reasons.add(await cluster.sleep(100).then(() => node.gate.refuseMessage().reason));
   expect([...reasons]).toEqual(["OVERLOADED"]);
 });
 
