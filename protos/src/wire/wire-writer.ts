@@ -1,16 +1,17 @@
 import { varintLength, writeVarint } from "@quorate/varint";
 import { bytesType, doubleType, shortTextLength, varintType, viewOf } from "./wire-format.ts";
 
-const chunkBytes = 64 * 1024;
-const sharedChunkBytesMax = 4 * chunkBytes;
+/** A chunk that has grown beyond this many times its usual size is not used for further messages. */
+const sharedGrowthMax = 4;
 
 /**
  * Writes the protobuf wire format field by field, without intermediate objects. Every field is written, even with its
  * default value. A varint must be an integer between 0 and 2^53 - 1, or a RangeError is thrown.
  */
 export class WireWriter {
-  #chunk: Buffer = Buffer.allocUnsafeSlow(chunkBytes);
-  #view: DataView = viewOf(this.#chunk);
+  readonly #chunkBytes: number;
+  #chunk: Buffer;
+  #view: DataView;
   /** The start of the current message in the chunk. Earlier bytes belong to finished messages. */
   #start = 0;
   #position = 0;
@@ -18,6 +19,13 @@ export class WireWriter {
   readonly #contents: number[] = [];
   readonly #reserved: number[] = [];
   #depth = 0;
+
+  /** Messages are allocated from chunks of this size. An idle writer keeps up to four times as much. */
+  constructor(chunkBytes: number = 64 * 1024) {
+    this.#chunkBytes = chunkBytes;
+    this.#chunk = Buffer.allocUnsafeSlow(chunkBytes);
+    this.#view = viewOf(this.#chunk);
+  }
 
   /** The bytes written since the last {@link finish}. */
   get length(): number {
@@ -144,7 +152,7 @@ export class WireWriter {
     const message = this.#chunk.subarray(this.#start, this.#position);
     this.#start = this.#position;
     // Later messages would keep a large chunk alive so long that only a full garbage collection could free it.
-    if (this.#chunk.length > sharedChunkBytesMax) this.#grow(0);
+    if (this.#chunk.length > sharedGrowthMax * this.#chunkBytes) this.#grow(0);
     return message;
   }
 
@@ -185,7 +193,7 @@ export class WireWriter {
   #grow(bytes: number): void {
     const written = this.#position - this.#start;
     // Double only the bytes written so far, not the requested size: one large field does not predict another.
-    const chunk = Buffer.allocUnsafeSlow(chunkBytes + 2 * written + bytes);
+    const chunk = Buffer.allocUnsafeSlow(this.#chunkBytes + 2 * written + bytes);
     this.#chunk.copy(chunk, 0, this.#start, this.#position);
     for (let level = 0; level < this.#depth; level++) {
       this.#contents[level] = (this.#contents[level] ?? 0) - this.#start;

@@ -28,7 +28,7 @@ export async function readBody(node: Services, request: FastifyRequest, payload:
 
 /**
  * Reserves memory for a request body until the response ends or the connection closes. Returns undefined if the memory
- * is available now; rejects with OVERLOADED on timeout.
+ * is available now; rejects with the gate's refusal on timeout.
  */
 function reserveMemory(
   { gate, clock, requestTimeoutMs }: Services,

@@ -158,6 +158,56 @@ const idleRestConnections: Load = async ({ httpUrl, count }) => {
   }
 };
 
+/** Each client ends with a request or a response that is large, and then stays connected. */
+const idleSessions: Load = async ({ urls: [url], count }) => {
+  using stack = new DisposableStack();
+  await callAll(url, [nodeApi.put("medium", largeValue.subarray(0, 190_000))]);
+  for (let index = 0; index < 100; index++) {
+    const client = stack.adopt(connect({ endpoints: [url], discovery: false, timeoutMs: hangMs }), (own) =>
+      own.close(),
+    );
+    await Promise.all([client.get("medium"), client.get("none")]);
+    await Promise.all([client.put("large", largeValue), client.get("none")]);
+    count("ok");
+  }
+};
+
+/** Opens a watch of a key, and resolves with a function that reads it up to the next large value. */
+type OpenWatch = (target: Target, client: Client, key: string, signal: AbortSignal) => Promise<() => Promise<void>>;
+
+/** Each watch has its own key, receives a large value at its start and one later, and then stays open. */
+const idleWatches =
+  (openWatch: OpenWatch): Load =>
+  (target) =>
+    withClient({ endpoints: target.urls.slice(0, 1), discovery: false, timeoutMs: hangMs }, async (client) => {
+      using stack = new DisposableStack();
+      const { signal } = stack.adopt(new AbortController(), (own) => own.abort());
+      for (let index = 0; index < 80; index++) {
+        const key = `watched-${index}`;
+        await client.put(key, largeValue);
+        const readValue = await openWatch(target, client, key, signal);
+        await readValue();
+        await Promise.all([client.put(key, largeValue), readValue()]);
+        target.count("ok");
+      }
+    });
+
+const openClientWatch: OpenWatch = async (_, client, key, signal) => {
+  const events = client.watch({ key }, { signal })[Symbol.asyncIterator]();
+  return async () => {
+    for (let next = await events.next(); next.done !== true && next.value.type !== "put";) next = await events.next();
+  };
+};
+
+const openRestWatch: OpenWatch = async ({ httpUrl }, _, key, signal) => {
+  const { body } = await fetch(`${httpUrl}/v1/watch?key=${key}`, { signal });
+  const chunks = (body as ReadableStream<Uint8Array>).values();
+  // A binary value is sent in base64.
+  return async () => {
+    for (let bytes = 0; bytes < (4 / 3) * mebibyte - 65_536;) bytes += (await chunks.next()).value?.length ?? Infinity;
+  };
+};
+
 /** What a node sends to a peer that does not read stays in its queues. */
 const putsBesidePausedVoter: Load = async (target) => {
   using stack = new DisposableStack();
@@ -203,6 +253,9 @@ export const nodeLoads: Readonly<Record<string, Load>> = {
   "transactions of 1.3 MB, the most of the smallest node": largeTransactions(10_500),
   "refused on the smallest node: transactions of 2.7 MB": (target) => floodTransactions(target, 21_500),
   "idle REST connections after large puts and gets": idleRestConnections,
+  "idle npm clients after large puts and gets": idleSessions,
+  "idle watches of the npm client after large values": idleWatches(openClientWatch),
+  "idle REST watches after large values": idleWatches(openRestWatch),
   "REST puts of large values": floodHttp(200, "PUT", "/v1/kv/large", () => largeValue),
   "refused REST transactions at their widest": floodHttp(
     16,

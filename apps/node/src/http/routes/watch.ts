@@ -108,35 +108,46 @@ function sendEvents(
   onceResponseClosed(reply.request.raw.socket, reply.raw, end);
   // Stops nginx from buffering the events.
   reply.header("x-accel-buffering", "no").type(eventStream);
-  void reply.send(Readable.from(streamEvents(node, watch, first, nameField)));
+  void reply.send(Readable.from(streamEvents(node, watch, [first], nameField)));
 }
 
-/** Yields the text of the event stream. The watch is polled only as fast as the client reads. */
+/**
+ * Yields the text of the event stream. The watch is polled only as fast as the client reads. No variable here holds a
+ * batch, or an idle watch would keep its values.
+ */
 async function* streamEvents(
   node: RequestContext,
   watch: Subscription,
-  first: Promise<EventBatch>,
+  requested: Promise<EventBatch>[],
   nameField: "key" | "id",
 ): AsyncGenerator<string> {
   yield retryHint;
   try {
-    for (let next = first; ; next = watch.next()) {
-      while (!(await arrivesWithin(node, next, heartbeatMs))) yield ":\n\n";
-      const batch = await next;
-      if (batch === undefined) return;
-      let text = "";
-      for (const event of batch) {
-        text += formatEvent(event, nameField);
-        if (text.length < chunkLength) continue;
-        yield text;
-        text = "";
-      }
-      if (text !== "") yield text;
-    }
+    while (yield* streamBatch(node, requested.pop() ?? watch.next(), nameField));
   } catch (error) {
     // The status is already sent, so the stream just ends. A browser reconnects by itself.
     node.log.debug({ err: error }, "HTTP watch ended with an error");
   }
+}
+
+/** Yields heartbeats until a batch arrives, and then its text. Returns whether the watch continues. */
+async function* streamBatch(
+  node: RequestContext,
+  next: Promise<EventBatch>,
+  nameField: "key" | "id",
+): AsyncGenerator<string, boolean> {
+  while (!(await arrivesWithin(node, next, heartbeatMs))) yield ":\n\n";
+  const batch = await next;
+  let text = "";
+  for (const event of batch ?? []) {
+    text += formatEvent(event, nameField);
+    if (text.length < chunkLength) continue;
+    yield text;
+    text = "";
+  }
+  // Even an empty text displaces the previous one, which the stream keeps while it waits.
+  yield text;
+  return batch !== undefined;
 }
 
 function formatEvent(event: WatchNotification, nameField: "key" | "id"): string {

@@ -23,13 +23,15 @@ const messageBytesMax = 1024 * 1024;
  */
 const unreadBytesMin = 8 * 1024 * 1024;
 const largeBytes = 1024;
+/** Small, because every idle session keeps its chunk. */
+const chunkBytes = 8 * 1024;
 
 /** Batches the results of one event loop tick into one message, and counts the bytes that the client has not read. */
 export class SessionResponses {
   readonly #services: Services;
   readonly #stream: Stream<unknown, Buffer>;
   readonly #onSent: () => void;
-  readonly #writer = new WireWriter();
+  readonly #writer = new WireWriter(chunkBytes);
   readonly #unreadMax: number;
   readonly #unsent: Unsent;
   /**

@@ -135,16 +135,7 @@ export class WatchStream {
   /** Sends the events of a watch to the client until the watch ends. Never rejects. */
   async #forwardEvents(id: number, watch: Subscription): Promise<void> {
     try {
-      for (;;) {
-        // A proxied watch does not call `waitForSpace`.
-        const space = this.#waitForSpace();
-        if (space !== undefined) await space;
-        const events = await watch.next();
-        if (events === undefined || this.#watches.get(id) !== watch) return;
-        for (const event of events) {
-          if (event.kind !== "progress" || this.#progressRequested.delete(id)) this.#queueEvent(id, toWireEvent(event));
-        }
-      }
+      while (await this.#forwardBatch(id, watch));
     } catch (error) {
       if (this.#watches.get(id) !== watch) return;
       // The error is queued before the watch is removed, because removing the last watch ends a half-closed stream that
@@ -152,6 +143,19 @@ export class WatchStream {
       this.#failWatch(id, error);
       this.#cancelWatch(id);
     }
+  }
+
+  /** Resolves with whether the watch continues. In a loop, its variables would keep the last values of an idle watch. */
+  async #forwardBatch(id: number, watch: Subscription): Promise<boolean> {
+    // A proxied watch does not call `waitForSpace`.
+    const space = this.#waitForSpace();
+    if (space !== undefined) await space;
+    const events = await watch.next();
+    if (events === undefined || this.#watches.get(id) !== watch) return false;
+    for (const event of events) {
+      if (event.kind !== "progress" || this.#progressRequested.delete(id)) this.#queueEvent(id, toWireEvent(event));
+    }
+    return true;
   }
 
   #queueEvent(id: number, event: WatchEvent): void {
