@@ -28,9 +28,9 @@ it("a node and a gateway with the least memory reject the widest requests, and k
     const { grpcUrl, httpUrl } = cluster.node("n1").info;
     expect(await callWide(grpcUrl, "/quorate.v1.KV/Txn", 2, 2_000_000)).toMatch(/INVALID_ARGUMENT.*limit of 4096/);
     expect(await callWide(grpcUrl, "/quorate.v1.KV/List", 8, 2_000_000)).toMatch(/INVALID_ARGUMENT.*limit of 4096/);
-    expect(await post(`${httpUrl}/v1/txn`, emptyObjects("then", 2_000_000))).toMatch(/^400 .*at most 500000/);
-    expect(await post(`${httpUrl}/v1/txn`, emptyObjects("then", 249_000))).toMatch(/^400 /);
-    const poll = emptyObjects("running", 349_000);
+    expect(await post(`${httpUrl}/v1/txn`, emptyObjects("then", 2_000_000))).toMatch(/^400 .*at most 131072/);
+    expect(await post(`${httpUrl}/v1/txn`, emptyObjects("then", 65_000))).toMatch(/^400 (?!.*131072)/);
+    const poll = emptyObjects("running", 65_000);
     expect(await post(`${httpUrl}/v1/effects/m/poll`, poll)).toMatch(/^400 /);
 
     const { url } = await startGateway(cluster, { env: limitedTo(256) });
