@@ -10,8 +10,8 @@ const programHeapBytes = 28 * mebibyte;
 const sandboxBytes = 136 * mebibyte;
 /** The measured memory of a client's connection with one open stream. */
 export const connectionBytes: number = 48 * 1024;
-/** The measured memory of a new stream, half of which the allocator keeps afterwards. */
-const streamBytes = 24 * 1024;
+/** The approximate memory of a new stream, on the heap and in the allocator. */
+const streamBytes = 16 * 1024;
 /** With less memory than this, a node trades speed for memory. */
 export const ampleMemoryBytes: number = 1024 * mebibyte;
 
@@ -101,7 +101,7 @@ export function planMemory({ memoryBytes, heapBytes = memoryBytes, hasSandbox = 
   if (totalBytes > memoryBytes && memoryBytes >= minimumMemoryBytes(0, hasSandbox))
     throw new Error(`internal error: the memory plan needs ${totalBytes} of ${memoryBytes} bytes`);
   const stateBytes = Math.floor(parts.state / statePerLimit);
-  const streams = Math.floor(Math.min(2 ** 20, spareBytes / 4 / streamBytes));
+  const streams = Math.floor(Math.min(2 ** 20, spareBytes / 6 / streamBytes));
   return { memoryBytes, parts, stateBytes, requestValuesBytes: Math.floor(spareBytes / 8), streams };
 }
 
