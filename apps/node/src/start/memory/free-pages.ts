@@ -3,7 +3,7 @@
  * end of its heap, so a flood of small calls would leave 15 MiB that no large value can use.
  */
 export function loadPageRelease(): () => void {
-  const { emitWarning } = process;
+  const emitWarning = process.emitWarning.bind(process);
   // An operator cannot act on the warning that the module is experimental.
   process.emitWarning = () => {};
   try {
