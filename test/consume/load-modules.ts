@@ -16,7 +16,9 @@ for (const file of process.argv
   .slice(2)
   .flatMap((cwd) => globSync(builtFiles, { cwd }).map((path) => join(cwd, path)))) {
   const require = createRequire(file);
-  for (const { groups = {} } of readFileSync(file, "utf8").matchAll(loadCall)) {
+  // The bundler wraps long lines, also within strings.
+  const source = readFileSync(file, "utf8").replaceAll(/\\\n|(?<=[(.])\n/g, "");
+  for (const { groups = {} } of source.matchAll(loadCall)) {
     const { keyword, owner, specifier = "" } = groups;
     if (isBuiltin(specifier)) continue;
     if (keyword === "import") await import(import.meta.resolve(specifier, pathToFileURL(file).href));

@@ -175,7 +175,7 @@ describe("M6: the transaction of a crashed proposer", () => {
     };
     await n1.restart();
     await cluster.pause(30_000);
-    const gapsMs = attemptsAtMs.slice(1).map((atMs, index) => atMs - attemptsAtMs[index]);
+    const gapsMs = attemptsAtMs.slice(1).map((atMs, index) => atMs - attemptsAtMs.at(index)!);
     expect([n1.replica.status().held, gapsMs.length > 3]).toEqual([12, true]);
     // Each attempt times out after a second.
     expect(Math.min(...gapsMs)).toBeGreaterThanOrEqual(1_000 + checkIntervalMs);
