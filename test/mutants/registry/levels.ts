@@ -67,6 +67,19 @@ export const levels: readonly Mutant[] = [
     killer: byTest(migrationTest, "a change waits"),
   },
   {
+    name: "removed-node-awaits-raise",
+    rule: "R26",
+    breaks: "a request on a node that was removed waits for a raise of which that node never learns",
+    rewrites: [
+      {
+        file: "packages/replica/src/configuration/level-gate.ts",
+        from: " || options.currentConfiguration.role === undefined",
+        to: "",
+      },
+    ],
+    killer: byTest(migrationTest, "as soon as its node is removed"),
+  },
+  {
     name: "transaction-before-raise",
     rule: "R26",
     breaks: "a node commits a transaction while the cluster is below the oldest served level",

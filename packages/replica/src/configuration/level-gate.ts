@@ -7,7 +7,7 @@ import type { CurrentConfiguration } from "./current-configuration.ts";
 
 export interface LevelGateOptions {
   readonly clock: Clock;
-  readonly currentConfiguration: Pick<CurrentConfiguration, "configuration" | "onAdopted">;
+  readonly currentConfiguration: Pick<CurrentConfiguration, "configuration" | "role" | "onAdopted">;
   readonly waitingMax: number;
 }
 
@@ -20,7 +20,8 @@ export class LevelGate {
   constructor(options: LevelGateOptions) {
     this.#options = options;
     options.currentConfiguration.onAdopted(() => {
-      if (!this.isClosed) this.#wakeAll();
+      // A removed node never learns of the raise.
+      if (!this.isClosed || options.currentConfiguration.role === undefined) this.#wakeAll();
     });
   }
 
@@ -33,7 +34,7 @@ export class LevelGate {
     return this.#waiters.size;
   }
 
-  /** Resolves when the level has been raised. Rejects as not applied at the deadline, or when this node stops. */
+  /** Resolves when the level is raised. Rejects as not applied at the deadline, or if this node stops or is removed. */
   async wait(deadline: number): Promise<void> {
     const { clock, waitingMax } = this.#options;
     if (this.pending >= waitingMax) {
@@ -45,7 +46,10 @@ export class LevelGate {
       return () => this.#waiters.delete(wake);
     });
     if (this.#isStopped) throw notAppliedError("NOT_READY", "this node is stopping");
-    if (this.isClosed) throw this.#timeoutError();
+    if (!this.isClosed) return;
+    throw this.#options.currentConfiguration.role === undefined
+      ? notAppliedError("NOT_A_MEMBER", "this node was removed from the cluster; use another member")
+      : this.#timeoutError();
   }
 
   stop(): void {
