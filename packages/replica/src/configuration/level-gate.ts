@@ -46,10 +46,9 @@ export class LevelGate {
       return () => this.#waiters.delete(wake);
     });
     if (this.#isStopped) throw notAppliedError("NOT_READY", "this node is stopping");
-    if (!this.isClosed) return;
-    throw this.#options.currentConfiguration.role === undefined
-      ? notAppliedError("NOT_A_MEMBER", "this node was removed from the cluster; use another member")
-      : this.#timeoutError();
+    if (this.isClosed && this.#options.currentConfiguration.role === undefined)
+      throw notAppliedError("NOT_A_MEMBER", "this node was removed from the cluster; use another member");
+    if (this.isClosed) throw this.#timeoutError();
   }
 
   stop(): void {
