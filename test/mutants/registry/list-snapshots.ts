@@ -107,7 +107,7 @@ export const listSnapshots: readonly Mutant[] = [
     rule: "L6",
     breaks: "a pause delays writes outside its range",
     rewrites: [inFile("pauses", "keys.some((key) => isInRange(key, range))", "true")],
-    killer: bySimulator("lists"),
+    killer: byPause("neither reads nor other writes"),
   },
   {
     name: "pause-without-limit",

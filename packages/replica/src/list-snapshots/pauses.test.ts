@@ -61,6 +61,7 @@ describe("a pause", () => {
     const stop = keepBusy(lists, [lists.c], keys);
     await lists.pause(100);
     expect(totalOf(await lists.list(lists.a))).toBe(400);
+    expect(lists.script.sent.filter(isNotice).map(({ way }) => way)).toContain("bc");
     await stop();
   });
 
