@@ -126,8 +126,8 @@ export interface Client {
     options?: CallOptions & Life & OnceOptions,
   ): Promise<Written>;
   /**
-   * Iterates over keys and their values in key order. Each entry is a value that its key had at some time during the
-   * listing, and a key that exists throughout is always included. Use the `snapshot` option for a consistent view.
+   * Iterates over keys and their values in key order. The entries show a state that existed at some moment during the
+   * listing, unless the option `snapshot` is false.
    */
   list(options?: ListOptions): AsyncIterableIterator<ListedEntry>;
   /**
