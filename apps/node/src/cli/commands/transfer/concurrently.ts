@@ -1,12 +1,12 @@
-const tasksMax = 256;
 const bytesMax = 8 * 1024 ** 2;
 
 /**
- * Runs `task` for each item, with a bounded number of tasks and of value bytes in flight. After a failure it starts no more
+ * Runs `task` for each item, with a bounded number of tasks and of bytes in flight. After a failure it starts no more
  * tasks, waits for the running ones, and rejects with the failure of the earliest item.
  */
-export async function forEachConcurrently<Item extends { readonly value: Uint8Array }>(
-  items: AsyncIterable<Item>,
+export async function forEachConcurrently<Item>(
+  items: AsyncIterable<Item> | Iterable<Item>,
+  { tasksMax, bytesOf }: { readonly tasksMax: number; readonly bytesOf: (item: Item) => number },
   task: (item: Item) => Promise<void>,
 ): Promise<void> {
   let [started, running, bytes] = [0, 0, 0];
@@ -15,14 +15,14 @@ export async function forEachConcurrently<Item extends { readonly value: Uint8Ar
   const waitForAnyTask = (): Promise<void> => new Promise((resolve) => (wake = resolve));
   const run = async (item: Item, index: number): Promise<void> => {
     running++;
-    bytes += item.value.length;
+    bytes += bytesOf(item);
     try {
       await task(item);
     } catch (error) {
       if (failure === undefined || index < failure.index) failure = { index, error };
     }
     running--;
-    bytes -= item.value.length;
+    bytes -= bytesOf(item);
     wake();
   };
   try {

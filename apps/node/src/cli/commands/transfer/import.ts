@@ -9,7 +9,7 @@ import type { Shell } from "../../shell.ts";
 import type { Counts, ImportResult } from "./importer.ts";
 import type { ImportFlags } from "./validate.ts";
 
-/** The timeout applies to each key, and is long enough to ride out a node failure. */
+/** The timeout applies to each page of keys, and is long enough to ride out a node failure. */
 const IMPORT: CommandKind = { effect: "write", timeoutMs: 30_000 };
 
 const labels: Readonly<Record<keyof Counts, string>> = {

@@ -8,14 +8,19 @@ import type { Format } from "./formats.ts";
 import { type Input, openInput } from "./input.ts";
 import { BadRecord, describePosition } from "./json-records.ts";
 import { type Excluded, type Write, quoteKey } from "./mapping.ts";
+import { type Page, toPages } from "./pages.ts";
 import { type ImportFlags, type Plan, RejectedRecord, validateInput } from "./validate.ts";
 
 const attemptsMax = 8;
 const retryPauseMs = 250;
+const perWrite = { tasksMax: 256, bytesOf: ({ value }: Write) => value.length };
+const perPage = { tasksMax: 6, bytesOf: ({ bytes }: Page) => bytes };
 const existingKeyAdvice = "pass --if-exists overwrite or --if-exists skip";
 
 /** The number of entries with each result. In a dry run, `written` counts those that would be written. */
 export type Counts = Record<"written" | "unchanged" | "skippedExisting" | Excluded["kind"], number>;
+
+type Count = (result: keyof Counts) => void;
 
 export interface ImportResult extends Counts {
   readonly format: Format | null;
@@ -62,12 +67,12 @@ class Importer {
       const plan = await validateInput(client, this.#input, this.#flags, line.show).finally(() => line.finish());
       const range = prefix ? ` with prefix ${quoteKey(prefix)}` : "";
       if (plan.total === 0) shell.stderr.write(`warning: ${this.#input.name} has no keys to import${range}\n`);
-      if (dryRun) await this.#runPass("compared", plan, (write) => this.#compareWithStored(write));
+      if (dryRun) await this.#runPass("compared", plan, (page, count) => this.#comparePage(page, count));
       else if (ifExists === "fail" && (await this.#mayConflict(plan))) await this.#checkConflicts(plan);
       if (!dryRun) {
         // Until here nothing has changed, so a signal may simply end the process.
         this.#interruption = shell.interruption();
-        await this.#runPass("imported", plan, (write) => this.#storeWithRetries(write));
+        await this.#runPass("imported", plan, (page, count) => this.#storePage(page, count));
       }
       return { format: plan.format ?? null, dryRun, ...this.#counts };
     } catch (error) {
@@ -75,8 +80,8 @@ class Importer {
     }
   }
 
-  /** Runs a task for each write, with progress, and counts the results. */
-  async #runPass(label: string, plan: Plan, task: (write: Write) => Promise<keyof Counts>): Promise<void> {
+  /** Runs a task for each page of writes, with progress, and counts the results. */
+  async #runPass(label: string, plan: Plan, task: (page: Page, count: Count) => Promise<void>): Promise<void> {
     const { shell } = this.#session;
     const line = createCountLine(shell, label, "keys");
     let done = 0;
@@ -86,11 +91,41 @@ class Importer {
       line.finish();
       shell.stderr.write(`warning: skipped ${describePosition(excluded.position)}: ${excluded.problem}\n`);
     });
-    await forEachConcurrently(writes, async (write) => {
-      const result = await task(write);
+    const count: Count = (result) => {
       this.#counts[result]++;
       line.show(++done, plan.total);
-    }).finally(() => line.finish());
+    };
+    await forEachConcurrently(toPages(writes), perPage, (page) => task(page, count)).finally(() => line.finish());
+  }
+
+  #comparePage({ writes }: Page, count: Count): Promise<void> {
+    return forEachConcurrently(writes, perWrite, async (write) => count(await this.#compareWithStored(write)));
+  }
+
+  /** Writes a page in one round. If that fails, as it does if one key exists, each write gets its own result. */
+  async #storePage({ writes }: Page, count: Count): Promise<void> {
+    const { client, shell, timeoutMs } = this.#session;
+    const deadline = shell.now() + timeoutMs;
+    const compare =
+      this.#flags.ifExists === "overwrite" ? [] : writes.map(({ key }) => ({ key, absent: true }) as const);
+    const puts = writes.map(({ key, value, ttlMs }) => ({ put: { key, value, ttlMs } }));
+    let isUncertain = false;
+    try {
+      // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
+      const request = { compare, then: puts };
+      const isWritten =
+        writes.length > 1 && (await client.txn(request, { timeoutMs, signal: this.#interruption })).succeeded;
+      if (isWritten) return writes.forEach(() => count("written"));
+    } catch (error) {
+      isUncertain = isQuorateError(error) && error.outcome === "unknown";
+      if (!isQuorateError(error) || shell.now() >= deadline || this.#interruption?.aborted) {
+        if (isUncertain) this.#uncertain += writes.length;
+        throw error;
+      }
+    }
+    await forEachConcurrently(writes, perWrite, async (write) =>
+      count(await this.#storeWithRetries(write, deadline, isUncertain)),
+    );
   }
 
   async #mayConflict({ total, commonPrefix }: Plan): Promise<boolean> {
@@ -103,7 +138,7 @@ class Importer {
   async #checkConflicts(plan: Plan): Promise<void> {
     const line = createCountLine(this.#session.shell, "compared", "keys");
     let done = 0;
-    await forEachConcurrently(plan.writes(), async (write) => {
+    await forEachConcurrently(plan.writes(), perWrite, async (write) => {
       await this.#compareWithStored(write);
       line.show(++done, plan.total);
     }).finally(() => line.finish());
@@ -143,10 +178,9 @@ class Importer {
    * Writes one key. The client never retries a write with an unknown outcome, but a retry is safe here because it
    * stores the same value.
    */
-  async #storeWithRetries(write: Write): Promise<keyof Counts> {
-    const { shell, timeoutMs } = this.#session;
-    const deadline = shell.now() + timeoutMs;
-    let isUncertain = false;
+  async #storeWithRetries(write: Write, deadline: number, wasSent: boolean): Promise<keyof Counts> {
+    const { shell } = this.#session;
+    let isUncertain = wasSent;
     for (let attempt = 1; ; attempt++) {
       try {
         const result = await this.#tryStore(write);

@@ -250,10 +250,11 @@ describe("quorate import", () => {
 
   it("reports what an interrupted import wrote, and finishes when it is run again", async () => {
     const interrupt = new AbortController();
+    let pages = 0;
     const interrupting = withClientOverrides((real) => ({
-      async put(...args) {
-        if (args[0] === "k1400") interrupt.abort();
-        return await real.put(...args);
+      async txn(...args) {
+        if (++pages === 7) interrupt.abort();
+        return await real.txn(...args);
       },
     }));
     const given = { ...interrupting, interruption: interrupt.signal };
@@ -268,9 +269,37 @@ describe("quorate import", () => {
     expect(Object.keys(await readStoredKeys())).toHaveLength(1_000);
   });
 
+  it("writes a page of keys per transaction, and single keys only in a page where one exists", async () => {
+    await client.put("k1130", "old");
+    const [pages, singles] = [[] as number[], [] as string[]];
+    const counting = withClientOverrides((real) => ({
+      txn: (request, options) => (pages.push(request.then?.length ?? 0), real.txn(request, options)),
+      put(key, value, options) {
+        if (options?.ifAbsent === true) singles.push(key);
+        return real.put(key, value, options);
+      },
+    }));
+    const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", "skip"], numberedEntries(300), counting);
+    expect(JSON.parse(stdout)).toMatchObject({ written: 299, skippedExisting: 1 });
+    expect([pages, singles.length, singles[0]]).toEqual([[128, 128, 44], 128, "k1128"]);
+  });
+
+  it.each([true, false])("counts the keys of a page with an unknown outcome once (applied: %s)", async (isApplied) => {
+    const lossy = withClientOverrides((real) => ({
+      async txn(...args) {
+        if (isApplied) await real.txn(...args);
+        throw createClientError("OUTCOME_UNKNOWN", "unknown", 14);
+      },
+    }));
+    const { stdout } = await run(["import", "-", "-w", "json"], numberedEntries(3), lossy);
+    expect(JSON.parse(stdout)).toMatchObject({ written: 3, unchanged: 0 });
+    expect(Object.keys(await readStoredKeys())).toHaveLength(3);
+  });
+
   it("retries writes whose outcome is unknown, whether or not they were applied", async () => {
     const attempted = new Set<string>();
     const lossy = withClientOverrides((real) => ({
+      txn: () => Promise.reject(createClientError("OVERLOADED", "not-applied", 8)),
       async put(...args) {
         const [key, , options] = args;
         if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
