@@ -64,6 +64,7 @@ import { NetworkSource } from "./watching/network.ts";
 import type { Source } from "./watching/source.ts";
 import { createWaitFor } from "./watching/wait-for.ts";
 import { type Watch, createWatch } from "./watching/watches.ts";
+import { type DeletePrefixOptions, deletePrefix } from "./delete-prefix.ts";
 import { watchMembership } from "./membership-watch.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
@@ -115,6 +116,12 @@ export interface Client {
   put(key: string, value: string | Uint8Array, options?: PutOptions): Promise<Written & { readonly created: boolean }>;
   /** Deletes a key. `deleted` is 1 if the key existed, otherwise 0. */
   delete(key: string, options?: DeleteOptions): Promise<{ readonly deleted: number }>;
+  /**
+   * Deletes all keys with a prefix. Groups of up to 128 keys are deleted atomically, but the prefix is not: a key that is
+   * written meanwhile may remain. If it fails after some were deleted, the outcome is unknown, and the error's metadata
+   * `deleted` has their number. Call it again to finish.
+   */
+  deletePrefix(prefix: string, options?: DeletePrefixOptions): Promise<{ readonly deleted: number }>;
   /**
    * Writes a key if it has the expected revision, or is absent as expected. Otherwise rejects with `REVISION_MISMATCH`
    * or `KEY_EXISTS`.
@@ -307,6 +314,7 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
     get: (key, options) => kv.get(key, options),
     put: (key, value, options) => kv.put(key, value, options),
     delete: (key, options) => kv.delete(key, options),
+    deletePrefix: (prefix, options) => deletePrefix(runner, prefix, options),
     compareAndSet: (key, expected, value, options) => kv.compareAndSet(key, expected, value, options),
     list: ((what?: ListOptions, options?: ListOptions) => list(operator, what, options)) as Client["list"],
     listKeys: (options) => listKeys(operator, options),

@@ -7,6 +7,7 @@ export type {
   AutopilotStatus,
 } from "./autopilot.ts";
 export type { Backup, BackupEntry, PutStateOptions } from "./backup/backup.ts";
+export type { DeletePrefixOptions } from "./delete-prefix.ts";
 export type { BackupFile, SaveBackupOptions, SavedBackup } from "./backup/file.ts";
 export type { BackupInfo } from "./backup/stream.ts";
 export type { Auth, AuthChange, Identity, Permission, Role, User } from "./users/auth.ts";

@@ -6,6 +6,8 @@ import type { AlarmsRequest as _quorate_v1_AlarmsRequest, AlarmsRequest__Output 
 import type { AlarmsResponse as _quorate_v1_AlarmsResponse, AlarmsResponse__Output as _quorate_v1_AlarmsResponse__Output } from './quorate/v1/AlarmsResponse.ts';
 import type { CompareAndSetRequest as _quorate_v1_CompareAndSetRequest, CompareAndSetRequest__Output as _quorate_v1_CompareAndSetRequest__Output } from './quorate/v1/CompareAndSetRequest.ts';
 import type { CompareAndSetResponse as _quorate_v1_CompareAndSetResponse, CompareAndSetResponse__Output as _quorate_v1_CompareAndSetResponse__Output } from './quorate/v1/CompareAndSetResponse.ts';
+import type { DeletePrefixRequest as _quorate_v1_DeletePrefixRequest, DeletePrefixRequest__Output as _quorate_v1_DeletePrefixRequest__Output } from './quorate/v1/DeletePrefixRequest.ts';
+import type { DeletePrefixResponse as _quorate_v1_DeletePrefixResponse, DeletePrefixResponse__Output as _quorate_v1_DeletePrefixResponse__Output } from './quorate/v1/DeletePrefixResponse.ts';
 import type { DeleteRequest as _quorate_v1_DeleteRequest, DeleteRequest__Output as _quorate_v1_DeleteRequest__Output } from './quorate/v1/DeleteRequest.ts';
 import type { DeleteResponse as _quorate_v1_DeleteResponse, DeleteResponse__Output as _quorate_v1_DeleteResponse__Output } from './quorate/v1/DeleteResponse.ts';
 import type { DeleteStateRequest as _quorate_v1_DeleteStateRequest, DeleteStateRequest__Output as _quorate_v1_DeleteStateRequest__Output } from './quorate/v1/DeleteStateRequest.ts';
@@ -54,6 +56,8 @@ export interface ProtoGrpcType {
       AlarmsResponse: MessageTypeDefinition<_quorate_v1_AlarmsResponse, _quorate_v1_AlarmsResponse__Output>
       CompareAndSetRequest: MessageTypeDefinition<_quorate_v1_CompareAndSetRequest, _quorate_v1_CompareAndSetRequest__Output>
       CompareAndSetResponse: MessageTypeDefinition<_quorate_v1_CompareAndSetResponse, _quorate_v1_CompareAndSetResponse__Output>
+      DeletePrefixRequest: MessageTypeDefinition<_quorate_v1_DeletePrefixRequest, _quorate_v1_DeletePrefixRequest__Output>
+      DeletePrefixResponse: MessageTypeDefinition<_quorate_v1_DeletePrefixResponse, _quorate_v1_DeletePrefixResponse__Output>
       DeleteRequest: MessageTypeDefinition<_quorate_v1_DeleteRequest, _quorate_v1_DeleteRequest__Output>
       DeleteResponse: MessageTypeDefinition<_quorate_v1_DeleteResponse, _quorate_v1_DeleteResponse__Output>
       DeleteStateRequest: MessageTypeDefinition<_quorate_v1_DeleteStateRequest, _quorate_v1_DeleteStateRequest__Output>

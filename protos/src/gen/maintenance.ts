@@ -20,6 +20,8 @@ import type { ClusterClient as _quorate_v1_ClusterClient, ClusterDefinition as _
 import type { Collection as _quorate_v1_Collection, Collection__Output as _quorate_v1_Collection__Output } from './quorate/v1/Collection.ts';
 import type { CompareAndSetRequest as _quorate_v1_CompareAndSetRequest, CompareAndSetRequest__Output as _quorate_v1_CompareAndSetRequest__Output } from './quorate/v1/CompareAndSetRequest.ts';
 import type { CompareAndSetResponse as _quorate_v1_CompareAndSetResponse, CompareAndSetResponse__Output as _quorate_v1_CompareAndSetResponse__Output } from './quorate/v1/CompareAndSetResponse.ts';
+import type { DeletePrefixRequest as _quorate_v1_DeletePrefixRequest, DeletePrefixRequest__Output as _quorate_v1_DeletePrefixRequest__Output } from './quorate/v1/DeletePrefixRequest.ts';
+import type { DeletePrefixResponse as _quorate_v1_DeletePrefixResponse, DeletePrefixResponse__Output as _quorate_v1_DeletePrefixResponse__Output } from './quorate/v1/DeletePrefixResponse.ts';
 import type { DeleteRequest as _quorate_v1_DeleteRequest, DeleteRequest__Output as _quorate_v1_DeleteRequest__Output } from './quorate/v1/DeleteRequest.ts';
 import type { DeleteResponse as _quorate_v1_DeleteResponse, DeleteResponse__Output as _quorate_v1_DeleteResponse__Output } from './quorate/v1/DeleteResponse.ts';
 import type { DeleteStateRequest as _quorate_v1_DeleteStateRequest, DeleteStateRequest__Output as _quorate_v1_DeleteStateRequest__Output } from './quorate/v1/DeleteStateRequest.ts';
@@ -117,6 +119,8 @@ export interface ProtoGrpcType {
       Collection: MessageTypeDefinition<_quorate_v1_Collection, _quorate_v1_Collection__Output>
       CompareAndSetRequest: MessageTypeDefinition<_quorate_v1_CompareAndSetRequest, _quorate_v1_CompareAndSetRequest__Output>
       CompareAndSetResponse: MessageTypeDefinition<_quorate_v1_CompareAndSetResponse, _quorate_v1_CompareAndSetResponse__Output>
+      DeletePrefixRequest: MessageTypeDefinition<_quorate_v1_DeletePrefixRequest, _quorate_v1_DeletePrefixRequest__Output>
+      DeletePrefixResponse: MessageTypeDefinition<_quorate_v1_DeletePrefixResponse, _quorate_v1_DeletePrefixResponse__Output>
       DeleteRequest: MessageTypeDefinition<_quorate_v1_DeleteRequest, _quorate_v1_DeleteRequest__Output>
       DeleteResponse: MessageTypeDefinition<_quorate_v1_DeleteResponse, _quorate_v1_DeleteResponse__Output>
       DeleteStateRequest: MessageTypeDefinition<_quorate_v1_DeleteStateRequest, _quorate_v1_DeleteStateRequest__Output>

@@ -58,6 +58,8 @@ export type { Confirms, Confirms__Output as ConfirmsReceived } from "./quorate/v
 export type { Copies, Copies__Output as CopiesReceived } from "./quorate/v1/Copies.ts";
 export type { Cut, Cut__Output as CutReceived } from "./quorate/v1/Cut.ts";
 export type { CutEpoch, CutEpoch__Output as CutEpochReceived } from "./quorate/v1/CutEpoch.ts";
+export type { DeletePrefixRequest, DeletePrefixRequest__Output as DeletePrefixRequestReceived } from "./quorate/v1/DeletePrefixRequest.ts";
+export type { DeletePrefixResponse, DeletePrefixResponse__Output as DeletePrefixResponseReceived } from "./quorate/v1/DeletePrefixResponse.ts";
 export type { DeleteRequest, DeleteRequest__Output as DeleteRequestReceived } from "./quorate/v1/DeleteRequest.ts";
 export type { DeleteResponse, DeleteResponse__Output as DeleteResponseReceived } from "./quorate/v1/DeleteResponse.ts";
 export type { DeleteStateRequest, DeleteStateRequest__Output as DeleteStateRequestReceived } from "./quorate/v1/DeleteStateRequest.ts";

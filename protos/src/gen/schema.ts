@@ -1043,6 +1043,7 @@ export const schema: Namespace = {
                 "Get": { "requestType": "GetRequest", "responseType": "GetResponse" },
                 "Put": { "requestType": "PutRequest", "responseType": "PutResponse" },
                 "Delete": { "requestType": "DeleteRequest", "responseType": "DeleteResponse" },
+                "DeletePrefix": { "requestType": "DeletePrefixRequest", "responseType": "DeletePrefixResponse" },
                 "CompareAndSet": { "requestType": "CompareAndSetRequest", "responseType": "CompareAndSetResponse" },
                 "Write": { "requestType": "WriteRequest", "responseType": "PutResponse" },
                 "List": { "requestType": "ListRequest", "responseType": "ListResponse" },
@@ -1155,6 +1156,20 @@ export const schema: Namespace = {
                 "lease": { "type": "string", "id": 3 },
                 "ttlMs": { "type": "uint64", "id": 4 },
                 "noExpiry": { "type": "Absent", "id": 5 }
+              }
+            },
+            "DeletePrefixRequest": {
+              "fields": {
+                "prefix": { "type": "string", "id": 1 },
+                "all": { "type": "bool", "id": 2 },
+                "after": { "type": "string", "id": 3 }
+              }
+            },
+            "DeletePrefixResponse": {
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "deleted": { "type": "uint64", "id": 2 },
+                "next": { "type": "string", "id": 3 }
               }
             },
             "ListRequest": {

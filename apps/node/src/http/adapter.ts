@@ -82,21 +82,27 @@ async function serveOperation(
     ? (headers["idempotency-key"] as string | undefined)?.replace(/^"(.*)"$/, "$1")
     : undefined;
   warnOfIgnoredQuery(pipeline, route, request);
-  const encodeForProxy = () => {
-    const query = route.query === undefined ? {} : request.query;
-    const { params } = decoded;
-    return encodeProxiedRequest(route, { params, query, headers, body: bodyOf(request), idempotencyKey });
+  const invoke = (changes?: Readonly<Record<string, string>>): Promise<unknown> => {
+    const encodeForProxy = () => {
+      const query = route.query === undefined ? {} : { ...(request.query as object), ...changes };
+      const { params } = decoded;
+      return encodeProxiedRequest(route, { params, query, headers, body: bodyOf(request), idempotencyKey });
+    };
+    const input = route.input(
+      changes === undefined ? decoded : { ...decoded, query: { ...decoded.query, ...changes } },
+    );
+    return pipeline.invoke(changes === undefined ? context : contextOf(request), operation, input, {
+      name: formatRouteName(request),
+      deadline: context.clock.now() + (operation.timeoutMs?.(context) ?? context.requestTimeoutMs),
+      idempotencyKey,
+      toRelayed: isProxiable(route) ? encodeForProxy : undefined,
+      traceparent: headers["traceparent"],
+      tracestate: headers["tracestate"],
+      signal: operation.blocks && closeSignalOf(raw.socket),
+      isClosed: () => raw.socket.destroyed || reply.raw.destroyed,
+    });
   };
-  const output = await pipeline.invoke(context, operation, route.input(decoded), {
-    name: formatRouteName(request),
-    deadline: context.clock.now() + (operation.timeoutMs?.(context) ?? context.requestTimeoutMs),
-    idempotencyKey,
-    toRelayed: isProxiable(route) ? encodeForProxy : undefined,
-    traceparent: headers["traceparent"],
-    tracestate: headers["tracestate"],
-    signal: operation.blocks && closeSignalOf(raw.socket),
-    isClosed: () => raw.socket.destroyed || reply.raw.destroyed,
-  });
+  const output = await (route.repeat?.(invoke) ?? invoke());
   reply.code(Number(Object.keys(route.statuses)[0]));
   const body = route.output(output, reply, decoded);
   if (result === undefined || body === undefined) return await reply.send();

@@ -60,6 +60,8 @@ interface OperationRoute<Query, Content, Input, Output, Result> extends Descript
    */
   readonly precheck?: AccessRule<unknown>;
   readonly input: (request: Decoded<Query, Content>) => NoInfer<Input>;
+  /** For a request that takes several operations, each with its own deadline and with these changes to the query. */
+  readonly repeat?: (invoke: (changes: Readonly<Record<string, string>>) => Promise<Output>) => Promise<Output>;
   /** Returns the response body; may set the status and headers. */
   readonly output: (
     output: Output,

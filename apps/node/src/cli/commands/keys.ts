@@ -11,8 +11,9 @@ import {
   idempotencyOption,
 } from "../arguments.ts";
 import { READ, checkPrefix, runWithClient, type Session, defineCommand, WRITE, failUsage } from "../command.ts";
+import { createCountLine } from "../progress.ts";
 import { readAll, type Shell } from "../shell.ts";
-import { type ListFlags, deleteKeysWithPrefix, printKeysWithPrefix, printKeysAtomically, writeTable } from "./lists.ts";
+import { type ListFlags, printKeysWithPrefix, printKeysAtomically, writeTable } from "./lists.ts";
 import { meansStandardInput, reserveStandardInput } from "../standard-input.ts";
 import { toCamelCase } from "../../start/settings/flags.ts";
 
@@ -117,7 +118,7 @@ export function delCommand(shell: Shell): Command {
   return command
     .argument("[key]", "the key, 1 to 1024 bytes of UTF-8")
     .option("--if-revision <revision>", "delete only if the key has this revision; otherwise exit with code 4")
-    .option("--prefix <prefix>", "delete all keys with this prefix, one by one and not atomically")
+    .option("--prefix <prefix>", "delete all keys with this prefix, in groups that are each atomic")
     .option("--yes", 'confirm that --prefix "" should delete every key')
     .addOption(idempotencyOption().conflicts("prefix"))
     .addOption(etcdKeysOption())
@@ -133,13 +134,17 @@ export function delCommand(shell: Shell): Command {
         const { client, writeOut } = session;
         if (key === undefined) await checkEtcdPrefix(client, prefix ?? "", flags);
         else checkEtcdKey(key, flags);
-        const deleted =
-          key === undefined
-            ? await deleteKeysWithPrefix(session, prefix ?? "")
-            : (await client.delete(key, { ifRevision, idempotencyKey })).deleted;
+        const { deleted } = await (key === undefined
+          ? deleteWithProgress(session, prefix ?? "")
+          : client.delete(key, { ifRevision, idempotencyKey }));
         writeCount(shell.stdout, writeOut, "deleted", deleted);
       });
     });
+}
+
+function deleteWithProgress({ client, shell }: Session, prefix: string): Promise<{ readonly deleted: number }> {
+  const line = createCountLine(shell, "deleted", "keys");
+  return client.deletePrefix(prefix, { all: prefix === "", onProgress: line.show }).finally(() => line.finish());
 }
 
 /** `quorate cas KEY REVISION VALUE`: the same as `put --if-revision`. */

@@ -107,28 +107,6 @@ describe("get of several keys", () => {
   });
 });
 
-describe("del --prefix", () => {
-  it("prints the number of deleted keys, excluding keys that were deleted concurrently", async () => {
-    const fakeDelete = (key: string) => ({ deleted: key === "a/1" ? 0 : 1 });
-    const { stdout, calls } = await runCli(["del", "--prefix", "a/"], { answers: { ...answers, delete: fakeDelete } });
-    expect(stdout).toBe("1\n");
-    expect(calls.map(({ method }) => method)).toEqual(["listKeys", "delete", "delete"]);
-  });
-
-  it("reports the number of deleted keys and an unknown outcome if it fails partway", async () => {
-    const facts = { reason: "NO_QUORUM", outcome: "not-applied", retryable: true, code: 14 } as const;
-    const failingDelete = (key: string) => {
-      if (key === "a/1") throw new QuorateError("no quorum answered", facts);
-      return { deleted: 1 };
-    };
-    const argv = ["del", "--prefix", "a/", "-w", "json"];
-    const { code, stderr, stdout } = await runCli(argv, { answers: { ...answers, delete: failingDelete } });
-    const { error } = JSON.parse(stderr) as { readonly error: object };
-    expect([code, stdout]).toEqual([6, ""]);
-    expect(error).toMatchObject({ reason: "NO_QUORUM", outcome: "unknown", metadata: { deleted: "1" } });
-  });
-});
-
 describe("quorate state without an instance ID", () => {
   const states = [
     { id: "a", state: { count: 1 }, ...register },

@@ -2,7 +2,6 @@ import type { ListOptions, ListedEntry, ListedState } from "@quorate/client";
 import { encodeValueForJson } from "../../base/json-value.ts";
 import { writeEntry, writeKey, escapeControls, valueAsJson, writeCount, writeJson, writeRows } from "../output.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { withListProgress } from "../list-progress.ts";
 import type { Shell, Sink } from "../shell.ts";
 import type { Session } from "../command.ts";
@@ -18,9 +17,6 @@ export interface ListFlags {
 }
 
 const entryColumns = ["KEY", "VALUE", "REVISION", "VERSION"];
-
-/** The maximum number of concurrent deletes. */
-const deletesMax = 256;
 
 /** Streams all keys with a prefix, because they may not fit in memory. */
 export async function printKeysWithPrefix(session: Session, prefix: string, flags: ListFlags): Promise<void> {
@@ -94,49 +90,6 @@ export function writeTable(shell: Shell, entries: readonly ListedEntry[]): void 
     return [key, valueAsJson(value).value, revision, String(version)];
   });
   writeRows(shell.stdout, "table", { columns: entryColumns, rows });
-}
-
-/**
- * Deletes each key that a listing of the prefix returns, and resolves with their number. If it fails after deleting
- * some keys, the error includes that number.
- */
-export async function deleteKeysWithPrefix({ client }: Session, prefix: string): Promise<number> {
-  let deleted = 0;
-  let batch: string[] = [];
-  const flush = async (): Promise<void> => {
-    const failures: unknown[] = [];
-    const addDeletedCount = (response: { readonly deleted: number }): void => void (deleted += response.deleted);
-    // Wait for all deletes in flight, so that the count includes them even if one fails.
-    await Promise.all(
-      batch.map((key) => client.delete(key).then(addDeletedCount, (error: unknown) => failures.push(error))),
-    );
-    if (failures.length > 0) throw failures.find(hasUnknownOutcome) ?? failures[0];
-    batch = [];
-  };
-  try {
-    for await (const key of client.listKeys({ prefix, snapshot: false })) {
-      if (batch.push(key) === deletesMax) await flush();
-    }
-    await flush();
-    return deleted;
-  } catch (error) {
-    if (deleted === 0 || !isQuorateError(error)) throw error;
-    const { QuorateError } = await import("@quorate/client");
-    const { message, reason, retryable, code, metadata } = error;
-    throw new QuorateError(`failed after deleting ${deleted} keys: ${message}`, {
-      reason,
-      retryable,
-      code,
-      // Neither "applied" nor "not-applied" is true of all keys.
-      outcome: "unknown",
-      metadata: { ...metadata, deleted: String(deleted) },
-      cause: error,
-    });
-  }
-}
-
-function hasUnknownOutcome(error: unknown): boolean {
-  return isQuorateError(error) && error.outcome === "unknown";
 }
 
 async function printCount({ shell, writeOut }: Session, listed: AsyncIterable<unknown>): Promise<void> {

@@ -1,11 +1,11 @@
-import { ServiceError, invalidArgument, kvOperations } from "@quorate/services/internal";
+import { ServiceError, afterDeleting, anyWriter, invalidArgument, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { encodeValueForJson } from "../../base/json-value.ts";
 import { parsePrecondition, parseDeletePrecondition, formatEntityTag, isNotModified } from "../etag.ts";
-import { booleanParameter, nonEmptyParameter, repeatedParameter, ttlParameter } from "../query.ts";
+import { booleanParameter, nonEmptyParameter, repeatedParameter, stringParameter, ttlParameter } from "../query.ts";
 import { rawBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
-import { arrayOf, revision, string, valueFields, version } from "../schemas.ts";
+import { arrayOf, integer, revision, string, valueFields, version } from "../schemas.ts";
 import { pageFields, paginationFieldsOf, pageParameters, pageQueryOf } from "./pages.ts";
 
 /** The routes for keys. Values are raw bytes, and revisions are entity tags. */
@@ -98,6 +98,33 @@ export const kvRoutes: readonly Route[] = [
     output({ deleted }) {
       if (deleted === 0) throw keyNotFoundError();
     },
+  }),
+  defineRoute({
+    id: "deletePrefix",
+    summary: "Delete all keys with a prefix, in groups that are each atomic",
+    method: "DELETE",
+    path: "/v1/kv",
+    query: {
+      prefix: stringParameter("Delete the keys with this prefix. It may be empty or missing only if `all` is true."),
+      all: booleanParameter("Confirm that an empty prefix should delete every key."),
+      after: stringParameter("Delete only the keys after this one."),
+    },
+    statuses: { 200: "The keys were deleted." },
+    result: v.object({ deleted: integer("The number of deleted keys.") }),
+    operation: kvOperations.deletePrefix,
+    precheck: { permission: () => anyWriter },
+    input: ({ query: { prefix = "", all = false, after = "" } }) => ({ prefix, all, after }),
+    async repeat(invoke) {
+      let { deleted, next } = await invoke({});
+      while (next !== "") {
+        const page = await invoke({ after: next }).catch((error: unknown) =>
+          Promise.reject(afterDeleting(deleted, error)),
+        );
+        [deleted, next] = [deleted + page.deleted, page.next];
+      }
+      return { deleted, next };
+    },
+    output: ({ deleted }) => ({ deleted }),
   }),
 ];
 

@@ -1,12 +1,18 @@
 import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
 import type { Current } from "@quorate/replica";
-import { leastCost } from "../../store/admission/cost.ts";
+import { costOfPageWrite, leastCost } from "../../store/admission/cost.ts";
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../store/auth/context.ts";
 import type { RequiredPermission } from "../../store/auth/rights.ts";
 import { type WriteResult, getKey } from "../../store/kv/kv.ts";
-import { listKeys } from "../../store/kv/list.ts";
+import { keyPrefix, listKeys } from "../../store/kv/list.ts";
 import { listKeysWithTtl } from "../../store/leases/lease.ts";
 import { readKeys } from "../../store/txn/txn.ts";
+import {
+  type DeletedPage,
+  type PrefixDeletion,
+  deletePrefix as deleteKeysWithPrefix,
+  deletedKeysMax,
+} from "../../store/writes/delete-prefix.ts";
 import * as writes from "../../store/writes/write.ts";
 import type { Operation, Service } from "../operation.ts";
 import { afterIntents } from "./after-intents.ts";
@@ -60,6 +66,16 @@ export const remove: Operation<DeleteOptions & { key: string }, OutputOf<"delete
   }),
 };
 
+export const deletePrefix: Operation<PrefixDeletion, DeletedPage> = {
+  // The response names a key, so the caller must be able to read it.
+  permission: ({ prefix }) => ({
+    kind: "each",
+    wanted: (["write", "read"] as const).map((right) => ({ right, on: keyPrefix + prefix, isWhole: true })),
+  }),
+  cost: () => costOfPageWrite(deletedKeysMax),
+  run: (context, input, { deadline }) => deleteKeysWithPrefix(context, input, deadline),
+};
+
 export const compareAndSet: Operation<InputOf<"compareAndSet">, OutputOf<"compareAndSet">> = {
   permission: ({ key }) => keyPermission("write", key),
   cost: keyWriteCost,
@@ -109,6 +125,7 @@ export const KV: Service<"KV"> = {
   Get: get,
   Put: put,
   Delete: remove,
+  DeletePrefix: deletePrefix,
   List: list,
   CompareAndSet: {
     permission: ({ key, value }) => put.permission({ key, value }),

@@ -56,6 +56,11 @@ export function costOfWrite(registers: readonly string[], valueBytes = 0, elemen
   return { registers, valueBytes, entries: 0, isWrite: true, elements };
 }
 
+/** The cost of writing the registers of a page, whose names are not known yet. */
+export function costOfPageWrite(entries: number): Cost {
+  return { ...costOfRead(none, entries), elements: (entries * registerBytes) / elementBytes };
+}
+
 /** The memory of a request apart from any values. */
 export function overheadOf({ registers, elements }: Cost): number {
   const fixedBytes = requestBytes + elements * elementBytes;

@@ -25,6 +25,8 @@ export type PageQuery = ListPart;
 interface RegisterQuery extends PageQuery {
   readonly namespace: string;
   readonly keysOnly: boolean;
+  /** Default: `pageBytesMax`. */
+  readonly bytesMax?: number;
   /** Omits the registers whose content it rejects. */
   readonly selects?: (current: Current) => boolean;
 }
@@ -81,7 +83,7 @@ async function readPage(
   const { namespace, prefix, limit, keysOnly, reverse, snapshot, noSnapshot = false, selects } = query;
   const replica = node.replica();
   const within = readableRangesOf(node.caller, namespace + prefix);
-  const limits = { entriesMax: limit || defaultEntries, bytesMax: pageBytesMax };
+  const limits = { entriesMax: limit || defaultEntries, bytesMax: query.bytesMax ?? pageBytesMax };
   const page = { ...rangeOf(query, after), ...limits, keysOnly, reverse, within, selects };
   if (noSnapshot) return { ...(await replica.list(page, deadline)), mark: undefined };
   const before = mark === "" ? undefined : { next: namespace + after, mark };

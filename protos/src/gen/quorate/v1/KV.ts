@@ -4,6 +4,8 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { CompareAndSetRequest as _quorate_v1_CompareAndSetRequest, CompareAndSetRequest__Output as _quorate_v1_CompareAndSetRequest__Output } from '../../quorate/v1/CompareAndSetRequest.ts';
 import type { CompareAndSetResponse as _quorate_v1_CompareAndSetResponse, CompareAndSetResponse__Output as _quorate_v1_CompareAndSetResponse__Output } from '../../quorate/v1/CompareAndSetResponse.ts';
+import type { DeletePrefixRequest as _quorate_v1_DeletePrefixRequest, DeletePrefixRequest__Output as _quorate_v1_DeletePrefixRequest__Output } from '../../quorate/v1/DeletePrefixRequest.ts';
+import type { DeletePrefixResponse as _quorate_v1_DeletePrefixResponse, DeletePrefixResponse__Output as _quorate_v1_DeletePrefixResponse__Output } from '../../quorate/v1/DeletePrefixResponse.ts';
 import type { DeleteRequest as _quorate_v1_DeleteRequest, DeleteRequest__Output as _quorate_v1_DeleteRequest__Output } from '../../quorate/v1/DeleteRequest.ts';
 import type { DeleteResponse as _quorate_v1_DeleteResponse, DeleteResponse__Output as _quorate_v1_DeleteResponse__Output } from '../../quorate/v1/DeleteResponse.ts';
 import type { GetRequest as _quorate_v1_GetRequest, GetRequest__Output as _quorate_v1_GetRequest__Output } from '../../quorate/v1/GetRequest.ts';
@@ -35,6 +37,15 @@ export interface KVClient extends grpc.Client {
   delete(argument: _quorate_v1_DeleteRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_DeleteResponse__Output>): grpc.ClientUnaryCall;
   delete(argument: _quorate_v1_DeleteRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_DeleteResponse__Output>): grpc.ClientUnaryCall;
   delete(argument: _quorate_v1_DeleteRequest, callback: grpc.requestCallback<_quorate_v1_DeleteResponse__Output>): grpc.ClientUnaryCall;
+  
+  DeletePrefix(argument: _quorate_v1_DeletePrefixRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_DeletePrefixResponse__Output>): grpc.ClientUnaryCall;
+  DeletePrefix(argument: _quorate_v1_DeletePrefixRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_DeletePrefixResponse__Output>): grpc.ClientUnaryCall;
+  DeletePrefix(argument: _quorate_v1_DeletePrefixRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_DeletePrefixResponse__Output>): grpc.ClientUnaryCall;
+  DeletePrefix(argument: _quorate_v1_DeletePrefixRequest, callback: grpc.requestCallback<_quorate_v1_DeletePrefixResponse__Output>): grpc.ClientUnaryCall;
+  deletePrefix(argument: _quorate_v1_DeletePrefixRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_DeletePrefixResponse__Output>): grpc.ClientUnaryCall;
+  deletePrefix(argument: _quorate_v1_DeletePrefixRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_DeletePrefixResponse__Output>): grpc.ClientUnaryCall;
+  deletePrefix(argument: _quorate_v1_DeletePrefixRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_DeletePrefixResponse__Output>): grpc.ClientUnaryCall;
+  deletePrefix(argument: _quorate_v1_DeletePrefixRequest, callback: grpc.requestCallback<_quorate_v1_DeletePrefixResponse__Output>): grpc.ClientUnaryCall;
   
   Get(argument: _quorate_v1_GetRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_GetResponse__Output>): grpc.ClientUnaryCall;
   Get(argument: _quorate_v1_GetRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_GetResponse__Output>): grpc.ClientUnaryCall;
@@ -97,6 +108,8 @@ export interface KVHandlers extends grpc.UntypedServiceImplementation {
   
   Delete: grpc.handleUnaryCall<_quorate_v1_DeleteRequest__Output, _quorate_v1_DeleteResponse>;
   
+  DeletePrefix: grpc.handleUnaryCall<_quorate_v1_DeletePrefixRequest__Output, _quorate_v1_DeletePrefixResponse>;
+  
   Get: grpc.handleUnaryCall<_quorate_v1_GetRequest__Output, _quorate_v1_GetResponse>;
   
   List: grpc.handleUnaryCall<_quorate_v1_ListRequest__Output, _quorate_v1_ListResponse>;
@@ -114,6 +127,7 @@ export interface KVHandlers extends grpc.UntypedServiceImplementation {
 export interface KVDefinition extends grpc.ServiceDefinition {
   CompareAndSet: MethodDefinition<_quorate_v1_CompareAndSetRequest, _quorate_v1_CompareAndSetResponse, _quorate_v1_CompareAndSetRequest__Output, _quorate_v1_CompareAndSetResponse__Output>
   Delete: MethodDefinition<_quorate_v1_DeleteRequest, _quorate_v1_DeleteResponse, _quorate_v1_DeleteRequest__Output, _quorate_v1_DeleteResponse__Output>
+  DeletePrefix: MethodDefinition<_quorate_v1_DeletePrefixRequest, _quorate_v1_DeletePrefixResponse, _quorate_v1_DeletePrefixRequest__Output, _quorate_v1_DeletePrefixResponse__Output>
   Get: MethodDefinition<_quorate_v1_GetRequest, _quorate_v1_GetResponse, _quorate_v1_GetRequest__Output, _quorate_v1_GetResponse__Output>
   List: MethodDefinition<_quorate_v1_ListRequest, _quorate_v1_ListResponse, _quorate_v1_ListRequest__Output, _quorate_v1_ListResponse__Output>
   Put: MethodDefinition<_quorate_v1_PutRequest, _quorate_v1_PutResponse, _quorate_v1_PutRequest__Output, _quorate_v1_PutResponse__Output>

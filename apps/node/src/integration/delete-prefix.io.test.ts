@@ -1,0 +1,111 @@
+import { type Client, connect } from "@quorate/client";
+import { hangMs } from "@quorate/harness/wait";
+import { ServiceError } from "@quorate/services/internal";
+import { describe, expect, it, vi } from "vitest";
+import { runCli } from "../cli/fake-cluster.test-support.ts";
+import { addAdministrator, createTestNodes } from "../embedded/cluster.test-support.ts";
+import { connectClient } from "./client.test-support.ts";
+import { startTestServers, tokenOf } from "./interfaces.test-support.ts";
+
+/** More than the keys of one call. */
+const count = 1_100;
+const keysOf = (prefix: string, length = count): string[] => Array.from({ length }, (_, index) => prefix + index);
+const listKeys = (client: Client): Promise<string[]> => Array.fromAsync(client.listKeys());
+const putAll = (client: Client, keys: readonly string[], value = "") =>
+  Promise.all(keys.map((key) => client.put(key, value)));
+
+async function deleteOverRest(url: string | undefined, query: string, token?: string) {
+  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  const response = await fetch(`${url}/v1/kv${query}`, { method: "DELETE", headers });
+  return { ...((await response.json()) as object), status: response.status };
+}
+
+it("every interface deletes all pages of a prefix and nothing else, also through a standby", async () => {
+  const { start } = createTestNodes();
+  const voter = await start("voter", { http: "http://127.0.0.1:0" });
+  const standby = await start("standby", { join: [voter.url], role: "standby", http: "http://127.0.0.1:0" });
+  const token = await addAdministrator(voter);
+  await putAll(
+    voter,
+    [..."abcde"].flatMap((name) => [name, ...keysOf(`${name}/`)]),
+  );
+  const progress: number[] = [];
+  expect(await voter.deletePrefix("a/", { onProgress: (deleted) => progress.push(deleted) })).toEqual({
+    deleted: count,
+  });
+  expect(progress).toEqual([1_024, count]);
+
+  await voter.auth.change({ enabled: true });
+  const proxied = connectClient(standby.url, { discovery: false, token });
+  expect(await proxied.deletePrefix("b/")).toEqual({ deleted: count });
+  expect(await deleteOverRest(voter.httpUrl, "?prefix=c/", token)).toEqual({ status: 200, deleted: count });
+  expect(await deleteOverRest(standby.httpUrl, "?prefix=d/", token)).toEqual({ status: 200, deleted: count });
+  const flags = ["--endpoints", voter.url, "--token", token, "--timeout", `${hangMs}ms`];
+  expect((await runCli(["del", "--prefix", "e/", ...flags], { connect })).stdout).toBe(`${count}\n`);
+  expect(await listKeys(proxied)).toEqual([..."abcde"]);
+  expect(await proxied.deletePrefix("a/")).toEqual({ deleted: 0 });
+});
+
+it("limits a page by the size of its values, and deletes keys with a TTL or a lease", async () => {
+  const node = await createTestNodes().start("n1");
+  await putAll(node, keysOf("k/large-", 4), "x".repeat(300_000));
+  const { id } = await node.leases.grant(600_000);
+  await Promise.all([node.put("k/leased", "", { lease: id }), node.put("k/ttl", "", { ttlMs: 600_000 })]);
+  const progress: number[] = [];
+  await node.deletePrefix("k/", { onProgress: (deleted) => progress.push(deleted) });
+  expect([progress[0], progress.at(-1), await listKeys(node), (await node.leases.status(id)).keys]).toEqual([
+    1,
+    6,
+    [],
+    [],
+  ]);
+});
+
+describe("deleting a prefix", () => {
+  async function start() {
+    const grants = (["read", "write"] as const).map((right) => ({ right, on: "kv/a/1", isPrefix: true }));
+    const servers = await startTestServers({ narrow: grants });
+    const client = connectClient(servers.url, { token: tokenOf("root") });
+    const rest = async (query: string) =>
+      (await servers.http.inject({ method: "DELETE", url: `/v1/kv${query}` })).json();
+    return { ...servers, client, rest };
+  }
+
+  it("needs a confirmation for the empty prefix", async () => {
+    const { client, rest } = await start();
+    await putAll(client, ["a", "b"]);
+    const rejected = { reason: "INVALID_ARGUMENT", outcome: "not-applied" };
+    await expect(client.deletePrefix("")).rejects.toMatchObject(rejected);
+    await expect(client.deletePrefix(undefined as never, { all: true })).rejects.toMatchObject(rejected);
+    expect([await rest(""), await rest("?prefix=")]).toMatchObject([rejected, rejected]);
+    expect(await rest("?all=true")).toEqual({ deleted: 2 });
+  });
+
+  it("needs permissions for the whole prefix", async () => {
+    const { client, url, enable } = await start();
+    await putAll(client, ["a/1", "a/2"]);
+    await enable();
+    const narrow = connectClient(url, { token: tokenOf("narrow") });
+    await expect(narrow.deletePrefix("a/")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
+    expect([await narrow.deletePrefix("a/1"), await listKeys(client)]).toEqual([{ deleted: 1 }, ["a/2"]]);
+  });
+
+  it.each([
+    ["one group of the first page", 2, 1_024 - 128],
+    ["the second page", 9, 1_024],
+  ])("is not reported as not applied if %s fails, and can be repeated (R16)", async (_, failing, deleted) => {
+    const { client, rest, replica } = await start();
+    const transact = replica.transact.bind(replica);
+    let calls = 0;
+    vi.spyOn(replica, "transact").mockImplementation((...args) =>
+      ++calls === failing ? Promise.reject(new ServiceError("NOSPACE", "the disks are full")) : transact(...args),
+    );
+    const partial = { reason: "NOSPACE", outcome: "unknown", metadata: { deleted: String(deleted) } };
+    for (const remove of [() => client.deletePrefix("a/").catch((error: unknown) => error), () => rest("?prefix=a/")]) {
+      await putAll(client, keysOf("a/"));
+      calls = 0;
+      expect(await remove()).toMatchObject(partial);
+      expect(await remove()).toEqual({ deleted: count - deleted });
+    }
+  });
+});

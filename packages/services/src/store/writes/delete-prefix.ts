@@ -1,0 +1,74 @@
+import type { TxnStep } from "@quorate/protos/codecs";
+import { OperationError } from "@quorate/replica";
+import { pageBytesMax } from "../admission/cost.ts";
+import { ServiceError, invalidArgument } from "../base/error.ts";
+import { keyPrefix, listPage } from "../kv/list.ts";
+import type { TxnContext } from "../txn/planning.ts";
+import { transact } from "../txn/txn.ts";
+
+/** Selects the keys to delete. */
+export interface PrefixDeletion {
+  readonly prefix: string;
+  /** Permits an empty prefix. */
+  readonly all: boolean;
+  readonly after: string;
+}
+
+/** If `next` is not empty, further keys may follow it. */
+export interface DeletedPage {
+  readonly deleted: number;
+  readonly next: string;
+}
+
+/** The most keys of one call, and of one of its transactions. */
+export const deletedKeysMax = 1_024;
+const keysPerTransaction = 128;
+
+/** A write needs twice the copies of a read, so this takes the memory of a list's page. */
+const deletedBytesMax = pageBytesMax / 2;
+
+/** Deletes one page of the keys with a prefix, with one round for each transaction. */
+export async function deletePrefix(node: TxnContext, request: PrefixDeletion, deadline: number): Promise<DeletedPage> {
+  const { prefix, all, after } = request;
+  if (prefix === "" && !all)
+    throw invalidArgument("prefix", "an empty prefix matches every key; set `all` to delete them all");
+  // The rounds load the values, so the page is limited by their size.
+  const page = { namespace: keyPrefix, limit: deletedKeysMax, bytesMax: deletedBytesMax, keysOnly: false };
+  const query = { ...page, prefix, after, reverse: false, snapshot: false, noSnapshot: true, mark: "" };
+  const { entries, next = "" } = await listPage(node, query, deadline, (listed) => listed.map(({ key }) => key));
+  const groups = Array.from({ length: Math.ceil(entries.length / keysPerTransaction) }, (_, index) =>
+    entries.slice(index * keysPerTransaction, (index + 1) * keysPerTransaction),
+  );
+  const results = await Promise.allSettled(groups.map((registers) => deleteAll(node, registers, deadline)));
+  const deleted = results.reduce((sum, result) => sum + (result.status === "fulfilled" ? result.value : 0), 0);
+  const errors = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));
+  if (errors.length === 0) return { deleted, next };
+  throw afterDeleting(deleted, errors.find((error) => !isNotApplied(error)) ?? errors[0]);
+}
+
+/** Adds the keys that earlier steps have deleted to an error, which is then no longer `not-applied` (R16). */
+export function afterDeleting(count: number, error: unknown): unknown {
+  if (count === 0 || !isExpected(error)) return error;
+  const deleted = String(count + Number(error.metadata["deleted"] ?? 0));
+  return new ServiceError(error.reason, error.message, { ...error.metadata, deleted }, "unknown");
+}
+
+async function deleteAll(node: TxnContext, registers: readonly string[], deadline: number): Promise<number> {
+  const success = registers.map(
+    (register): TxnStep => ({ kind: "delete", key: register.slice(keyPrefix.length), ifRevision: undefined }),
+  );
+  const { results } = await transact(
+    node,
+    { kind: "txn", compare: [], success, failure: [], preview: false },
+    deadline,
+  );
+  return results.reduce((sum, result) => sum + (result?.kind === "delete" ? result.deleted : 0), 0);
+}
+
+function isExpected(error: unknown): error is ServiceError | OperationError {
+  return error instanceof ServiceError || (error instanceof OperationError && error.reason !== "INTERNAL");
+}
+
+function isNotApplied(error: unknown): boolean {
+  return isExpected(error) && error.outcome === "not-applied";
+}
