@@ -59,6 +59,17 @@ function escaping(raw: Sink): Sink {
   return { raw, isTTY, write };
 }
 
+/** Joins the writes of one turn of the event loop, because each is a system call. Disposing of it writes the rest. */
+export function joinWrites(sink: Sink): Sink & Disposable {
+  const raw = sink.raw ?? sink;
+  const chunks: Uint8Array[] = [];
+  const flush = (): void => void (chunks.length > 0 && raw.write(Buffer.concat(chunks.splice(0))));
+  const write: Sink["write"] = (chunk) => {
+    if (chunks.push(typeof chunk === "string" ? Buffer.from(chunk) : chunk) === 1) setImmediate(flush);
+  };
+  return { ...escaping({ isTTY: raw.isTTY, write }), [Symbol.dispose]: flush };
+}
+
 /** Erases the current line of a terminal, and writes the text in its place. */
 export function replaceLine(sink: Sink, text: string): void {
   (sink.raw ?? sink).write(`\r\u001b[K${escapeLines(text)}`);

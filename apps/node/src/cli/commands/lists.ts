@@ -3,7 +3,7 @@ import { encodeValueForJson } from "../../base/json-value.ts";
 import { writeEntry, writeKey, escapeControls, valueAsJson, writeCount, writeJson, writeRows } from "../output.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { withListProgress } from "../list-progress.ts";
-import type { Shell, Sink } from "../shell.ts";
+import { type Shell, type Sink, joinWrites } from "../shell.ts";
 import type { Session } from "../command.ts";
 
 /** The flags that select what `get --prefix` prints. */
@@ -26,6 +26,7 @@ export async function printKeysWithPrefix(session: Session, prefix: string, flag
   const keys = () => withListProgress(shell, (progress) => client.listKeys({ ...options, ...progress }));
   const entries = () => withListProgress(shell, (progress) => client.list({ ...options, ...progress }));
   if (flags.countOnly === true) return await printCount(session, keys());
+  using stdout = joinWrites(shell.stdout);
   if (flags.keysOnly === true) {
     if (writeOut === "table")
       return writeRows(shell.stdout, "table", {
@@ -33,12 +34,12 @@ export async function printKeysWithPrefix(session: Session, prefix: string, flag
         rows: await Array.fromAsync(keys(), (key) => [key]),
       });
     if (writeOut === "json") return await printEach(session, keys(), (key) => JSON.stringify({ key }));
-    for await (const key of keys()) writeKey(shell.stdout, key);
+    for await (const key of keys()) writeKey(stdout, key);
     return;
   }
   if (writeOut === "table") return writeTable(shell, await Array.fromAsync(entries()));
   if (writeOut === "json") return await printEach(session, entries(), (entry) => JSON.stringify(entryToJson(entry)));
-  for await (const entry of entries()) writeListedEntry(shell.stdout, entry, flags);
+  for await (const entry of entries()) writeListedEntry(stdout, entry, flags);
 }
 
 function entryToJson({ key, value, revision, version }: ListedEntry): object {
@@ -105,11 +106,12 @@ async function printEach<Listed>(
   format: (one: Listed) => string,
   field = "entries",
 ): Promise<void> {
+  using stdout = joinWrites(shell.stdout);
   const isJson = writeOut === "json";
   let before = isJson ? `{"${field}":[` : "";
   for await (const one of listed) {
-    shell.stdout.write(`${before}${format(one)}`);
+    stdout.write(`${before}${format(one)}`);
     before = isJson ? "," : "";
   }
-  if (isJson) shell.stdout.write(`${before === "," ? "" : before}]}\n`);
+  if (isJson) stdout.write(`${before === "," ? "" : before}]}\n`);
 }
