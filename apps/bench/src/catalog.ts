@@ -1,6 +1,8 @@
 import { actorSuite } from "./actors/suite.ts";
 import type { Mode } from "./arguments.ts";
 import { growthSizes, growthSuite } from "./growth/suite.ts";
+import { allocationSuites } from "./scenarios/allocations.ts";
+import { bulkSuite } from "./scenarios/bulk.ts";
 import { burstSuite } from "./scenarios/bursts.ts";
 import { changeSuite } from "./scenarios/change.ts";
 import { contentionSuites } from "./scenarios/contention.ts";
@@ -62,7 +64,9 @@ export function listSuites({
     stockSuite,
     stockLargeSuite,
     memorySuite,
+    ...allocationSuites,
     burstSuite,
+    bulkSuite(10_000),
     ...applicationSuites,
     actorSuite,
     ...operationSuites(isFull),

@@ -10,6 +10,8 @@ import { totalBalance } from "./generators/transfer.ts";
 import { startWatchers } from "./generators/watchers.ts";
 import { growthSuite } from "./growth/suite.ts";
 import { readMachineFacts } from "./report/machine-facts.ts";
+import { allocationSuites } from "./scenarios/allocations.ts";
+import { bulkSuite } from "./scenarios/bulk.ts";
 import { contentionSuites } from "./scenarios/contention.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
 import { historySuite, retryingSuite } from "./scenarios/instances.ts";
@@ -88,6 +90,22 @@ it.for(["go", "npm"])(
     expect(metrics["lostLeases"]).toBe(0);
   },
 );
+
+it.for(["current", "etcd"])("the bulk steps report every key on %s", async (name, { skip }) => {
+  skip(name === "etcd" && tools.etcd === undefined, "etcd is not installed");
+  const deployment = await bulkSuite(250).deploy(contextFor(name));
+  const { metrics } = await deployment.measure({ id: "bulk/250", title: "" }, run);
+  for (const step of ["import", "list", "delete"]) expect(metrics[`${step}Ms`], step).toBeGreaterThan(0);
+});
+
+it("the nodes' allocations are counted", async ({ skip }) => {
+  skip(tools.go === undefined, goRequirement);
+  const suite = allocationSuites.at(0)!;
+  const deployment = await suite.deploy(contextFor("current"));
+  const { metrics } = await deployment.measure(shrink(suite.cells.at(0)!), run);
+  expect(metrics["allocatedBytes"]).toBeGreaterThan(10_000);
+  expect(metrics["promises"]).toBeGreaterThan(1);
+});
 
 it("the Go client measures large puts on members", async ({ skip }) => {
   skip(tools.go === undefined, goRequirement);

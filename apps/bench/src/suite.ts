@@ -6,6 +6,8 @@ export interface Cell {
   /** Such as `put/256/128B`; names it on the command line and in the results. */
   readonly id: string;
   readonly title: string;
+  /** Names the code path that {@link Timing.jitWarmUpCalls} warms up. The cells that name the same share the calls. */
+  readonly hotPath?: string;
 }
 
 /** How often and how long the cells of a suite run. */
@@ -16,6 +18,8 @@ export interface Timing {
   readonly slices: number;
   /** The load on a new cluster before its first measurement, divided among the cells. */
   readonly jitWarmUpMs: number;
+  /** The calls that follow it on each {@link Cell.hotPath}. V8 optimizes by count, however long that takes. */
+  readonly jitWarmUpCalls?: number;
   readonly warmUpMs: number;
   readonly measureMs: number;
 }

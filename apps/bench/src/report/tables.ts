@@ -8,6 +8,7 @@ type Samples = ReadonlyMap<string, readonly Sample[]>;
 /** The headings of the metrics that most cells have. */
 const columns = {
   perSecond: "ops/s",
+  coldPerSecond: "cold",
   p50Ms: "p50",
   p99Ms: "p99",
   longestGapMs: "max gap",

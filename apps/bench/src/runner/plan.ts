@@ -14,11 +14,12 @@ export interface Plan {
   readonly suites: readonly (Omit<Suite, "timing"> & { readonly timing: Timing })[];
 }
 
-const normalTiming: Timing = { repetitions: 6, slices: 1, jitWarmUpMs: 20_000, warmUpMs: 8_000, measureMs: 5_000 };
+const warm = { slices: 1, jitWarmUpCalls: 60_000 };
+const normalTiming: Timing = { ...warm, repetitions: 6, jitWarmUpMs: 20_000, warmUpMs: 8_000, measureMs: 5_000 };
 /** The numbers of repetitions are even, so that both orders count equally. */
 const timings: Readonly<Record<Mode, Timing>> = {
   quick: { repetitions: 2, slices: 1, jitWarmUpMs: 6_000, warmUpMs: 1_000, measureMs: 2_000 },
-  overview: { repetitions: 2, slices: 1, jitWarmUpMs: 15_000, warmUpMs: 2_000, measureMs: 2_500 },
+  overview: { ...warm, repetitions: 2, jitWarmUpMs: 15_000, warmUpMs: 2_000, measureMs: 2_500 },
   normal: normalTiming,
   full: normalTiming,
 };
@@ -36,7 +37,7 @@ export function buildPlan(given: Arguments, tools: Tools): Plan {
   if (available.length === 0) throw new UsageError(`--compare: ${systems.join(" and ")} have no cell in common`);
   const isSelected = ({ id }: Cell): boolean => {
     if (only.length > 0) return only.some((pattern) => matchesPattern(pattern, id));
-    if (tools.go === undefined && /^(stock|burst|overload\/go)\//.test(id)) return false;
+    if (tools.go === undefined && /^(stock|allocations|burst|overload\/go)\//.test(id)) return false;
     return defaultPatterns[mode].some((pattern) => matchesPattern(pattern, id));
   };
   const suites = available

@@ -38,6 +38,30 @@ it("runRepetition alternates the warm-up and the slices, and numbers the slices 
   );
 });
 
+it("runRepetition warms a hot path up by count, once for its cells, and records their cold rates", async () => {
+  const [turns, samples] = [[] as string[], [] as object[]];
+  const deploy: Suite["deploy"] = async ({ system: { name } }) => {
+    let calls = 0;
+    return {
+      async measure({ id }, { seed }) {
+        if (seed === 0) turns.push(`${id}:${name}`);
+        return { metrics: { perSecond: ++calls <= 2 ? 1 : name === "a" ? 10 : 25 }, errors: {} };
+      },
+    };
+  };
+  const systems = ["a", "b"].map((name) => ({ name, version: "", kind: "quorate" as const }));
+  const timing = { repetitions: 1, slices: 1, jitWarmUpMs: 1, jitWarmUpCalls: 50, warmUpMs: 1, measureMs: 1 };
+  const cells = ["x", "y"].map((id) => ({ id, title: id, hotPath: "put" }));
+  await runRepetition(
+    { cells, systems, timing, deploy },
+    1,
+    (_, { metrics }) => void samples.push(metrics),
+    () => {},
+  );
+  expect(turns.join(" ")).toBe("x:a x:b y:a y:b x:a x:b x:a x:a");
+  expect(samples[0]).toEqual({ perSecond: 10, coldPerSecond: 1 });
+});
+
 it("runRepetition stops every cluster if one fails to start", async () => {
   expect(await trace(1, ["put", "get"], {}, "b")).toBe("+a put:a1 +b -a -b Error: no quorum");
 });

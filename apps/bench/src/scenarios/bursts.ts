@@ -15,7 +15,7 @@ export const burstSuite: Suite<Workload> = {
     .map((cell) => ({ ...cell, id: cell.id.replace("stock/", "burst/"), title: `like ${cell.id}, in bursts` })),
   supports: stockSuite.supports,
   // The result varies by several percent from one cluster to the next, so the repetitions must not share one.
-  timing: () => ({ slices: 3, warmUpMs: 0, measureMs: burstMs }),
+  timing: () => ({ slices: 3, jitWarmUpCalls: 0, warmUpMs: 0, measureMs: burstMs }),
   async deploy(context) {
     const store = await deployStore(context);
     let idleSinceMs = 0;

@@ -1,6 +1,6 @@
 import type { Suite } from "../suite.ts";
 import { deployStore } from "./deployment.ts";
-import { defineWorkload, RECORD_TTL_MS, type Workload } from "./workload.ts";
+import { defineWorkload, RECORD_TTL_MS, warmByCount, type Workload } from "./workload.ts";
 
 const oneNode = { through: "the first node" } as const;
 const puts = { client: "npm", through: "all nodes", operation: "put", keys: 3_000, callers: 48 } as const;
@@ -22,8 +22,8 @@ export const applicationSuites: readonly Suite<Workload>[] = [
   {
     ...local,
     cells: [
-      defineWorkload("plain/put", "puts of 3,000 keys", puts),
-      defineWorkload("plain/get", "gets of 3,000 keys", { ...puts, operation: "get" }),
+      warmByCount(defineWorkload("plain/put", "puts of 3,000 keys", puts)),
+      warmByCount(defineWorkload("plain/get", "gets of 3,000 keys", { ...puts, operation: "get" })),
       defineWorkload("cost/gets-and-puts", "two gets and two puts", { ...puts, operation: "gets-and-puts" }),
       defineWorkload("cost/transfers-one-node", "transfers among 3,000 accounts", { ...transfers, ...oneNode }),
       defineWorkload("cost/txn", "transactions that put two keys", txn),

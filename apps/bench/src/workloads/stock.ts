@@ -1,6 +1,6 @@
 import type { Suite } from "../suite.ts";
 import { deployStore } from "./deployment.ts";
-import { defineWorkload, type Workload } from "./workload.ts";
+import { defineWorkload, warmByCount, type Workload } from "./workload.ts";
 
 const busy = { client: "grpc-go", through: "all nodes", callers: 192, keys: 3_000, prefix: "stock" } as const;
 const sequential = { client: "grpc-go", through: "the first node", callers: 1, keys: 1 } as const;
@@ -17,7 +17,7 @@ export const stockSuite: Suite<Workload> = {
     defineWorkload("stock/put-12", "puts of 3,000 keys", { ...busy, operation: "put", callers: 12 }),
     defineWorkload("stock/put-1", "puts of one key", { ...sequential, operation: "put" }),
     defineWorkload("stock/get-1", "gets of one key", { ...sequential, operation: "get" }),
-  ],
+  ].map(warmByCount),
   supports: ["quorate", "etcd", "gateway"],
   deploy: deployStore,
 };

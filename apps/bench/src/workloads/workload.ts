@@ -21,6 +21,11 @@ export interface Workload extends Cell, Pick<Load, "operation" | "accounts" | "b
   readonly timeFactor?: number;
 }
 
+/** Makes a workload warm up by count. It must be fast enough to make that many calls. */
+export function warmByCount(workload: Workload): Workload {
+  return { ...workload, hotPath: `${workload.client} ${workload.operation}` };
+}
+
 /** Adds an ID, and a title that begins with `what`. */
 export function defineWorkload(id: string, what: string, load: Omit<Workload, keyof Cell>): Workload {
   const callers = load.callers === 1 ? "sequential" : `${load.callers} callers`;
