@@ -28,7 +28,9 @@ export async function deletePrefix(
     // A page with an unknown outcome is not repeated, because that attempt could later delete a key that was written again.
     const page = await runner
       .runUnary("deletion", "write", services.KV.DeletePrefix, { prefix, all, after }, options)
-      .catch((error: unknown) => Promise.reject(afterDeleting(deleted, error)));
+      .catch((error: unknown) => {
+        throw afterDeleting(deleted, error);
+      });
     [deleted, after] = [deleted + parseUint64(page.deleted), page.next];
     onProgress(deleted);
     if (after === "") return { deleted };

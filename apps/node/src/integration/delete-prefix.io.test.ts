@@ -27,7 +27,7 @@ it("every interface deletes all pages of a prefix and nothing else, also through
   const token = await addAdministrator(voter);
   await putAll(
     voter,
-    [..."abcde"].flatMap((name) => [name, ...keysOf(`${name}/`)]),
+    "abcde".split("").flatMap((name) => [name, ...keysOf(`${name}/`)]),
   );
   const progress: number[] = [];
   expect(await voter.deletePrefix("a/", { onProgress: (deleted) => progress.push(deleted) })).toEqual({
@@ -42,7 +42,7 @@ it("every interface deletes all pages of a prefix and nothing else, also through
   expect(await deleteOverRest(standby.httpUrl, "?prefix=d/", token)).toEqual({ status: 200, deleted: count });
   const flags = ["--endpoints", voter.url, "--token", token, "--timeout", `${hangMs}ms`];
   expect((await runCli(["del", "--prefix", "e/", ...flags], { connect })).stdout).toBe(`${count}\n`);
-  expect(await listKeys(proxied)).toEqual([..."abcde"]);
+  expect(await listKeys(proxied)).toEqual("abcde".split(""));
   expect(await proxied.deletePrefix("a/")).toEqual({ deleted: 0 });
 });
 

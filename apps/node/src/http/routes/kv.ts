@@ -117,9 +117,9 @@ export const kvRoutes: readonly Route[] = [
     async repeat(invoke) {
       let { deleted, next } = await invoke({});
       while (next !== "") {
-        const page = await invoke({ after: next }).catch((error: unknown) =>
-          Promise.reject(afterDeleting(deleted, error)),
-        );
+        const page = await invoke({ after: next }).catch((error: unknown) => {
+          throw afterDeleting(deleted, error);
+        });
         [deleted, next] = [deleted + page.deleted, page.next];
       }
       return { deleted, next };
