@@ -67,11 +67,12 @@ async function fillDisksAndVerify(cluster: Cluster, disks: readonly string[]): P
     const found = await eventually(`an answer about ${key}`, () => client.get(key));
     expect(Buffer.from(found.value).toString() === VALUE, key).toBe(true);
   });
-  await mapConcurrently(stored, 4, async (key) => {
+  await mapConcurrently(stored.slice(0, 4), 4, async (key) => {
     const { status } = await fetch(`${httpUrl}/v1/kv/${key}`, { method: "DELETE" });
     expect(status, key).toBe(204);
     expect(await client.get(key)).toBeUndefined();
   });
+  expect((await client.deletePrefix("", { all: true })).deleted).toBeGreaterThanOrEqual(stored.length - 4);
 
   for (const disk of disks) await rm(join(disk, "others"));
   await eventually("room again", async () => await client.put("new", VALUE));

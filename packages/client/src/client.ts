@@ -119,7 +119,7 @@ export interface Client {
   /**
    * Deletes all keys with a prefix. Groups of up to 128 keys are deleted atomically, but the prefix is not: a key that is
    * written meanwhile may remain. If it fails after some were deleted, the outcome is unknown, and the error's metadata
-   * `deleted` has their number. Call it again to finish.
+   * `deleted` counts those that are known, if any. Call it again to finish.
    */
   deletePrefix(prefix: string, options?: DeletePrefixOptions): Promise<{ readonly deleted: number }>;
   /**

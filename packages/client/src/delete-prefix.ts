@@ -43,7 +43,7 @@ function afterDeleting(count: number, error: unknown): unknown {
   const { message, reason, code, metadata } = error;
   const deleted = count + Number(metadata["deleted"] ?? 0);
   if (deleted === 0) return error;
-  return new QuorateError(`failed after deleting ${deleted} keys: ${message}`, {
+  return new QuorateError(`failed after deleting at least ${deleted} keys: ${message}`, {
     reason,
     code,
     outcome: "unknown",

@@ -3,6 +3,19 @@ import { type Mutant, byExplorer, bySimulator, byTest } from "../mutant.ts";
 /** Mutants of operation outcomes and retries. */
 export const outcomes: readonly Mutant[] = [
   {
+    name: "partial-prefix-deletion-not-applied",
+    rule: "R16",
+    breaks: "a deletion of a prefix that fails after some keys is reported as not applied",
+    rewrites: [
+      {
+        file: "packages/services/src/store/writes/delete-prefix.ts",
+        from: 'deleted }, "unknown")',
+        to: "deleted }, error.outcome)",
+      },
+    ],
+    killer: byTest("apps/node/src/integration/delete-prefix.io.test.ts", "the second page fails"),
+  },
+  {
     name: "unknown-called-not-applied",
     rule: "R16",
     breaks: "an operation that may have been applied is reported as not applied",

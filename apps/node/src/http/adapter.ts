@@ -99,7 +99,8 @@ async function serveOperation(
       traceparent: headers["traceparent"],
       tracestate: headers["tracestate"],
       signal: operation.blocks && closeSignalOf(raw.socket),
-      isClosed: () => raw.socket.destroyed || reply.raw.destroyed,
+      isClosed: () =>
+        raw.socket.destroyed || reply.raw.destroyed || (changes !== undefined && raw.socket.readableEnded),
     });
   };
   const output = await (route.repeat?.(invoke) ?? invoke());

@@ -70,6 +70,14 @@ export function booleanParameter(description: string): Parameter<boolean | undef
   });
 }
 
+/** Like {@link booleanParameter}, but an empty value, as from an unset variable, confirms nothing. */
+export function confirmationParameter(description: string): Parameter<boolean | undefined> {
+  return singleValueParameter(description, { type: "boolean", default: false }, (given, name) => {
+    if (given === "true" || given === "false") return given === "true";
+    throw invalidArgument(name, `${name} must be true or false, got ${JSON.stringify(given)}`);
+  });
+}
+
 /** A duration such as `30s` or `500ms`, in milliseconds. */
 export function durationParameter(description: string): Parameter<number | undefined> {
   return millisecondsParameter(description, parseDurationMs);

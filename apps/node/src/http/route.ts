@@ -60,8 +60,11 @@ interface OperationRoute<Query, Content, Input, Output, Result> extends Descript
    */
   readonly precheck?: AccessRule<unknown>;
   readonly input: (request: Decoded<Query, Content>) => NoInfer<Input>;
-  /** For a request that takes several operations, each with its own deadline and with these changes to the query. */
-  readonly repeat?: (invoke: (changes: Readonly<Record<string, string>>) => Promise<Output>) => Promise<Output>;
+  /**
+   * For a request that takes several operations, each with its own deadline. The later ones change the query, and fail
+   * once the client has closed its side of the connection.
+   */
+  readonly repeat?: (invoke: (changes?: Readonly<Record<string, string>>) => Promise<Output>) => Promise<Output>;
   /** Returns the response body; may set the status and headers. */
   readonly output: (
     output: Output,

@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { type Socket, connect as connectTcp } from "node:net";
+import { text } from "node:stream/consumers";
 import { type Client, connect } from "@quorate/client";
 import { hangMs } from "@quorate/harness/wait";
 import { ServiceError } from "@quorate/services/internal";
@@ -77,7 +80,7 @@ describe("deleting a prefix", () => {
     const rejected = { reason: "INVALID_ARGUMENT", outcome: "not-applied" };
     await expect(client.deletePrefix("")).rejects.toMatchObject(rejected);
     await expect(client.deletePrefix(undefined as never, { all: true })).rejects.toMatchObject(rejected);
-    expect([await rest(""), await rest("?prefix=")]).toMatchObject([rejected, rejected]);
+    expect([await rest(""), await rest("?prefix=&all=")]).toMatchObject([rejected, rejected]);
     expect(await rest("?all=true")).toEqual({ deleted: 2 });
   });
 
@@ -90,22 +93,53 @@ describe("deleting a prefix", () => {
     expect([await narrow.deletePrefix("a/1"), await listKeys(client)]).toEqual([{ deleted: 1 }, ["a/2"]]);
   });
 
-  it.each([
-    ["one group of the first page", 2, 1_024 - 128],
-    ["the second page", 9, 1_024],
-  ])("is not reported as not applied if %s fails, and can be repeated (R16)", async (_, failing, deleted) => {
+  /** Starts a node on which the transactions with these numbers fail, counted from the last `fill`. */
+  async function startFailing(isFailing: (number: number) => boolean, outcome: "not-applied" | "unknown") {
     const { client, rest, replica } = await start();
     const transact = replica.transact.bind(replica);
     let calls = 0;
     vi.spyOn(replica, "transact").mockImplementation((...args) =>
-      ++calls === failing ? Promise.reject(new ServiceError("NOSPACE", "the disks are full")) : transact(...args),
+      isFailing(++calls) ? Promise.reject(new ServiceError("NOSPACE", "no space", {}, outcome)) : transact(...args),
     );
-    const partial = { reason: "NOSPACE", outcome: "unknown", metadata: { deleted: String(deleted) } };
-    for (const remove of [() => client.deletePrefix("a/").catch((error: unknown) => error), () => rest("?prefix=a/")]) {
-      await putAll(client, keysOf("a/"));
-      calls = 0;
-      expect(await remove()).toMatchObject(partial);
-      expect(await remove()).toEqual({ deleted: count - deleted });
+    const fill = () => putAll(client, keysOf("a/")).then(() => (calls = 0));
+    const overGrpc = () => client.deletePrefix("a/").catch((error: unknown) => error);
+    return { fill, interfaces: [overGrpc, () => rest("?prefix=a/")] };
+  }
+
+  it.each([
+    ["one group has an unknown outcome", 2, "unknown", 1_024 - 128],
+    ["the second page fails", 9, "not-applied", 1_024],
+  ] as const)(
+    "is not reported as not applied if %s, and can be repeated (R16)",
+    async (_, failing, outcome, deleted) => {
+      const { fill, interfaces } = await startFailing((number) => number === failing, outcome);
+      for (const remove of interfaces) {
+        await fill();
+        expect(await remove()).toMatchObject({ outcome: "unknown", metadata: { deleted: String(deleted) } });
+        expect(await remove()).toEqual({ deleted: count - deleted });
+      }
+    },
+  );
+
+  it("returns to the groups that were not applied", async () => {
+    const { fill, interfaces } = await startFailing((number) => number === 1 || number === 5, "not-applied");
+    for (const remove of interfaces) {
+      await fill();
+      expect(await remove()).toEqual({ deleted: count });
     }
+  });
+
+  it("stops after the current page if a REST client has left", async () => {
+    const { client, http, replica } = await start();
+    await putAll(client, keysOf("a/"));
+    const { port } = new URL(await http.listen({ host: "127.0.0.1", port: 0 }));
+    const accepted = once(http.server, "connection") as Promise<[Socket]>;
+    const socket = connectTcp({ port: Number(port), host: "127.0.0.1", allowHalfOpen: true });
+    const hasLeft = accepted.then(([own]) => once(own, "end"));
+    const transact = replica.transact.bind(replica);
+    vi.spyOn(replica, "transact").mockImplementation((...args) => hasLeft.then(() => transact(...args)));
+    socket.end("DELETE /v1/kv?prefix=a/ HTTP/1.1\r\nhost: localhost\r\n\r\n");
+    expect(await text(socket)).toContain('"deleted":"1024"');
+    expect(await listKeys(client)).toHaveLength(count - 1_024);
   });
 });

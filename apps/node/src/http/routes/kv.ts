@@ -2,7 +2,14 @@ import { ServiceError, afterDeleting, anyWriter, invalidArgument, kvOperations }
 import * as v from "valibot";
 import { encodeValueForJson } from "../../base/json-value.ts";
 import { parsePrecondition, parseDeletePrecondition, formatEntityTag, isNotModified } from "../etag.ts";
-import { booleanParameter, nonEmptyParameter, repeatedParameter, stringParameter, ttlParameter } from "../query.ts";
+import {
+  booleanParameter,
+  confirmationParameter,
+  nonEmptyParameter,
+  repeatedParameter,
+  stringParameter,
+  ttlParameter,
+} from "../query.ts";
 import { rawBody } from "../request-body.ts";
 import { type Route, defineRoute } from "../route.ts";
 import { arrayOf, integer, revision, string, valueFields, version } from "../schemas.ts";
@@ -106,7 +113,7 @@ export const kvRoutes: readonly Route[] = [
     path: "/v1/kv",
     query: {
       prefix: stringParameter("Delete the keys with this prefix. It may be empty or missing only if `all` is true."),
-      all: booleanParameter("Confirm that an empty prefix should delete every key."),
+      all: confirmationParameter("Confirm that an empty prefix should delete every key."),
       after: stringParameter("Delete only the keys after this one."),
     },
     statuses: { 200: "The keys were deleted." },
@@ -115,7 +122,7 @@ export const kvRoutes: readonly Route[] = [
     precheck: { permission: () => anyWriter },
     input: ({ query: { prefix = "", all = false, after = "" } }) => ({ prefix, all, after }),
     async repeat(invoke) {
-      let { deleted, next } = await invoke({});
+      let { deleted, next } = await invoke();
       while (next !== "") {
         const page = await invoke({ after: next }).catch((error: unknown) => {
           throw afterDeleting(deleted, error);

@@ -58,7 +58,7 @@ export function costOfWrite(registers: readonly string[], valueBytes = 0, elemen
 
 /** The cost of writing the registers of a page, whose names are not known yet. */
 export function costOfPageWrite(entries: number): Cost {
-  return { ...costOfRead(none, entries), elements: (entries * registerBytes) / elementBytes };
+  return { ...costOfRead(none, entries), isWrite: true };
 }
 
 /** The memory of a request apart from any values. */
@@ -68,8 +68,10 @@ export function overheadOf({ registers, elements }: Cost): number {
 }
 
 /** The size of the page that a request reads from a store whose largest value has this size. */
-export function pageBytesOf({ entries }: Cost, largestBytes: number): number {
-  return entries * entryBytes + Math.min(pageBytesMax, entries * largestBytes);
+export function pageBytesOf({ entries, isWrite }: Cost, largestBytes: number): number {
+  // The result counts once for each copy of a read.
+  const bytesPerEntry = isWrite ? registerBytes / copiesPerRead : entryBytes;
+  return entries * bytesPerEntry + Math.min(pageBytesMax, entries * largestBytes);
 }
 
 /**

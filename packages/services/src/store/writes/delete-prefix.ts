@@ -2,6 +2,7 @@ import type { TxnStep } from "@quorate/protos/codecs";
 import { OperationError } from "@quorate/replica";
 import { pageBytesMax } from "../admission/cost.ts";
 import { ServiceError, invalidArgument } from "../base/error.ts";
+import { cursorAtStart } from "../kv/list-cursor.ts";
 import { keyPrefix, listPage } from "../kv/list.ts";
 import type { TxnContext } from "../txn/planning.ts";
 import { transact } from "../txn/txn.ts";
@@ -32,18 +33,27 @@ export async function deletePrefix(node: TxnContext, request: PrefixDeletion, de
   const { prefix, all, after } = request;
   if (prefix === "" && !all)
     throw invalidArgument("prefix", "an empty prefix matches every key; set `all` to delete them all");
+  // A transaction stores the values that it replaces, for which a full disk has no room. A single key takes more memory.
+  const [limit, groupSize] = node.replica().status().full
+    ? [deletedKeysMax / 4, 1]
+    : [deletedKeysMax, keysPerTransaction];
   // The rounds load the values, so the page is limited by their size.
-  const page = { namespace: keyPrefix, limit: deletedKeysMax, bytesMax: deletedBytesMax, keysOnly: false };
+  const page = { namespace: keyPrefix, limit, bytesMax: deletedBytesMax, keysOnly: false };
   const query = { ...page, prefix, after, reverse: false, snapshot: false, noSnapshot: true, mark: "" };
-  const { entries, next = "" } = await listPage(node, query, deadline, (listed) => listed.map(({ key }) => key));
-  const groups = Array.from({ length: Math.ceil(entries.length / keysPerTransaction) }, (_, index) =>
-    entries.slice(index * keysPerTransaction, (index + 1) * keysPerTransaction),
+  const { entries: keys, next = "" } = await listPage(node, query, deadline, (listed) =>
+    listed.map(({ key }) => key.slice(keyPrefix.length)),
   );
-  const results = await Promise.allSettled(groups.map((registers) => deleteAll(node, registers, deadline)));
+  const groups = Array.from({ length: Math.ceil(keys.length / groupSize) }, (_, index) =>
+    keys.slice(index * groupSize, (index + 1) * groupSize),
+  );
+  const results = await Promise.allSettled(groups.map((group) => deleteAll(node, group, deadline)));
   const deleted = results.reduce((sum, result) => sum + (result.status === "fulfilled" ? result.value : 0), 0);
   const errors = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));
   if (errors.length === 0) return { deleted, next };
-  throw afterDeleting(deleted, errors.find((error) => !isNotApplied(error)) ?? errors[0]);
+  const uncertain = errors.find((error) => !isNotApplied(error));
+  if (uncertain !== undefined || deleted === 0) throw afterDeleting(deleted, uncertain ?? errors[0]);
+  // The next call meets the remaining keys. If it then fails, it has changed nothing, and its caller may repeat it.
+  return { deleted, next: after || cursorAtStart };
 }
 
 /** Adds the keys that earlier steps have deleted to an error, which is then no longer `not-applied` (R16). */
@@ -53,10 +63,8 @@ export function afterDeleting(count: number, error: unknown): unknown {
   return new ServiceError(error.reason, error.message, { ...error.metadata, deleted }, "unknown");
 }
 
-async function deleteAll(node: TxnContext, registers: readonly string[], deadline: number): Promise<number> {
-  const success = registers.map(
-    (register): TxnStep => ({ kind: "delete", key: register.slice(keyPrefix.length), ifRevision: undefined }),
-  );
+async function deleteAll(node: TxnContext, keys: readonly string[], deadline: number): Promise<number> {
+  const success = keys.map((key): TxnStep => ({ kind: "delete", key, ifRevision: undefined }));
   const { results } = await transact(
     node,
     { kind: "txn", compare: [], success, failure: [], preview: false },

@@ -14,7 +14,8 @@ import { type ImportFlags, type Plan, RejectedRecord, validateInput } from "./va
 const attemptsMax = 8;
 const retryPauseMs = 250;
 const perWrite = { tasksMax: 256, bytesOf: ({ value }: Write) => value.length };
-const perPage = { tasksMax: 6, bytesOf: ({ bytes }: Page) => bytes };
+/** A write counts with the memory of a request, so that six full pages are in flight. */
+const perPage = { ...perWrite, bytesOf: ({ bytes, writes }: Page) => bytes + 11 * 1024 * writes.length };
 const existingKeyAdvice = "pass --if-exists overwrite or --if-exists skip";
 
 /** The number of entries with each result. In a dry run, `written` counts those that would be written. */
@@ -72,7 +73,7 @@ class Importer {
       if (!dryRun) {
         // Until here nothing has changed, so a signal may simply end the process.
         this.#interruption = shell.interruption();
-        await this.#runPass("imported", plan, (page, count) => this.#storePage(page, count));
+        await this.#runPass("imported", plan, (page, count) => this.#storePage(page, plan, count));
       }
       return { format: plan.format ?? null, dryRun, ...this.#counts };
     } catch (error) {
@@ -103,18 +104,18 @@ class Importer {
   }
 
   /** Writes a page in one round. If that fails, as it does if one key exists, each write gets its own result. */
-  async #storePage({ writes }: Page, count: Count): Promise<void> {
+  async #storePage({ writes }: Page, { mayRead }: Plan, count: Count): Promise<void> {
     const { client, shell, timeoutMs } = this.#session;
     const deadline = shell.now() + timeoutMs;
     const compare =
       this.#flags.ifExists === "overwrite" ? [] : writes.map(({ key }) => ({ key, absent: true }) as const);
     const puts = writes.map(({ key, value, ttlMs }) => ({ put: { key, value, ttlMs } }));
+    const isPossible = writes.length > 1 && (mayRead || compare.length === 0);
     let isUncertain = false;
     try {
       // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
       const request = { compare, then: puts };
-      const isWritten =
-        writes.length > 1 && (await client.txn(request, { timeoutMs, signal: this.#interruption })).succeeded;
+      const isWritten = isPossible && (await client.txn(request, { timeoutMs, signal: this.#interruption })).succeeded;
       if (isWritten) return writes.forEach(() => count("written"));
     } catch (error) {
       isUncertain = isQuorateError(error) && error.outcome === "unknown";

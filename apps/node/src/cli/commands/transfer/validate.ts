@@ -29,6 +29,8 @@ export interface Plan {
   readonly total: number;
   /** The longest prefix of all keys to write. */
   readonly commonPrefix: string;
+  /** Whether the caller may read all of these keys, which a comparison needs. */
+  readonly mayRead: boolean;
   /** Reads the input again. */
   writes(onExcluded?: (excluded: Excluded) => void): AsyncIterable<Write>;
 }
@@ -56,9 +58,11 @@ export async function validateInput(
     }
   };
   const stats = new WriteStats();
+  let mayRead = true;
   for await (const write of writes()) {
     if (!permissions.allows("write", write.key)) throw permissionDeniedError("write", write, "");
-    if (isReading && !permissions.allows("read", write.key)) {
+    mayRead &&= permissions.allows("read", write.key);
+    if (isReading && !mayRead) {
       throw permissionDeniedError("read", write, "; only --dry-run and --if-exists fail need to read");
     }
     stats.add(write);
@@ -71,7 +75,7 @@ export async function validateInput(
   // Strictly sorted keys need no duplicate check. If the node has a lower value size limit, the check still runs,
   // because rereading the input finds the first value that exceeds it.
   if (!stats.isSorted || limit !== undefined) await checkDistinctKeys(writes, count);
-  return { format: reader.format, total: count, commonPrefix, writes };
+  return { format: reader.format, total: count, commonPrefix, mayRead, writes };
 }
 
 /**
