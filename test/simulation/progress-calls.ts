@@ -87,6 +87,7 @@ const onKeys: Competition = {
     },
     delete: (client) => client.delete("k0"),
     backup: async (client) => await Array.fromAsync((await client.backup()).entries),
+    deletePrefix: (client) => client.deletePrefix("k"),
   },
 };
 
@@ -251,5 +252,6 @@ export const exemptMethods: Readonly<Record<string, readonly string[]>> = {
     "replaceMember",
     "upgrade",
   ],
+  "they take the same snapshot as `backup`, but a simulated node writes no files": ["saveBackup", "streamBackupFile"],
   "they need a sandbox process": ["machines.deploy", "machines.rollback"],
 };
