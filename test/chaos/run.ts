@@ -228,6 +228,7 @@ async function recoverAndVerify(work: readonly Promise<unknown>[], run: Run): Pr
     }
     if (fleet.unexpectedExits.length > 0) return;
     const members = await waitForMembers(run);
+    await bursts.overloadHealthyCluster();
     await auditCluster(run, members);
     // The caches can hide a wrong value on disk, and a majority can hide that of one store.
     tally.record("every node is killed");

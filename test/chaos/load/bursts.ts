@@ -57,6 +57,21 @@ export class BurstLoad extends ClientLoops {
     return this.outcomes.keys().some((name) => name.endsWith("gzip put not-applied OVERLOADED"));
   }
 
+  /**
+   * Sends bursts after {@link stop}, until a node has refused a compressed put. Under faults a slow host fits only a few
+   * bursts into a run, and each may meet a node that cannot answer.
+   */
+  async overloadHealthyCluster(): Promise<void> {
+    const { endpoints, random } = this.options;
+    await withClient({ endpoints: endpoints() }, (client) =>
+      eventually("a node to refuse a compressed put", async () => {
+        await this.#check(client);
+        await this.#burst(client, random);
+        return this.hasOverloaded;
+      }),
+    );
+  }
+
   /** Checks the keys after {@link stop}. */
   async audit(): Promise<void> {
     await withClient({ endpoints: this.options.endpoints() }, (client) => eventually(() => this.#check(client)));
