@@ -17,3 +17,7 @@ it("the replica simulator allows a change the time that its rate limit requires 
 it("a bootstrap below format level 7 finishes although its founder crashes in the joint configuration", async () => {
   expect(await runChecks([{ by: "simulator", seed: 122001740 }])).toEqual([]);
 });
+
+it("the replica simulator counts a vote that its proposer's next round overwrote during a slow sync", async () => {
+  expect(await runChecks([{ by: "simulator", seed: 126034008 }])).toEqual([]);
+});

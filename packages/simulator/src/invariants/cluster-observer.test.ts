@@ -55,3 +55,17 @@ it("ClusterObserver counts a proposer's own vote that was overwritten within its
   harness.send("a", { answer: { kind: "confirmed" } }, { epoch: 3 });
   expect(harness.observer.chosen.get("k")).toEqual(vote);
 });
+
+it("ClusterObserver allows for a proposer's own vote that its next proposal overwrote within the batch", () => {
+  const harness = new InvariantHarness(onlyMembersVote());
+  for (const node of ["a", "b", "c"]) harness.adopt(node, buildHistory("a", "b", "c"));
+  const [first, second] = [ballot(3, 9), ballot(3, 12)];
+  for (const each of [first, second]) {
+    const question = { kind: "accept", key: "k", ballot: each, value: Uint8Array.of(1), next: undefined } as const;
+    harness.send("a", { question }, { epoch: 3 });
+  }
+  harness.write("b", { k: register(first, first, "x") });
+  expect(harness.observer.possiblyChosen("k")).toBeUndefined();
+  harness.write("a", { k: register(second, second, "x") });
+  expect(harness.observer.possiblyChosen("k")).toEqual(first);
+});
