@@ -1,5 +1,6 @@
+import { prefixDeletionAdvice, withoutOutcome } from "@quorate/primitives";
 import { services } from "@quorate/protos/calls";
-import { QuorateError } from "./error.ts";
+import { QuorateError, withMessage } from "./error.ts";
 import { parseUint64 } from "./input/integer.ts";
 import { invalidArgument, requireBooleans, requireOptions, requireText, typeName } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
@@ -40,9 +41,10 @@ export async function deletePrefix(
 /** Once a key is deleted, neither "applied" nor "not-applied" is true of all keys. */
 function afterDeleting(count: number, error: unknown): unknown {
   if (!(error instanceof QuorateError)) return error;
-  const { message, reason, code, metadata } = error;
+  const { reason, code, metadata } = error;
+  const message = `${withoutOutcome(error.message)}; ${prefixDeletionAdvice}`;
   const deleted = count + Number(metadata["deleted"] ?? 0);
-  if (deleted === 0) return error;
+  if (deleted === 0) return error.outcome === "unknown" ? withMessage(error, message) : error;
   return new QuorateError(`failed after deleting at least ${deleted} keys: ${message}`, {
     reason,
     code,

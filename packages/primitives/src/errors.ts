@@ -44,6 +44,17 @@ export function brandError(errorClass: abstract new (...args: never[]) => Error,
 export const unknownOutcomeAdvice =
   "the write may have been applied or may be applied later, so a retry can apply it twice unless both attempts carry the same idempotency key or expect the same revision of a key that they write";
 
+/** Takes the place of {@link unknownOutcomeAdvice} for a prefix, which has neither an idempotency key nor a revision. */
+export const prefixDeletionAdvice =
+  "some keys may have been deleted or may be deleted later; repeat the deletion to finish it";
+
+/** Removes from an error message what it says about the outcome of a single write. */
+export function withoutOutcome(message: string): string {
+  return [`: ${unknownOutcomeAdvice}`, `; ${unknownOutcomeAdvice}`, `; ${prefixDeletionAdvice}`]
+    .reduce((rest, advice) => rest.replace(advice, ""), message)
+    .replace(/; nothing was applied| before anything was applied/, "");
+}
+
 /**
  * Returns a rejection handler for work that may fail, such as a task that is retried later. It ignores the errors of the
  * `expected` classes, and reports any other, which may be a failed assertion.

@@ -1,5 +1,5 @@
 import type { MachineRefusal, QuorateError } from "@quorate/client";
-import { messageOf, unknownOutcomeAdvice } from "@quorate/primitives";
+import { messageOf, prefixDeletionAdvice, unknownOutcomeAdvice } from "@quorate/primitives";
 import type { BackupError } from "../backup/format/backup-error.ts";
 import type { WriteOut } from "./arguments.ts";
 import { isTlsErrorMessage, isQuorateError } from "../diagnostics/client-errors.ts";
@@ -217,7 +217,8 @@ function suggestNextStep(
 ): string {
   const known = Object.hasOwn(NEXT_BY_REASON, reason) ? NEXT_BY_REASON[reason] : undefined;
   if (exitCode === ExitCode.outcomeUnknown) {
-    if (message.includes(SAME_KEY_ADVICE)) return SAME_KEY_ADVICE;
+    const given = [SAME_KEY_ADVICE, prefixDeletionAdvice].find((advice) => message.includes(advice));
+    if (given !== undefined) return given;
     return /^(member|reconfig)/.test(context.command)
       ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry; if it makes no progress, `quorate doctor` names the cause"
       : unknownOutcomeAdvice;

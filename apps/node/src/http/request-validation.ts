@@ -10,7 +10,7 @@ const listHint = "it belongs to a list of keys, GET /v1/kv?prefix=";
 const hints: Readonly<Record<string, string>> = {
   ttl: "it belongs to PUT /v1/kv/{key}",
   lease: "it belongs to PUT /v1/kv/{key}",
-  prefix: listHint,
+  prefix: "it belongs to GET /v1/kv?prefix= and DELETE /v1/kv?prefix=",
   after: listHint,
   limit: listHint,
   "keys-only": listHint,

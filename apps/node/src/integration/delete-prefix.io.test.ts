@@ -3,6 +3,7 @@ import { type Socket, connect as connectTcp } from "node:net";
 import { text } from "node:stream/consumers";
 import { type Client, connect } from "@quorate/client";
 import { hangMs } from "@quorate/harness/wait";
+import { prefixDeletionAdvice, unknownOutcomeAdvice } from "@quorate/primitives";
 import { ServiceError } from "@quorate/services/internal";
 import { describe, expect, it, vi } from "vitest";
 import { runCli } from "../cli/fake-cluster.test-support.ts";
@@ -95,15 +96,16 @@ describe("deleting a prefix", () => {
 
   /** Starts a node on which the transactions with these numbers fail, counted from the last `fill`. */
   async function startFailing(isFailing: (number: number) => boolean, outcome: "not-applied" | "unknown") {
-    const { client, rest, replica } = await start();
+    const { client, rest, replica, url } = await start();
+    const message = outcome === "unknown" ? `no space; ${unknownOutcomeAdvice}` : "no space; nothing was applied";
     const transact = replica.transact.bind(replica);
     let calls = 0;
     vi.spyOn(replica, "transact").mockImplementation((...args) =>
-      isFailing(++calls) ? Promise.reject(new ServiceError("NOSPACE", "no space", {}, outcome)) : transact(...args),
+      isFailing(++calls) ? Promise.reject(new ServiceError("NOSPACE", message, {}, outcome)) : transact(...args),
     );
     const fill = () => putAll(client, keysOf("a/")).then(() => (calls = 0));
     const overGrpc = () => client.deletePrefix("a/").catch((error: unknown) => error);
-    return { fill, interfaces: [overGrpc, () => rest("?prefix=a/")] };
+    return { client, url, fill, interfaces: [overGrpc, () => rest("?prefix=a/")] };
   }
 
   it.each([
@@ -120,6 +122,33 @@ describe("deleting a prefix", () => {
       }
     },
   );
+
+  it.each([
+    ["before a key is known to be deleted", (number: number) => number <= 8, "unknown"],
+    ["on the second page", (number: number) => number === 9, "not-applied"],
+  ] as const)("advises only to repeat it if it fails %s", async (_, isFailing, outcome) => {
+    const { url, fill, interfaces } = await startFailing(isFailing, outcome);
+    const flags = ["--endpoints", url, "--timeout", `${hangMs}ms`];
+    const overCli = async () => (await runCli(["del", "--prefix", "a/", ...flags], { connect })).stderr;
+    for (const remove of [...interfaces, overCli]) {
+      await fill();
+      const failure: unknown = await remove();
+      const said = failure instanceof Error ? failure.message : JSON.stringify(failure);
+      expect(said.split(prefixDeletionAdvice)).toHaveLength(2);
+      expect(said).not.toMatch(/idempotency|nothing was applied/);
+    }
+  });
+
+  it("says how many keys it has deleted when it is cancelled", async () => {
+    const { client, fill } = await startFailing(() => false, "unknown");
+    await fill();
+    const controller = new AbortController();
+    await expect(
+      client.deletePrefix("a/", { signal: controller.signal, onProgress: () => controller.abort() }),
+    ).rejects.toThrow(
+      `failed after deleting at least 1024 keys: the deletion was cancelled: its AbortSignal was aborted; ${prefixDeletionAdvice}`,
+    );
+  });
 
   it("returns to the groups that were not applied", async () => {
     const { fill, interfaces } = await startFailing((number) => number === 1 || number === 5, "not-applied");

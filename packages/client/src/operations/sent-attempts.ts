@@ -1,3 +1,4 @@
+import { withoutOutcome } from "@quorate/primitives";
 import type { CallResult } from "../connection/method.ts";
 import { QuorateError, withMessage } from "../error.ts";
 import { classifyFailure } from "../classify-failure.ts";
@@ -22,8 +23,7 @@ function wasSent(answer: CallResult<unknown>): boolean {
  */
 export function withUnknownOutcome(error: unknown, leftover: string): unknown {
   if (!(error instanceof QuorateError) || error.outcome !== "not-applied") return error;
-  const failure = error.message.replace(/; nothing was applied| before anything was applied/, "");
-  return withMessage(error, `${failure}; ${leftover}`, { outcome: "unknown" });
+  return withMessage(error, `${withoutOutcome(error.message)}; ${leftover}`, { outcome: "unknown" });
 }
 
 /**

@@ -1,3 +1,4 @@
+import { prefixDeletionAdvice, withoutOutcome } from "@quorate/primitives";
 import type { TxnStep } from "@quorate/protos/codecs";
 import { OperationError } from "@quorate/replica";
 import { pageBytesMax } from "../admission/cost.ts";
@@ -58,9 +59,11 @@ export async function deletePrefix(node: TxnContext, request: PrefixDeletion, de
 
 /** Adds the keys that earlier steps have deleted to an error, which is then no longer `not-applied` (R16). */
 export function afterDeleting(count: number, error: unknown): unknown {
-  if (count === 0 || !isExpected(error)) return error;
-  const deleted = String(count + Number(error.metadata["deleted"] ?? 0));
-  return new ServiceError(error.reason, error.message, { ...error.metadata, deleted }, "unknown");
+  if (!isExpected(error) || (count === 0 && error.outcome === "not-applied")) return error;
+  const deleted = count + Number(error.metadata["deleted"] ?? 0);
+  const metadata = deleted === 0 ? error.metadata : { ...error.metadata, deleted: String(deleted) };
+  const message = `${withoutOutcome(error.message)}; ${prefixDeletionAdvice}`;
+  return new ServiceError(error.reason, message, metadata, "unknown");
 }
 
 async function deleteAll(node: TxnContext, keys: readonly string[], deadline: number): Promise<number> {

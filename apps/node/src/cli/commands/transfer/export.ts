@@ -119,7 +119,7 @@ async function* generateExportLines(
     throw new CommandError(`no read permission on all of prefix ${JSON.stringify(prefix)}, so keys could be missing`, {
       reason: "PERMISSION_DENIED",
       exitCode: ExitCode.invalidInput,
-      next: "pass a --prefix that `quorate whoami` lists, or --allow-partial to export the keys that you may read",
+      next: "pass a prefix that `quorate whoami` lists (--prefix app/ for kv/app/*), or --allow-partial to export the keys that you may read",
     });
   }
   const entries = withListProgress(shell, (progress) =>
