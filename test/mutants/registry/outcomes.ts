@@ -9,8 +9,8 @@ export const outcomes: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/store/writes/delete-prefix.ts",
-        from: 'deleted }, "unknown")',
-        to: "deleted }, error.outcome)",
+        from: 'metadata, "unknown")',
+        to: "metadata, error.outcome)",
       },
     ],
     killer: byTest("apps/node/src/integration/delete-prefix.io.test.ts", "the second page fails"),
