@@ -150,6 +150,20 @@ describe("deleting a prefix", () => {
     );
   });
 
+  it("reports how far it got after Ctrl-C, and finishes when the command is repeated", async () => {
+    const controller = new AbortController();
+    const { url, fill } = await startFailing((number) => {
+      if (number === 9) controller.abort("SIGINT");
+      return false;
+    }, "unknown");
+    await fill();
+    const argv = ["del", "--prefix", "a/", "--endpoints", url, "--timeout", `${hangMs}ms`];
+    const { code, stderr } = await runCli(argv, { connect, interruption: controller.signal });
+    expect([code, stderr]).toEqual([6, expect.stringMatching(/at least 1024 keys.*repeat the deletion/s)]);
+    expect((await runCli(argv, { connect })).code).toBe(0);
+    expect(await listKeys(connectClient(url))).toEqual([]);
+  });
+
   it("returns to the groups that were not applied", async () => {
     const { fill, interfaces } = await startFailing((number) => number === 1 || number === 5, "not-applied");
     for (const remove of interfaces) {

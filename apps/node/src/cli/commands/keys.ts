@@ -144,7 +144,8 @@ export function delCommand(shell: Shell): Command {
 
 function deleteWithProgress({ client, shell }: Session, prefix: string): Promise<{ readonly deleted: number }> {
   const line = createCountLine(shell, "deleted", "keys");
-  return client.deletePrefix(prefix, { all: prefix === "", onProgress: line.show }).finally(() => line.finish());
+  const options = { all: prefix === "", onProgress: line.show, signal: shell.interruption() };
+  return client.deletePrefix(prefix, options).finally(() => line.finish());
 }
 
 /** `quorate cas KEY REVISION VALUE`: the same as `put --if-revision`. */
