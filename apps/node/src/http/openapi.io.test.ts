@@ -104,7 +104,7 @@ describe("the OpenAPI document", () => {
           .replace("{failureId}", `${names.machine}%2Fa%2Fmessage-${method.toLowerCase()}.0`)
           .replace(/\/wait$/, "/wait?match=%7B%7D")
           .replace(/\/instances$/, "/instances?condition=failed")
-          .replace(/\/kv$/, "/kv?prefix=b")
+          .replace(/\/kv$/, method === "DELETE" ? "/kv?prefix=b" : "/kv")
           .replace("{name}", names.name)
           .replaceAll(/\{\w+\}/g, "a");
         const example = requestBody?.content["application/json"]?.example;
