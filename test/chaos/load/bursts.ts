@@ -2,6 +2,7 @@ import { gzipSync } from "node:zlib";
 import { type Client, QuorateError } from "@quorate/client";
 import { frame } from "@quorate/client/frames";
 import { eventually, hangMs } from "@quorate/harness/wait";
+import { messageOf } from "@quorate/primitives";
 import { services } from "@quorate/protos";
 import { withClient } from "../../cluster/support/cluster-fixture.ts";
 import { callHttp2, connectHttp2 } from "../../cluster/support/http2-calls.ts";
@@ -41,15 +42,7 @@ export class BurstLoad extends ClientLoops {
 
   constructor(options: ClientOptions) {
     super(options);
-    this.repeat(pauseMs, async (client, random) => {
-      try {
-        await this.#check(client);
-      } catch (error) {
-        if (error instanceof QuorateError) return;
-        throw error;
-      }
-      await this.#burst(client, random);
-    });
+    this.repeat(pauseMs, (client, random) => this.#checkAndBurst(client, random));
   }
 
   /** Whether a node has refused a compressed put because of overload. */
@@ -65,8 +58,8 @@ export class BurstLoad extends ClientLoops {
     const { endpoints, random } = this.options;
     await withClient({ endpoints: endpoints() }, (client) =>
       eventually("a node to refuse a compressed put", async () => {
-        await this.#check(client);
-        await this.#burst(client, random);
+        // `eventually` would retry after an unexpected error, and so hide it.
+        await this.#checkAndBurst(client, random).catch((error: unknown) => this.problems.push(messageOf(error)));
         return this.hasOverloaded;
       }),
     );
@@ -75,6 +68,16 @@ export class BurstLoad extends ClientLoops {
   /** Checks the keys after {@link stop}. */
   async audit(): Promise<void> {
     await withClient({ endpoints: this.options.endpoints() }, (client) => eventually(() => this.#check(client)));
+  }
+
+  async #checkAndBurst(client: Client, random: Random): Promise<void> {
+    try {
+      await this.#check(client);
+    } catch (error) {
+      if (error instanceof QuorateError) return;
+      throw error;
+    }
+    await this.#burst(client, random);
   }
 
   async #check(client: Client): Promise<true> {
