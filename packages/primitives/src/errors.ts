@@ -48,11 +48,11 @@ export const unknownOutcomeAdvice =
 export const prefixDeletionAdvice =
   "some keys may have been deleted or may be deleted later; repeat the deletion to finish it";
 
-/** Removes from an error message what it says about the outcome of a single write. */
+/** Removes from an error message what it says about the outcome, for a caller that knows more. */
 export function withoutOutcome(message: string): string {
   return [`: ${unknownOutcomeAdvice}`, `; ${unknownOutcomeAdvice}`, `; ${prefixDeletionAdvice}`]
     .reduce((rest, advice) => rest.replace(advice, ""), message)
-    .replace(/; nothing was applied| before anything was applied/, "");
+    .replace(/; nothing was (?:applied|changed)| before anything was applied/, "");
 }
 
 /**

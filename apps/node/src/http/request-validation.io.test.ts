@@ -21,6 +21,8 @@ describe("unsupported headers and query parameters", () => {
     ["GET", "/v1/kv/faq?id=1", "%3F"],
     ["GET", "/v1/kv/key?snapshot=true", "belongs to a list"],
     ["GET", "/v1/kv/?prefix=a", "GET /v1/kv?prefix="],
+    ["DELETE", "/v1/kv/?prefix=a", "DELETE /v1/kv?prefix="],
+    ["DELETE", "/v1/kv/?after=a", "DELETE /v1/kv?prefix="],
     ["GET", "/v1/machines/icbm/faq?id=1", "%3F"],
     ["GET", "/v1/registers?prefx=a", "prefix, after, limit"],
   ] as const)("cause %s %s to be rejected with a hint", async (method, url, advice) => {

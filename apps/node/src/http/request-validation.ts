@@ -6,12 +6,13 @@ import type { Route } from "./route.ts";
 import { splitTarget } from "./target.ts";
 
 const listHint = "it belongs to a list of keys, GET /v1/kv?prefix=";
+const rangeHint = "it belongs to GET /v1/kv?prefix= and DELETE /v1/kv?prefix=";
 /** Hints for parameters of other routes, and of comparable stores. */
 const hints: Readonly<Record<string, string>> = {
   ttl: "it belongs to PUT /v1/kv/{key}",
   lease: "it belongs to PUT /v1/kv/{key}",
-  prefix: "it belongs to GET /v1/kv?prefix= and DELETE /v1/kv?prefix=",
-  after: listHint,
+  prefix: rangeHint,
+  after: rangeHint,
   limit: listHint,
   "keys-only": listHint,
   recurse: "list keys with GET /v1/kv?prefix=",

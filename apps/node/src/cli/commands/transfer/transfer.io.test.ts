@@ -349,6 +349,8 @@ describe("quorate import", () => {
     expect((await run(["import", "-", "--token", token], numberedEntries(2))).code).toBe(0);
     const refused = await run(["export", "--token", token]);
     expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining("--allow-partial") });
+    expect(refused.stderr).toContain("--prefix app/ for kv/app/*");
+    expect((await run(["whoami", "--token", token])).stdout).toContain("kv/k*");
     for (const flag of ["--allow-partial", "--prefix=k"])
       expect(await run(["export", "--token", token, flag])).toMatchObject({ code: 0, stdout: numberedEntries(2) });
   });
