@@ -33,3 +33,7 @@ it.each([
   const failure = explain(`no response${separator} ${next} (from n1)`, "OUTCOME_UNKNOWN", "unknown");
   expect(failure).toMatchObject({ message: "no response (from n1)", next });
 });
+
+it("advises repeating a command that was interrupted before it changed anything", () => {
+  expect(explain("the deletion was cancelled", "CANCELLED", "not-applied", "del").next).toBe("run it again");
+});

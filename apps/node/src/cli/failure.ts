@@ -71,6 +71,7 @@ const afterAbort = "a node that was to be added needs an empty directory, and --
 
 const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   INVALID_ARGUMENT: "correct the value and try again",
+  CANCELLED: "run it again",
   VALUE_TOO_LARGE: "store a smaller value, or raise --max-value-bytes on every node",
   UNAUTHENTICATED:
     "authenticate with --token-file FILE or QUORATE_TOKEN; an administrator can create a token with `quorate token add`",
