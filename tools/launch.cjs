@@ -29,4 +29,8 @@ function launch(script, args, flags) {
 
 module.exports = launch;
 
-if (require.main === module) launch(process.argv[2], process.argv.slice(3), heapFlags);
+if (require.main === module) {
+  // As in a node (apps/node/src/start/memory/heap.ts): V8 can abort a long run during a fast API call.
+  require("node:v8").setFlagsFromString("--no-turbo-fast-api-calls");
+  launch(process.argv[2], process.argv.slice(3), heapFlags);
+}

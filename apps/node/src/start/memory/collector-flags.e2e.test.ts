@@ -10,18 +10,18 @@ const listen = ["--listen-url", anyPort, "--listen-http-url", anyPort];
 const start = [resolveCliScript(), "start", "--form", ...listen];
 
 /** V8 has no getter for a flag, but the tag of its code cache is a hash of all of them. */
-const probe = `
+const probeOf = (flag: string): string => `
   const v8 = require("node:v8");
   process.on("SIGUSR2", () => {
     const before = v8.cachedDataVersionTag();
-    v8.setFlagsFromString("--allocation-site-pretenuring");
-    console.log("pretenures: " + (v8.cachedDataVersionTag() === before) + ".");
+    v8.setFlagsFromString("${flag}");
+    console.log("on: " + (v8.cachedDataVersionTag() === before) + ".");
   });`;
 
-/** Whether V8 still has its default for one of the collector's flags once this server is ready. */
-async function pretenures(args: readonly string[], extraStdio: readonly "ipc"[] = []): Promise<boolean> {
+/** Whether a flag of V8 is on once this server is ready. */
+async function isOn(flag: string, args: readonly string[], extraStdio: readonly "ipc"[] = []): Promise<boolean> {
   const { path: cwd, remove } = createTempDirectory("flags");
-  writeFileSync(join(cwd, "probe.cjs"), probe);
+  writeFileSync(join(cwd, "probe.cjs"), probeOf(flag));
   const server = spawnProcess(process.execPath, ["--require=./probe.cjs", ...args], {
     cwd,
     stdio: ["ignore", "pipe", "pipe", ...extraStdio],
@@ -29,11 +29,17 @@ async function pretenures(args: readonly string[], extraStdio: readonly "ipc"[] 
   onTestFinished(() => server.kill().then(remove));
   await server.waitFor(/ready|\/ui/);
   server.child.kill("SIGUSR2");
-  const [, isDefault] = await server.waitFor(/pretenures: (\w+)\./);
+  const [, isDefault] = await server.waitFor(/\bon: (\w+)\./);
   // V8 reports an unknown flag on standard error.
   expect(server.stderr()).not.toMatch(/unrecognized flag|illegal value/);
   return isDefault === "true";
 }
+
+const pretenures = isOn.bind(undefined, "--allocation-site-pretenuring");
+
+it("quorate start turns off fast API calls, during which V8 can abort", async () => {
+  expect(await isOn("--turbo-fast-api-calls", start)).toBe(false);
+});
 
 it("quorate start sets the collector's flags", async () => {
   expect(await pretenures(start)).toBe(false);

@@ -18,12 +18,14 @@ const largeMebibytes = 4096;
 /** With more memory than this, the memory that the allocator retains is harmless. */
 const untunedAllocatorMebibytes = 4096;
 
-const collectorFlags = [
+const commonFlags = [
   // After a burst, V8 would allocate short-lived objects in the old generation, where they keep their references alive.
   "--no-allocation-site-pretenuring",
   // V8 would discard the shapes of a request's objects after two full collections without such a request, and with
   // them all code that was optimized for it.
   "--retain-maps-for-n-gc=1000",
+  // V8 aborts the process if it discards optimized code while that is in a fast call, such as `Buffer.compare`.
+  "--no-turbo-fast-api-calls",
 ];
 
 /** The settings of V8 that differ between the programs. They apply to every thread. */
@@ -73,7 +75,7 @@ export async function configureHeap(profileOf: ProfileOf): Promise<void> {
     Object.assign(process.env, variables);
     await replaceProcess([...flags, ...process.execArgv, ...process.argv.slice(1)]);
   }
-  for (const flag of [...collectorFlags, ...profileOf(processMemoryBytes()).collectorFlags]) {
+  for (const flag of [...commonFlags, ...profileOf(processMemoryBytes()).collectorFlags]) {
     if (!givenFlags().includes(flag.replaceAll(/^--(no-)?|=.*/g, ""))) setFlagsFromString(flag);
   }
 }
