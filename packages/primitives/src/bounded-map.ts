@@ -6,6 +6,9 @@ import { WeightedMap } from "./weighted-map.ts";
  */
 export class BoundedMap<Key, Value> extends WeightedMap<Key, Value> {
   readonly #sizeMax: number;
+  /** Kept between evictions, because a new iterator would step over all evicted entries again. */
+  #oldest: Iterator<Key, undefined> | undefined;
+  #deletions = 0;
 
   constructor(sizeMax: number) {
     super();
@@ -16,7 +19,19 @@ export class BoundedMap<Key, Value> extends WeightedMap<Key, Value> {
     this.delete(key);
     super.set(key, value);
     while (this.weight > this.#sizeMax && this.size > Math.min(1, this.#sizeMax))
-      this.delete(this.keys().next().value as Key);
+      super.delete((this.#oldest ??= this.keys()).next().value as Key);
     return this;
+  }
+
+  override delete(key: Key): boolean {
+    if (!super.delete(key)) return false;
+    // An iterator that is not advanced keeps the map's outgrown tables alive.
+    if (++this.#deletions > this.size) [this.#oldest, this.#deletions] = [undefined, 0];
+    return true;
+  }
+
+  override clear(): void {
+    super.clear();
+    this.#oldest = undefined;
   }
 }

@@ -34,6 +34,31 @@ describe("backoff", () => {
 });
 
 describe("BoundedMap", () => {
+  it("evicts the least recently written key, whatever was deleted or cleared before", () => {
+    const map = new BoundedMap<number, number>(8);
+    let order: number[] = [];
+    for (let step = 1; step <= 5_000; step++) {
+      const key = (step * step * 7 + (step >> 3)) % 23;
+      order = order.filter((each) => each !== key);
+      if (step % 997 === 0) {
+        map.clear();
+        order = [];
+      } else if (step % 5 === 0) map.delete(key);
+      else {
+        map.set(key, step);
+        order = [...order, key].slice(-8);
+      }
+      expect([...map.keys()]).toEqual(order);
+    }
+  });
+
+  it("does not search from the start for each eviction", () => {
+    const map = new BoundedMap<number, true>(1_000);
+    const keys = vi.spyOn(map, "keys");
+    for (let key = 0; key < 10_000; key++) map.set(key, true);
+    expect(keys).toHaveBeenCalledOnce();
+  });
+
   it("evicts the least recently written entry", () => {
     const map = new BoundedMap<string, number>(2).set("a", 1).set("b", 2).set("a", 3).set("c", 4);
     expect(Object.fromEntries(map)).toEqual({ a: 3, c: 4 });
