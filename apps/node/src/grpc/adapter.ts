@@ -40,10 +40,8 @@ export function addMethods(server: Pick<Server, "addService">, rpc: RpcServer, p
 function createUnaryHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
   return (call: LibraryCall, respond: sendUnaryData<object>): void => {
     const fail = createFailureHandler(rpc.services, call, respond);
-    rpc
-      .unary(method, call.request, new GrpcCall(rpc.services, call, peer, fail))
-      .then((response) => respond(null, response))
-      .catch(fail);
+    const reply = { resolve: (response: object) => respond(null, response), reject: fail };
+    rpc.unary(method, call.request, new GrpcCall(rpc.services, call, peer, fail), reply);
   };
 }
 

@@ -189,7 +189,10 @@ class InProcessCall implements RpcCall {
     try {
       const request: unknown = bytes && method.requestDeserialize(bytes);
       if (method.responseStream) await this.#server.stream(method, request, this);
-      else this.write(await this.#server.unary(method, request, this));
+      else
+        this.write(
+          await new Promise((resolve, reject) => this.#server.unary(method, request, this, { resolve, reject })),
+        );
       this.finish({ kind: "ok" });
     } catch (error) {
       this.finish(toWireError(this.#server.services, method.path, error));

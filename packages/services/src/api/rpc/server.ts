@@ -57,6 +57,17 @@ export interface RpcCall extends Stream<unknown, unknown>, Pick<Call, "peer"> {
   credentials(): Credentials;
 }
 
+/** Receives the result of a unary call, which saves the promises of an async function. */
+interface Reply {
+  resolve(response: object): void;
+  reject(error: unknown): void;
+}
+
+interface Invocation<Output> extends Pick<Call, "name" | "idempotencyKey" | "toRelayed"> {
+  readonly operation: Operation<unknown, Output>;
+  readonly input: unknown;
+}
+
 export type ReceiveHttp = (request: Buffer) => ReceivedOperation;
 
 /** Serves the client RPCs of a node over any transport. The transport only decodes and encodes messages. */
@@ -114,32 +125,38 @@ export class RpcServer {
     });
   }
 
-  /** Serves a unary call. */
-  async unary(method: Method, request: unknown, rpc: RpcCall): Promise<object> {
-    this.#checkCluster(rpc);
-    const error = validateRequest(method, request, rpc);
-    const { services, pipeline } = this;
-    if (error === undefined && method.operation === Standby.Call && rpc.metadata(proxiedForKey).length > 0) {
-      return await this.#serveProxied(request as RelayCallRequestReceived, rpc);
+  /** Serves a unary call. Exactly one method of `reply` is called, except that `reject` follows a `resolve` that throws. */
+  unary(method: Method, request: unknown, rpc: RpcCall, reply: Reply): void {
+    try {
+      this.#checkCluster(rpc);
+      const error = validateRequest(method, request, rpc);
+      const { services, pipeline } = this;
+      if (error === undefined && method.operation === Standby.Call && rpc.metadata(proxiedForKey).length > 0)
+        return this.#serveProxied(request as RelayCallRequestReceived, rpc, reply);
+      const operation = (error === undefined ? method.operation : invalidRequestOperation) as Operation<
+        unknown,
+        object
+      >;
+      const canProxy = error === undefined && method.operation !== Standby.Call;
+      const toRelayed = canProxy ? () => encodeProxiedRpc(services.name, method, request) : undefined;
+      const call = { operation, input: error ?? request, name: method.path, toRelayed };
+      this.#invoke(pipeline.contextFor(operation, rpc), call, this.#withHeader, rpc, reply);
+    } catch (error) {
+      reply.reject(error);
     }
-    const operation = (error === undefined ? method.operation : invalidRequestOperation) as Operation<unknown, object>;
-    const canProxy = error === undefined && method.operation !== Standby.Call;
-    const toRelayed = canProxy ? () => encodeProxiedRpc(services.name, method, request) : undefined;
-    const context = pipeline.contextFor(operation, rpc);
-    const call = { name: method.path, toRelayed };
-    const output = await this.#invoke(context, operation, error ?? request, call, rpc);
-    return { header: headerOf(services), ...output };
   }
+
+  readonly #withHeader = (output: object): object => ({ header: headerOf(this.services), ...output });
 
   #checkCluster(rpc: RpcCall): void {
     for (const id of rpc.metadata(clusterIdKey)) requireCluster(this.pipeline.contextFor({}, rpc), id);
   }
 
   /** Runs an operation for the client of a node that is not a voter (G2). */
-  async #serveProxied({ form, request }: RelayCallRequestReceived, rpc: RpcCall): Promise<object> {
+  #serveProxied({ form, request }: RelayCallRequestReceived, rpc: RpcCall, reply: Reply): void {
     const context = this.#proxiedClientContext(rpc);
-    const { operation, input, encode, ...call } = this.#decodeProxied(form, request);
-    return { response: encode(await this.#invoke(context, operation, input, call, rpc)) };
+    const { encode, ...call } = this.#decodeProxied(form, request);
+    this.#invoke(context, call, (output) => ({ response: encode(output) }), rpc, reply);
   }
 
   #decodeProxied(form: string, request: Buffer): ReceivedOperation {
@@ -148,7 +165,7 @@ export class RpcServer {
     if (method === undefined || method.responseStream) {
       throw new ServiceError("MEMBER_OUTDATED", `${this.services.name} does not support the relayed call; update it`);
     }
-    return decodeProxiedRpc(method, request, (output) => ({ header: headerOf(this.services), ...output }));
+    return decodeProxiedRpc(method, request, this.#withHeader);
   }
 
   /**
@@ -167,16 +184,28 @@ export class RpcServer {
 
   #invoke<Output>(
     context: RequestContext,
-    operation: Operation<unknown, Output>,
-    input: unknown,
-    { name, idempotencyKey, toRelayed }: Pick<Call, "name" | "idempotencyKey" | "toRelayed">,
+    { operation, input, name, idempotencyKey, toRelayed }: Invocation<Output>,
+    toResponse: (output: Output) => object,
     rpc: RpcCall,
-  ): Promise<Output> {
+    reply: Reply,
+  ): void {
     const { services, pipeline } = this;
     const cancellation = operation.blocks && new AbortController();
     const stopListening = cancellation && rpc.onClose(() => cancellation.abort());
     const limitMs = operation.timeoutMs?.(services) ?? services.requestTimeoutMs;
-    const { promise, resolve, reject } = Promise.withResolvers<Output>();
+    const reject = (error: unknown): void => {
+      // A call that ends normally closes too, which must not count as a cancellation.
+      stopListening?.();
+      reply.reject(error);
+    };
+    const resolve = (output: Output): void => {
+      stopListening?.();
+      try {
+        reply.resolve(toResponse(output));
+      } catch (error) {
+        reply.reject(error);
+      }
+    };
     pipeline.start(context, operation, input, {
       name,
       deadline: deadlineOf(services.clock, limitMs, rpc.timeoutMs),
@@ -190,8 +219,6 @@ export class RpcServer {
       resolve,
       reject,
     });
-    // A call that ends normally closes too, which must not count as a cancellation.
-    return stopListening === undefined ? promise : promise.finally(stopListening);
   }
 
   /** Serves a streaming call. The transport ends the stream when the promise settles. */
