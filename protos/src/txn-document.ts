@@ -197,14 +197,17 @@ function readObject(where: string, given: unknown, known: readonly string[]): Fi
   if (typeof given !== "object" || given === null || Array.isArray(given)) {
     throw new TxnError(`${where} must be an object with ${quoteAll(known)}, got ${describeValue(given)}`);
   }
-  const fields = Object.entries(given).filter(([, value]) => value !== undefined);
-  const unknown = fields.find(([name]) => !known.includes(name));
-  if (unknown !== undefined) {
-    throw new TxnError(
-      `${where} has the unknown property "${unknown[0].slice(0, 100)}"; valid properties are ${quoteAll(known)}`,
-    );
+  const fields: Record<string, unknown> = {};
+  for (const name of Object.keys(given)) {
+    const value = (given as Fields)[name];
+    if (value === undefined) continue;
+    if (!known.includes(name))
+      throw new TxnError(
+        `${where} has the unknown property "${name.slice(0, 100)}"; valid properties are ${quoteAll(known)}`,
+      );
+    fields[name] = value;
   }
-  return Object.fromEntries(fields);
+  return fields;
 }
 
 function quoteAll(names: readonly string[]): string {
