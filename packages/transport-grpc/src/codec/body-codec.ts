@@ -7,7 +7,7 @@ type Body = Message["body"];
 export type BodyOf<Kind> = Extract<Body, { readonly kind: Kind }>;
 
 /** The wire format of one message kind: a nested message in the `PeerMessage` field of the same name. */
-export interface BodyCodec<Own extends Body> {
+export interface BodyCodec<Own> {
   /** Estimates the encoded size in bytes, so that the writer need not move the fields to fit the length prefix. */
   readonly bytes?: (body: Own) => number;
   /** Writes the fields. Throws a RangeError for numbers that cannot be encoded. */
@@ -22,6 +22,17 @@ export interface BodyCodec<Own extends Body> {
 export type BodyCodecs<Kind extends Body["kind"] & keyof PeerMessage> = {
   readonly [Own in Kind]: BodyCodec<BodyOf<Own>>;
 };
+
+/** Returns the codec of a body without fields. */
+export function emptyCodec<const Own extends Body>(body: Own): BodyCodec<Own> {
+  return {
+    write: () => {},
+    read: (reader) => {
+      reader.leave(reader.enter());
+      return body;
+    },
+  };
+}
 
 /** A value is not copied if the rest of its frame is at most this fraction of its size. */
 const overheadMax = 1 / 16;

@@ -37,10 +37,6 @@ type Phase = Progress["phase"];
 
 function decodeRequest(message: wire.PeerMessageReceived, processes: Processes): RequestBody | undefined {
   switch (message.body) {
-    case "collect": {
-      const { key, ballot } = requireField(message.collect, "collect");
-      return { kind: "collect", key, ballot: decodeBallot(ballot, processes) };
-    }
     case "list":
       return { kind: "list", after: requireField(message.list, "list").after };
     case "install":
@@ -102,8 +98,6 @@ function decodeResponse(message: wire.PeerMessageReceived, processes: Processes)
       const { keys, last, total } = requireField(message.page, "page");
       return { kind: "page", page: { keys, last, total: checkUint(total, "total") } };
     }
-    case "collected":
-    case "kept":
     case "installed":
     case "announced":
     case "reserved":

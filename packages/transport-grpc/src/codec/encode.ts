@@ -135,8 +135,6 @@ type GeneratedResponse = Exclude<ResponseBody, RunBody | CodedBody>;
 
 function encodeRequest(body: GeneratedRequest, processes: ProcessTable): wire.PeerMessage {
   switch (body.kind) {
-    case "collect":
-      return { collect: { key: body.key, ballot: encodeBallot(body.ballot, processes) } };
     case "list":
       return { list: body.after === undefined ? {} : { after: body.after } };
     case "install":
@@ -209,8 +207,6 @@ function encodeResponse(body: GeneratedResponse, processes: ProcessTable): wire.
       const { keys, last, total } = body.page;
       return { page: { keys: [...keys], last, total: checkUint(total) } };
     }
-    case "collected":
-    case "kept":
     case "installed":
     case "announced":
     case "reserved":

@@ -8,7 +8,7 @@ import type {
   ProposerId,
 } from "@quorate/replica";
 import { readRelay, readRelayed, writeRelay, writeRelayed } from "../gen/peer-codec.ts";
-import { type BodyCodecs, type Processes, retainValue } from "./body-codec.ts";
+import { type BodyCodecs, type Processes, emptyCodec, retainValue } from "./body-codec.ts";
 import { readBallot, requireField, writeBallot } from "./round-codec.ts";
 
 type Reply<Kind> = Extract<ForwardReply, { readonly kind: Kind }>;
@@ -44,13 +44,7 @@ export const forwardingCodecs: BodyCodecs<"forward" | "attempted" | "chosen" | "
     },
     read: readChosenReply,
   },
-  declined: {
-    write: () => undefined,
-    read: (reader) => {
-      reader.skip();
-      return { kind: "declined" };
-    },
-  },
+  declined: emptyCodec({ kind: "declined" }),
 };
 
 function readForward(reader: WireReader, processes: Processes): ForwardBody {

@@ -6,6 +6,7 @@ import {
   type BodyOf,
   type Processes,
   type ProcessTable,
+  emptyCodec,
   processAt,
   retainValue,
 } from "./body-codec.ts";
@@ -37,13 +38,7 @@ export const proposalCodecs: BodyCodecs<"acceptAll" | "commit" | "committed" | "
       return { kind: "commit", id, keys, ballots, next: nextOf(columns) };
     },
   },
-  committed: {
-    write: () => {},
-    read: (reader) => {
-      reader.skip();
-      return { kind: "committed" };
-    },
-  },
+  committed: emptyCodec({ kind: "committed" }),
   forget: {
     bytes: ({ ids }) => estimateTextsSize(ids),
     write: (writer, { ids }) => {

@@ -2,25 +2,23 @@ import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/c
 import { type Ballot, type RecordSummary, isBallot } from "@quorate/replica";
 import { copyShortLived } from "@quorate/replica/internal";
 import {
+  type BodyCodec,
   type BodyCodecs,
   type BodyOf,
   type Processes,
   type ProcessTable,
+  emptyCodec,
   processAt,
   retainValue,
 } from "./body-codec.ts";
 import { readRecordSummary, writeRecordSummary } from "./record-summary-codec.ts";
 
-/** Codecs for the prepare phase and for conflicts. */
-export const roundCodecs: BodyCodecs<"prepare" | "promised" | "conflict"> = {
-  prepare: {
-    bytes: ({ key }) => 40 + key.length,
-    write: (writer, { key, ballot }, processes) => {
-      writer.text(1, key);
-      writeBallot(writer, 2, ballot, processes);
-    },
-    read: readPrepare,
-  },
+/** Codecs for the prepare phase, the removal of tombstones, and conflicts. */
+export const roundCodecs: BodyCodecs<"prepare" | "promised" | "collect" | "collected" | "kept" | "conflict"> = {
+  prepare: keyAndBallotCodec("prepare"),
+  collect: keyAndBallotCodec("collect"),
+  collected: emptyCodec({ kind: "collected" }),
+  kept: emptyCodec({ kind: "kept" }),
   promised: {
     bytes: ({ value }) => 60 + (value?.length ?? 0),
     write: (writer, { accepted, value, floor, record }, processes) => {
@@ -57,17 +55,28 @@ export function checkEncodable(ballot: Ballot): Ballot {
   throw new RangeError(`internal error: cannot encode the out-of-range ballot ${JSON.stringify(ballot)}`);
 }
 
-function readPrepare(reader: WireReader, processes: Processes): BodyOf<"prepare"> {
-  let key = "";
-  let ballot: Ballot | undefined;
-  const outer = reader.enter();
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 1) key = reader.text();
-    else if (field === 2) ballot = readBallot(reader, processes);
-    else reader.skip();
-  }
-  reader.leave(outer);
-  return { kind: "prepare", key, ballot: requireField(ballot, "ballot") };
+function keyAndBallotCodec<Kind extends "prepare" | "collect">(
+  kind: Kind,
+): BodyCodec<{ kind: Kind; key: string; ballot: Ballot }> {
+  return {
+    bytes: ({ key }) => 40 + key.length,
+    write: (writer, { key, ballot }, processes) => {
+      writer.text(1, key);
+      writeBallot(writer, 2, ballot, processes);
+    },
+    read: (reader, processes) => {
+      let key = "";
+      let ballot: Ballot | undefined;
+      const outer = reader.enter();
+      for (let field = reader.next(); field !== 0; field = reader.next()) {
+        if (field === 1) key = reader.text();
+        else if (field === 2) ballot = readBallot(reader, processes);
+        else reader.skip();
+      }
+      reader.leave(outer);
+      return { kind, key, ballot: requireField(ballot, "ballot") };
+    },
+  };
 }
 
 function readPromised(reader: WireReader, processes: Processes): BodyOf<"promised"> {
