@@ -51,7 +51,7 @@ export interface Content {
   /** The metadata stored with the payload, if any. The next write replaces it. */
   readonly tag?: string | undefined;
   /** The last transaction that wrote the register. Later single-key writes and deletes keep it. */
-  readonly stamp?: Stamp;
+  readonly stamp?: Stamp | undefined;
   /** The transaction lock and commit record, if any (R23). */
   readonly transactionState?: TransactionState;
 }
@@ -107,6 +107,8 @@ export const emptyEnvelope: Envelope = {
   index: 0,
   version: 0,
   payload: undefined,
+  tag: undefined,
+  stamp: undefined,
   entries: [],
   forgotten: zeroBallot,
 };
@@ -277,10 +279,17 @@ export function isTombstone(bytes: Uint8Array): boolean {
   }
 }
 
+/** Decodes only the position of the last change, which is the start of an envelope. */
+export function decodePosition(bytes: Uint8Array): Position {
+  const reader = new ByteReader(bytes);
+  reader.number(); // Skip the format.
+  return { ballot: reader.ballot(), index: reader.number() };
+}
+
 /** Decodes the output of {@link encodeEnvelope}, and throws on any other input. The payload is a view of `bytes`. */
 export function decodeEnvelope(bytes: Uint8Array): Envelope {
   const reader = new ByteReader(bytes);
-  const content = readContent(reader);
+  const { ballot, index, version, payload, tag, stamp } = readContent(reader);
   const count = reader.number();
   assert(count <= originsMax, `a value envelope must record at most ${originsMax} origins, got ${count}`);
   const entries: AppliedEntry[] = [];
@@ -290,7 +299,7 @@ export function decodeEnvelope(bytes: Uint8Array): Envelope {
   const forgotten = reader.ballot();
   const transactionState = hasTransactionState(bytes) ? readTransactionState(reader) : undefined;
   reader.end();
-  const envelope = { ...content, entries, forgotten };
+  const envelope = { ballot, index, version, payload, tag, stamp, entries, forgotten };
   return transactionState === undefined ? envelope : { ...envelope, transactionState };
 }
 
@@ -309,12 +318,10 @@ function readContent(reader: ByteReader): Content {
   const version = reader.number();
   const payload = reader.number() === 1 ? reader.bytes() : undefined;
   assert(!isZeroBallot(ballot) || payload === undefined, "a stored payload must have a revision");
-  let content: Content = { ballot, index, version, payload };
-  if (hasFlag(format, taggedFlag)) {
-    assert(payload !== undefined, "a tagged value must have a payload");
-    content = { ballot, index, version, payload, tag: reader.text() };
-  }
-  if (!hasFlag(format, stampedFlag)) return content;
-  const stamp = { transaction: reader.text(), previous: { ballot: reader.ballot(), index: reader.number() } };
-  return { ...content, stamp };
+  assert(payload !== undefined || !hasFlag(format, taggedFlag), "a tagged value must have a payload");
+  const tag = hasFlag(format, taggedFlag) ? reader.text() : undefined;
+  const stamp = hasFlag(format, stampedFlag)
+    ? { transaction: reader.text(), previous: { ballot: reader.ballot(), index: reader.number() } }
+    : undefined;
+  return { ballot, index, version, payload, tag, stamp };
 }

@@ -1,7 +1,14 @@
 import type { Ballot, ProposerId, Register } from "@quorate/synod";
 import type { Current } from "../api/change.ts";
 import type { IndexItem, Indexer } from "../api/local-index.ts";
-import { decodeContent, hasTag, hasTransactionState, isTombstone, currentIgnoringLock } from "../encoding/envelope.ts";
+import {
+  decodeContent,
+  decodePosition,
+  hasTag,
+  hasTransactionState,
+  isTombstone,
+  currentIgnoringLock,
+} from "../encoding/envelope.ts";
 import { isReserved } from "../encoding/keys.ts";
 
 /** Change it whenever the replica's own entries or the format of the records change. */
@@ -31,7 +38,7 @@ export function itemsOfRegister(
   let items = none;
   try {
     if (isTombstone(value)) {
-      const order = decodeContent(value).ballot.counter;
+      const order = decodePosition(value).ballot.counter;
       return [{ queue: replicaQueues.tombstones, order, data: encodeBallot(accepted) }];
     }
     const state = hasTransactionState(value) ? decodeContent(value).transactionState : undefined;

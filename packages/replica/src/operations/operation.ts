@@ -205,10 +205,7 @@ function stampOf({ transactionState, ballot, index }: Envelope, write: Write | u
 export function applyWrite(envelope: Envelope, write: Write | undefined, ballot: Ballot, index: number): Envelope {
   const payload = write?.payload;
   const tag = payload && write?.tag;
-  const changed = { ...envelope, ballot, index, payload, version: payload === undefined ? 0 : envelope.version + 1 };
-  if (tag === envelope.tag) return changed;
-  const { tag: _, ...bare } = changed;
-  return tag === undefined ? bare : { ...bare, tag };
+  return { ...envelope, ballot, index, payload, tag, version: payload === undefined ? 0 : envelope.version + 1 };
 }
 
 /** Builds the result of an operation that leaves the register with this content. */

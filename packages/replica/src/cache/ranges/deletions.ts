@@ -1,7 +1,7 @@
 import { BoundedMap, keyWeight } from "@quorate/primitives";
 import type { Register } from "@quorate/synod";
 import type { KeyRange } from "../../api/listing.ts";
-import { decodeContent, isTombstone, revisionOf } from "../../encoding/envelope.ts";
+import { decodePosition, isTombstone, revisionOf } from "../../encoding/envelope.ts";
 import { isInRange } from "../../encoding/keys.ts";
 
 /** The total weight of the keys that are retained. An older deletion is assumed to affect every key range. */
@@ -25,7 +25,7 @@ export class Deletions {
   /** Called after a register was durably written or removed. */
   onWritten(key: string, register: Register | undefined): void {
     if (register?.value === undefined || !isTombstone(register.value)) return void this.#revisions.delete(key);
-    const revision = revisionOf(decodeContent(register.value));
+    const revision = revisionOf(decodePosition(register.value));
     if (this.#revisions.get(key) === revision) return;
     this.#revisions.set(key, revision);
     this.#weight += keyWeight(key);
