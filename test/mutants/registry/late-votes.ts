@@ -2,9 +2,10 @@ import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const replica = "packages/replica/src";
 const [lateVote, recentVotes] = [`${replica}/proposer/reader.ts`, `${replica}/acceptor/recent-votes.ts`];
+const fastestQuorum = `${replica}/peers/fastest-quorum.ts`;
 const readerTests = `${replica}/proposer/reader.test.ts`;
 
-/** Mutants of reads that count a late vote of the local store. */
+/** Mutants of reads that count a late vote of the local store, or ask only some members. */
 export const lateVotes: readonly Mutant[] = [
   {
     name: "late-vote-without-quorum",
@@ -49,5 +50,27 @@ export const lateVotes: readonly Mutant[] = [
     breaks: "a value that a later change copies to the local store counts as a vote",
     rewrites: [{ file: lateVote, from: "?.id === context.configuration", to: " !== undefined" }],
     killer: byTest(readerTests, "after another change has begun"),
+  },
+  {
+    name: "fastest-quorum-shrinks-the-quorum",
+    rule: "R8",
+    breaks: "a read from the fastest quorum ends with the reply of one of its members",
+    rewrites: [
+      {
+        file: fastestQuorum,
+        from: "fastest: { ...all, members }",
+        to: "fastest: { ...all, members, quorum: { groups: [stores.slice(0, 1)] } }",
+      },
+    ],
+    killer: bySimulator(),
+  },
+  {
+    name: "fastest-quorum-not-hedged",
+    rule: "R8",
+    breaks: "a read runs a round if a member of the fastest quorum fails",
+    rewrites: [
+      { file: fastestQuorum, from: 'if (verdict.kind !== "late") return verdict;', to: "if (verdict) return verdict;" },
+    ],
+    killer: byTest(`${replica}/peers/fastest-quorum.test.ts`, "are repeated with all members"),
   },
 ];

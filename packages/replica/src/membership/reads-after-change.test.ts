@@ -65,7 +65,7 @@ describe("reads and lists after a membership change (R43)", () => {
     const { cluster, a, b, d, rewritten } = await start(holdLevel(6).options);
     await reconfigure(a, [a, b, d]);
     await readKeys(cluster, a);
-    expect([...rewritten]).toEqual(keys);
+    expect([...rewritten].toSorted()).toEqual(keys);
   });
 
   it("write nothing after a suspended voter has returned, which receives only what it missed", async () => {

@@ -122,6 +122,11 @@ export class Phases {
     return this.#timeouts.latencyMs;
   }
 
+  /** A time in which healthy members reply. */
+  get replyMs(): number {
+    return this.#timeouts.conflictMs;
+  }
+
   prepare(
     quorumContext: QuorumContext,
     key: string,

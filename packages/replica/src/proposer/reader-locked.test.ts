@@ -18,7 +18,8 @@ it("a read that waits for a lock is counted once with its full duration, and rep
   const reader = new Reader({
     host: { cachedRegisterOf: () => undefined },
     currentConfiguration: { dataQuorumContext: () => ({ context, members: [], quorum: quorumOf(stores), since: 1 }) },
-    phases: {
+    phases: { read: () => Promise.reject(new Error("disk space is ample")) },
+    fastestQuorum: {
       read: async () => {
         const value = encodeEnvelope(
           isHeld ? { ...content, transactionState: { lock, commitRecord: undefined } } : content,
