@@ -2,7 +2,7 @@ import { actorSuite } from "./actors/suite.ts";
 import type { Mode } from "./arguments.ts";
 import { growthSizes, growthSuite } from "./growth/suite.ts";
 import { allocationSuites } from "./scenarios/allocations.ts";
-import { bulkSuite } from "./scenarios/bulk.ts";
+import { backupSuite, bulkSuite } from "./scenarios/bulk.ts";
 import { burstSuite } from "./scenarios/bursts.ts";
 import { changeSuite } from "./scenarios/change.ts";
 import { contentionSuites } from "./scenarios/contention.ts";
@@ -67,6 +67,7 @@ export function listSuites({
     ...allocationSuites,
     burstSuite,
     bulkSuite(10_000),
+    backupSuite(100_000),
     ...applicationSuites,
     actorSuite,
     ...operationSuites(isFull),

@@ -11,7 +11,7 @@ import { startWatchers } from "./generators/watchers.ts";
 import { growthSuite } from "./growth/suite.ts";
 import { readMachineFacts } from "./report/machine-facts.ts";
 import { allocationSuites } from "./scenarios/allocations.ts";
-import { bulkSuite } from "./scenarios/bulk.ts";
+import { backupSuite, bulkSuite } from "./scenarios/bulk.ts";
 import { contentionSuites } from "./scenarios/contention.ts";
 import { failoverSuite } from "./scenarios/failover.ts";
 import { historySuite, retryingSuite } from "./scenarios/instances.ts";
@@ -95,7 +95,9 @@ it.for(["current", "etcd"])("the bulk steps report every key on %s", async (name
   skip(name === "etcd" && tools.etcd === undefined, "etcd is not installed");
   const deployment = await bulkSuite(250).deploy(contextFor(name));
   const { metrics } = await deployment.measure({ id: "bulk/250", title: "" }, run);
-  for (const step of ["import", "list", "delete"]) expect(metrics[`${step}Ms`], step).toBeGreaterThan(0);
+  for (const step of ["import", "get", "list", "delete"]) expect(metrics[`${step}Ms`], step).toBeGreaterThan(0);
+  const backup = await backupSuite(250).deploy(contextFor(name));
+  expect((await backup.measure({ id: "backup/250", title: "" }, run)).metrics["backupMs"]).toBeGreaterThan(0);
 });
 
 it("the nodes' allocations are counted", async ({ skip }) => {

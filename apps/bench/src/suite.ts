@@ -8,6 +8,8 @@ export interface Cell {
   readonly title: string;
   /** Names the code path that {@link Timing.jitWarmUpCalls} warms up. The cells that name the same share the calls. */
   readonly hotPath?: string;
+  /** Makes those calls in place of a cell that is too slow for them. */
+  readonly warmUpCell?: Cell;
 }
 
 /** How often and how long the cells of a suite run. */

@@ -50,7 +50,8 @@ export async function runRepetition(
       }
     }
     for (const [path, [cell]] of Map.groupBy(cells, ({ hotPath }) => hotPath))
-      if (path !== undefined && cell !== undefined) await warmUpByCount(contenders, cell, jitWarmUpCalls);
+      if (path !== undefined && cell !== undefined)
+        await warmUpByCount(contenders, cell.warmUpCell ?? cell, jitWarmUpCalls);
     for (const [index, { cell, round, order }] of turns.entries()) {
       for (const contender of order) {
         const { metrics, errors } = await contender.measure(cell, { warmUpMs, measureMs, seed: round });

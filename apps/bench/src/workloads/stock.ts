@@ -4,6 +4,7 @@ import { defineWorkload, warmByCount, type Workload } from "./workload.ts";
 
 const busy = { client: "grpc-go", through: "all nodes", callers: 192, keys: 3_000, prefix: "stock" } as const;
 const sequential = { client: "grpc-go", through: "the first node", callers: 1, keys: 1 } as const;
+const large = { ...busy, operation: "put", callers: 48, keys: 100, valueBytes: 100_000 } as const;
 
 /** Also the load of `stock/memory`. */
 export const stockPuts = defineWorkload("stock/put", "puts of 3,000 keys", { ...busy, operation: "put" });
@@ -26,12 +27,9 @@ export const stockSuite: Suite<Workload> = {
 export const stockLargeSuite: Suite<Workload> = {
   ...stockSuite,
   cells: [
-    defineWorkload("stock/large", "puts of 100 keys with 100 kB", {
-      ...busy,
-      operation: "put",
-      callers: 48,
-      keys: 100,
-      valueBytes: 100_000,
-    }),
+    {
+      ...warmByCount(defineWorkload("stock/large", "puts of 100 keys with 100 kB", large)),
+      warmUpCell: { ...stockPuts, prefix: "small" } as Workload,
+    },
   ],
 };
