@@ -368,6 +368,9 @@ importers:
       '@quorate/transport-grpc':
         specifier: workspace:*
         version: link:../../packages/transport-grpc
+      '@quorate/varint':
+        specifier: workspace:*
+        version: link:../../packages/varint
       '@quorate/visualizer':
         specifier: workspace:*
         version: link:../visualizer

@@ -206,6 +206,7 @@ const applications: readonly Folder[] = [
     ],
     imports: [
       "@quorate/services",
+      "@quorate/varint",
       "@quorate/synod",
       "@quorate/membership",
       "@quorate/replica",

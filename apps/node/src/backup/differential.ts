@@ -1,4 +1,4 @@
-import { compareKeys } from "@quorate/replica/internal";
+import { compareKeys } from "@quorate/synod/store";
 import type { Entry } from "./format/block.ts";
 
 type Pages = AsyncIterable<readonly Entry[]>;

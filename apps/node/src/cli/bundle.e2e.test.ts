@@ -28,16 +28,31 @@ async function runBuiltCli(...args: readonly string[]) {
   return { status, stderr, files: stdout.trim().replaceAll(dist.href, "").split("\n") };
 }
 
-it("the bundled CLI runs `quorate get` without loading any module outside the bundle", async () => {
+/** Returns the URL of a server that never responds. */
+async function listenSilently(): Promise<string> {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
-  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+it("the bundled CLI runs `quorate get` without loading any module outside the bundle", async () => {
+  const endpoint = await listenSilently();
   // The client is loaded and rejects the empty key, so the server need not respond.
   const { status, stderr, files } = await runBuiltCli("get", "", "--endpoints", endpoint);
   expect(stderr).toContain("quorate get: key must");
   expect(status).toBe(3);
   expect(files).toEqual(["main.js", "load-bundle.js"]);
+});
+
+it.each([
+  ["export", "keys.jsonl"],
+  ["backup", "save", "keys.backup"],
+  ["backup", "inspect", "missing.backup"],
+])("the bundled CLI runs `quorate %s %s` without loading a package of quorate", async (...args) => {
+  const { status, files } = await runBuiltCli(...args, "--endpoints", await listenSilently(), "--timeout", "100ms");
+  expect(status).not.toBe(0);
+  expect(files.filter((file) => !file.includes("/valibot/"))).toEqual(["main.js", "load-bundle.js"]);
 });
 
 it("the bundled CLI reuses a command's code cache, and replaces a cache written by another build", async () => {

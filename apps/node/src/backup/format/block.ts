@@ -1,4 +1,4 @@
-import { readVarint, varintLength, writeVarint } from "@quorate/replica";
+import { readVarint, varintLength, writeVarint } from "@quorate/varint";
 import type { BackupEntry } from "@quorate/replica/internal";
 import { corruptBackupError } from "./backup-error.ts";
 
