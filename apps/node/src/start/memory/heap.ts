@@ -55,8 +55,9 @@ export function nodeHeapProfile(memory: number): HeapProfile {
 }
 
 function nodeCollectorFlags(mebibytes: number): string[] {
-  // The heap may double between full collections. On a large host, V8 would let it quadruple.
-  if (mebibytes >= largeMebibytes) return ["--heap-growing-percent=100"];
+  // The heap may double between full collections. On a large host, V8 would let it quadruple. Buffers get a limit of
+  // their own, twice that of the heap, or else full collections would take a third of the CPU time of 100 kB values.
+  if (mebibytes >= largeMebibytes) return ["--heap-growing-percent=100", "--external-memory-accounted-in-global-limit"];
   if (mebibytes >= smallMebibytes) return [];
   // On a busy host, a background thread frees buffers later than new ones arrive.
   const flags = ["--no-concurrent-array-buffer-sweeping", "--heap-growing-percent=30"];
