@@ -46,8 +46,9 @@ export class WireReader {
   #isRequest = false;
   #elements = 0;
 
-  /** Creates a reader for `buffer`, without copying it. */
-  constructor(buffer: Buffer) {
+  /** Creates a reader for `buffer` from the offset `start`, without copying it. */
+  constructor(buffer: Buffer, start = 0) {
+    this.#position = start;
     this.#buffer = buffer;
     this.#view = viewOf(buffer);
     this.#end = buffer.length;
@@ -108,6 +109,8 @@ export class WireReader {
     this.#expectWireType(varintType);
     const start = this.#position;
     this.skip();
+    const safe = readVarint(this.#buffer, start, this.#position);
+    if (safe >= 0) return String(safe);
     let value = 0n;
     for (let index = this.#position - 1; index >= start; index--) {
       value = (value << 7n) | BigInt((this.#buffer[index] ?? 0) & 0x7f);

@@ -50,8 +50,14 @@ function attemptedReply(ballot: Ballot): ResponseBody {
 
 function createOutbox(bytesMax: number): Outbox {
   const from = { node: "self", store: self.store, process: mine };
-  const completeHeader = (header: FrameHeader) => ({ ...header, from, durable: 0, seen: [] });
-  return new Outbox({ clock, bytesMax, observe: (event) => events.push(event), completeHeader });
+  const createFrame = (header: FrameHeader, messages: Frame["messages"]) => ({
+    ...header,
+    from,
+    durable: 0,
+    seen: [],
+    messages,
+  });
+  return new Outbox({ clock, bytesMax, observe: (event) => events.push(event), createFrame });
 }
 
 const links = new Map<string, PeerConnection>();

@@ -31,6 +31,23 @@ function frameBytesWith(message: PeerMessage): Buffer {
 }
 
 describe("peer frame codec", () => {
+  it("round-trips successive frames whose first fields differ in any one place", () => {
+    const first = frameWith([]);
+    const fromChanges = ["node", "store", "process"].map((name) => ({ from: { ...first.from, [name]: "other" } }));
+    const changes = [{ cluster: "other" }, { to: "other" }, { epoch: 99 }, { configuration: "other" }, ...fromChanges];
+    const longer = { configuration: `${first.configuration}0` };
+    for (const change of [...changes, longer, ...changes]) {
+      for (const frame of [first, { ...first, ...change } as Frame])
+        expect(decodeFrame(encodeFrame(frame))).toStrictEqual(frame);
+    }
+  });
+
+  it("decodes a frame again if other fields precede the last of its first fields", () => {
+    const parts = [{ durable: 5 }, { cluster: "unordered", configuration: "1" }];
+    const bytes = Buffer.concat(parts.map(serializeRawFrame));
+    for (let times = 0; times < 2; times++) expect(decodeFrame(bytes)).toMatchObject(Object.assign({}, ...parts));
+  });
+
   it.each(sampleMessages.map((message): [string, Message] => [`${message.kind} ${message.body.kind}`, message]))(
     "round-trips the message: %s",
     (_, message) => {

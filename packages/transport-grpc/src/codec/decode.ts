@@ -1,9 +1,17 @@
 import { DecodeError, WireReader } from "@quorate/protos/contract";
-import type { Frame, Message, ProposerId, RequestBody, ResponseBody, StoreId } from "@quorate/replica";
+import type { Frame, Message, RequestBody, ResponseBody } from "@quorate/replica";
 import { isRequestBody } from "@quorate/replica/internal";
 import { codecForField } from "./codecs.ts";
 import { checkUint, readGeneratedBody } from "./decode-generated.ts";
 import { type Processes, processAt } from "./body-codec.ts";
+import {
+  emptyPrefix,
+  findReceivedPrefix,
+  intern,
+  prefixFieldMax,
+  readPrefixField,
+  rememberReceivedPrefix,
+} from "./frame-prefix.ts";
 import { messagesMax, readRun } from "./run-codec.ts";
 
 /**
@@ -11,20 +19,22 @@ import { messagesMax, readRun } from "./run-codec.ts";
  * `bytes`.
  */
 export function decodeFrame(bytes: Uint8Array): Frame {
-  const reader = new WireReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const known = findReceivedPrefix(buffer);
+  const reader = new WireReader(buffer, known?.bytes.length);
+  let prefix = known?.prefix ?? emptyPrefix;
   const processes = [""];
   const seen: { readonly position: number; readonly durable: number }[] = [];
   const messages: Message[] = [];
   const unread: number[] = [];
-  const texts = ["", "", "", "", "", "", "", ""];
-  let epoch = 0;
+  let prefixFields = 0;
   let durable = 0;
   let isFull = false;
   let isLeaving = false;
   let wallMs = Number.NaN;
   let agreedMs = Number.NaN;
   let floorCounter: number | undefined;
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
+  for (let field = reader.next(), count = 1; field !== 0; field = reader.next(), count++) {
     if (field === 11) readMessages(reader, processes, messages, unread);
     else if (field === 12) isFull = reader.varint() !== 0;
     else if (field === 13) wallMs = reader.double();
@@ -34,12 +44,15 @@ export function decodeFrame(bytes: Uint8Array): Frame {
     else if (field === 10) processes.push(intern(reader.text()));
     else if (field === 9) seen.push(readSeenBatch(reader));
     else if (field === 8) durable = reader.double();
-    else if (field === 6) epoch = reader.double();
-    else if (field <= 7) texts[field] = intern(reader.text());
-    else reader.skip();
+    else if (field > prefixFieldMax) reader.skip();
+    else {
+      prefix = readPrefixField(reader, field, prefix);
+      // Only bytes that have no other field may be skipped in a later frame.
+      if (known === undefined && ++prefixFields === count && field === prefixFieldMax)
+        rememberReceivedPrefix(prefix, buffer.subarray(0, reader.position));
+    }
   }
-  const [, cluster = "", node = "", store, process, to, , configuration = ""] = texts;
-  const from = { node, store: store as StoreId, process: process as ProposerId };
+  const { cluster, from, to, epoch, configuration } = prefix;
   // Resolved last, because the process table follows these fields.
   const seenBatches = seen.map(({ position, durable: seenDurable }) => ({
     process: processAt(position, processes),
@@ -48,7 +61,7 @@ export function decodeFrame(bytes: Uint8Array): Frame {
   const frame: { -readonly [Field in keyof Frame]: Frame[Field] } = {
     cluster,
     from,
-    to: to as StoreId | "",
+    to,
     configuration,
     epoch: checkUint(epoch, "epoch"),
     durable: checkUint(durable, "durable"),
@@ -132,20 +145,4 @@ function readBodies(
     return undefined;
   }
   return [codec === "generated" ? readGeneratedBody(reader, processes) : codec.read(reader, processes)];
-}
-
-/** Every frame carries store, process and configuration IDs, but a cluster uses few distinct ones over several days. */
-const idsMax = 256;
-const ids = new Map<string, string>();
-
-/**
- * Interns a string. IDs are compared often and stored with every register, so sharing one instance saves time and
- * memory.
- */
-function intern(text: string): string {
-  const known = ids.get(text);
-  if (known !== undefined) return known;
-  if (ids.size >= idsMax) ids.clear();
-  ids.set(text, text);
-  return text;
 }

@@ -16,6 +16,7 @@ import type {
 import { type CodedBody, codecOf } from "./codecs.ts";
 import { ProcessTable } from "./body-codec.ts";
 import { type RunBody, isRunBody, collectRun, estimateRunSize, writeRun } from "./run-codec.ts";
+import { encodePrefix } from "./frame-prefix.ts";
 import { reasons, stages } from "./enums.ts";
 
 /** Reused for every frame. This is safe because encoding is synchronous. */
@@ -60,13 +61,8 @@ function writeFrame(frame: Frame): EncodedFrame {
   const request = frame.messages.length === 1 && frame.messages[0]?.kind === "question" ? frame.messages[0] : undefined;
   let shared = request && sharedRequests.get(request);
   if (shared !== undefined) for (const id of shared.processes) processes.position(id);
-  headers.text(1, frame.cluster);
-  headers.text(2, frame.from.node);
-  headers.text(3, frame.from.store);
-  headers.text(4, frame.from.process);
-  headers.text(5, frame.to);
-  headers.double(6, checkUint(frame.epoch));
-  headers.text(7, frame.configuration);
+  checkUint(frame.epoch);
+  headers.fields(encodePrefix(frame));
   headers.double(8, checkUint(frame.durable));
   for (const { process, durable } of frame.seen) {
     headers.begin(9);
