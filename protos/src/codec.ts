@@ -66,6 +66,7 @@ export function requestCodecOf(service: string, requestType: string | undefined)
 }
 
 const writer = new WireWriter();
+const noBytes = Buffer.alloc(0);
 
 const text: FieldCodec = {
   write: (writer, field, value) => writer.text(field, String(value)),
@@ -76,7 +77,7 @@ const bytes: FieldCodec = {
   write: (writer, field, value) =>
     writer.bytes(field, typeof value === "string" ? Buffer.from(value, "base64") : (value as Uint8Array)),
   read: (reader) => reader.bytes(),
-  defaultValue: () => Buffer.alloc(0),
+  defaultValue: () => noBytes,
 };
 const bool: FieldCodec = {
   packedAs: "varint",

@@ -80,7 +80,7 @@ export class Engine {
   /** Writes the changes atomically and durably. */
   async write(changes: readonly Change[]): Promise<void> {
     await this.withFailureMarker(changes.length, () => this.database.write(changes));
-    await this.#drive?.sync();
+    if (this.#drive !== undefined) await this.#drive.sync();
     this.monitor.checkLock();
   }
 

@@ -147,6 +147,6 @@ export class WatchStream {
   }
 }
 
-function decodeEvent({ version, ...event }: WatchEventReceived): Told {
-  return { ...event, version: parseUint64(version) };
+function decodeEvent(event: WatchEventReceived): Told {
+  return { ...event, version: parseUint64(event.version) };
 }

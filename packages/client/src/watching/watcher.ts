@@ -134,11 +134,12 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     for (const resolve of this.pendingReads.splice(0)) resolve(this.finishIteration());
   }
 
-  async next(): Promise<NextResult<Event>> {
-    if (this.queue.length > 0) return this.dequeue();
-    if (this.isOver) return await this.finishIteration();
+  /** It is not `async`, because thousands of idle watches would each keep two more promises until a full collection. */
+  next(): Promise<NextResult<Event>> {
+    if (this.queue.length > 0) return Promise.try(() => this.dequeue());
+    if (this.isOver) return this.finishIteration();
     this.currentAt = this.receivedAt;
-    return await new Promise((resolve) => this.pendingReads.push(resolve));
+    return new Promise((resolve) => this.pendingReads.push(resolve));
   }
 
   close(): void {
