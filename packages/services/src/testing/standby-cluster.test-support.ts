@@ -143,9 +143,9 @@ export class StandbyCluster {
 function withNodeCertificate(node: RequestContext): RpcServer {
   const server = new RpcServer(node);
   const unary = server.unary.bind(server);
-  server.unary = (method, request, rpc) => {
+  server.unary = (method, request, rpc, reply) => {
     const credentials = rpc.credentials();
-    return unary(method, request, Object.assign(rpc, { credentials: () => ({ ...credentials, isNode: true }) }));
+    unary(method, request, Object.assign(rpc, { credentials: () => ({ ...credentials, isNode: true }) }), reply);
   };
   return server;
 }
