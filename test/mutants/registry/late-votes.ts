@@ -2,7 +2,7 @@ import { type Mutant, bySimulator, byTest } from "../mutant.ts";
 
 const replica = "packages/replica/src";
 const [lateVote, recentVotes] = [`${replica}/proposer/reader.ts`, `${replica}/acceptor/recent-votes.ts`];
-const fastestQuorum = `${replica}/peers/fastest-quorum.ts`;
+const [hedged, hedgeTests] = [`${replica}/peers/hedged-delivery.ts`, `${replica}/peers/fastest-quorum.test.ts`];
 const readerTests = `${replica}/proposer/reader.test.ts`;
 
 /** Mutants of reads that count a late vote of the local store, or ask only some members. */
@@ -57,9 +57,9 @@ export const lateVotes: readonly Mutant[] = [
     breaks: "a read from the fastest quorum ends with the reply of one of its members",
     rewrites: [
       {
-        file: fastestQuorum,
-        from: "fastest: { ...all, members }",
-        to: "fastest: { ...all, members, quorum: { groups: [stores.slice(0, 1)] } }",
+        file: `${replica}/peers/fastest-quorum.ts`,
+        from: "return phases.read(all, key, { deadline:",
+        to: "return phases.read(hedge ? { ...all, quorum: { groups: [[hedge.first[0].store]] } } : all, key, { deadline:",
       },
     ],
     killer: bySimulator(),
@@ -67,10 +67,15 @@ export const lateVotes: readonly Mutant[] = [
   {
     name: "fastest-quorum-not-hedged",
     rule: "R8",
-    breaks: "a read runs a round if a member of the fastest quorum fails",
-    rewrites: [
-      { file: fastestQuorum, from: 'if (verdict.kind !== "late") return verdict;', to: "if (verdict) return verdict;" },
-    ],
-    killer: byTest(`${replica}/peers/fastest-quorum.test.ts`, "are repeated with all members"),
+    breaks: "a read times out if a member of the fastest quorum fails",
+    rewrites: [{ file: hedged, from: "    this.#ask(this.#hedge.others, this.#options.onResponse);\n", to: "" }],
+    killer: byTest(hedgeTests, "ask the other members"),
+  },
+  {
+    name: "hedge-asks-again",
+    rule: "R54",
+    breaks: "a member whose reply is late sends its value twice",
+    rewrites: [{ file: hedged, from: "this.#ask(this.#hedge.others,", to: "this.#ask(this.quorumContext.members," }],
+    killer: byTest(hedgeTests, "ask no member twice"),
   },
 ];

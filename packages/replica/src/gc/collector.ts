@@ -18,7 +18,7 @@ export interface TombstoneCollectorOptions
 }
 
 /** The maximum number of keys in each of the two steps of R14 (accepting and removing a tombstone) at a time. */
-const keysMax = 256;
+const keysMax = 64;
 
 /** The maximum number of times that a removal request is sent while responses are missing. */
 const removeAttemptsMax = 3;

@@ -46,19 +46,36 @@ describe("reads from the fastest quorum", () => {
   });
 
   it.each([
-    ["is silent", undefined],
-    ["refuses", { kind: "refused", why: "not-voting", detail: "" }],
-  ] as const)("are repeated with all members, without a round, if that member %s", async (_, refusal) => {
+    ["is silent", undefined, waitMsMax],
+    ["refuses", { kind: "refused", why: "not-voting", detail: "" }, 0],
+  ] as const)("ask the other members, without a round, if that member %s", async (_, refusal, waitMs) => {
     await readFromC();
     const reading = startRead();
     const [toC] = await takeReads();
     if (refusal !== undefined) node.respond(toC, refusal);
-    await node.clock.advance(waitMsMax);
-    const repeated = await takeReads();
-    expect(storesOf(repeated)).toEqual([node.b.store, node.c.store]);
-    node.respond(repeated[0], absent);
+    await node.clock.advance(waitMs);
+    const later = await takeReads();
+    expect(storesOf(later)).toEqual([node.b.store]);
+    node.respond(later[0], absent);
     expect(await reading).toBeUndefined();
     expect(await readFromC()).toEqual([node.b.store, node.c.store]);
+  });
+
+  it("count a late reply of that member, and ask no member twice (R54)", async () => {
+    await readFromC();
+    const reading = startRead();
+    const [toC] = await takeReads();
+    await node.clock.advance(5 * waitMsMax);
+    expect(storesOf(await takeReads())).toEqual([node.b.store]);
+    node.respond(toC, absent);
+    expect(await reading).toBeUndefined();
+  });
+
+  it("ask nobody else once they have ended", async () => {
+    await readFromC();
+    await readFromC();
+    await node.clock.advance(5 * waitMsMax);
+    expect(await takeReads()).toEqual([]);
   });
 
   it("do not take the local reply for a quorum", async () => {

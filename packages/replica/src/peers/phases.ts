@@ -38,6 +38,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
 import { ConditionalDelivery } from "./conditional-delivery.ts";
 import type { Exchange, OnResponse } from "./exchange.ts";
+import { type Hedge, HedgedDelivery } from "./hedged-delivery.ts";
 import type { Peers } from "./peers.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
@@ -203,13 +204,13 @@ export class Phases {
    * confirm its ballot, because a ballot identifies one value (R15).
    */
   read(quorumContext: QuorumContext, key: string, readOptions: ReadOptions): Promise<InTime<ReadResult>> {
-    const { deadline, cached, needsAllMembers, onResponse } = readOptions;
+    const { deadline, cached, needsAllMembers, onResponse, hedge } = readOptions;
     const { gate } = quorumContext;
     if (gate?.isOpen === false)
       return this.#runWhenUnblocked(gate, deadline, () => this.read(quorumContext, key, readOptions));
     const timeoutMs = Math.min(this.#timeouts.timeoutMs, Math.max(0, deadline - this.#options.clock.now()));
     const rule = needsAllMembers === true ? this.#rules.thoroughRead : this.#rules.read;
-    const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { timeoutMs, deadline };
+    const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { timeoutMs, deadline, hedge };
     if (onResponse !== undefined) options.onResponse = onResponse;
     if (cached?.value === undefined) return this.#phase(quorumContext, { kind: "read", key }, rule, options);
     const { accepted, value } = cached;
@@ -304,9 +305,10 @@ export class Phases {
   #send(
     quorumContext: QuorumContext,
     body: FencedBody,
-    { conditions }: PhaseOptions,
+    { conditions, hedge }: PhaseOptions,
     onResponse: OnResponse,
   ): (isWon?: boolean) => void {
+    if (hedge !== undefined) return this.#sendHedged(quorumContext, body, hedge, onResponse);
     if (conditions === undefined || (body.kind !== "accept" && body.kind !== "acceptAll"))
       return this.#options.exchange.request(quorumContext.members, quorumContext.context, body, onResponse);
     const { self, peers, exchange } = this.#options;
@@ -316,6 +318,21 @@ export class Phases {
       const keys = body.kind === "acceptAll" ? body.keys.filter((_, at) => conditions[at]?.needsMark === true) : [];
       if (isWon === true && keys.length > 0) this.#listenForRefusal(quorumContext, delivery, keys);
       else delivery.cancel();
+    };
+  }
+
+  #sendHedged(quorumContext: QuorumContext, body: FencedBody, hedge: Hedge, onResponse: OnResponse): () => void {
+    const { exchange, clock } = this.#options;
+    const delivery = new HedgedDelivery(
+      { exchange, quorumContext, body, onResponse },
+      hedge,
+      clock.now() + this.replyMs,
+    );
+    this.#open.set(delivery, true);
+    this.#timer.fireBy(delivery.dueMs);
+    return () => {
+      delivery.end();
+      this.#open.delete(delivery);
     };
   }
 
@@ -413,6 +430,7 @@ export interface ReadOptions {
   /** Whether to wait for all members before treating the read as inconclusive. */
   readonly needsAllMembers?: boolean;
   readonly onResponse?: PhaseOptions["onResponse"];
+  readonly hedge?: Hedge | undefined;
 }
 
 interface PhaseRules {
