@@ -1,9 +1,8 @@
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { placementTuning } from "../api/placement.ts";
 import type { Clock } from "../api/ports.ts";
-import type { Hedge } from "./hedged-delivery.ts";
 import type { Peers } from "./peers.ts";
-import type { InTime, QuorumContext } from "./phase.ts";
+import type { Hedge, InTime, QuorumContext } from "./phase.ts";
 import type { Phases, ReadOptions, ReadResult } from "./phases.ts";
 
 const { nearMs, refreshMs } = placementTuning;
@@ -31,26 +30,40 @@ export class FastestQuorum {
 
   read(all: QuorumContext, key: string, options: Options): Promise<InTime<ReadResult>> {
     const { clock, phases } = this.#options;
-    if (clock.now() >= this.#selectAtMs) return this.#readAndSelect(all, key, options);
+    if (clock.now() >= this.#selectAtMs) {
+      this.#selectAtMs = clock.now() + refreshMs;
+      const near = this.#nearStores(all);
+      if (isQuorum(all.quorum, near)) return this.#readAndSelect(all, near, key, options);
+      this.#selection = undefined;
+    }
     const hedge = this.#selection?.all === all ? this.#selection : undefined;
     return phases.read(all, key, { deadline: options.deadline, cached: options.cached, hedge });
   }
 
-  async #readAndSelect(all: QuorumContext, key: string, options: Options): Promise<InTime<ReadResult>> {
-    const { clock, phases, peers } = this.#options;
+  /** Between distant members, the first of several replies gains more time than their messages cost. */
+  #nearStores({ members }: QuorumContext): StoreId[] {
+    const { peers } = this.#options;
+    return members.map(({ store }) => store).filter((store) => (peers.roundTripMsOf(store) ?? 0) <= nearMs);
+  }
+
+  async #readAndSelect(
+    all: QuorumContext,
+    near: readonly StoreId[],
+    key: string,
+    options: Options,
+  ): Promise<InTime<ReadResult>> {
+    const { clock, phases } = this.#options;
     const startedAtMs = clock.now();
-    this.#selectAtMs = startedAtMs + refreshMs;
     const stores: StoreId[] = [];
-    const onResponse = (store: StoreId, counts: boolean): void => void (counts && stores.push(store));
+    const onResponse = (store: StoreId, counts: boolean): void =>
+      void (counts && near.includes(store) && stores.push(store));
     const verdict = await phases.read(all, key, { ...options, onResponse });
-    // Between distant members, the first of several replies gains more time than their messages cost.
-    const isNear = stores.every((store) => (peers.roundTripMsOf(store) ?? 0) <= nearMs);
     const isPrompt = clock.now() - startedAtMs <= phases.replyMs / 2;
     const first = all.members.filter(({ store }) => stores.includes(store));
     const others = all.members.filter((member) => !first.includes(member));
     const saves = others.length > 0 && isQuorum(all.quorum, stores);
     const onUsed = (): void => void (this.#selection = undefined);
-    this.#selection = saves && isNear && isPrompt ? { all, first, others, onUsed } : undefined;
+    this.#selection = saves && isPrompt ? { all, first, others, onUsed } : undefined;
     return verdict;
   }
 }

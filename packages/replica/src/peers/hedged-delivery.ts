@@ -1,15 +1,7 @@
 import type { Member } from "@quorate/membership";
 import type { FencedBody } from "../api/frame.ts";
 import type { Exchange, OnResponse } from "./exchange.ts";
-import type { QuorumContext } from "./phase.ts";
-
-/** Divides the members of a phase into a quorum that is asked at once, and those that are asked only if it fails. */
-export interface Hedge {
-  readonly first: readonly Member[];
-  readonly others: readonly Member[];
-  /** Called when the others are asked. */
-  readonly onUsed: () => void;
-}
+import type { Hedge, QuorumContext } from "./phase.ts";
 
 export interface HedgedDeliveryOptions {
   readonly exchange: Pick<Exchange, "request">;

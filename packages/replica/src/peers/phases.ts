@@ -38,7 +38,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
 import { ConditionalDelivery } from "./conditional-delivery.ts";
 import type { Exchange, OnResponse } from "./exchange.ts";
-import { type Hedge, HedgedDelivery } from "./hedged-delivery.ts";
+import { HedgedDelivery } from "./hedged-delivery.ts";
 import type { Peers } from "./peers.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
 import type { ResponseBody, FencedBody } from "../api/frame.ts";
@@ -46,6 +46,7 @@ import { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import {
   type QuorumContext,
   type Gate,
+  type Hedge,
   type HighestBallot,
   type InTime,
   type PhaseRule,
