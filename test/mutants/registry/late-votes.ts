@@ -62,7 +62,7 @@ export const lateVotes: readonly Mutant[] = [
         to: "return phases.read(hedge ? { ...all, quorum: { groups: [[hedge.first[0].store]] } } : all, key, { deadline:",
       },
     ],
-    killer: bySimulator(),
+    killer: byTest(hedgeTests, "do not take the local reply for a quorum"),
   },
   {
     name: "fastest-quorum-not-hedged",
