@@ -43,7 +43,7 @@ export async function swapAddresses(options: ActorOptions): Promise<void> {
 }
 
 async function converge(options: ActorOptions, running: readonly SimNode[]): Promise<void> {
-  const { plan, stream, time, trace, watch } = options;
+  const { cluster, plan, stream, time, trace, watch } = options;
   const findMisplaced = () =>
     running.filter((node) => !isRemoved(node, watch.witness.latest) && !isRecorded(node, watch.witness.latest));
   const cancelTimeout = time.after(convergenceMsMax * plan.timeScale, () => {
@@ -54,7 +54,8 @@ async function converge(options: ActorOptions, running: readonly SimNode[]): Pro
     while (findMisplaced().length > 0) {
       await time.sleep(stream.between(50, 500) * plan.timeScale);
       if (isRecorded(node, node.replica?.status().configuration)) continue;
-      const voters = running.filter((other) => other !== node && other.isVoter);
+      // An interrupted membership change may have replaced the voters since the swap.
+      const voters = cluster.nodes.filter((other) => other !== node && other.isVoter);
       await updateAddress(options, node, voters.length > 0 ? stream.pick(voters) : node).catch((error: unknown) =>
         trace.note("fault", node.name, 0, () => `address update failed: ${describeFailure(error)}`),
       );

@@ -21,3 +21,7 @@ it("a bootstrap below format level 7 finishes although its founder crashes in th
 it("the replica simulator counts a vote that its proposer's next round overwrote during a slow sync", async () => {
   expect(await runChecks([{ by: "simulator", seed: 126034008 }])).toEqual([]);
 });
+
+it("a moved member that has become a witness records its address through the new voters", async () => {
+  expect(await runChecks([{ by: "simulator", seed: 128003639 }])).toEqual([]);
+});
