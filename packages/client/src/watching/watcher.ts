@@ -134,7 +134,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     for (const resolve of this.pendingReads.splice(0)) resolve(this.finishIteration());
   }
 
-  /** It is not `async`, because thousands of idle watches would each keep two more promises until a full collection. */
+  /** Not `async`, which would make each idle watch retain two more promises until a full garbage collection. */
   next(): Promise<NextResult<Event>> {
     if (this.queue.length > 0) return Promise.try(() => this.dequeue());
     if (this.isOver) return this.finishIteration();

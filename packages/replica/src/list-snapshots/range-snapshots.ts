@@ -185,7 +185,7 @@ export class RangeSnapshots {
     const { self, lister } = this.#options;
     const { owner, list, remaining } = token;
     const source: PageSource = {
-      isUncached: true,
+      bypassesCache: true,
       scan: async (range, entriesMax) =>
         owner === self
           ? await this.#sourceOf(this.#openLists.viewOf(list, range), deadline).scan(range, entriesMax, false)
@@ -209,7 +209,7 @@ export class RangeSnapshots {
   #sourceOf(view: View, deadline: number): PageSource {
     const onTimeout = () => timeoutError("not-applied", false);
     return {
-      isUncached: true,
+      bypassesCache: true,
       scan: (range: KeyRange, entriesMax: number) =>
         withDeadline(this.#options.clock, deadline, view.scan(range, entriesMax), onTimeout),
     };
