@@ -104,3 +104,15 @@ it("groups share the concurrent tasks equally, and one without any starts at onc
   await clock.advance(1_000);
   expect(groups()).toBe("aabb");
 });
+
+it("a member takes over a task in time although it is scheduled again and again", async () => {
+  const clock = new ManualClock();
+  const scheduler = new Scheduler(clock);
+  const ranAtMs: number[] = [];
+  scheduler.start({ rankOf: () => 2, act: async () => void ranAtMs.push(clock.now()) });
+  for (let step = 0; step < 3; step++) {
+    scheduler.set("r", 0, 0);
+    await clock.advance(300);
+  }
+  expect(ranAtMs).toEqual([800]);
+});

@@ -137,7 +137,10 @@ export class Scheduler {
     this.#wakeAt(this.#pausedUntil);
   }
 
-  /** Schedules the task of a register, replacing any earlier schedule. */
+  /**
+   * Schedules the task of a register, replacing any earlier schedule. A task that is due already keeps its place if it
+   * is set again without a delay and with the same order: repeated requests would otherwise prevent a takeover.
+   */
   set(register: string, delayMs: number, order: number): void {
     this.#set(register, delayMs, order, tickMs);
   }
@@ -151,6 +154,9 @@ export class Scheduler {
   }
 
   #set(register: string, delayMs: number, order: number, stepMs: number): void {
+    const earlier = this.#tasks.get(register);
+    if (delayMs <= 0 && earlier?.order === order && earlier.queue !== undefined && earlier.queue !== this.#pending)
+      return;
     this.clear(register);
     if (this.#isStopped) return;
     const dueMs = stepMs * Math.ceil((this.#clock.now() + Math.max(0, delayMs)) / stepMs);
