@@ -103,6 +103,26 @@ export const budgets: readonly Mutant[] = [
     killer: byTest("packages/services/src/store/base/scheduler.test.ts", "takes a task over after"),
   },
   {
+    name: "takeover-restarts",
+    rule: "R47",
+    breaks: "a task that is requested repeatedly is never taken over from a voter that lacks it",
+    rewrites: [{ file: "packages/services/src/store/base/scheduler.ts", from: "delayMs <= 0 &&", to: "false &&" }],
+    killer: byTest("packages/services/src/store/base/scheduler.test.ts", "scheduled again and again"),
+  },
+  {
+    name: "repair-makes-way-forever",
+    rule: "R29",
+    breaks: "local transactions interrupt every round of a repair, whose ticket holds back the other nodes",
+    rewrites: [
+      {
+        file: "packages/replica/src/proposer/promises.ts",
+        from: "operation.needsAllMembers = false",
+        to: "operation.needsAllMembers = true",
+      },
+    ],
+    killer: byTest("test/simulation/gate/replicas.e2e.test.ts", "keep interrupting a repair"),
+  },
+  {
     name: "probes-not-shared",
     rule: "R38",
     breaks: "every survey makes every member probe every other",

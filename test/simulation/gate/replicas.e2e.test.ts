@@ -25,3 +25,7 @@ it("the replica simulator counts a vote that its proposer's next round overwrote
 it("a moved member that has become a witness records its address through the new voters", async () => {
   expect(await runChecks([{ by: "simulator", seed: 128003639 }])).toEqual([]);
 });
+
+it("local transactions do not keep interrupting a repair whose ticket holds back the other nodes", async () => {
+  expect(await runChecks([{ by: "simulator", seed: 128002787 }])).toEqual([]);
+});

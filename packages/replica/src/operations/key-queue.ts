@@ -26,7 +26,7 @@ export interface Operation {
   readonly deadline: number;
   readonly startedAt: number;
   /** Whether all members must reply before the key is reported as absent. */
-  readonly needsAllMembers: boolean;
+  needsAllMembers: boolean;
   settle(result: Applied<unknown> | OperationError): void;
   doubt: InDoubtState;
   rounds: number;

@@ -129,7 +129,13 @@ function prepareOptionsOf(queue: ActiveKey): PrepareOptions | undefined {
   const { operations, batches } = queue;
   if (batches.length > 0 || isClaimed(queue) || !operations.every(({ needsAllMembers }) => needsAllMembers))
     return undefined;
-  return { needsAllMembers: true, until: new Promise((resolve) => (queue.onArrival = resolve)) };
+  const { promise: until, resolve: interrupt } = Promise.withResolvers<void>();
+  queue.onArrival = () => {
+    // A series of local transactions could interrupt every retry, and run under its ticket meanwhile (R39).
+    for (const operation of operations) operation.needsAllMembers = false;
+    interrupt();
+  };
+  return { needsAllMembers: true, until };
 }
 
 /** The register exists, so the promise floor is irrelevant. */
