@@ -1,6 +1,7 @@
 import type { Member, NodeId, ScanPage } from "@quorate/membership";
 import { sleep } from "@quorate/primitives";
 import type { StoreId, TransactionRecord } from "@quorate/synod";
+import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { BackupSnapshot, BackupSnapshotEntry } from "../api/backup-snapshot.ts";
 import { notAppliedError } from "../api/error.ts";
 import type { ControlBody, ResponseBody } from "../api/frame.ts";
@@ -12,6 +13,7 @@ import { type Requester, sendToMembers } from "../membership/requests.ts";
 export interface SnapshotReaderOptions extends Requester, Pick<BackupSnapshot, "epoch" | "level" | "registers"> {
   readonly self: StoreId;
   readonly roundMs: number;
+  readonly host: Pick<AcceptorHost, "requests">;
   /** The members that hold a store snapshot for this backup. */
   readonly snapshotMembers: readonly Member[];
   /** Called once, when this reader is closed. */
@@ -26,12 +28,12 @@ interface StartedPage {
   readonly page: ScanPage;
   readonly parts: Promise<readonly SnapshotPage[]>;
   /** Resolves when the next page may begin. */
-  readonly paused: Promise<void>;
+  readonly paused: Promise<void> | undefined;
 }
 
 /**
- * The number of registers per page, few enough not to affect client latency. If pages are slow anyway because the
- * machine is busy, fewer and larger pages cost less overall.
+ * The number of registers per page, few enough not to affect client latency. If the store has no other work, or pages
+ * are slow anyway because the machine is busy, fewer and larger pages cost less overall.
  */
 const pageEntries = 250;
 const largePageEntries = 1_000;
@@ -40,7 +42,7 @@ const slowPageMs = 30;
 /** The number of pages in flight, each waiting for a disk or a member. */
 const prefetchMax = 4;
 
-/** The minimum interval between the starts of two pages, which leaves about half of the CPU time to clients. */
+/** While the store has other work, the minimum interval between two pages, which leaves it half of the CPU time. */
 const pageIntervalMs = 8;
 
 /** The number of attempts for an unresponsive member. Each waits for one round timeout. */
@@ -53,7 +55,9 @@ export class SnapshotReader implements BackupSnapshot {
   readonly members: readonly NodeId[];
   readonly registers: number;
   readonly #options: SnapshotReaderOptions;
-  #pageEntries = pageEntries;
+  #isSlow = false;
+  /** The store's count of other requests when the last page began. */
+  #requests: number | undefined;
   #isClosed = false;
 
   constructor(options: SnapshotReaderOptions) {
@@ -114,9 +118,10 @@ export class SnapshotReader implements BackupSnapshot {
 
   #startPageAfter(before: Promise<StartedPage | undefined>): Promise<StartedPage | undefined> {
     return suppressUnhandledRejection(
-      before.then((started) =>
-        started?.page.end === undefined ? undefined : started.paused.then(() => this.#startPage(started.page.end)),
-      ),
+      before.then(async (started) => {
+        await started?.paused;
+        return started?.page.end === undefined ? undefined : await this.#startPage(started.page.end);
+      }),
     );
   }
 
@@ -125,12 +130,15 @@ export class SnapshotReader implements BackupSnapshot {
    * their values only if they differ.
    */
   async #startPage(after: string | undefined): Promise<StartedPage> {
-    const { snapshotMembers, self, clock } = this.#options;
-    const paused = sleep(clock, pageIntervalMs);
-    const request = { after, end: undefined, entriesMax: this.#pageEntries, sum: undefined };
+    const { snapshotMembers, self, clock, host } = this.#options;
+    const isShared = this.#requests !== host.requests;
+    this.#requests = host.requests;
+    const paused = isShared ? sleep(clock, pageIntervalMs) : undefined;
+    const entriesMax = isShared && !this.#isSlow ? pageEntries : largePageEntries;
+    const request = { after, end: undefined, entriesMax, sum: undefined };
     const startMs = clock.now();
     const page = await this.#page(snapshotMembers.find(({ store }) => store === self) as Member, request);
-    this.#pageEntries = clock.now() - startMs > slowPageMs ? largePageEntries : pageEntries;
+    this.#isSlow = clock.now() - startMs > slowPageMs;
     const others = snapshotMembers.filter(({ store }) => store !== self);
     const parts = Promise.all(others.map((member) => this.#fetchIfDifferent(member, after, page)));
     return { page, parts: suppressUnhandledRejection(parts), paused };
