@@ -175,9 +175,9 @@ export interface RemovalStep {
 }
 
 /**
- * Garbage-collects a tombstone (R14, step b): removes a register that every member accepted at `ballot`, unless a later
- * ballot was accepted or promised. The caller must ensure that the value is a tombstone. Idempotent: a duplicate
- * request also gets the reply `collected`.
+ * Garbage-collects a tombstone (R14, step b): removes a register whose promise is still `ballot`. The caller must ensure
+ * that every member has reported the same tombstone with that promise, or has accepted it at that ballot. Idempotent: a
+ * duplicate request also gets the reply `collected`.
  */
 export function collect(slot: Slot, ballot: Ballot): RemovalStep & { readonly reply: Collected | Kept } {
   const { register, floor } = slot;
@@ -187,7 +187,7 @@ export function collect(slot: Slot, ballot: Ballot): RemovalStep & { readonly re
   }
   // Compare ballots, never values: a newer tombstone may look identical but not be on every store yet. Removing the
   // register would also lose a later promise.
-  const settled = sameBallot(register.accepted, ballot) && compareBallots(register.promised, ballot) <= 0;
+  const settled = sameBallot(register.promised, ballot) && !isAbsent(register);
   if (!settled) return { register, floor, removed: false, reply: { kind: "kept" } };
   return { register: undefined, floor: maxBallot(floor, ballot), removed: true, reply: { kind: "collected" } };
 }

@@ -47,6 +47,10 @@ describe("R14: garbage collection of a tombstone (step b)", () => {
     });
   });
 
+  it("removes an earlier tombstone that is still under the promise of the requested ballot", () => {
+    expect(collect(slotOf(5, 3), ballot(5))).toMatchObject({ register: undefined, floor: ballot(5), removed: true });
+  });
+
   it("never lowers a higher promise floor", () => {
     expect(collect(slotOf(5, 5, 9), ballot(5)).floor).toEqual(ballot(9));
   });

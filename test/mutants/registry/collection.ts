@@ -22,7 +22,7 @@ export const collection: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
-        from: "const settled = sameBallot(register.accepted, ballot) && compareBallots(register.promised, ballot) <= 0;",
+        from: "const settled = sameBallot(register.promised, ballot) && !isAbsent(register);",
         to: "const settled = sameBallot(register.accepted, ballot);",
       },
     ],
@@ -35,7 +35,7 @@ export const collection: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
-        from: "const settled = sameBallot(register.accepted, ballot) && compareBallots(register.promised, ballot) <= 0;",
+        from: "const settled = sameBallot(register.promised, ballot) && !isAbsent(register);",
         to: "const settled = compareBallots(register.promised, register.accepted) <= 0;",
       },
       {
@@ -45,6 +45,33 @@ export const collection: readonly Mutant[] = [
       },
     ],
     killer: byTest("packages/synod/src/collection-rules.test.ts", "keeps the register if"),
+  },
+  {
+    name: "collection-without-agreement",
+    rule: "R14",
+    breaks: "a tombstone that some stores lack is removed without an accept",
+    rewrites: [{ file: "packages/replica/src/gc/tombstone-round.ts", from: "sameBallot(accepted, first) && ", to: "" }],
+    killer: bySimulator(),
+  },
+  {
+    name: "collection-despite-a-record",
+    rule: "R14, M9",
+    breaks: "a tombstone is removed while a store has the record of its transaction",
+    rewrites: [{ file: "packages/replica/src/gc/tombstone-round.ts", from: " && !record", to: "" }],
+    killer: byTest("packages/replica/src/gc/collector.test.ts", "still has a record of"),
+  },
+  {
+    name: "collection-hidden-from-watches",
+    rule: "R14, R32",
+    breaks: "a tombstone that the store had before a watch began is removed without the watch's knowledge",
+    rewrites: [
+      {
+        file: "packages/replica/src/acceptor/acceptor-host.ts",
+        from: 'if (reply.kind !== "promisedAll") return reply;',
+        to: "return reply;",
+      },
+    ],
+    killer: byTest("packages/replica/src/acceptor/acceptor-collection.test.ts", "reports a stored tombstone"),
   },
   {
     name: "collection-of-a-value",
@@ -141,8 +168,8 @@ export const collection: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/gc/tombstone-round.ts",
-        from: "{ ballot, value, next: undefined }, acceptances",
-        to: "{ ballot, value, next: ballots.draw(quorumContext.context.epoch) }, acceptances",
+        from: "{ ballot, value, next: undefined }, tracker",
+        to: "{ ballot, value, next: { ...ballot, counter: ballot.counter + 1 } }, tracker",
       },
     ],
     killer: bySimulator(),

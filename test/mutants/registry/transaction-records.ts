@@ -70,7 +70,7 @@ export const transactionRecords: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/gc/tombstone-round.ts",
-        from: " || prepared.found.unfinished !== undefined",
+        from: "if (unfinished !== undefined) return contested;",
         to: "",
       },
     ],

@@ -1,5 +1,5 @@
 import { absurdJump, zeroBallot } from "@quorate/synod";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import {
   type TestHost,
   ballotOf,
@@ -52,6 +52,16 @@ describe("R14: an acceptor that is asked to garbage-collect a tombstone", () => 
     const meta = new Map(batch?.meta.map(([name, value]) => [name, value ?? new Uint8Array()]));
     const identity = encodeIdentityMeta(test.host.state.identity);
     expect(readDurableState({ meta: new Map([...meta, identity]) })?.floor).toEqual(ballotOf(5));
+  });
+
+  it("reports a stored tombstone to the watches when a page is prepared, because no accept need follow (R32)", async () => {
+    const onProposed = vi.fn();
+    const test = await startMember({ onProposed });
+    await sendEach(test, accept(3, tombstone), accept(3, live, "live"));
+    onProposed.mockClear();
+    await sendEach(test, { kind: "prepareAll", keys: ["key", "live"], ballot: ballotOf(5), transaction: undefined });
+    expect(onProposed.mock.calls).toEqual([["key", ballotOf(3), tombstone]]);
+    expect(await sendEach(test, collect(5), collect(5, "live"))).toEqual([{ kind: "collected" }, { kind: "kept" }]);
   });
 
   it("responds only after the removal is durable", async () => {

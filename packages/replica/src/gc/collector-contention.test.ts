@@ -7,6 +7,8 @@ import {
   ballotIn,
   collected,
   tombstoneAt,
+  keysIn,
+  pageResponse,
   promiseResponse,
   rivalBallot,
   settleMs,
@@ -35,14 +37,16 @@ describe("tombstone collection with concurrent operations on the key (R14)", () 
       node = await startCollectorFixture();
       const key = node.keyOfRank(0);
       await node.storeRegister(key, tombstoneAt(9));
-      const [first] = await node.nextRequests("prepare");
-      if (phase === "accept") await node.respondToNext("prepare", promiseResponse(tombstoneAt(9)));
-      if (phase === "accept") await node.take("accept");
+      const page = await node.nextRequests("prepareAll");
+      if (phase === "accept") {
+        for (const sent of page) node.respond(sent, pageResponse(tombstoneAt(20)));
+        expect(await node.take("accept")).toHaveLength(2);
+      }
       const arrivedAt = node.clock.now();
       const written = write(key);
       const prepares = await node.respondToNext("prepare", promiseResponse(tombstoneAt(9)));
       expect(node.clock.now()).toBe(arrivedAt);
-      expect(compareBallots(ballotIn(prepares[0]), ballotIn(first))).toBeGreaterThan(0);
+      expect(compareBallots(ballotIn(prepares[0]), ballotIn(page[0]))).toBeGreaterThan(0);
       expect(node.collectionStatus()).toMatchObject({ blockedBy: [] });
       await node.respondToNext("accept", accepted);
       expect(await written).toMatchObject({ output: "written", version: 1 });
@@ -57,7 +61,20 @@ describe("tombstone collection with concurrent operations on the key (R14)", () 
     void write(key).catch(() => undefined);
     await node.take("prepare");
     await node.clock.advance(settleMs * 0.15);
-    expect(await node.take("prepare")).toEqual([]);
+    expect(await node.take("prepareAll")).toEqual([]);
+  });
+
+  it("collects the rest of a page when a local operation takes one of its keys", async () => {
+    node = await startCollectorFixture();
+    const [used, unused] = [node.keyOfRank(0, "used"), node.keyOfRank(0, "unused")];
+    for (const key of [used, unused]) await node.storeRegister(key, tombstoneAt(9));
+    const page = await node.nextRequests("prepareAll");
+    expect(keysIn(page[0])).toEqual([used, unused]);
+    void write(used).catch(() => undefined);
+    expect(await node.take("prepare")).toHaveLength(2);
+    for (const sent of page) node.respond(sent, pageResponse(tombstoneAt(9), tombstoneAt(9)));
+    const collect = { kind: "collect", key: unused, ballot: ballotIn(page[0]) };
+    expect((await node.nextRequests("collect")).map(({ request }) => request.body)).toEqual([collect, collect]);
   });
 
   it("discards the cached promise from the key's last operation (R15)", async () => {
@@ -70,11 +87,10 @@ describe("tombstone collection with concurrent operations on the key (R14)", () 
     await remove;
     await node.clock.advance(settleMs * 1.2);
     const tombstone = { ...tombstoneAt(0), ballot: ballotIn(accept) };
-    await node.respondToNext("prepare", promiseResponse(tombstone));
-    await node.respondToNext("accept", accepted);
+    expect(await node.respondToNext("prepareAll", pageResponse(tombstone))).toHaveLength(2);
     void write(key).catch(() => undefined);
     // With its cached promise, the node would have skipped the prepare and used a ballot below the one that all members
-    // have since accepted.
+    // have since promised.
     expect(await node.take("prepare")).toHaveLength(2);
   });
 
@@ -88,7 +104,7 @@ describe("tombstone collection with concurrent operations on the key (R14)", () 
     await remove;
     await node.clock.advance(settleMs * 0.9);
     node.store.block("write");
-    const [toB] = await node.nextRequests("prepare");
+    const [toB] = await node.nextRequests("prepareAll");
     node.respond(toB, { kind: "conflict", highest: rivalBallot(500) });
     void write(key).catch(() => undefined);
     expect(await node.take("prepare", "accept")).toMatchObject([
@@ -100,13 +116,13 @@ describe("tombstone collection with concurrent operations on the key (R14)", () 
   it("yields to a higher ballot and retries later", async () => {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
-    const [toB] = await node.nextRequests("prepare");
+    const [toB] = await node.nextRequests("prepareAll");
     node.respond(toB, { kind: "conflict", highest: rivalBallot(500) });
     await node.clock.advance(settleMs * 0.5);
     expect(node.collectionStatus()).toEqual({ waiting: 1, blockedBy: [], collected: 0 });
-    expect(await node.take("prepare", "accept")).toEqual([]);
+    expect(await node.take("prepareAll", "accept")).toEqual([]);
     await node.clock.advance(settleMs);
-    const again = await node.take("prepare");
+    const again = await node.take("prepareAll");
     expect(ballotIn(again[0]).counter).toBeGreaterThan(500);
   });
 });
@@ -121,15 +137,15 @@ describe("tombstone collection during a configuration change (R14)", () => {
     node.request(node.b, last, { kind: "adopt", links: [node.last, joint, last] });
     await node.clock.settle();
     expect(node.collectionStatus().blockedBy).toEqual([]);
-    await node.take("prepare");
-    const sent = await node.nextRequests("prepare", settleMs * 0.3);
+    await node.take("prepareAll");
+    const sent = await node.nextRequests("prepareAll", settleMs * 0.3);
     expect(sent.map(({ frame }) => frame.to)).toEqual([node.b.store]);
   });
 
   it("reports no blocking member for an attempt that the change interrupted", async () => {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
-    await node.nextRequests("prepare");
+    await node.nextRequests("prepareAll");
     const { joint, last } = buildChangeEntries(node.last, [node.self, node.b]);
     node.request(node.b, last, { kind: "adopt", links: [node.last, joint, last] });
     await node.clock.settle();
@@ -145,15 +161,14 @@ describe("tombstone collection during a configuration change (R14)", () => {
     const value = encodeEnvelope({ ...tombstoneAt(9), ballot: ballotOf(9, 4) });
     node.request(node.b, joint, { kind: "accept", key, ballot: ballotOf(9, 4), value, next: undefined });
     await node.clock.advance(10 * settleMs);
-    expect(await node.take("prepare", "accept", "collect")).toEqual([]);
+    expect(await node.take("prepareAll", "accept", "collect")).toEqual([]);
     expect(node.collectionStatus()).toEqual({ waiting: 1, blockedBy: [], collected: 0 });
   });
 
-  it("does not remove a tombstone that was accepted in the previous configuration", async () => {
+  it("does not remove a tombstone that was settled in the previous configuration", async () => {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
-    await node.respondToNext("prepare", promiseResponse(tombstoneAt(9)));
-    await node.respondToNext("accept", accepted);
+    await node.respondToNext("prepareAll", pageResponse(tombstoneAt(9)));
     const { joint } = buildChangeEntries(node.last, [node.self, node.b]);
     node.request(node.b, joint, { kind: "adopt", links: [node.last, joint] });
     await node.clock.advance(5 * settleMs);
@@ -167,8 +182,7 @@ describe("the collect request that removes a tombstone (R14)", () => {
   async function runUntilCollectRequests(): Promise<readonly Sent[]> {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
-    await node.respondToNext("prepare", promiseResponse(tombstoneAt(9)));
-    await node.respondToNext("accept", accepted);
+    await node.respondToNext("prepareAll", pageResponse(tombstoneAt(9)));
     return node.nextRequests("collect");
   }
 
@@ -196,7 +210,7 @@ describe("the collect request that removes a tombstone (R14)", () => {
     node.respond(toB, collected);
     node.respond(toC, { kind: "kept" });
     await node.clock.advance(5 * settleMs);
-    expect(await node.take("prepare", "accept", "collect")).toEqual([]);
+    expect(await node.take("prepareAll", "accept", "collect")).toEqual([]);
     expect(node.collectionStatus()).toEqual({ waiting: 0, blockedBy: [], collected: 1 });
   });
 });

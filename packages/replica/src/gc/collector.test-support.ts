@@ -28,6 +28,16 @@ export const promiseResponse = (envelope?: Envelope): ResponseBody => ({
   floor: zeroBallot,
 });
 
+/** The reply to the prepare of a page, with one envelope for each key. */
+export const pageResponse = (...envelopes: readonly (Envelope | undefined)[]): ResponseBody => ({
+  kind: "promisedAll",
+  reports: envelopes.map((envelope) => ({
+    accepted: envelope?.ballot ?? zeroBallot,
+    value: envelope && encodeEnvelope(envelope),
+  })),
+  floor: zeroBallot,
+});
+
 export const accepted: ResponseBody = { kind: "accepted", nextPromised: false };
 
 export const collected: ResponseBody = { kind: "collected" };
@@ -85,4 +95,8 @@ export function ballotIn(sent: Sent | undefined): Ballot {
   const body = sent?.request.body;
   if (body === undefined || !("ballot" in body)) throw new Error("no ballot was sent");
   return body.ballot;
+}
+
+export function keysIn(sent: Sent | undefined): readonly string[] {
+  return sent?.request.body.kind === "prepareAll" ? sent.request.body.keys : [];
 }

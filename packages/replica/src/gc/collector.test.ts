@@ -1,3 +1,4 @@
+import { zeroBallot } from "@quorate/synod";
 import { afterEach, describe, expect, it } from "vitest";
 import {
   type CollectorFixture,
@@ -5,9 +6,10 @@ import {
   liveValueAt,
   ballotIn,
   collected,
+  keysIn,
   tombstoneAt,
   timeoutMs,
-  promiseResponse,
+  pageResponse,
   rivalBallot,
   settleMs,
   startCollectorFixture,
@@ -20,47 +22,74 @@ let node: CollectorFixture;
 afterEach(() => node.replica.close());
 
 describe("tombstone collection (R14)", () => {
-  it("has all members accept the tombstone at one ballot, and removes it after settleMs", async () => {
+  it("removes a tombstone that all members have after settleMs, without an accept", async () => {
     node = await startCollectorFixture();
     const key = node.keyOfRank(0);
     await node.storeRegister(key, tombstoneAt(9));
     expect(node.collectionStatus()).toEqual({ waiting: 1, blockedBy: [], collected: 0 });
-    const prepares = await node.respondToNext("prepare", promiseResponse(tombstoneAt(9)));
+    const prepares = await node.respondToNext("prepareAll", pageResponse(tombstoneAt(9)));
     expect(prepares.map(({ frame }) => frame.to)).toEqual([node.b.store, node.c.store]);
-    const accepts = await node.respondToNext("accept", accepted);
     const ballot = ballotIn(prepares[0]);
-    const value = encodeEnvelope(tombstoneAt(9));
-    expect(accepts.map(({ request }) => request.body)).toEqual(
-      [1, 2].map(() => ({ kind: "accept", key, ballot, value, next: undefined })),
-    );
     await node.clock.advance(settleMs * 0.9);
-    expect(await node.take("collect")).toEqual([]);
+    expect(await node.take("accept", "collect")).toEqual([]);
     await node.clock.advance(settleMs * 0.3);
     const collects = await node.respondToNext("collect", collected);
     expect(collects.map(({ request }) => request.body)).toEqual([1, 2].map(() => ({ kind: "collect", key, ballot })));
     expect(node.collectionStatus()).toEqual({ waiting: 0, blockedBy: [], collected: 1 });
     expect(node.replica.status().registers).toBe(1);
     await node.clock.advance(10 * settleMs);
-    expect(await node.take("prepare", "accept", "collect")).toEqual([]);
+    expect(await node.take("prepareAll", "accept", "collect")).toEqual([]);
   });
 
-  it("re-accepts the highest tombstone that any member reports", async () => {
+  it.each([
+    ["one has an older value", tombstoneAt(9), liveValueAt(5)],
+    ["one has no value", tombstoneAt(9), undefined],
+    ["one has a later tombstone", tombstoneAt(20), tombstoneAt(9)],
+  ])("has all members accept the highest tombstone first if %s", async (_, highest, other) => {
     node = await startCollectorFixture();
-    await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
-    const [toB, toC] = await node.nextRequests("prepare");
-    node.respond(toB, promiseResponse(tombstoneAt(20)));
-    node.respond(toC, promiseResponse());
-    const [accept] = await node.take("accept");
-    expect(accept?.request.body).toMatchObject({ value: encodeEnvelope(tombstoneAt(20)) });
+    const key = node.keyOfRank(0);
+    await node.storeRegister(key, tombstoneAt(9));
+    const [toB, toC] = await node.nextRequests("prepareAll");
+    node.respond(toB, pageResponse(highest));
+    node.respond(toC, pageResponse(other));
+    const accept = { kind: "accept", key, ballot: ballotIn(toB), value: encodeEnvelope(highest), next: undefined };
+    const accepts = await node.respondToNext("accept", accepted);
+    expect(accepts.map(({ request }) => request.body)).toEqual([accept, accept]);
+    expect(await node.nextRequests("collect")).toHaveLength(2);
+  });
+
+  it("has all members accept a tombstone whose transaction one of them still has a record of (M9)", async () => {
+    node = await startCollectorFixture();
+    const key = node.keyOfRank(0);
+    await node.storeRegister(key, tombstoneAt(9));
+    const [toB, toC] = await node.nextRequests("prepareAll");
+    const record = { id: "t", keys: [key], isCommitted: true };
+    const report = { accepted: rivalBallot(9), value: encodeEnvelope(tombstoneAt(9)), record };
+    node.respond(toB, pageResponse(tombstoneAt(9)));
+    node.respond(toC, { kind: "promisedAll", reports: [report], floor: zeroBallot });
+    expect(await node.take("accept")).toHaveLength(2);
+  });
+
+  it.each([
+    ["short", "k", [128, 22]],
+    ["long", "k".repeat(1_000), [16, 16]],
+  ])("prepares a page of %s keys at a time", async (_, prefix, sizes) => {
+    node = await startCollectorFixture();
+    for (let index = 0; index < 150; index++)
+      await node.storeRegister(node.keyOfRank(0, `${prefix}${index}-`), tombstoneAt(9));
+    for (const size of sizes) {
+      const page = await node.respondToNext("prepareAll", pageResponse(...Array(size).fill(tombstoneAt(9))));
+      expect(page.map((sent) => keysIn(sent).length)).toEqual([size, size]);
+    }
   });
 
   it.each([1, 2])("waits longer if %d other members precede this one in the key's collection order", async (rank) => {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(rank), tombstoneAt(9));
-    await node.clock.advance(settleMs * (rank + 0.9));
-    expect(await node.take("prepare")).toEqual([]);
+    await node.clock.advance(settleMs * (2 * rank + 0.9));
+    expect(await node.take("prepareAll")).toEqual([]);
     await node.clock.advance(settleMs * 0.3);
-    expect(await node.take("prepare")).toHaveLength(2);
+    expect(await node.take("prepareAll")).toHaveLength(2);
   });
 
   it("skips a key that was recreated, whether that is seen locally or in the prepare phase", async () => {
@@ -69,10 +98,10 @@ describe("tombstone collection (R14)", () => {
     await node.storeRegister(early, tombstoneAt(9));
     await node.storeRegister(late, tombstoneAt(10));
     await node.storeRegister(early, liveValueAt(11));
-    const prepares = await node.nextRequests("prepare");
-    expect(prepares.map(({ request }) => "key" in request.body && request.body.key)).toEqual([late, late]);
-    node.respond(prepares[0], promiseResponse(liveValueAt(15)));
-    node.respond(prepares[1], promiseResponse(tombstoneAt(10)));
+    const prepares = await node.nextRequests("prepareAll");
+    expect(prepares.map(keysIn)).toEqual([[late], [late]]);
+    node.respond(prepares[0], pageResponse(liveValueAt(15)));
+    node.respond(prepares[1], pageResponse(tombstoneAt(10)));
     await node.clock.advance(5 * settleMs);
     expect(await node.take("accept", "collect")).toEqual([]);
     expect(node.collectionStatus().waiting).toBe(0);
@@ -83,8 +112,8 @@ describe("tombstone collection with an unresponsive member (R14)", () => {
   it("keeps the tombstone if only a majority responds to the prepare", async () => {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
-    const [toB] = await node.nextRequests("prepare");
-    node.respond(toB, promiseResponse(tombstoneAt(9)));
+    const [toB] = await node.nextRequests("prepareAll");
+    node.respond(toB, pageResponse(tombstoneAt(9)));
     await node.clock.advance(timeoutMs);
     expect(await node.take("accept", "collect")).toEqual([]);
     expect(node.collectionStatus()).toEqual({ waiting: 1, blockedBy: [node.c.node], collected: 0 });
@@ -93,7 +122,7 @@ describe("tombstone collection with an unresponsive member (R14)", () => {
   it("keeps the tombstone if a member does not respond to the accept", async () => {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
-    await node.respondToNext("prepare", promiseResponse(tombstoneAt(9)));
+    await node.respondToNext("prepareAll", pageResponse(tombstoneAt(20)));
     const [toB] = await node.take("accept");
     node.respond(toB, accepted);
     await node.clock.advance(timeoutMs);
@@ -108,15 +137,13 @@ describe("tombstone collection with an unresponsive member (R14)", () => {
     for (let index = 0; index < 30; index++)
       await node.storeRegister(node.keyOfRank(0, `k${index}-`), tombstoneAt(9 + index));
     await node.clock.advance(settleMs * 1.2);
-    // These attempts were already running concurrently when the members stopped responding.
-    expect(await node.respondToNext("prepare", promiseResponse(tombstoneAt(9)))).not.toEqual([]);
-    await node.take("accept");
+    expect(keysIn((await node.take("prepareAll"))[0])).toHaveLength(30);
     await node.clock.advance(timeoutMs + 1);
-    await node.take("prepare");
+    await node.take("prepareAll");
     const tries: number[] = [];
     for (let second = 0; second < 30; second++) {
       await node.clock.advance(1_000);
-      tries.push((await node.take("prepare")).length / 2);
+      tries.push((await node.take("prepareAll")).length / 2);
     }
     expect(Math.max(...tries)).toBeLessThanOrEqual(3);
     expect(tries.slice(10).reduce((sum, each) => sum + each)).toBeLessThanOrEqual(6);
@@ -129,21 +156,21 @@ describe("tombstone collection with an unresponsive member (R14)", () => {
       await node.storeRegister(node.keyOfRank(0, `k${index}-`), tombstoneAt(9 + index));
     await node.clock.advance(30_000);
     expect(node.collectionStatus().blockedBy).toEqual([node.b.node, node.c.node]);
-    await node.take("prepare");
+    await node.take("prepareAll");
     node.request(node.b, node.last, { kind: "read", key: "x" });
     node.request(node.c, node.last, { kind: "read", key: "x" });
-    const probe = await node.nextRequests("prepare", 2_000);
-    expect(probe).toHaveLength(2);
-    for (const sent of probe) node.respond(sent, promiseResponse(tombstoneAt(9)));
+    const probe = await node.nextRequests("prepareAll", 2_000);
+    expect(probe.map((sent) => keysIn(sent).length)).toEqual([1, 1]);
+    for (const sent of probe) node.respond(sent, pageResponse(tombstoneAt(20)));
     await node.respondToNext("accept", accepted);
     expect(node.collectionStatus().blockedBy).toEqual([]);
-    expect(await node.respondToNext("prepare", promiseResponse(tombstoneAt(9)))).toHaveLength(8);
+    expect(keysIn((await node.nextRequests("prepareAll"))[0])).toHaveLength(4);
   });
 
   it("reports only the member that rejected the prepare as blocking", async () => {
     node = await startCollectorFixture();
     await node.storeRegister(node.keyOfRank(0), tombstoneAt(9));
-    const [, toC] = await node.nextRequests("prepare");
+    const [, toC] = await node.nextRequests("prepareAll");
     node.respond(toC, { kind: "refused", why: "not-voting", detail: "" });
     await node.clock.settle();
     expect(node.collectionStatus().blockedBy).toEqual([node.c.node]);

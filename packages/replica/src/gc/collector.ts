@@ -1,24 +1,26 @@
 import type { Member } from "@quorate/membership";
-import { Timer } from "@quorate/primitives";
+import { Timer, keyWeight } from "@quorate/primitives";
 import type { StoreId } from "@quorate/synod";
-import { type AcceptedTombstone, type TombstoneOutcome, acceptTombstoneOnAll } from "./tombstone-round.ts";
+import {
+  type SettledTombstone,
+  type TombstoneOutcome,
+  type TombstoneRoundOptions,
+  settleTombstones,
+} from "./tombstone-round.ts";
 import type { Pauses } from "../list-snapshots/pauses.ts";
-import type { Proposer } from "../proposer/proposer.ts";
 import type { Tombstone, Tombstones } from "./tombstones.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 
-export interface TombstoneCollectorOptions
-  extends Pick<Dependencies, "currentConfiguration" | "phases" | "ballots" | "clock" | "onFatal"> {
+export interface TombstoneCollectorOptions extends TombstoneRoundOptions, Pick<Dependencies, "clock" | "onFatal"> {
   readonly tombstones: Tombstones;
-  readonly proposer: Proposer;
   readonly pauses: Pick<Pauses, "admit">;
   readonly settleMs: number;
   /** Called when a tombstone cannot be collected for a reason that concerns only its key. */
   readonly onSkipped: (key: string) => void;
 }
 
-/** The maximum number of keys in each of the two steps of R14 (accepting and removing a tombstone) at a time. */
-const keysMax = 64;
+/** The most keys in each of the two steps of R14 at a time. In a page, a long key counts as several. */
+const keysMax = 128;
 
 /** The maximum number of times that a removal request is sent while responses are missing. */
 const removeAttemptsMax = 3;
@@ -27,8 +29,8 @@ const removeAttemptsMax = 3;
 const probeMsMin = 250;
 const probeMsMax = 5_000;
 
-/** A tombstone that all members accepted, and that is removed once `settleMs` has passed. */
-interface PendingRemoval extends AcceptedTombstone {
+/** A tombstone that all members have, and that is removed once `settleMs` has passed. */
+interface PendingRemoval extends SettledTombstone {
   readonly tombstone: Tombstone;
   readonly removeAtMs: number;
 }
@@ -41,15 +43,15 @@ interface Blockage {
 }
 
 /**
- * Collects the tombstones that are due (R14): gets all members to accept each at one ballot, waits for `settleMs`, and
- * asks them to remove it. An attempt is one round in the key's queue. While a member is unreachable, only one key is
- * tried at a time, with exponential backoff.
+ * Collects the tombstones that are due (R14), a page at a time: ensures that all members have them, waits for
+ * `settleMs`, and asks the members to remove them. While a member is unreachable, only one key is tried at a time, with
+ * exponential backoff.
  */
 export class TombstoneCollector {
   readonly #options: TombstoneCollectorOptions;
   readonly #pendingRemovals = new Map<string, PendingRemoval>();
   #blockage: Blockage | undefined;
-  #runningAttempts = 0;
+  #isSettling = false;
   #removing = 0;
   readonly #timer: Timer;
   #stopped = false;
@@ -99,38 +101,41 @@ export class TombstoneCollector {
     this.#startDueRemovals();
     // Collection pauses in a joint configuration (R14), while a voter is suspended (W6), and if this store is not a voter.
     if (this.#options.currentConfiguration.unanimousQuorumContext() === undefined) return;
+    const page = this.#isSettling ? [] : this.#takePage();
+    if (page.length > 0) this.#settlePage(page).catch(this.#options.onFatal);
+  }
+
+  #takePage(): readonly Tombstone[] {
     const nowMs = this.#options.clock.now();
-    while (this.#runningAttempts < this.#concurrentAttemptsMax(nowMs)) {
+    const weightMax = this.#blockage === undefined ? keysMax : Number(nowMs >= this.#blockage.probeAtMs);
+    const page: Tombstone[] = [];
+    for (let weight = 0; weight < weightMax;) {
       const tombstone = this.#options.tombstones.takeDue(nowMs);
-      if (tombstone === undefined) return;
-      this.#runningAttempts++;
-      this.#attemptCollection(tombstone).catch(this.#options.onFatal);
+      if (tombstone === undefined) break;
+      page.push(tombstone);
+      weight += keyWeight(tombstone.key);
     }
+    return page;
   }
 
-  #concurrentAttemptsMax(nowMs: number): number {
-    if (this.#blockage === undefined) return keysMax;
-    return nowMs >= this.#blockage.probeAtMs ? 1 : 0;
-  }
-
-  async #attemptCollection(tombstone: Tombstone): Promise<void> {
-    const { proposer, currentConfiguration, pauses } = this.#options;
-    const { key } = tombstone;
-    // Accepting the tombstone again would keep a list waiting like any other write (L6).
-    const pause = pauses.admit([key], Number.POSITIVE_INFINITY);
+  async #settlePage(page: readonly Tombstone[]): Promise<void> {
+    const { currentConfiguration, pauses } = this.#options;
+    const keys = page.map(({ key }) => key);
+    this.#isSettling = true;
+    // Accepting a tombstone again would keep a list waiting like any other write (L6).
+    const pause = pauses.admit(keys, Number.POSITIVE_INFINITY);
     if (pause !== undefined) await pause;
     const { configuration } = currentConfiguration.context();
     const wasBlocked = this.#blockage !== undefined;
-    const outcome = await proposer.runIfIdle(key, (arrival) => acceptTombstoneOnAll(this.#options, key, arrival));
-    this.#runningAttempts--;
+    const outcomes = await settleTombstones(this.#options, keys);
+    this.#isSettling = false;
     if (this.#stopped) return;
     // If the configuration changed during the attempt, missing replies do not mean that members are down.
     const hasConfigurationChanged = currentConfiguration.context().configuration !== configuration;
-    const finalOutcome: TombstoneOutcome =
-      hasConfigurationChanged && outcome?.kind === "blocked"
-        ? { kind: "suspended" }
-        : (outcome ?? { kind: "contested" });
-    this.#handleOutcome(tombstone, finalOutcome, wasBlocked);
+    for (const [index, outcome] of outcomes.entries()) {
+      const isStale = hasConfigurationChanged && outcome.kind === "blocked";
+      this.#handleOutcome(page[index] as Tombstone, isStale ? { kind: "suspended" } : outcome, wasBlocked);
+    }
     this.#startDueWork();
   }
 
@@ -165,10 +170,10 @@ export class TombstoneCollector {
   }
 
   #recordBlockingMembers(by: readonly Member[], wasBlocked: boolean, nowMs: number): void {
-    // Concurrent attempts double the backoff only once.
+    // The keys of one page double the backoff only once.
     const before = this.#blockage?.probeMs ?? probeMsMin / 2;
     const probeMs = wasBlocked || this.#blockage === undefined ? Math.min(probeMsMax, 2 * before) : before;
-    // Postpone the pending removals: if a key were removed everywhere except on the unreachable member, all members
+    // Postpone the pending removals: if a key were removed everywhere except on the unreachable member, the others
     // would have to accept its tombstone again.
     this.#requeuePendingRemovals(nowMs);
     this.#blockage = { by: new Map(by.map((member) => [member.store, member])), probeMs, probeAtMs: nowMs + probeMs };

@@ -46,7 +46,8 @@ export class GarbageCollector {
     const { clock, currentConfiguration, host, limits, index } = options;
     const { settleMs, roundMs } = limits;
     this.#options = options;
-    const turnMs = Math.max(settleMs, takeoverRounds * roundMs);
+    // A member's turn includes its wait before the removal, which the others do not see.
+    const turnMs = settleMs + Math.max(settleMs, takeoverRounds * roundMs);
     this.#tombstones = new Tombstones({ settleMs, turnMs });
     const onSkipped = (key: string): void => {
       const position = this.#positions.get(key);

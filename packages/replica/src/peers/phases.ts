@@ -159,9 +159,10 @@ export class Phases {
     keys: readonly string[],
     ballot: Ballot,
     transaction?: string,
+    options: PhaseOptions = {},
   ): Promise<InTime<PrepareAllVerdict>> {
     const rule = this.#rules.prepareAll(keys.length, transaction !== undefined);
-    return this.#phase(quorumContext, { kind: "prepareAll", keys, ballot, transaction }, rule, {});
+    return this.#phase(quorumContext, { kind: "prepareAll", keys, ballot, transaction }, rule, options);
   }
 
   /** Asks only the local store for a promise (R50). It gets as long as a prepare phase with a quorum would take. */

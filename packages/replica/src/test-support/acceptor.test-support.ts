@@ -116,6 +116,7 @@ type HostLimits = Partial<
     | "roundMs"
     | "waitingBytesMax"
     | "cachedRegistersBytesMax"
+    | "onProposed"
   >
 >;
 

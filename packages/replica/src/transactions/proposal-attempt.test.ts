@@ -209,7 +209,7 @@ describe("M6: the transaction of a crashed proposer", () => {
     network.loses = isRepair;
     await n1.restart();
     sent.length = 0;
-    await cluster.until("the collector has prepared b", () => sent.includes("prepare"));
+    await cluster.until("the collector has prepared b", () => sent.includes("prepareAll"));
     await cluster.pause(10);
     expect(sent).not.toContain("accept");
     expect(await read(n2, "ab")).toEqual(["w", "0"]);

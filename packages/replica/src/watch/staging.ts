@@ -92,7 +92,7 @@ export class Staging {
 
   /**
    * Records a content that the local store was asked to accept. Garbage collection removes a tombstone and the id of
-   * its transaction, but only after every member has accepted it (R14).
+   * its transaction, but only after every member has reported it here (R14).
    */
   onProposed(key: string, ballot: Ballot, content: Content): void {
     if (content.payload !== undefined || content.stamp === undefined) return;

@@ -1,6 +1,6 @@
 import type { ConfigurationHistory } from "@quorate/membership";
 import { suspendedIn } from "@quorate/membership/internal";
-import { decodeEnvelope, encodeEnvelope, isTombstone } from "@quorate/replica/internal";
+import { decodeEnvelope, encodeEnvelope, isAgreedByAll, isTombstone } from "@quorate/replica/internal";
 import type { Ballot, ProposerId, Quorum } from "@quorate/synod";
 import {
   type AgentStep,
@@ -14,6 +14,7 @@ import {
   currentConfiguration,
   stepsToSend,
   adoptionSteps,
+  possibleResponseSets,
   successfulAccepts,
   successfulPrepares,
   noCounter,
@@ -23,7 +24,7 @@ import { ballotLabel, keyOfHistory } from "./text.ts";
 
 /**
  * The parameters of a member that garbage-collects a deleted key (R14). It prepares and accepts on all members, and
- * then asks each to remove the key.
+ * then asks each to remove the key. If all report the same tombstone, it may skip the accept.
  */
 export interface CollectorPlan {
   readonly name: string;
@@ -89,14 +90,23 @@ function quorumResponseSteps(agent: Collector, view: View): readonly AgentStep<C
   if (phase.kind === "idle") return [];
   const { ballot } = phase;
   const quorum = collectionQuorum(agent, view);
+  const removalStep = (reason: string): AgentStep<Collector> => {
+    const removal = view.internRequest(plan.name, history, { kind: "collect", key: dataKey, ballot });
+    const label = `${plan.name} knows that all ${reason} and sends collect`;
+    return { agent: { ...withRequest({ ...agent, phase: { kind: "idle" } }, removal), open: [] }, label };
+  };
   if (phase.kind === "accepting") {
-    return successfulAccepts(view, phase.requestId, quorum).map(() => {
-      const removal = view.internRequest(plan.name, history, { kind: "collect", key: dataKey, ballot });
-      const label = `${plan.name} knows that all accepted the tombstone of ${ballotLabel(ballot)} and sends collect`;
-      return { agent: { ...withRequest({ ...agent, phase: { kind: "idle" } }, removal), open: [] }, label };
-    });
+    const verdicts = successfulAccepts(view, phase.requestId, quorum);
+    return verdicts.map(() => removalStep(`accepted the tombstone of ${ballotLabel(ballot)}`));
   }
-  return successfulPrepares(view, phase.requestId, quorum).flatMap(({ value: found, accepted: ground }) => {
+  const shortcuts = possibleResponseSets(view, phase.requestId, "promised").flatMap((responses) => {
+    const verdict = view.core.prepareVerdict(quorum, responses);
+    if (verdict.kind !== "won" || verdict.found.value === undefined || !isTombstone(verdict.found.value)) return [];
+    const reports = responses.map(({ reply }) => reply);
+    const reason = `have the tombstone of ${ballotLabel(verdict.found.accepted)}`;
+    return isAgreedByAll(reports, ballot.epoch) ? [removalStep(reason)] : [];
+  });
+  const accepts = successfulPrepares(view, phase.requestId, quorum).flatMap(({ value: found, accepted: ground }) => {
     if (found === undefined || !isTombstone(found)) return [];
     const value = encodeEnvelope(decodeEnvelope(found));
     const body = { kind: "accept", key: dataKey, ballot, value, next: undefined } as const;
@@ -107,6 +117,7 @@ function quorumResponseSteps(agent: Collector, view: View): readonly AgentStep<C
     const label = `${plan.name} finds the tombstone of ${ballotLabel(ground)} and sends accept ${ballotLabel(ballot)} of it`;
     return [{ agent: withRequest(after, requestId), label }];
   });
+  return [...accepts, ...shortcuts];
 }
 
 function collectionQuorum({ history }: Collector, { core }: View): Quorum {
