@@ -6,6 +6,19 @@ const snapshots = "packages/replica/src/list/snapshot-reads.ts";
 /** Mutants of key listings and atomic reads of named keys. */
 export const listing: readonly Mutant[] = [
   {
+    name: "range-cache-replays-old-write",
+    rule: "R21",
+    breaks: "a write that the range cache queued before it became empty replaces a later one",
+    rewrites: [
+      {
+        file: "packages/replica/src/cache/ranges/range-cache.ts",
+        from: " && this.#written.length === 0) return;",
+        to: ") return;",
+      },
+    ],
+    killer: byTest("packages/replica/src/cache/ranges/range-cache.test.ts", "does not apply an outdated write"),
+  },
+  {
     name: "list-of-one-store",
     rule: "R21",
     breaks: "a listing trusts the local store regardless of the other stores",

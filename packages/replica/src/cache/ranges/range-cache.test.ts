@@ -122,6 +122,36 @@ describe("RangeCache", () => {
     expect(reads).toHaveLength(1);
   });
 
+  it("is cleared by the writes between listings that do not use it, as in the deletion of a prefix", async () => {
+    const { store } = createStore(new Map([[keyOf(1), registerAt(1)]]), () => undefined);
+    const taken: number[] = [];
+    const context = createScanContext(store, new RangeCache(1e9, (bytes) => taken.push(bytes)));
+    for (let page = 0; page < 5; page++) {
+      await scanRange({ kind: "scan", after: keyOf(2 * page), end: keyOf(2 * page + 2), values: false }, context);
+      for (let index = 0; index < 1_000; index++) context.ranges.written(keyOf(1), registerAt(2));
+    }
+    expect(taken.at(-1)).toBe(0);
+  });
+
+  it("does not apply an outdated write to a range that it caches after it was empty", async () => {
+    const large = registerAt(1, new Uint8Array(9_000));
+    const registers = new Map([["x", large]]);
+    const { store } = createStore(registers, () => undefined);
+    const context = createScanContext(store, new RangeCache(5_000, () => undefined));
+    const list = (after: string, end: string) => scanRange({ kind: "scan", after, end, values: false }, context);
+    const write = (counter: number) => {
+      registers.set("k", registerAt(counter));
+      context.ranges.written("k", registerAt(counter));
+    };
+    await list("j", "l");
+    write(2);
+    // This range does not fit, and evicts all others first.
+    await list("w", "y");
+    write(3);
+    await list("j", "l");
+    expect((await list("j", "l")).ballots.map(({ counter }) => counter)).toEqual([3]);
+  });
+
   it("is cleared after many writes without a listing", async () => {
     const { store, reads } = createStore(new Map([[keyOf(1), registerAt(1)]]), () => undefined);
     const taken: number[] = [];

@@ -33,7 +33,7 @@ interface PendingRead {
 const entryBytes = 800;
 
 /**
- * The maximum number of writes between two listings. Beyond that, rereading the store is cheaper than applying them.
+ * The maximum number of writes between two uses of the cache. Beyond that, rereading the store is cheaper than applying them.
  */
 const queuedWritesMax = 4_096;
 
@@ -45,7 +45,7 @@ const rangeEntriesMax = 8_192;
 
 /**
  * Caches the durable content of some ranges, so that listing them needs no disk reads. Writes are only recorded, and
- * applied by the next listing, or when they no longer fit into the cache.
+ * applied by the next listing of a cached range, or when they no longer fit into the cache.
  */
 export class RangeCache {
   readonly deleted: DeletedPages = new DeletedPages();
@@ -70,7 +70,8 @@ export class RangeCache {
   written(key: string, register: Register | undefined): void {
     this.deleted.written(key);
     for (const { written } of this.#pendingReads) written.set(key, register);
-    if (this.#ranges.length === 0) return;
+    // A queued write is also applied to a range that is cached later, so the writes after it must follow.
+    if (this.#ranges.length === 0 && this.#written.length === 0) return;
     if (++this.#writesSinceUse > queuedWritesMax) return this.#clear();
     this.#written.push([key, register]);
     this.#writtenBytes += key.length + (register?.value?.length ?? 0);
@@ -80,9 +81,10 @@ export class RangeCache {
 
   /** Returns the cached prefix of a range, or undefined if there is none. */
   getPage({ after, end, entriesMax, bytesMax }: RangeQuery): CachedPage | undefined {
+    let cursor = keyAfter(after);
+    if (this.#rangeOf(cursor) === undefined) return undefined;
     this.#applyQueuedWrites();
     this.#writesSinceUse = 0;
-    let cursor = keyAfter(after);
     let index = this.#findRangeIndex(cursor);
     const entries: Entry[] = [];
     let [sum, bytes] = [emptySum, 0];
@@ -113,7 +115,6 @@ export class RangeCache {
     this.#pendingReads.add(read);
     return (after, end, entries) => {
       this.#pendingReads.delete(read);
-      this.#applyQueuedWrites();
       const hashes = entries.map(hashOfEntry);
       const sum = hashes.reduce(addToChecksum, emptySum);
       this.#insertRange({ from: keyAfter(after), end, entries: [...entries], hashes, usedAt: ++this.#uses }, read);
@@ -167,6 +168,7 @@ export class RangeCache {
     this.#ranges = [];
     this.#written = [];
     this.#writtenBytes = 0;
+    this.#writesSinceUse = 0;
     this.#bytes = 0;
     this.#onBytes(0);
   }
@@ -181,8 +183,8 @@ export class RangeCache {
   }
 
   #updateEntry(key: string, register: Register | undefined): void {
-    const range = this.#ranges[this.#findRangeIndex(key)];
-    if (range === undefined || !isInRange(key, range)) return;
+    const range = this.#rangeOf(key);
+    if (range === undefined) return;
     const { entries, hashes } = range;
     const at = lowerBoundIndex(entries, key);
     const before = entries[at]?.[0] === key ? entries[at] : undefined;
@@ -199,6 +201,11 @@ export class RangeCache {
     entries.splice(at, before === undefined ? 0 : 1, entry);
     hashes.splice(at, before === undefined ? 0 : 1, hashOfEntry(entry));
     if (entries.length > rangeEntriesMax) this.#truncate(range, (entries[rangeEntriesMax / 2] as Entry)[0]);
+  }
+
+  #rangeOf(key: string): CachedRange | undefined {
+    const range = this.#ranges[this.#findRangeIndex(key)];
+    return range !== undefined && isInRange(key, range) ? range : undefined;
   }
 
   /** Returns the index of the last cached range that starts at or before a key, or -1 if there is none. */
