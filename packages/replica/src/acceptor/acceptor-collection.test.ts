@@ -55,7 +55,7 @@ describe("R14: an acceptor that is asked to garbage-collect a tombstone", () => 
   });
 
   it("reports a stored tombstone to the watches when a page is prepared, because no accept need follow (R32)", async () => {
-    const onProposed = vi.fn();
+    const onProposed = vi.fn<(key: string) => void>();
     const test = await startMember({ onProposed });
     await sendEach(test, accept(3, tombstone), accept(3, live, "live"));
     onProposed.mockClear();
