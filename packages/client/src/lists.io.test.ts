@@ -1,6 +1,5 @@
 import { status } from "@grpc/grpc-js";
 import { useEventLoopClock } from "@quorate/harness/clock";
-import { eventually } from "@quorate/harness/wait";
 import { beforeEach, describe, expect, it } from "vitest";
 import { NodeRejection } from "./fake-node.test-support.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "./harness.test-support.ts";
@@ -22,22 +21,6 @@ describe("listing keys", () => {
     expect(node.callCount("List")).toBe(4);
     for await (const key of client.listKeys()) if (key === "k1") break;
     expect(node.callCount("List")).toBe(5);
-  });
-
-  it("fetches a long snapshot one page ahead, and that page again if it failed", async () => {
-    const [node] = await startFakeNodes(1);
-    const client = connectTo([node]);
-    const asked: string[] = [];
-    node.on["List"] = ({ after }: { after: string }) => {
-      if (asked.push(after) === 3) throw new NodeRejection(status.INTERNAL, "INTERNAL", "not-applied");
-      const key = `${after}k`;
-      return { entries: [{ key, revision: "r", version: 1 }], next: key.length < 4 ? key : "" };
-    };
-    const keys = client.listKeys();
-    expect([(await keys.next()).value, (await keys.next()).value]).toEqual(["k", "kk"]);
-    await eventually(() => expect(asked).toEqual(["", "k", "kk"]));
-    expect(await Array.fromAsync(keys)).toEqual(["kkk", "kkkk"]);
-    expect(asked).toEqual(["", "k", "kk", "kk", "kkk"]);
   });
 
   it("gives each value its own ArrayBuffer, which can be viewed as a typed array or transferred", async () => {

@@ -60,12 +60,12 @@ const pageOptions = ["prefix", "after", "limit", "reverse", "snapshot", "onProgr
 /** The maximum number of attempts to get the first entry of a snapshot. */
 const snapshotAttemptsMax = 5;
 
-/** Lists keys, page by page. */
+/** Lists keys, fetching each page on demand. */
 export async function* listEntries(operator: Operator, options: ListOptions = {}): AsyncGenerator<ListedEntry, void> {
   requireOptionsWith(significant.selection, options, ...pageOptions, "withTtl");
   const { withTtl = false, ...paging } = options;
   requireBooleans({ withTtl });
-  const pages = iteratePages(operator, paging, (page) => fetchKeysPage(operator, { ...page, withTtl }, false, options));
+  const pages = iteratePages(paging, (page) => fetchKeysPage(operator, { ...page, withTtl }, false, options));
   for await (const entries of pages) {
     for (const { key, value, revision, version, ttlMs } of entries) {
       // Copy the value: a view would keep the whole received frame in memory. Each copy has its own ArrayBuffer, so
@@ -78,7 +78,7 @@ export async function* listEntries(operator: Operator, options: ListOptions = {}
 
 /** Lists keys without their values. */
 export async function* listKeys(operator: Operator, options: ListOptions = {}): AsyncGenerator<string, void> {
-  for await (const entries of iteratePages(operator, options, (page) => fetchKeysPage(operator, page, true, options))) {
+  for await (const entries of iteratePages(options, (page) => fetchKeysPage(operator, page, true, options))) {
     for (const { key } of entries) yield key;
   }
 }
@@ -117,7 +117,7 @@ export async function* listStates<Machine extends AnyMachine>(
   options: ListOptions = {},
 ): AsyncGenerator<ListedState<StateOf<Machine> | Json>, void> {
   const name = requireText("machine name", typeof machine === "string" ? machine : machine.name);
-  const pages = iteratePages(operator, options, async (page) => {
+  const pages = iteratePages(options, async (page) => {
     const operation = { kind: "listStates", machine: name, ...page } as const;
     const { states, ...rest } = await operator.operate("list", "read", operation, options);
     return { ...rest, entries: states };
@@ -142,11 +142,10 @@ interface Page<Listed> {
 }
 
 /**
- * Fetches the pages of a listing on demand. Once the caller is past the first page of a snapshot, it fetches one page
- * ahead. Yields whole pages, because passing each entry through two generators would cost more than the node spends on it.
+ * Fetches the pages of a listing on demand. Yields whole pages, because passing each entry through two generators would
+ * cost more than the node spends on it.
  */
 async function* iteratePages<Listed>(
-  { platform }: Operator,
   options: ListOptions,
   fetchPage: (page: ListPart) => Promise<Page<Listed>>,
 ): AsyncGenerator<readonly Listed[], void> {
@@ -154,17 +153,13 @@ async function* iteratePages<Listed>(
   const { limit = Number.POSITIVE_INFINITY, onProgress } = options;
   let [page, left, attempts, held] = [first, limit, 1, [] as readonly Listed[]];
   let hasYielded = false;
-  let ahead: Promise<Page<Listed> | undefined> | undefined;
-  const fetchNext = () => fetchPage({ ...page, limit: left < pageMax ? left : 0 });
-  const restartIfLost = (thrown: unknown): undefined => {
-    const error = page === first || first.noSnapshot === true ? thrown : asLostSnapshot(thrown);
-    // Entries that have been yielded cannot be taken back.
-    const isLost = error instanceof QuorateError && error.reason === "RANGE_CHANGED";
-    if (!isLost || hasYielded || attempts++ === snapshotAttemptsMax) throw error;
-  };
   while (left > 0) {
-    const fetched = (ahead && (await ahead)) ?? (await fetchNext().catch(restartIfLost));
-    ahead = undefined;
+    const fetched = await fetchPage({ ...page, limit: left < pageMax ? left : 0 }).catch((thrown: unknown) => {
+      const error = page === first || first.noSnapshot === true ? thrown : asLostSnapshot(thrown);
+      // Entries that have been yielded cannot be taken back.
+      const isLost = error instanceof QuorateError && error.reason === "RANGE_CHANGED";
+      if (!isLost || hasYielded || attempts++ === snapshotAttemptsMax) throw error;
+    });
     if (fetched === undefined) {
       [page, held] = [first, []];
       continue;
@@ -175,12 +170,6 @@ async function* iteratePages<Listed>(
     held = held.length === 0 ? entries : held.concat(entries);
     // A node that returns a mark validates its snapshot only with the last page.
     if (mark !== "") continue;
-    if (first.snapshot && hasYielded && next !== "") {
-      // A caller that blocks the event loop can make this fail, so the page is then fetched again on demand.
-      ahead = Promise.try(fetchNext).catch(() => undefined);
-      // The caller may not yield before it needs that page. The request takes one turn to be sent, and one to be written.
-      await new Promise<void>((resolve) => platform.defer(() => platform.defer(resolve)));
-    }
     hasYielded ||= held.length > 0;
     yield held;
     if (next === "") return;

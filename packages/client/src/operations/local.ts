@@ -5,7 +5,6 @@ import { QuorateError } from "../error.ts";
 import { type OperationKind, classifyFailure } from "../classify-failure.ts";
 import { deadlineMarginMs, sleepWithBackoff, type Interruption } from "./operation.ts";
 import { retryAfterMsOf } from "./overload-retries.ts";
-import type { Platform } from "../platform.ts";
 import { sleep } from "../wait.ts";
 import { type ResponseTo, type CallOptions, type Operator, type Runner, wrongResponseKindError } from "./runner.ts";
 import { SentAttempts } from "./sent-attempts.ts";
@@ -20,12 +19,10 @@ export interface LocalNode {
 
 /** Runs operations on an embedded node, with the same limits, retries and errors as over the network. */
 export class LocalOperator implements Operator {
-  readonly platform: Platform;
   private readonly runner: Runner;
   private readonly node: LocalNode;
 
   constructor(runner: Runner, node: LocalNode) {
-    this.platform = runner.platform;
     this.runner = runner;
     this.node = node;
   }
