@@ -65,8 +65,7 @@ export interface Collected {
 }
 
 /**
- * The reply to {@link collect} when the register was not removed, because it has a different accepted ballot or a later
- * promise.
+ * The reply to {@link collect} when the register was not removed, because it has another promise, or no value.
  */
 export interface Kept {
   readonly kind: "kept";

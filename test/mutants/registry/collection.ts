@@ -74,6 +74,31 @@ export const collection: readonly Mutant[] = [
     killer: byTest("packages/replica/src/acceptor/acceptor-collection.test.ts", "reports a stored tombstone"),
   },
   {
+    name: "collected-deletion-not-learned",
+    rule: "R14, R22",
+    breaks: "a watch remembers a collected deletion forever",
+    rewrites: [
+      { file: "packages/replica/src/watch/learner.ts", from: "this.#commitDetector.read(key);", to: "return;" },
+    ],
+    killer: byTest("packages/replica/src/gc/without-accept.test.ts", "leaves a watch no memory"),
+  },
+  {
+    name: "forwarded-to-the-collector",
+    rule: "R14, R17",
+    breaks: "a write is forwarded to the collector of its key's tombstone, and its outcome becomes unknown",
+    rewrites: [
+      { file: "packages/replica/src/forwarding/forwarder.ts", from: "&& this.#mayBeCollected(key)", to: "&& false" },
+    ],
+    killer: byTest("packages/replica/src/gc/without-accept.test.ts", "arrives together with the removal"),
+  },
+  {
+    name: "large-page-never-split",
+    rule: "R14",
+    breaks: "a few large values keep a whole page of tombstones from being collected",
+    rewrites: [{ file: "packages/replica/src/gc/tombstone-round.ts", from: "keys.length === 1 ||", to: "true ||" }],
+    killer: byTest("packages/replica/src/gc/without-accept.test.ts", "has missed large values"),
+  },
+  {
     name: "collection-of-a-value",
     rule: "R14",
     breaks: "a re-created key is garbage collected as if it were deleted",

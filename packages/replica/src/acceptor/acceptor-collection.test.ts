@@ -55,12 +55,11 @@ describe("R14: an acceptor that is asked to garbage-collect a tombstone", () => 
   });
 
   it("reports a stored tombstone to the watches when a page is prepared, because no accept need follow (R32)", async () => {
-    const onProposed = vi.fn<(key: string) => void>();
-    const test = await startMember({ onProposed });
+    const onTombstonePrepared = vi.fn<(key: string) => void>();
+    const test = await startMember({ onTombstonePrepared });
     await sendEach(test, accept(3, tombstone), accept(3, live, "live"));
-    onProposed.mockClear();
     await sendEach(test, { kind: "prepareAll", keys: ["key", "live"], ballot: ballotOf(5), transaction: undefined });
-    expect(onProposed.mock.calls).toEqual([["key", ballotOf(3), tombstone]]);
+    expect(onTombstonePrepared.mock.calls).toEqual([["key", ballotOf(3), tombstone]]);
     expect(await sendEach(test, collect(5), collect(5, "live"))).toEqual([{ kind: "collected" }, { kind: "kept" }]);
   });
 

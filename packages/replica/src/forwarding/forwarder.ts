@@ -5,6 +5,7 @@ import { batchMax } from "../operations/received-batch.ts";
 import type { Applied } from "../api/change.ts";
 import type { ResponseBody, ForwardReply } from "../api/frame.ts";
 import { ChurnMap } from "../encoding/churn-map.ts";
+import { isTombstone } from "../encoding/envelope.ts";
 import { ReplyBarrier } from "./reply-barrier.ts";
 import { type KeyQueue, type Operation, hasUnknownOutcome } from "../operations/key-queue.ts";
 import { withAttempt } from "../operations/operation.ts";
@@ -98,7 +99,17 @@ export class Forwarder {
     const owner = placement.ownerOfWrites(key, promised, staysWithOwner || competingBallot !== undefined);
     // A member that was asked to take the key over, and did not, is not asked again.
     if (owner === undefined || (owner.isNew && staysWithOwner)) return undefined;
+    if (competingBallot === undefined && this.#mayBeCollected(key)) return undefined;
     return { member: owner.member, isNew: owner.isNew, promised };
+  }
+
+  /**
+   * The promise on a tombstone may be that of its collector, who would decline the operations. The removal would then
+   * raise the floor above their lower bound, and leave their outcome unknown (R14, R17).
+   */
+  #mayBeCollected(key: string): boolean {
+    const value = this.#options.host.cachedRegisterOf(key)?.value;
+    return value !== undefined && isTombstone(value);
   }
 
   /** Whether this node becomes the proposer for keys that several nodes write, when they forward operations to it. */

@@ -83,7 +83,7 @@ export class TombstoneCollector {
     blockage.probeAtMs = Math.min(blockage.probeAtMs, this.#options.clock.now() + soonMs);
   }
 
-  /** Restarts after a configuration change, because all current members must accept each tombstone again. */
+  /** Restarts after a configuration change, because all current members must confirm each tombstone again. */
   restart(): void {
     const { clock, tombstones } = this.#options;
     this.#blockage = undefined;

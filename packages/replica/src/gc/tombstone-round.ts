@@ -30,6 +30,7 @@ export type TombstoneOutcome =
    */
   | { readonly kind: "suspended" };
 
+type PageResult = Prepared | TombstoneOutcome | typeof tooLarge;
 type Round = Omit<SettledTombstone, "kind">;
 
 /** What all members have reported about one key with their promises. */
@@ -39,6 +40,8 @@ interface Prepared {
   readonly reports: readonly Report[];
 }
 
+/** A store has values for the keys that do not fit into one reply, because it or this one has missed writes. */
+const tooLarge = { kind: "too-large" } as const;
 const contested = { kind: "contested" } as const;
 
 /** Below this format level, a store may run a release that removes only a tombstone of the collector's own ballot. */
@@ -58,7 +61,7 @@ export async function settleTombstones(
   if (quorumContext === undefined) return keys.map(() => ({ kind: "suspended" }));
   const round = { quorumContext, ballot: ballots.draw(quorumContext.context.epoch) };
   const [idleKeys, arrivals]: [string[], Promise<void>[]] = [[], []];
-  const page = Promise.withResolvers<readonly (Prepared | TombstoneOutcome)[]>();
+  const page = Promise.withResolvers<readonly PageResult[]>();
   const outcomes = keys.map((key) =>
     proposer.runIfIdle(key, async (arrival) => {
       const index = idleKeys.push(key) - 1;
@@ -68,7 +71,12 @@ export async function settleTombstones(
     }),
   );
   if (idleKeys.length > 0) page.resolve(prepareOnAll(options, round, idleKeys, Promise.all(arrivals)));
-  return (await Promise.all(outcomes)).map((outcome) => outcome ?? contested);
+  const results = await Promise.all(outcomes);
+  if (keys.length === 1 || !results.includes(tooLarge))
+    return results.map((result) => (result === undefined || result.kind === "too-large" ? contested : result));
+  const half = Math.ceil(keys.length / 2);
+  const first = await settleTombstones(options, keys.slice(0, half));
+  return [...first, ...(await settleTombstones(options, keys.slice(half)))];
 }
 
 /**
@@ -85,7 +93,7 @@ async function prepareOnAll(
   round: Round,
   keys: readonly string[],
   allNeeded: Promise<unknown>,
-): Promise<readonly (Prepared | TombstoneOutcome)[]> {
+): Promise<readonly PageResult[]> {
   const { quorumContext, ballot } = round;
   const tracker = new PhaseTracker(allNeeded);
   const verdict = await options.phases.prepareAll(quorumContext, keys, ballot, undefined, tracker);
@@ -93,8 +101,7 @@ async function prepareOnAll(
     const reportsOf = (index: number) => tracker.reports.map((reports) => reports[index] as Report);
     return verdict.found.map((found, index) => ({ kind: "prepared", found, reports: reportsOf(index) }));
   }
-  // A reply is too large if keys have values again that this store has missed. Repair then takes them out of the page.
-  const outcome = verdict.kind === "too-large" ? contested : tracker.outcomeOf(verdict, quorumContext.members);
+  const outcome = verdict.kind === "too-large" ? tooLarge : tracker.outcomeOf(verdict, quorumContext.members);
   return keys.map(() => outcome);
 }
 

@@ -116,7 +116,7 @@ type HostLimits = Partial<
     | "roundMs"
     | "waitingBytesMax"
     | "cachedRegistersBytesMax"
-    | "onProposed"
+    | "onTombstonePrepared"
   >
 >;
 

@@ -183,6 +183,13 @@ export class Learner {
     for (const { staging } of rangeLearners) staging.onProposed(key, ballot, content);
   }
 
+  /** A tombstone that names a transaction must be learned before it is collected (R32), and no accept may report it. */
+  onTombstonePrepared(key: string, accepted: Ballot, value: Uint8Array): void {
+    if (this.#coveringRange === undefined) return;
+    this.onProposed(key, accepted, value);
+    if (this.#index.valuesFor(key).some(({ staging }) => staging.awaitsDeletion(key))) this.#commitDetector.read(key);
+  }
+
   /** Fails all watches, so that their clients resume on another node. */
   stop(reason: OperationError): void {
     this.#failAllWatches(reason);

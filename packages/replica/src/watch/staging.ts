@@ -107,6 +107,11 @@ export class Staging {
     });
   }
 
+  /** Whether a deletion of the key was proposed, and has not been learned. */
+  awaitsDeletion(key: string): boolean {
+    return this.#deletions.has(key);
+  }
+
   /** Like {@link View.learn}, but stages the state if it may include a transaction's write. */
   learn(key: string, chosen: Chosen, requestedAt: number): boolean {
     const { accepted } = chosen;

@@ -75,8 +75,7 @@ export class RangeCache {
     if (++this.#writesSinceUse > queuedWritesMax) return this.#clear();
     this.#written.push([key, register]);
     this.#writtenBytes += key.length + (register?.value?.length ?? 0);
-    // Applying the writes releases the values that were overwritten or lie outside the cached ranges.
-    if (this.#bytes + this.#writtenBytes > this.#bytesMax) this.#applyQueuedWrites();
+    this.#limitQueuedWrites();
   }
 
   /** Returns the cached prefix of a range, or undefined if there is none. */
@@ -131,6 +130,12 @@ export class RangeCache {
     this.#bytes += weightOf(range.entries);
     for (const [key, register] of written) this.#updateEntry(key, register);
     this.#evictToLimit();
+    this.#limitQueuedWrites();
+  }
+
+  /** Applying the writes releases the values that were overwritten or lie outside the cached ranges. */
+  #limitQueuedWrites(): void {
+    if (this.#bytes + this.#writtenBytes > this.#bytesMax) this.#applyQueuedWrites();
   }
 
   #evictToLimit(): void {
