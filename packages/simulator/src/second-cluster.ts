@@ -16,6 +16,8 @@ export async function foundSecondCluster(options: ActorOptions): Promise<void> {
   const node = stream.pick(await waitForQuietCluster(options));
   const { latest } = watch.witness;
   if (latest?.kind !== "stable" || latest.members.filter(({ store }) => !cluster.isLost(store)).length < 2) return;
+  // As over gRPC, the members notice that their connections no longer reach the store, and call it.
+  cluster.network.storeOf = (name) => (name === node.name ? null : undefined);
   cluster.lose(node, "wiped");
   node.isStray = true;
   const reconnect = stream.chance(0.5) ? cluster.network.isolate([node.address]) : undefined;

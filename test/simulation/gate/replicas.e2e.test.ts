@@ -29,3 +29,11 @@ it("a moved member that has become a witness records its address through the new
 it("local transactions do not keep interrupting a repair whose ticket holds back the other nodes", async () => {
   expect(await runChecks([{ by: "simulator", seed: 128002787 }])).toEqual([]);
 });
+
+it("the only remaining member calls a wiped founder, although its polls wait for a quorum", async () => {
+  expect(await runChecks([{ by: "simulator", seed: 129004528 }])).toEqual([]);
+});
+
+it("a scan ends when its node's store is reformatted", async () => {
+  expect(await runChecks([{ by: "simulator", seed: 129008122 }])).toEqual([]);
+});
