@@ -18,8 +18,8 @@ it("applies a write that arrives together with the removal of its key's tombston
   cluster = await startVirtualCluster(["a", "b", "c"], 1, { commands: () => write });
   const [first] = cluster.nodes as [TestNode];
   const command = { encode: () => Uint8Array.of(1), decode: (bytes: Uint8Array) => bytes };
-  for (const [index, key] of keysOf(9).entries()) {
-    const { replica } = cluster.nodes[index % 3] as TestNode;
+  for (const [index, { replica }] of [...cluster.nodes, ...cluster.nodes, ...cluster.nodes].entries()) {
+    const key = `k${index}`;
     await cluster.put(first, key, "v");
     await cluster.remove(first, key);
     let writing: Promise<unknown> | undefined;
