@@ -36,22 +36,9 @@ describe("listing keys", () => {
     expect(values.map(({ length }) => length)).toEqual([0, 8, 8]);
   });
 
-  it("restarts a snapshot listing after RANGE_CHANGED, without yielding partial results", async () => {
+  it("gives up a snapshot that is lost again and again", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
-    const pages: string[] = [];
-    let isChanged = true;
-    node.on["List"] = ({ after, mark }: { after: string; mark: string }) => {
-      pages.push(`${after} ${mark}`);
-      const entry = { key: `${after}k`, value: Buffer.of(1), revision: "r", version: 1 };
-      if (after !== "kk") return { entries: [entry], next: entry.key, mark: `m${after}` };
-      if (!isChanged) return { entries: [], next: "", mark: "" };
-      isChanged = false;
-      throw new NodeRejection(status.ABORTED, "RANGE_CHANGED", "not-applied");
-    };
-    expect(await Array.fromAsync(client.listKeys({ snapshot: true }))).toEqual(["k", "kk"]);
-    const once = [" ", "k m", "kk mk"];
-    expect(pages).toEqual([...once, ...once]);
     node.on["List"] = () => {
       throw new NodeRejection(status.ABORTED, "RANGE_CHANGED", "not-applied");
     };
@@ -86,16 +73,7 @@ describe("listing keys", () => {
     ]);
   });
 
-  it("takes the snapshot for lost if an older node rejects its cursor", async () => {
-    const [node] = await startFakeNodes(1);
-    node.on["List"] = ({ after }: { after: string }) => {
-      if (after !== "") throw new NodeRejection(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied");
-      return { entries: [{ key: "k", value: Buffer.of(1), revision: "r", version: 1 }], next: "open", mark: "" };
-    };
-    expect(await rejectionOf(Array.fromAsync(connectTo([node]).listKeys()))).toMatchObject({ reason: "RANGE_CHANGED" });
-  });
-
-  it("asks for a snapshot, which an older node would not take otherwise, unless the option is false", async () => {
+  it("passes the option snapshot on", async () => {
     const [node] = await startFakeNodes(1);
     const client = connectTo([node]);
     const asked: string[] = [];
@@ -104,7 +82,7 @@ describe("listing keys", () => {
       return { entries: [], next: "", mark: "" };
     };
     for (const snapshot of [undefined, true, false]) await client.listKeys({ snapshot }).next();
-    expect(asked).toEqual(["true false", "true false", "false true"]);
+    expect(asked).toEqual(["false false", "true false", "false true"]);
   });
 
   it("returns entries in the order of the requested keys when they are read with snapshot()", async () => {

@@ -1,6 +1,6 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { ListPart, SessionOperation } from "@quorate/protos/contract";
-import { QuorateError, withMessage } from "./error.ts";
+import { QuorateError } from "./error.ts";
 import { significant } from "./input/options.ts";
 import {
   describeValue,
@@ -16,7 +16,6 @@ import { decodeJson } from "./input/json.ts";
 import type { Entry } from "./kv.ts";
 import { pageMax } from "./limits.ts";
 import type { ResponseTo, CallOptions, Operator } from "./operations/runner.ts";
-import { status } from "./status.ts";
 
 /** Options for a listing. `timeoutMs` applies to each page, not to the whole listing. */
 export interface ListOptions extends CallOptions {
@@ -137,7 +136,6 @@ interface Page<Listed> {
   readonly entries: readonly Listed[];
   /** Empty on the last page. */
   readonly next: string;
-  readonly mark: string;
   readonly compared?: number | undefined;
 }
 
@@ -151,38 +149,26 @@ async function* iteratePages<Listed>(
 ): AsyncGenerator<readonly Listed[], void> {
   const first = firstPageOf(options);
   const { limit = Number.POSITIVE_INFINITY, onProgress } = options;
-  let [page, left, attempts, held] = [first, limit, 1, [] as readonly Listed[]];
+  let [page, left, attempts] = [first, limit, 1];
   let hasYielded = false;
   while (left > 0) {
-    const fetched = await fetchPage({ ...page, limit: left < pageMax ? left : 0 }).catch((thrown: unknown) => {
-      const error = page === first || first.noSnapshot === true ? thrown : asLostSnapshot(thrown);
+    const fetched = await fetchPage({ ...page, limit: left < pageMax ? left : 0 }).catch((error: unknown) => {
       // Entries that have been yielded cannot be taken back.
       const isLost = error instanceof QuorateError && error.reason === "RANGE_CHANGED";
       if (!isLost || hasYielded || attempts++ === snapshotAttemptsMax) throw error;
     });
     if (fetched === undefined) {
-      [page, held] = [first, []];
+      page = first;
       continue;
     }
-    const { entries, next, mark, compared } = fetched;
+    const { entries, next, compared } = fetched;
     if (compared) onProgress?.(compared);
-    page = { ...first, after: next, mark };
-    held = held.length === 0 ? entries : held.concat(entries);
-    // A node that returns a mark validates its snapshot only with the last page.
-    if (mark !== "") continue;
-    hasYielded ||= held.length > 0;
-    yield held;
+    page = { ...first, after: next };
+    hasYielded ||= entries.length > 0;
+    yield entries;
     if (next === "") return;
-    left -= held.length;
-    held = [];
+    left -= entries.length;
   }
-}
-
-/** A later page differs from the first only in its cursor, which a node of an older release rejects. */
-function asLostSnapshot(error: unknown): unknown {
-  if (!(error instanceof QuorateError) || error.reason !== "INVALID_ARGUMENT") return error;
-  const message = "the snapshot of this list is lost: an older node cannot continue it; start the list again";
-  return withMessage(error, message, { reason: "RANGE_CHANGED", code: status.ABORTED, metadata: {}, cause: error });
 }
 
 function firstPageOf(options: ListOptions): ListPart {
@@ -202,8 +188,7 @@ function firstPageOf(options: ListOptions): ListPart {
     prefix,
     after,
     reverse,
-    // An older node takes a snapshot only on request, and only of a whole list.
-    snapshot: options.snapshot ?? (after === "" && limit === undefined),
+    snapshot,
     ...(options.snapshot === false && { noSnapshot: true }),
   };
 }

@@ -14,7 +14,7 @@ export interface ComparedRangeOptions
     SubscribedQuorumOptions,
     PauseRequestOptions,
     Pick<Dependencies, "onFatal"> {
-  /** Whether a peer is believed to have all data, space for more, and the current protocol version. */
+  /** Whether a peer is believed to have all data, and space for more. */
   readonly isFit: (store: StoreId) => boolean;
   readonly estimateTailStart: (range: KeyRange, entriesMax: number) => Promise<string>;
 }

@@ -54,14 +54,9 @@ export function totalOf(texts: readonly string[]): number {
   return texts.reduce((sum, text) => sum + Number(text.split("=")[1]), 0);
 }
 
-interface ListsOptions extends Omit<TestClusterOptions, "clock"> {
-  /** The nodes that declare peer protocol version 8. */
-  readonly olderNodes?: readonly string[];
-}
-
 /** Starts a cluster in virtual time whose nodes are named by these letters, and whose messages a script controls. */
-export async function startLists(names = "abc", { olderNodes = [], ...options }: ListsOptions = {}): Promise<Lists> {
-  const { script, transport } = createScript(olderNodes);
+export async function startLists(names = "abc", options: Omit<TestClusterOptions, "clock"> = {}): Promise<Lists> {
+  const { script, transport } = createScript();
   // A conditional accept would reach the proposer's own store last.
   const limits = { conditionalAcceptsAboveMs: Number.POSITIVE_INFINITY, ...options.limits };
   const cluster = await startVirtualCluster(names.split(""), 1, { transport, ...options, limits });
@@ -97,7 +92,7 @@ export async function startLists(names = "abc", { olderNodes = [], ...options }:
   return { ...cluster, script, a, b, c, part, list, fill, transfer };
 }
 
-function createScript(olderNodes: readonly string[]): {
+function createScript(): {
   script: Script;
   transport: NonNullable<TestClusterOptions["transport"]>;
 } {
@@ -113,21 +108,17 @@ function createScript(olderNodes: readonly string[]): {
     sent: [],
   };
   const transport: TestClusterOptions["transport"] = (inner, clock) =>
-    wrapConnections(
-      inner,
-      (connection, peer) => (frame) => {
-        const way = frame.from.node + peer;
-        const send = (messages: readonly Message[]) =>
-          void clock.after(script.oneWayMs(way), () => connection.send({ ...frame, messages }));
-        const passing = frame.messages.filter((message) => {
-          const sent = { way, body: message.body };
-          script.sent.push(sent);
-          if (script.drops(sent)) return false;
-          return !script.holds(sent) || !held.push({ ...sent, send: () => send([message]) });
-        });
-        if (passing.length > 0) send(passing);
-      },
-      (peer) => (olderNodes.includes(peer) ? 8 : undefined),
-    );
+    wrapConnections(inner, (connection, peer) => (frame) => {
+      const way = frame.from.node + peer;
+      const send = (messages: readonly Message[]) =>
+        void clock.after(script.oneWayMs(way), () => connection.send({ ...frame, messages }));
+      const passing = frame.messages.filter((message) => {
+        const sent = { way, body: message.body };
+        script.sent.push(sent);
+        if (script.drops(sent)) return false;
+        return !script.holds(sent) || !held.push({ ...sent, send: () => send([message]) });
+      });
+      if (passing.length > 0) send(passing);
+    });
   return { script, transport };
 }

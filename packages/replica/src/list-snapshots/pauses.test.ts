@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import type { SnapshotPart, SnapshotQuery } from "../api/listing.ts";
 import type { TestNode } from "../test-support/cluster.test-support.ts";
 import { type Lists, type Sent, compared, isAcceptOf, startLists, totalOf } from "./lists.test-support.ts";
 
@@ -142,42 +141,5 @@ describe("a pause", () => {
     for (let writes = 0; writes < 20; writes++, await pause(10))
       slowestMs = Math.max(slowestMs, await measure(lists, () => put(c, "k/0001", "old")));
     expect([await listing, slowestMs]).toEqual([["0000=new", "0001=old"], expect.toSatisfy((ms) => ms < 60)]);
-  });
-});
-
-describe("beside a voter with protocol version 8", () => {
-  /** Starts a cluster in which c's connections, and those to it, have that version. */
-  async function startMixed(): Promise<Lists> {
-    const lists = await startLists("abc", { olderNodes: ["c"] });
-    lists.script.oneWayMs = () => 5;
-    return lists;
-  }
-
-  it("a list pauses the other voters, and sends that one no notice", async () => {
-    const lists = await startMixed();
-    const { script, a, b } = lists;
-    const stop = keepBusy(lists, [a, b], await lists.fill(40, "10"));
-    await lists.pause(100);
-    expect(totalOf(await lists.list(a, { entriesMax: 10 }))).toBe(400);
-    await stop();
-    expect(new Set(script.sent.filter(isNotice).map(({ way }) => way))).toEqual(new Set(["ab"]));
-    expect(a.replica.internal.mayHaveOlderVoter()).toBe(true);
-  });
-
-  it("a list fails and names that voter if its writes never leave the range quiet", async () => {
-    const lists = await startMixed();
-    const keys = await lists.fill(16, "10");
-    // b gets each write later than a does, so they always differ.
-    lists.script.oneWayMs = (way) => (way === "cb" ? 25 : 5);
-    const stop = keepBusy(lists, [lists.c], keys);
-    await lists.pause(100);
-    const query = { from: "k/", end: "k0", entriesMax: 100, bytesMax: 1e6 };
-    const readOn = async (before?: SnapshotQuery["before"]): Promise<SnapshotPart> => {
-      const part = await lists.a.replica.snapshot({ ...query, before }, lists.now() + 300);
-      return part.compared === undefined ? part : await readOn({ next: part.next ?? "", mark: part.mark ?? "" });
-    };
-    await expect(readOn()).rejects.toThrow("because c runs an older release");
-    await stop();
-    expect(totalOf(await lists.list(lists.a))).toBe(160);
   });
 });

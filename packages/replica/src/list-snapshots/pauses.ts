@@ -5,11 +5,10 @@ import type { KeyRange } from "../api/listing.ts";
 import type { Dependencies } from "../dependencies/dependencies.ts";
 import { isInRange } from "../encoding/keys.ts";
 import { overlaps } from "../list/key-ranges.ts";
-import { otherVotersOf, supportsLists } from "./protocol.ts";
 
 export interface PausesOptions
   extends Pick<Dependencies, "self" | "process" | "clock" | "currentConfiguration" | "observe"> {
-  readonly exchange: Pick<Dependencies["exchange"], "notify" | "connectionTo">;
+  readonly exchange: Pick<Dependencies["exchange"], "notify">;
   readonly limits: Pick<Dependencies["limits"], "pendingOperationsMax">;
 }
 
@@ -114,9 +113,9 @@ export class Pauses {
   }
 
   #send(body: PauseBody, except: StoreId | undefined): void {
-    const { exchange, currentConfiguration } = this.#options;
-    for (const member of otherVotersOf(this.#options)) {
-      if (member.store !== except && supportsLists(exchange.connectionTo(member)))
+    const { self, exchange, currentConfiguration } = this.#options;
+    for (const member of currentConfiguration.dataQuorumContext().members) {
+      if (member.store !== self && member.store !== except)
         exchange.notify(member, currentConfiguration.context(), body);
     }
   }

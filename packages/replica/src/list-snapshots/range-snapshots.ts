@@ -9,9 +9,8 @@ import { type QuorumContactOptions, hasQuorumContact } from "../proposer/quorum-
 import { type Lister, type PageQuery, type PageSource, keysAfter, toPageQuery } from "../list/lister.ts";
 import type { ConfirmedView, Selection } from "./compared-range.ts";
 import { Comparisons, type ComparisonsOptions } from "./comparisons.ts";
-import { olderVoterError, snapshotLostError } from "./errors.ts";
+import { snapshotLostError } from "./errors.ts";
 import { OpenLists, type OpenListsOptions } from "./open-lists.ts";
-import { type VoterOptions, findOlderVoter } from "./protocol.ts";
 import { QuietPages, type QuietPagesOptions } from "./quiet-pages.ts";
 import { RemoteViews, type RemoteViewsOptions } from "./remote-views.ts";
 import { type Token, formatToken, parseToken } from "./token.ts";
@@ -23,7 +22,6 @@ export type RangeSnapshotsOptions = Omit<ComparisonsOptions, "views"> &
   Omit<RemoteViewsOptions, "openLists"> &
   QuietPagesOptions &
   ViewsOptions &
-  VoterOptions &
   QuorumContactOptions &
   Pick<Dependencies, "self"> & {
     readonly lister: Pick<Lister, "listFrom">;
@@ -141,9 +139,7 @@ export class RangeSnapshots {
   }
 
   #timeoutError(): OperationError {
-    const isContended = hasQuorumContact(this.#options);
-    const older = isContended ? findOlderVoter(this.#options) : undefined;
-    return older === undefined ? timeoutError("not-applied", isContended) : olderVoterError(older.node);
+    return timeoutError("not-applied", hasQuorumContact(this.#options));
   }
 
   #checkServing(): void {

@@ -9,7 +9,6 @@ import type { Dependencies } from "../dependencies/dependencies.ts";
 import { timeoutError } from "../operations/errors.ts";
 import { snapshotLostError } from "./errors.ts";
 import type { OpenLists } from "./open-lists.ts";
-import { supportsLists } from "./protocol.ts";
 import type { ViewPage } from "./view.ts";
 
 export interface RemoteViewsOptions
@@ -93,9 +92,7 @@ export class RemoteViews {
   }
 
   #find(owner: StoreId): Member | undefined {
-    const { currentConfiguration, exchange } = this.#options;
-    const member = currentConfiguration.memberOf(owner);
-    return member !== undefined && supportsLists(exchange.connectionTo(member)) ? member : undefined;
+    return this.#options.currentConfiguration.memberOf(owner);
   }
 }
 

@@ -1,5 +1,4 @@
 import { finalizeHash, fnv1a } from "@quorate/primitives";
-import { keyBytesMax } from "../base/context.ts";
 
 /** Where a list continues. Clients pass it back as they would the last key, so a loop over pages needs no other field. */
 export interface ListCursor {
@@ -9,7 +8,7 @@ export interface ListCursor {
   readonly mark: string;
 }
 
-/** The separators need no escaping in a URL or a shell. */
+/** The separators need no escaping in a URL or a shell. The previous release may pad a cursor with dashes. */
 const cursorPattern = /^(.*)~([^~]{0,100})~([\da-f]{8})-*$/s;
 
 /** The start of a list, for where the empty text would mean its end. */
@@ -25,11 +24,6 @@ export function formatCursor({ after, mark }: ListCursor): string {
   // A key may itself look like a cursor.
   const isPlain = mark === "" && parseCursor(after).after === after;
   return isPlain ? after : `${after}~${mark}~${checksumOf(after, mark)}`;
-}
-
-/** Makes a cursor too long for a key. A node that knows no cursors then rejects it, instead of listing after that key. */
-export function padCursor(text: string): string {
-  return text.padEnd(keyBytesMax + 1, "-");
 }
 
 function checksumOf(after: string, mark: string): string {

@@ -1,6 +1,5 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { type StoreNode, startStoreCluster } from "../../testing/store-nodes.test-support.ts";
-import { keyBytesMax } from "../base/context.ts";
 import { type PageQuery, keyPrefix, listKeys } from "./list.ts";
 
 const keys = ["a", "b", "c"];
@@ -42,19 +41,5 @@ describe("a loop over the pages of a list", () => {
     [{ noSnapshot: true }, "a=old,b=new,c=new"],
   ])("with %j shows %s", async (query, expected) => {
     expect(await (await startNodes()).listAcrossWrites(query)).toBe(expected);
-  });
-
-  it("is a snapshot beside an older voter, which rejects its cursor as too long for a key", async () => {
-    const { first, listAcrossWrites } = await startNodes();
-    expect((await readPage(first, {})).next?.length).toBeLessThan(100);
-    vi.spyOn(first.replica().internal, "mayHaveOlderVoter").mockReturnValue(true);
-    expect((await readPage(first, {})).next?.length).toBeGreaterThan(keyBytesMax);
-    expect(await listAcrossWrites({})).toBe("a=old,b=old,c=old");
-  });
-
-  it("cannot continue a snapshot that an older node validates only at its end", async () => {
-    const { first } = await startNodes();
-    const continued = readPage(first, { snapshot: true, after: "a", mark: "process 3 0 1 " });
-    await expect(continued).rejects.toMatchObject({ reason: "RANGE_CHANGED" });
   });
 });

@@ -3,9 +3,9 @@ import type { Current, KeyRange, ListedEntry, SnapshotPart } from "@quorate/repl
 import { compareKeys, keyAfter, withPrefix } from "@quorate/replica/internal";
 import { pageBytesMax } from "../admission/cost.ts";
 import { readableRangesOf } from "../auth/readable-ranges.ts";
-import { ServiceError, invalidArgument } from "../base/error.ts";
+import { invalidArgument } from "../base/error.ts";
 import { checkText, type KvContext } from "./kv.ts";
-import { type ListCursor, formatCursor, padCursor, parseCursor } from "./list-cursor.ts";
+import { type ListCursor, formatCursor, parseCursor } from "./list-cursor.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { AuthContext } from "../auth/context.ts";
 
@@ -69,9 +69,7 @@ export async function listPage<Entry>(
   const { next, mark = "", compared } = found;
   const after = compared === undefined ? next?.slice(query.namespace.length) : cursor.after;
   if (after === undefined) return { entries, next: undefined };
-  const text = formatCursor({ after, mark });
-  const needsPadding = mark !== "" && node.replica().internal.mayHaveOlderVoter();
-  return { entries, next: needsPadding ? padCursor(text) : text, compared };
+  return { entries, next: formatCursor({ after, mark }), compared };
 }
 
 async function readPage(
@@ -102,14 +100,8 @@ function checkPageQuery({ prefix, limit, snapshot, noSnapshot, mark }: PageQuery
   checkPageLimit(limit);
   if (snapshot && noSnapshot === true)
     throw invalidArgument("noSnapshot", "`snapshot` and `no_snapshot` must not both be true");
-  if (mark !== "" && !snapshot) throw invalidArgument("mark", "`mark` is valid only when `snapshot` is true");
-  if (!snapshot || cursor.mark !== "") return;
-  if (mark !== "")
-    throw new ServiceError(
-      "RANGE_CHANGED",
-      "the snapshot of this list was started on another node; start the list again",
-    );
-  if (cursor.after !== "")
+  if (mark !== "") throw invalidArgument("mark", "`mark` must be empty");
+  if (snapshot && cursor.mark === "" && cursor.after !== "")
     throw invalidArgument("after", "with `snapshot`, `after` must be empty or the `next` of the previous page");
 }
 
