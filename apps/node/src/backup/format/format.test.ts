@@ -105,16 +105,16 @@ describe("backup file format", () => {
     }
   });
 
-  it("has format 5 up to level 7, and format 6 at level 8", async () => {
+  it("has format 5 up to level 7, and one more at each later level", async () => {
     const levels = Array.from({ length: newestLevel }, (_, index) => index + 1);
     const files = await Promise.all(levels.map((level) => writeBackup(undefined, entries, level)));
-    expect(files.map((file) => Number(file.toString("latin1", 15, 16)))).toEqual([5, 5, 5, 5, 5, 5, 5, 6]);
+    expect(files.map((file) => Number(file.toString("latin1", 15, 16)))).toEqual([5, 5, 5, 5, 5, 5, 5, 6, 7]);
   });
 
   it("rejects trailing data, a newer format and a file that is not a backup", async () => {
     const file = await writeBackup();
     expect(await rejectionReasonOf(readBackup(Buffer.concat([file, file])))).toBe("DAMAGED");
-    const newer = Buffer.concat([Buffer.from("quorate backup 7\n"), file.subarray(17)]);
+    const newer = Buffer.concat([Buffer.from("quorate backup 8\n"), file.subarray(17)]);
     expect(await rejectionReasonOf(readBackup(newer))).toBe("NEWER_FORMAT");
     expect(await rejectionReasonOf(readBackup(Buffer.from("SQLite format 3\0 and so on")))).toBe("NOT_A_BACKUP");
   });

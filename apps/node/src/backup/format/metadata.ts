@@ -3,14 +3,14 @@ import { tryOrUndefined } from "../../base/try.ts";
 import type { Entry } from "./block.ts";
 
 /** The newest backup format. This release reads it and every earlier one. */
-export const newestFormat = 6;
+export const newestFormat = 7;
 
 /**
- * Returns the backup format for a cluster at this format level. All formats have the same layout. Format 6 exists so that
- * a release without level 8 rejects registers that it would misread.
+ * Returns the backup format for a cluster at this format level. All formats have the same layout. Formats 6 and 7 exist so
+ * that a release without level 8 or 9 rejects registers that it would misread.
  */
 export function backupFormatForLevel(level: number): number {
-  return level < 8 ? 5 : newestFormat;
+  return Math.max(5, level - 2);
 }
 
 /** The start of every backup, which identifies the file type. */
