@@ -16,40 +16,10 @@ interface UpgradeStep {
   readonly changelog: string;
 }
 
-const withMemberToken = {
-  changelog: "Pass `--token-file DATA_DIR/node/quorate-pass` to `quorate` and to standalone gateways",
-};
-
-const upgradeSteps: readonly UpgradeStep[] = [
-  {
-    page: "deploy/README.md",
-    replace: ["ETCD_NAME=m1\n", "ETCD_NAME=m1\nETCD_INSECURE=true\n"],
-    changelog: "`ETCD_INSECURE=true`",
-  },
-  {
-    page: "docs/guides/etcd-migration.md",
-    replace: [" --namespace copy", " --namespace copy --token-file m2.etcd/node/quorate-pass"],
-    ...withMemberToken,
-  },
-  {
-    page: "docs/guides/etcd-migration.md",
-    replace: ["backup save cluster.backup", "backup save cluster.backup --token-file m1.etcd/node/quorate-pass"],
-    ...withMemberToken,
-  },
-  {
-    page: "docs/guides/etcd-migration.md",
-    replace: ["start g4 quorate-etcd", "start g4 quorate-etcd --token-file n4.quorate/quorate-pass"],
-    ...withMemberToken,
-  },
-  {
-    page: "docs/guides/etcd.md",
-    replace: [" --namespace other", " --namespace other --token-file m2/node/quorate-pass"],
-    ...withMemberToken,
-  },
-];
+const upgradeSteps: readonly UpgradeStep[] = [];
 
 /** The documented exports that are gone. The changelog must name each. */
-const removedNames: readonly string[] = ["ConnectedClient", "OpenNode", "peerProtocol", "follows", "Relay", "Reply"];
+const removedNames: readonly string[] = [];
 
 const manual = readArchivedManual(previousRelease);
 

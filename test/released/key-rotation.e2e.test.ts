@@ -1,4 +1,4 @@
-import { it } from "vitest";
+import { expect, it } from "vitest";
 import { withEmptyCluster } from "../cluster/support/cluster-fixture.ts";
 import { enableAuthentication, removeUnderWrites } from "../cluster/support/revocation.ts";
 import { install } from "./support/fixture.ts";
@@ -15,7 +15,7 @@ it("members of the previous release follow a new peer key, and reject the old on
       { name: "n5", script },
     );
     const { token } = await enableAuthentication(cluster);
-    // That release cuts its streams when the key changes, so a write may end as unknown.
-    await removeUnderWrites(cluster, token, ["n5", "n4"]);
+    const reports = await removeUnderWrites(cluster, token, ["n5", "n4"]);
+    expect(reports.flatMap(({ notApplied, unknown }) => [...notApplied, ...unknown])).toEqual([]);
   });
 });

@@ -29,10 +29,6 @@ it("coordinators of the previous release and of this one copy data between both,
       }
     })();
     const resize = async () => {
-      // The previous release would drop the record of a change.
-      await expect(current.removeMember("n3", { changeId: "early" })).rejects.toMatchObject({
-        reason: "MEMBER_OUTDATED",
-      });
       await current.replaceMember("n3", "n4", await startSpare("n4", script));
       await old.replaceMember("n4", "n5", await startSpare("n5"));
     };

@@ -16,7 +16,7 @@ import { currentLevel, dataArchivePath, previousRelease, releases, timeoutFlags 
 const names = ["n1", "n2", "n3"];
 
 /** The format level of a cluster that the previous release creates. */
-const previousLevel = 7;
+const previousLevel = 8;
 
 describe("a cluster of the previous release with the current release rolled out", () => {
   it("can roll back until its format is upgraded, then serves and changes members while the old release rejects its data", async () => {

@@ -31,8 +31,8 @@ const tableBytes = 1024 ** 2;
 const levels = [0, 1, 2, 3, 4, 5, 6];
 
 /**
- * Wraps the native binding beneath a store, so that a test can shrink the tables, compact them and inject errors in any
- * release of the store. It affects the whole process until `restore` is called.
+ * Wraps the native binding beneath a store, so that a test can shrink the tables, compact them and inject errors. It
+ * affects the whole process until `restore` is called.
  */
 export class WrappedBinding {
   interceptor: Interceptor | undefined;
@@ -40,8 +40,8 @@ export class WrappedBinding {
   readonly #original: Binding;
   #database: object | undefined;
 
-  /** `storeManifest` is the path of the store's package.json. */
-  constructor(storeManifest: string) {
+  constructor() {
+    const storeManifest = createRequire(import.meta.url).resolve("@quorate/store-level/package.json");
     const level = createRequire(storeManifest).resolve("level");
     this.#binding = createRequire(level)("classic-level/binding") as Binding;
     this.#original = { ...this.#binding };

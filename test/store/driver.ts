@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "@quorate/primitives";
 import type { AcceptorStore } from "@quorate/replica";
-import type { LevelStoreOptions } from "@quorate/store-level";
+import { type LevelStoreOptions, openLevelStore } from "@quorate/store-level";
 import type { WrappedBinding } from "./binding.ts";
 import { compareHead, requireMatch } from "./compare.ts";
 import type { Situation } from "./coverage.ts";
@@ -14,7 +14,6 @@ import { Violation } from "./violation.ts";
 import type { Workload } from "./workload.ts";
 
 export interface DriverOptions {
-  readonly openStore: (options: LevelStoreOptions) => AcceptorStore;
   readonly binding: WrappedBinding;
   readonly workload: Workload;
   /** An empty directory for the store and its crash images. */
@@ -145,6 +144,6 @@ export class Driver implements ModeledStore {
 
   #createStore(): Store {
     const options = { directory: this.directory, writeBufferBytesMax: this.workload.writeBufferBytes };
-    return this.#options.openStore(options) as Store;
+    return openLevelStore(options) as Store;
   }
 }

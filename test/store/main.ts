@@ -3,7 +3,6 @@ import { UsageError, parseFlags, parseIntegerFlag, runCommand } from "../../tool
 import { formatFailure, formatSummary } from "./report.ts";
 import { type RunOptions, type SeedResult, runSeed } from "./run.ts";
 import { disruptions } from "./steps.ts";
-import { currentStore, loadReleasedStore } from "./subject.ts";
 
 // The npm script gives this process a small young generation, which frees the buffers of large values sooner.
 
@@ -13,7 +12,6 @@ Runs random operations on the LevelDB store, and compares every result with a mo
 
   --seed N              the first seed (default: 1)
   --seeds N             the number of seeds (default: 1 with --seed, otherwise 100)
-  --release VERSION     test the store of the previous release, from test/released
   --step NAME           use only this fault or restart, such as "flip a bit and compact"
   --trace               print each step, and the tables after it`;
 
@@ -21,7 +19,6 @@ async function main(args: readonly string[]): Promise<number> {
   const flags = parseFlags(args, {
     seed: { type: "string" },
     seeds: { type: "string" },
-    release: { type: "string" },
     step: { type: "string" },
     trace: { type: "boolean" },
   });
@@ -32,11 +29,7 @@ async function main(args: readonly string[]): Promise<number> {
     const names = disruptions.map(({ name }) => JSON.stringify(name)).join(", ");
     throw new UsageError(`--step must be one of ${names}, got ${JSON.stringify(flags.step)}`);
   }
-  const options: RunOptions = {
-    disruption,
-    subject: flags.release === undefined ? currentStore : await loadReleasedStore(flags.release),
-    trace: flags.trace === true ? console.log : undefined,
-  };
+  const options: RunOptions = { disruption, trace: flags.trace === true ? console.log : undefined };
   const results: SeedResult[] = [];
   for (let seed = first; seed < first + count; seed++) {
     const result = await runSeed(seed, options);

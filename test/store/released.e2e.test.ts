@@ -9,23 +9,23 @@ import { bitFlipStep, failedManifestStep } from "./steps.ts";
 const firstSeed = chooseSeed(process.env["SEED"]);
 
 /** Runs seeds until one fails in the expected way. They run in a process of their own, because LevelDB may abort. */
-async function findFailure(failure: RegExp, flags: readonly string[], mutant?: string): Promise<string> {
-  const preload = mutant === undefined ? [] : ["--import", join(root, "test/mutants/preload.ts")];
+async function findFailure(failure: RegExp, flags: readonly string[], mutant: string): Promise<string> {
+  const preload = ["--import", join(root, "test/mutants/preload.ts")];
   const seeds = ["--seed", String(firstSeed), "--seeds", "1000"];
   const args = ["--conditions=@quorate/source", ...preload, join(root, "test/store/main.ts"), ...seeds, ...flags];
-  const child = spawnProcess(process.execPath, args, { env: mutant === undefined ? {} : { [mutantVariable]: mutant } });
+  const child = spawnProcess(process.execPath, args, { env: { [mutantVariable]: mutant } });
   onTestFinished(async () => void (await child.stop()));
   return (await child.waitFor(failure, 400_000))[0];
 }
 
-it("the model test finds that release 0.7.0 opens a store whose flipped bit a compaction has copied", async () => {
+it("the model test finds a store that opens after a compaction has copied a flipped bit", async () => {
   const wrongRead = new RegExp(`\\(${bitFlipStep.name}\\): (stale get|wrong page|wrong head|deleted key listed).*`);
-  expect(await findFailure(wrongRead, ["--release", "0.7.0", "--step", bitFlipStep.name])).toMatch(wrongRead);
+  expect(await findFailure(wrongRead, ["--step", bitFlipStep.name], "digest-ignored-at-open")).toMatch(wrongRead);
 });
 
-it("the model test finds that release 0.7.0 cannot open its store after a failed write to the manifest", async () => {
+it("the model test finds a store that cannot open after a failed write to the manifest", async () => {
   const unusable = /A file of the store is damaged|Assertion|overlapping ranges/;
-  expect(await findFailure(unusable, ["--release", "0.7.0", "--step", failedManifestStep.name])).toMatch(unusable);
+  expect(await findFailure(unusable, ["--step", failedManifestStep.name], "failed-manifest-write-is-damage")).toMatch(unusable);
 });
 
 it("the model test finds a stale get if an iterator holds a snapshot of LevelDB", async () => {

@@ -5,7 +5,6 @@ import type { RunOptions, SeedResult } from "./run.ts";
 export function formatFailure({ seed, failure }: SeedResult, options: RunOptions): string | undefined {
   if (failure === undefined) return undefined;
   const flags = [`--seed ${seed}`];
-  if (options.subject.release !== undefined) flags.push(`--release ${options.subject.release}`);
   if (options.disruption !== undefined) flags.push(`--step "${options.disruption.name}"`);
   return `seed ${seed}, ${failure.step}: ${failure.violation.message}\n  replay: npm run store-model -- ${flags.join(" ")} --trace`;
 }

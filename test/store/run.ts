@@ -10,12 +10,10 @@ import type { Situation } from "./coverage.ts";
 import { Driver } from "./driver.ts";
 import { checkScans } from "./reads.ts";
 import { type Step, disruptions, loadStep, ordinarySteps } from "./steps.ts";
-import type { Subject } from "./subject.ts";
 import { Violation } from "./violation.ts";
 import { Workload } from "./workload.ts";
 
 export interface RunOptions {
-  readonly subject: Subject;
   /** The only disruption to use. Default: all in turn. */
   readonly disruption?: Step | undefined;
   /** Receives each step, and the tables after it. */
@@ -32,13 +30,13 @@ export interface SeedResult {
 const ordinaryStepsPerSeed = 36;
 
 /** Runs the operations of one seed on a new store. Only one seed at a time can run in a process. */
-export async function runSeed(seed: number, { subject, disruption, trace }: RunOptions): Promise<SeedResult> {
+export async function runSeed(seed: number, { disruption, trace }: RunOptions): Promise<SeedResult> {
   const random = createSeededRandom(seed).fork();
   const root = mkdtempSync(join(chooseParentDirectory(), "quorate-store-model-"));
   const remove = (): void => rmSync(root, { recursive: true, force: true });
   const cancelRemoval = atExit(remove);
-  const binding = new WrappedBinding(subject.manifest);
-  const driver = new Driver({ openStore: subject.openStore, binding, workload: new Workload(random.fork()), root });
+  const binding = new WrappedBinding();
+  const driver = new Driver({ binding, workload: new Workload(random.fork()), root });
   let step = "the first open";
   const runSteps = async (): Promise<void> => {
     await driver.restart();

@@ -25,7 +25,7 @@ export interface RestateInstallation {
 }
 
 /** The commit of the previous release, which the system `previous` denotes. */
-const previousRelease = "7c19c872";
+const previousRelease = "97826ce0";
 const repository = resolve(import.meta.dirname, "../../..");
 /** The cache is outside the repository, where the workspace's tools would find a second copy of every package. */
 const cache = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate-bench");
