@@ -164,10 +164,10 @@ export interface AcceptorStore {
 
 /**
  * The newest format level that this release reads and writes (R26). The level increases whenever stored data changes in
- * a way that the previous release would reject or misread. Levels up to 7 are closed: new formats share level 8 until the
+ * a way that the previous release would reject or misread. Levels up to 8 are closed: new formats share level 9 until the
  * next release.
  */
-export const newestLevel = 8;
+export const newestLevel = 9;
 
 /**
  * Compares two keys by Unicode code point, the order in which all stores list keys (R5). Returns a negative number,

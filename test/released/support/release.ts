@@ -16,7 +16,7 @@ export const releases: readonly string[] = globSync("*/data.tar.gz", { cwd: here
 export const previousRelease: string = releases.at(-1) ?? "";
 
 /** The format level to which the current code upgrades a cluster. */
-export const currentLevel = 8;
+export const currentLevel = 9;
 
 /** Flags that keep a node of any release from timing out on a slow host. */
 export const timeoutFlags: readonly string[] = [`--request-timeout=${hangMs}ms`, `--reconfig-timeout=${hangMs}ms`];
