@@ -30,12 +30,12 @@ describe("peer protocol compatibility", () => {
     });
   });
 
-  it("refuses a member with version 7, and gives the steps to take in the log and in doctor", async () => {
+  it("refuses a member with version 8, and gives the steps to take in the log and in doctor", async () => {
     await withCluster({ names: ["n1", "n2", "n3"], flags: [] }, async (cluster) => {
       const [n1, n3] = [cluster.node("n1"), cluster.node("n3")];
       await n3.stop();
-      await serveVersion7("n3", n3.info.grpcUrl);
-      const reason = /n3 supports peer protocol versions up to 7, but version 8 is required; .* stop all members/;
+      await serveVersion8("n3", n3.info.grpcUrl);
+      const reason = /n3 supports peer protocol versions up to 8, but version 9 is required; .* stop all members/;
       await eventually(() => expect(cluster.logs()).toMatch(reason));
       const doctor = [resolveCliScript(), "doctor", "--endpoints", n1.info.grpcUrl];
       await eventually(async () =>
@@ -48,12 +48,12 @@ describe("peer protocol compatibility", () => {
   });
 });
 
-/** Listens at a URL, and responds to every peer stream with the handshake of protocol version 7. */
-async function serveVersion7(node: string, url: string): Promise<void> {
+/** Listens at a URL, and responds to every peer stream with the handshake of protocol version 8. */
+async function serveVersion8(node: string, url: string): Promise<void> {
   const server = new Server();
   onTestFinished(() => server.forceShutdown());
   const hello = new Metadata();
-  hello.set("quorate-hello-bin", Buffer.from(helloType.serialize({ protocol: 3, speaks: 7, node })));
+  hello.set("quorate-hello-bin", Buffer.from(helloType.serialize({ protocol: 3, speaks: 8, node })));
   const Exchange = (call: ServerDuplexStream<Buffer, Buffer>) => call.on("error", () => undefined).sendMetadata(hello);
   server.addService({ Exchange: exchangeMethod }, { Exchange });
   await new Promise((resolve, reject) =>

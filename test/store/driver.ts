@@ -1,8 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "@quorate/primitives";
-import type { AcceptorStore } from "@quorate/replica";
-import { type LevelStoreOptions, openLevelStore } from "@quorate/store-level";
+import { openLevelStore } from "@quorate/store-level";
 import type { WrappedBinding } from "./binding.ts";
 import { compareHead, requireMatch } from "./compare.ts";
 import type { Situation } from "./coverage.ts";

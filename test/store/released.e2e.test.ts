@@ -25,7 +25,9 @@ it("the model test finds a store that opens after a compaction has copied a flip
 
 it("the model test finds a store that cannot open after a failed write to the manifest", async () => {
   const unusable = /A file of the store is damaged|Assertion|overlapping ranges/;
-  expect(await findFailure(unusable, ["--step", failedManifestStep.name], "failed-manifest-write-is-damage")).toMatch(unusable);
+  expect(await findFailure(unusable, ["--step", failedManifestStep.name], "failed-manifest-write-is-damage")).toMatch(
+    unusable,
+  );
 });
 
 it("the model test finds a stale get if an iterator holds a snapshot of LevelDB", async () => {

@@ -1,9 +1,6 @@
 import { DecodeError, WireReader, WireWriter } from "@quorate/protos/contract";
 import { type EncodedFrame, lengthOf } from "./codec/encode.ts";
 
-/** The first peer protocol version with fragments. */
-export const fragmentProtocol = 9;
-
 /** The approximate time after which a frame's sender stops waiting for the response. */
 export const staleMs = 1_000;
 

@@ -28,7 +28,7 @@ export interface Hello extends PeerIdentity {
 export const codecProtocol = 9;
 
 /** The lowest version with which the codec can work. A peer with a higher one than `codecProtocol` adapts, or refuses. */
-const leastProtocol = 8;
+const leastProtocol = 9;
 
 const handshakeVersion = 3;
 

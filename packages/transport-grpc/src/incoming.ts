@@ -61,7 +61,7 @@ export class IncomingLink implements PeerConnection {
       onDropped,
       resendsUnanswered: false,
     });
-    this.#queue.attach(call, this.protocol);
+    this.#queue.attach(call);
     // Without a listener, a stream error would crash the process.
     call.on("error", (error) => this.#end(messageOf(error)));
     call.on("cancelled", () => this.#end("the peer cancelled the stream, or its connection broke"));

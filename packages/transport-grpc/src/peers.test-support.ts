@@ -11,7 +11,7 @@ import { type Hello, encodeHandshake } from "./hello.ts";
 
 export const hello: Hello = {
   protocol: 3,
-  speaks: 8,
+  speaks: 9,
   cluster: undefined,
   node: "raw",
   store: "store-raw" as StoreId,

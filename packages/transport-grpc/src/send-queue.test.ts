@@ -19,7 +19,7 @@ function createPeers(bytesMax: number) {
     return new SendQueue({ group, bytesMax: 1e9, clock, onDropped, resendsUnanswered: false });
   };
   /** A stream that passes on one message with each `step`. */
-  const connect = (queue: SendQueue, protocol = 9) => {
+  const connect = (queue: SendQueue) => {
     const written: (readonly [Buffer, () => void])[] = [];
     const stream = {
       sizes: [] as number[],
@@ -39,7 +39,7 @@ function createPeers(bytesMax: number) {
         return summarize(stream.received);
       },
     };
-    queue.attach(stream, protocol);
+    queue.attach(stream);
     return stream;
   };
   const send = (frame: Frame) => {
@@ -84,14 +84,6 @@ it("R89: a large request for eight peers is held once, and each receives it with
     expect(Math.max(...stream.sizes)).toBeLessThan(mebibyte / 7);
   }
   expect(group.bytes).toBe(0);
-});
-
-it("a peer of protocol version 8 receives a large frame whole", () => {
-  const { createQueue, connect } = createPeers(2 * mebibyte);
-  const queue = createQueue("old");
-  const stream = connect(queue, 8);
-  queue.push(encodeInParts(large));
-  expect([stream.drain() === summarize([large]), stream.sizes.length]).toEqual([true, 1]);
 });
 
 it("a frame whose stream ends between two fragments starts over on the next one, before later frames", () => {

@@ -1,5 +1,5 @@
 import { type EncodedFrame, lengthOf } from "./codec/encode.ts";
-import { encodeFragment, fragmentProtocol, staleMs } from "./fragments.ts";
+import { encodeFragment, staleMs } from "./fragments.ts";
 
 /** The writable side of a gRPC stream. `done` is called when the bytes have been passed to the socket. */
 export interface FrameSink {
@@ -68,7 +68,6 @@ export class SendQueue {
   #unanswered: Entry[] = [];
   #unansweredBytes = 0;
   #sink: FrameSink | undefined;
-  #fragmentBytes = 0;
   /** The frame of which the stream has taken only the first `#sentBytes`. */
   #started: Entry | undefined;
   #sentBytes = 0;
@@ -93,13 +92,10 @@ export class SendQueue {
     }
   }
 
-  /** Attaches a newly opened stream to a peer of this protocol version. Unanswered frames are sent first. */
-  attach(sink: FrameSink, protocol: number): void {
+  /** Attaches a newly opened stream. Unanswered frames are sent first. */
+  attach(sink: FrameSink): void {
     this.detach();
     this.#sink = sink;
-    const { bytesMax } = this.#options.group;
-    this.#fragmentBytes =
-      protocol < fragmentProtocol ? Number.POSITIVE_INFINITY : Math.ceil(bytesMax / streamsPerGroup);
     this.#flush();
   }
 
@@ -158,11 +154,12 @@ export class SendQueue {
   #flush(): void {
     const sink = this.#sink;
     if (sink === undefined) return;
+    const fragmentBytes = Math.ceil(this.#options.group.bytesMax / streamsPerGroup);
     while (this.#inFlightBytes < inFlightBytesMax) {
       const entry = this.#started ?? this.#shift();
       if (entry === undefined) return;
       const [start, length] = [this.#sentBytes, lengthOf(entry.frame)];
-      const end = Math.min(length, start + this.#fragmentBytes);
+      const end = Math.min(length, start + fragmentBytes);
       const weight = end - start + overheadBytes;
       this.#started = end < length ? entry : undefined;
       this.#sentBytes = end < length ? end : 0;

@@ -90,14 +90,14 @@ describe("the handshake", () => {
     await eventually(() => expect(later.protocol).toBe(10));
   });
 
-  it.each([7, undefined])("refuses a caller that speaks version %s, and tells both ends what to do", async (speaks) => {
+  it.each([8, undefined])("refuses a caller that speaks version %s, and tells both ends what to do", async (speaks) => {
     const inbox = openInbox();
     const peer = await openTestbed().start({ receive: inbox.receive });
     const stream = openRawStream(peer, encodeHandshake({ ...hello, speaks }));
     stream.write(encodeFrame(requestFrame(1)));
     // A caller that gets a handshake takes the attempt for a success, and redials without a backoff.
     const first = await new Promise((resolve) => stream.on("metadata", resolve).on("error", resolve));
-    const reason = `raw supports peer protocol versions up to ${speaks ?? 3}, but version 8 is required; ${outdatedPeerAdvice}`;
+    const reason = `raw supports peer protocol versions up to ${speaks ?? 3}, but version 9 is required; ${outdatedPeerAdvice}`;
     expect(first).toMatchObject({ code: status.FAILED_PRECONDITION, details: reason });
     expect(peer.events).toMatchObject([{ kind: "refused", direction: "incoming", reason }]);
     expect(inbox.frames).toEqual([]);
@@ -127,7 +127,7 @@ describe("the handshake", () => {
 
   it.each([
     ["a different handshake version", { protocol: 4 }, "run the same release"],
-    ["peer protocol version 7", { speaks: 7 }, outdatedPeerAdvice],
+    ["peer protocol version 8", { speaks: 8 }, outdatedPeerAdvice],
   ])("sends no frames to a server with %s, and reports it once", async (_, versions, advice) => {
     const testbed = openTestbed();
     const a = await testbed.start({ limits: { backoffMaxMs: 20 } });

@@ -16,7 +16,7 @@ const RESPONSE_TIMEOUT_MS = 10_000;
 
 const stranger: Hello = {
   protocol: 3,
-  speaks: 8,
+  speaks: 9,
   cluster: "c".repeat(24),
   node: "stranger",
   store: "s".repeat(24),

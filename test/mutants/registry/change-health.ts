@@ -65,11 +65,11 @@ export const changeHealth: readonly Mutant[] = [
     killer: byTest(`${health}/machine-coverage.test.ts`, "the last voter with a machine"),
   },
   {
-    name: "version-7-admitted",
+    name: "version-8-admitted",
     rule: "R26",
-    breaks: "a peer with protocol version 7 connects, although its codec drops a field of the configuration",
-    rewrites: [{ file: "packages/transport-grpc/src/hello.ts", from: "leastProtocol = 8", to: "leastProtocol = 7" }],
-    killer: byTest("packages/transport-grpc/src/transport.io.test.ts", "refuses a caller that speaks version 7"),
+    breaks: "a peer with protocol version 8 connects, although a list beside it can return a stale value",
+    rewrites: [{ file: "packages/transport-grpc/src/hello.ts", from: "leastProtocol = 9", to: "leastProtocol = 8" }],
+    killer: byTest("packages/transport-grpc/src/transport.io.test.ts", "refuses a caller that speaks version 8"),
   },
   {
     name: "slow-standby-selected",

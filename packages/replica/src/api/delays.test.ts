@@ -23,8 +23,8 @@ async function start(lateMs: { now: number }) {
     connect: (to) => {
       const link = plain.connect(to);
       return {
-        protocol: 8,
-        localProtocol: 8,
+        protocol: 9,
+        localProtocol: 9,
         send: (frame) => (lateMs.now === 0 ? link.send(frame) : void clock.after(lateMs.now, () => link.send(frame))),
       };
     },

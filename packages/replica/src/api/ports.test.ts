@@ -29,20 +29,20 @@ async function start(outgoing: Versions, incoming: Versions) {
   return { errors, addB: () => reconfigure(cluster.node("a"), cluster.nodes) };
 }
 
-it.each([undefined, 7])("a replica does not open on a transport whose localProtocol is %s", async (localProtocol) => {
-  await expect(start({ localProtocol }, {})).rejects.toThrow(/its localProtocol is .*set localProtocol: 8/);
+it.each([undefined, 8])("a replica does not open on a transport whose localProtocol is %s", async (localProtocol) => {
+  await expect(start({ localProtocol }, {})).rejects.toThrow(/its localProtocol is .*set localProtocol: 9/);
 });
 
-it.each<Versions>([{ protocol: 7 }, { protocol: undefined }, { localProtocol: undefined }])(
+it.each<Versions>([{ protocol: 8 }, { protocol: undefined }, { localProtocol: undefined }])(
   "a replica ignores the frames of a connection with %o, and reports that once",
   async (versions) => {
     const { errors, addB } = await start({}, versions);
     await expect(addB()).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
-    expect(errors).toEqual([expect.stringMatching(/^ignoring the frames of a: .* peer protocol version 8, but/)]);
+    expect(errors).toEqual([expect.stringMatching(/^ignoring the frames of a: .* peer protocol version 9, but/)]);
   },
 );
 
-it.each<Versions>([{ protocol: 9 }, { localProtocol: 9 }])(
+it.each<Versions>([{ protocol: 10 }, { localProtocol: 10 }])(
   "a replica works with a later version: %o",
   async (later) => {
     const { errors, addB } = await start(later, later);

@@ -23,11 +23,11 @@ export interface PeerConnection {
   send(frame: Frame): void;
   /**
    * The highest peer protocol version that the peer has announced. Undefined before the handshake. The replica ignores
-   * the frames of a connection on which it is not at least 8.
+   * the frames of a connection on which it is not at least 9.
    */
   readonly protocol?: number | undefined;
   /**
-   * The highest peer protocol version that this end can encode and decode, which must be at least 8. Write it as a
+   * The highest peer protocol version that this end can encode and decode, which must be at least 9. Write it as a
    * literal, and announce the same number to the peer.
    */
   readonly localProtocol: number;
@@ -127,10 +127,7 @@ export type Failpoint = (name: string) => Promise<void>;
  * The peer protocol version that both ends of a connection must support. It is not public, so that no codec can claim a
  * version that it does not implement.
  */
-export const requiredProtocol = 8;
-
-/** The version that has the messages `pause` and `view`. It is the newest one. */
-export const listProtocol = 9;
+export const requiredProtocol = 9;
 
 /** Returns why this end of a connection cannot be used. Its codec could drop a field, such as a promise's record (M5). */
 export function checkLocalProtocol({ localProtocol }: PeerConnection): string | undefined {

@@ -158,8 +158,8 @@ describe("replayed prepare, accept and collect messages (R14)", () => {
     const sent: (readonly [PeerConnection, Frame])[] = [];
     let isRecording = true;
     const withRecording = (link: PeerConnection): PeerConnection => ({
-      protocol: 8,
-      localProtocol: 8,
+      protocol: 9,
+      localProtocol: 9,
       send: (frame) => {
         if (isRecording && hasBodyKind(frame, "prepare", "accept", "collect"))
           sent.push([link, structuredClone(frame)]);

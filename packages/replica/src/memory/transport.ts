@@ -1,6 +1,6 @@
 import type { StoreId } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
-import { type Clock, type FrameReceiver, type PeerConnection, type Transport, listProtocol } from "../api/ports.ts";
+import { type Clock, type FrameReceiver, type PeerConnection, type Transport, requiredProtocol } from "../api/ports.ts";
 
 /** Decides whether to deliver or drop a frame between two addresses. */
 export type FrameFilter = (frame: Frame, from: string, to: string) => "deliver" | "drop";
@@ -24,7 +24,7 @@ export function createMemoryNetwork({ clock }: { readonly clock: Pick<Clock, "de
   return new Network(clock);
 }
 
-const versions = { protocol: listProtocol, localProtocol: listProtocol };
+const versions = { protocol: requiredProtocol, localProtocol: requiredProtocol };
 
 interface Delivery {
   readonly frame: Frame;

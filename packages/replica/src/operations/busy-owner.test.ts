@@ -48,8 +48,8 @@ function withLatency(transport: Transport, clock: Clock): Transport {
     connect: (address) => {
       const link = transport.connect(address);
       const far = links.get(address) ?? {
-        protocol: 8,
-        localProtocol: 8,
+        protocol: 9,
+        localProtocol: 9,
         send: (frame: Frame) => void clock.after(2, () => link.send(frame)),
       };
       links.set(address, far);

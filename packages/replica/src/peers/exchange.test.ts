@@ -62,7 +62,7 @@ function createOutbox(bytesMax: number): Outbox {
 
 const links = new Map<string, PeerConnection>();
 function connectionTo(address: string): PeerConnection {
-  const link = links.get(address) ?? { localProtocol: 8, send: (frame: Frame) => void sent.push({ address, frame }) };
+  const link = links.get(address) ?? { localProtocol: 9, send: (frame: Frame) => void sent.push({ address, frame }) };
   links.set(address, link);
   return link;
 }

@@ -25,7 +25,6 @@ export function withOneWayLatency(
 export function wrapConnections(
   transport: Transport,
   createSend: (connection: PeerConnection, peer: string) => PeerConnection["send"],
-  protocolOf: (peer: string) => number | undefined = () => undefined,
 ): Transport {
   const wrappers = new WeakMap<PeerConnection, PeerConnection>();
   const wrap = (connection: PeerConnection, peer: string): PeerConnection => {
@@ -33,7 +32,7 @@ export function wrapConnections(
       send: createSend(connection, peer),
       localProtocol: connection.localProtocol,
       get protocol() {
-        return protocolOf(peer) ?? connection.protocol;
+        return connection.protocol;
       },
     };
     wrappers.set(connection, wrapper);

@@ -57,7 +57,7 @@ const processOf = ({ node }: Member): ProposerId => `process-of-${node}` as Prop
 /** One sequence is shared by all replicas of a test, so that no two processes have the same id (R1). */
 let drawn = 0;
 
-const versions = { protocol: 8, localProtocol: 8 };
+const versions = { protocol: 9, localProtocol: 9 };
 
 export async function startScriptedReplica(
   limits: Partial<ReplicaLimits> = {},

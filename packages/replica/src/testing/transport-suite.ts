@@ -1,12 +1,5 @@
 import type { Frame, Message } from "../api/frame.ts";
-import {
-  type Clock,
-  type FrameReceiver,
-  type PeerConnection,
-  type Transport,
-  checkProtocols,
-  listProtocol,
-} from "../api/ports.ts";
+import { type Clock, type FrameReceiver, type PeerConnection, type Transport, checkProtocols } from "../api/ports.ts";
 import type { TestRunner } from "./runner.ts";
 import { assertDeepEqual } from "./same.ts";
 import { frameWith, probeFrame, sampleMessages } from "./sample-frames.ts";
@@ -71,7 +64,7 @@ function declareConnectionTests(test: Test): void {
     assertDeepEqual((await responder.next()).frame, numberedFrame(3), "the second question");
   });
 
-  test("reports peer protocol version 8 at both ends of a connection", async (bed) => {
+  test("reports peer protocol version 9 at both ends of a connection", async (bed) => {
     const [requester, responder] = [new Mailbox(bed.clock), new Mailbox(bed.clock)];
     const { transport } = await bed.start(requester.receive);
     const link = transport.connect((await bed.start(responder.receive)).address);
@@ -87,13 +80,6 @@ function declareConnectionTests(test: Test): void {
     const peer = await bed.start(new Mailbox(bed.clock).receive);
     assertDeepEqual(transport.connect(peer.address) === transport.connect(peer.address), true, "sameness");
   });
-}
-
-/** Returns the samples of the messages in the protocol version that a connection declares. */
-function samplesFor({ localProtocol }: PeerConnection): typeof sampleMessages {
-  return sampleMessages.filter(
-    ({ body }) => localProtocol >= listProtocol || !(["pause", "view"].includes(body.kind) || "omitsValue" in body),
-  );
 }
 
 function declareDeliveryTests(test: Test): void {
@@ -119,8 +105,8 @@ function declareDeliveryTests(test: Test): void {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
-    for (const message of samplesFor(link)) link.send(frameWith([message]));
-    for (const message of samplesFor(link)) {
+    for (const message of sampleMessages) link.send(frameWith([message]));
+    for (const message of sampleMessages) {
       assertDeepEqual((await mailbox.next()).frame, frameWith([message]), `${message.kind} ${message.body.kind}`);
     }
   });
@@ -129,7 +115,7 @@ function declareDeliveryTests(test: Test): void {
     const mailbox = new Mailbox(bed.clock);
     const { transport } = await bed.start(new Mailbox(bed.clock).receive);
     const link = transport.connect((await bed.start(mailbox.receive)).address);
-    const frame = { ...frameWith(samplesFor(link)), floorCounter: 2 ** 40 };
+    const frame = { ...frameWith(sampleMessages), floorCounter: 2 ** 40 };
     link.send(frame);
     assertDeepEqual((await mailbox.next()).frame, frame, "the frame");
     await expectArrival(bed, probeFrame);

@@ -355,8 +355,8 @@ describe("a group commit with locks", () => {
     const delayed: (() => void)[] = [];
     const transport = (plain: Transport): Transport => ({
       connect: (to) => ({
-        protocol: 8,
-        localProtocol: 8,
+        protocol: 9,
+        localProtocol: 9,
         send: (frame) => {
           const send = (messages: Message[]) => plain.connect(to).send({ ...frame, messages });
           const late = frame.messages.filter((message) => isDelayed(message, to));

@@ -17,7 +17,7 @@ export function openPeerStream(url: string, credential?: string): TestPeerStream
   const options = { "grpc.enable_http_proxy": 0, "grpc.use_local_subchannel_pool": 1 };
   const client = new Client(new URL(url).host, credentials.createInsecure(), options);
   const metadata = new Metadata();
-  const hello = { protocol: 3, speaks: 8, node: "stranger", store: "s".repeat(24), process: "p" };
+  const hello = { protocol: 3, speaks: 9, node: "stranger", store: "s".repeat(24), process: "p" };
   metadata.set("quorate-hello-bin", Buffer.from(helloType.serialize(hello)));
   if (credential !== undefined) metadata.set("quorate-peer-credential", credential);
   const { path, requestSerialize, responseDeserialize } = exchangeMethod;
