@@ -2,7 +2,6 @@ import { withTimeout } from "@quorate/primitives";
 import type { Applied, Change } from "./api/change.ts";
 import type { ReplicaInternals } from "./api/replica.ts";
 import type { Core } from "./core.ts";
-import { mayHaveOlderVoter } from "./list-snapshots/protocol.ts";
 import { hasLostQuorum } from "./proposer/quorum-contact.ts";
 
 export interface InternalsOptions {
@@ -37,7 +36,6 @@ export function createInternals({ core, checkServing, change }: InternalsOptions
       checkServing(keys);
       return await core().transactions.lockFreeReader.read(keys, deadline, isWanted);
     },
-    mayHaveOlderVoter: () => configuration() !== undefined && mayHaveOlderVoter(core()),
     hasLostQuorum: () => configuration() !== undefined && hasLostQuorum(core()),
     get intents() {
       return core().intents;

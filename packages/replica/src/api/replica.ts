@@ -502,8 +502,6 @@ export interface ReplicaInternals {
     deadline: number,
     isWanted?: (contents: Contents) => boolean,
   ): Promise<Contents | undefined>;
-  /** Whether some voter is not known to have peer protocol 9, and so may not understand the cursor of a snapshot (L8). */
-  mayHaveOlderVoter(): boolean;
   /** Whether phases time out because too many members are silent. It only explains why requests wait. */
   hasLostQuorum(): boolean;
   /** Orders writes behind the read-modify-writes that they would starve. */

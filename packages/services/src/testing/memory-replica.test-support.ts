@@ -196,7 +196,6 @@ export class MemoryReplica implements Replica {
     sizeAtHand: () => undefined,
     sizeAtMost: () => Number.POSITIVE_INFINITY,
     usesConditionalAccept: () => false,
-    mayHaveOlderVoter: () => false,
     hasLostQuorum: () => false,
     dominantOwner: () => undefined,
   };
