@@ -1,5 +1,5 @@
 import type { AnyMachine, EffectHandlers, Json, StateOf } from "@quorate/machine";
-import { messageOf } from "@quorate/primitives";
+import { type OptionNames, checkOptions, messageOf } from "@quorate/primitives";
 import { type Autopilot, createAutopilotApi } from "./autopilot.ts";
 import { type Backup, type BackupEntry, type PutStateOptions, startBackup, putState } from "./backup/backup.ts";
 import {
@@ -69,7 +69,6 @@ import { watchMembership } from "./membership-watch.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
 import { ReloadingCredentials } from "./tls/renewal.ts";
-import { findOptionsProblem } from "./input/options.ts";
 import { describeValue, invalidArgument, isTimeout, requireOnly, timeoutForm, typeName } from "./input/validate.ts";
 
 /** Options for {@link connect}. */
@@ -102,6 +101,16 @@ export interface ConnectOptions {
   /** The bearer token to authenticate with, if the cluster has authentication enabled. */
   readonly token?: string | undefined;
 }
+
+const connectOptionNames: OptionNames<ConnectOptions> = {
+  endpoints: true,
+  discovery: true,
+  directWrites: true,
+  tls: true,
+  timeoutMs: true,
+  clusterId: true,
+  token: true,
+};
 
 /**
  * A client for one cluster. A failed operation rejects with a {@link QuorateError}, whose `outcome` tells whether the
@@ -282,7 +291,7 @@ export interface Client {
 
 /** Creates a client, which connects on first use. Throws a TypeError if an option is invalid. */
 export function connect(options: ConnectOptions): Client {
-  checkOptions(options);
+  checkConnectOptions(options);
   const runner = new Runner(
     options.endpoints.map(requireEndpoint),
     options.clusterId,
@@ -302,8 +311,8 @@ export function createClient(runner: Runner, operator: Operator, source: Source)
   const [kv, cluster] = [new KeyValue(operator), new Cluster(runner)];
   const watch = createWatch(runner, source);
   const locks = new Locks(runner);
-  const machine = (definition: AnyMachine | string, id: string, options: unknown = {}): UntypedMachine => {
-    requireOnly(options, [], []);
+  const machine = (definition: AnyMachine | string, id: string, options?: object): UntypedMachine => {
+    requireOnly(options, {});
     const name = nameOf(definition);
     return createMachineHandle(operator, name, id, createWaitFor(runner, source, name, id));
   };
@@ -366,27 +375,13 @@ function nameOf(machine: AnyMachine | string): string {
 function list(operator: Operator, what?: AnyMachine | string | ListOptions, options?: ListOptions) {
   if (typeof what === "string" || (what !== undefined && "transitions" in what))
     return listStates(operator, what, options);
-  if (findOptionsProblem(options, [], [/^(prefix|after|limit|reverse|snapshot|withttl)$/]) !== undefined)
+  if (options !== undefined)
     throw invalidArgument("list() takes a single options object: use list(options) or list(machine, options)");
   return listEntries(operator, what);
 }
 
-// `satisfies` makes the build fail if an option is missing from these lists.
-const connectOptions = Object.keys({
-  endpoints: 0,
-  discovery: 0,
-  directWrites: 0,
-  tls: 0,
-  timeoutMs: 0,
-  clusterId: 0,
-  token: 0,
-} satisfies Record<keyof ConnectOptions, 0>);
-const tlsOptions = Object.keys({ ca: 0, cert: 0, key: 0, insecureSkipVerify: 0, serverName: 0 } satisfies Record<
-  keyof TlsOptions,
-  0
->);
-
-function checkOptions(options: ConnectOptions): void {
+function checkConnectOptions(options: ConnectOptions): void {
+  checkOptions(options, connectOptionNames);
   const { endpoints, clusterId } = options ?? {};
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
     throw new TypeError(
@@ -398,9 +393,6 @@ function checkOptions(options: ConnectOptions): void {
       `clusterId must be a non-empty string of printable ASCII characters without spaces, got ${describeValue(clusterId)}`,
     );
   }
-  // If one of these were ignored, the client would accept any cluster, or connect in plaintext.
-  const problem = findOptionsProblem(options, connectOptions, [/^(clusterid|ssl|secure|ca|cacert|cert)$/]);
-  if (problem !== undefined) throw new TypeError(problem);
 }
 
 function parseBooleanOption(name: string, flag: unknown, byDefault: boolean): boolean {
@@ -415,9 +407,7 @@ function createCredentials(tls: TlsOptions | undefined, token: string | undefine
       `\`tls\` must be an object such as { ca: "ca.pem" }, got ${typeName(tls)}; omit it to use the default CAs of Node.js`,
     );
   }
-  // If one of these were ignored, the client would trust more servers than the caller allows.
-  const problem = findOptionsProblem(tls, tlsOptions, [/^(ca|root|crl|checkserveridentity$|securecontext$)/]);
-  if (problem !== undefined) throw new TypeError(`tls: ${problem}`);
+  checkOptions(tls, { ca: true, cert: true, key: true, insecureSkipVerify: true, serverName: true }, "tls");
   const checked = checkToken(token);
   try {
     return new ReloadingCredentials(tls, checked);

@@ -1,8 +1,7 @@
 import { services } from "@quorate/protos/calls";
 import { QuorateError, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
-import { significant } from "../input/options.ts";
-import { describeValue, invalidArgument, rejectBareTtl, requireOptionsWith } from "../input/validate.ts";
+import { describeValue, invalidArgument, rejectBareTtl, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { mayTakeEffect, withUnknownOutcome } from "../operations/sent-attempts.ts";
 import type { Platform, Timer } from "../platform.ts";
@@ -60,7 +59,7 @@ function elapsedMs(platform: Platform, { monotonicMs, wallMs }: Timestamp): numb
 /** Creates a lease and starts renewing it. */
 export async function grantRenewedLease(runner: Runner, given: LeaseOptions = {}): Promise<RenewedLease> {
   rejectBareTtl(given);
-  requireOptionsWith(significant.expiry, given, "ttlMs");
+  requireOptions(given, { ttlMs: true });
   const { ttlMs = ttlMsDefault, ...options } = given;
   const sentAt = currentTimestamp(runner.platform);
   // The client chooses the ID, so that a retry refers to the same lease.

@@ -1,6 +1,6 @@
 import { type TxnStep, services } from "@quorate/protos/calls";
 import { parseUint64 } from "../input/integer.ts";
-import { invalidArgument, requireOptions, requireOptionsWith, requireText } from "../input/validate.ts";
+import { invalidArgument, requireOptions, requireText } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { requireTtl } from "./lease.ts";
 
@@ -80,7 +80,7 @@ export function createLeasesApi(runner: Runner): Leases {
       return { ttlMs: parseUint64(ttlMs), remainingMs: parseUint64(remainingMs), keys };
     },
     async *list(options = {}) {
-      requireOptionsWith([/^prefix$/], options);
+      requireOptions(options);
       for (let after = ""; ;) {
         const { ids, next } = await runner.runUnary("leases", "read", List, { after }, options);
         yield* ids;

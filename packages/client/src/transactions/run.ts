@@ -2,7 +2,6 @@ import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } fro
 import type { TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
 import { type Outcome, type QuorateError, createError } from "../error.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
-import { type Significant, significant, warnOnce } from "../input/options.ts";
 import { invalidArgument, rejectBareTtl, requireOnly, requireText, requireValue } from "../input/validate.ts";
 import type { Entry } from "../kv.ts";
 import { type Life, parseExpiry } from "../leases/leases.ts";
@@ -143,8 +142,8 @@ export class TransactionRun implements Transaction {
     await nextTurn();
   }
 
-  get(key: string, options?: unknown): Promise<Entry | undefined> {
-    return this.startOperation(options, [], async () => {
+  get(key: string, options?: object): Promise<Entry | undefined> {
+    return this.startOperation(options, async () => {
       const access = this.getKeyAccess(key);
       const last = access.steps.at(-1);
       if (last !== undefined)
@@ -156,15 +155,15 @@ export class TransactionRun implements Transaction {
   }
 
   put(key: string, value: string | Uint8Array, options: Life = {}): Promise<void> {
-    return this.startOperation(undefined, [], async () => {
+    return this.startOperation(undefined, async () => {
       rejectBareTtl(options);
-      requireOnly(options, ["ttlMs", "lease"], significant.write);
-      this.bufferWrite(this.getKeyAccess(key), toPutStep(key, value, options ?? {}));
+      requireOnly(options, { ttlMs: true, lease: true });
+      this.bufferWrite(this.getKeyAccess(key), toPutStep(key, value, options));
     });
   }
 
-  delete(key: string, options?: unknown): Promise<void> {
-    return this.startOperation(options, significant.delete, async () =>
+  delete(key: string, options?: object): Promise<void> {
+    return this.startOperation(options, async () =>
       this.bufferWrite(this.getKeyAccess(key), { kind: "delete", key, ifRevision: undefined }),
     );
   }
@@ -174,11 +173,11 @@ export class TransactionRun implements Transaction {
   machine(machine: AnyMachine | string, id: string): UntypedTransactionMachine | TransactionMachine<AnyMachine> {
     const name = typeof machine === "string" ? machine : machine.name;
     return {
-      execute: (transition: string, input?: unknown, options?: unknown) =>
-        this.startOperation(options, significant.write, () => this.execute(name, id, transition, input)),
-      get: (options?: unknown) => this.startOperation(options, [], () => this.readState(name, id)),
-      delete: (options?: unknown) =>
-        this.startOperation(options, significant.delete, async () =>
+      execute: (transition: string, input?: unknown, options?: object) =>
+        this.startOperation(options, () => this.execute(name, id, transition, input)),
+      get: (options?: object) => this.startOperation(options, () => this.readState(name, id)),
+      delete: (options?: object) =>
+        this.startOperation(options, async () =>
           this.bufferWrite(this.getInstanceAccess(name, id), {
             kind: "deleteState",
             machine: name,
@@ -260,12 +259,12 @@ export class TransactionRun implements Transaction {
 
   /**
    * Starts an operation immediately, so that operations keep the caller's order whether or not each is awaited. It
-   * takes no options; `rejected` matches those that must not be ignored, such as `ifRevision`.
+   * takes no options.
    */
-  private startOperation<Result>(options: unknown, rejected: Significant, run: () => Promise<Result>): Promise<Result> {
+  private startOperation<Result>(options: object | undefined, run: () => Promise<Result>): Promise<Result> {
     const result = this.recordFirstFailure(() => {
       if (this.isOver) throw this.rejectLateOperation();
-      requireOnly(options, [], rejected);
+      requireOnly(options, {});
       return run();
     });
     this.pending.add(result);
@@ -278,7 +277,7 @@ export class TransactionRun implements Transaction {
   /** Before the commit, the error fails the transaction. Afterwards, nothing else may report the lost operation. */
   private rejectLateOperation(): QuorateError {
     const error = transactionEndedError();
-    if (this.isCommitting) warnOnce(error.message);
+    if (this.isCommitting) process.emitWarning(error.message, "QuorateWarning");
     return error;
   }
 

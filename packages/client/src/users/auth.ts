@@ -1,7 +1,6 @@
 import type { AuthChangeRequest } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { parseUint64 } from "../input/integer.ts";
-import { significant } from "../input/options.ts";
 import { invalidArgument, requireOnly, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
@@ -104,41 +103,33 @@ export function createAuthApi(runner: Runner): Auth {
   };
 }
 
-const changeNames = [
-  "enabled",
-  "addUser",
-  "deleteUser",
-  "giveRole",
-  "takeRole",
-  "addToken",
-  "revokeToken",
-  "addRole",
-  "deleteRole",
-  "grant",
-  "revoke",
+const changeNames = {
+  enabled: true,
+  addUser: true,
+  deleteUser: true,
+  giveRole: true,
+  takeRole: true,
+  addToken: true,
+  revokeToken: true,
+  addRole: true,
+  deleteRole: true,
+  grant: true,
+  revoke: true,
   // Only quorate-etcd sends this, so AuthChange omits it.
-  "restrict",
-];
-
-/** Unknown properties that are rejected, because the caller may expect them to extend or restrict the change. */
-const significantChangeProperties = [
-  ...significant.expiry,
-  /^(add|delete|give|take|grant|revoke|user|role|perm|right|pref|key|machine)/,
-];
+  restrict: true,
+};
 
 /**
  * Validates a change. Protobuf encoding would silently drop unknown properties, and keep only one of several changes.
  */
 function validateAuthChange(change: AuthChange): AuthChangeRequest {
-  requireOnly(change, changeNames, significantChangeProperties);
+  requireOnly(change, changeNames);
   const request = change as AuthChangeRequest;
-  const given = Object.entries(request).flatMap(([name, value]) =>
-    value !== undefined && changeNames.includes(name) ? [name] : [],
-  );
+  const given = Object.entries(request).flatMap(([name, value]) => (value !== undefined ? [name] : []));
   if (given.length > 1) throw invalidArgument(`auth.change takes one change at a time, got ${given.join(" and ")}`);
   const { giveRole, takeRole, grant, revoke } = request;
-  requireOnly(giveRole ?? takeRole ?? {}, ["user", "role"], significantChangeProperties);
-  requireOnly(grant ?? revoke ?? {}, ["role", "permission"], significantChangeProperties);
-  requireOnly((grant ?? revoke)?.permission ?? {}, ["right", "on", "prefix"], significantChangeProperties);
+  requireOnly(giveRole ?? takeRole ?? undefined, { user: true, role: true });
+  requireOnly(grant ?? revoke ?? undefined, { role: true, permission: true });
+  requireOnly((grant ?? revoke)?.permission ?? undefined, { right: true, on: true, prefix: true }, "permission");
   return request;
 }
