@@ -1,6 +1,5 @@
 // What quorate-etcd shares with the `quorate` command. A gateway loads this, so it must not import the node.
 
-export { editDistance } from "./base/edit-distance.ts";
 export { expandHome } from "./base/home.ts";
 export { createLogger, flushLog } from "./base/log.ts";
 export { findMisspelledVariable } from "./cli/misspelled-variables.ts";

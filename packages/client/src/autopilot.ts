@@ -111,7 +111,7 @@ export function createAutopilotApi(runner: Runner): Autopilot {
 
 /** Rejects values that protobuf encoding would alter. The node checks the ranges. */
 function requireSettings(settings: Parameters<Autopilot["set"]>[0]): object {
-  requireOnly(settings, ["voters", "replaceAfterMs"]);
+  requireOnly(settings, { voters: true, replaceAfterMs: true });
   const given = Object.entries(settings).filter(([, value]) => value !== undefined);
   for (const [name, value = 0] of given) {
     if (Number.isInteger(value) && value > 0 && value < 2 ** 32) continue;

@@ -1,3 +1,4 @@
+import type { OptionNames } from "@quorate/primitives";
 import type {
   ChangeProgressReceived,
   ChangeReceived,
@@ -10,14 +11,13 @@ import type { Method } from "./connection/method.ts";
 import { QuorateError, withMessage, createError, invokeCallback } from "./error.ts";
 import { parseUint64 } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";
-import { significant } from "./input/options.ts";
 import {
   describeValue,
   invalidArgument,
   requireEpoch,
   requireBooleans,
+  requireOnly,
   requireOptions,
-  requireOptionsWith,
   requireText,
 } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
@@ -53,6 +53,16 @@ export interface TargetMember {
    */
   readonly role?: MemberRole | undefined;
 }
+
+/** The result of `members()` is a valid target, although its other fields have no effect. */
+const memberNames: OptionNames<Member> = {
+  name: true,
+  peerUrl: true,
+  role: true,
+  storeId: true,
+  zone: true,
+  neverPromote: true,
+};
 
 /** The current cluster configuration. */
 export interface Members {
@@ -177,6 +187,8 @@ export interface ChangeOptions extends CallOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
+const changeOptionNames = { changeId: true, expectedEpoch: true, dryRun: true, allowDegraded: true, onProgress: true };
+
 /** Options for adding or replacing a member. */
 export interface NewMemberOptions extends ChangeOptions {
   /**
@@ -250,7 +262,7 @@ export class Cluster {
   }
 
   async abortReconfiguration(options: CallOptions = {}): Promise<Omit<Members, "joint" | "joining">> {
-    requireOptionsWith(significant.condition, options);
+    requireOptions(options);
     const method = services.Cluster.Abort;
     const { header, members } = await this.runner.runUnary("abortReconfiguration", "write", method, {}, options);
     return { ...headerOf(header), members: members.map(memberOf) };
@@ -292,6 +304,7 @@ export class Cluster {
   async reconfigure(members: readonly TargetMember[], options: ChangeOptions = {}): Promise<Progress> {
     if (!Array.isArray(members) || members.length === 0)
       throw invalidArgument(`\`members\` must be a non-empty array, got ${describeValue(members)}`);
+    for (const [index, member] of members.entries()) requireOnly(member, memberNames, `members[${index}]`);
     const request = {
       members: members.map(({ name, peerUrl, role }: TargetMember) => ({
         name: requireText("name", name),
@@ -316,7 +329,7 @@ export class Cluster {
     request: Request,
     given: ChangeOptions,
   ): Promise<Progress> {
-    requireOptionsWith(significantChangeOptions, given, ...changeOptionNames);
+    requireOptions(given, changeOptionNames);
     const { changeId, expectedEpoch, dryRun: _, allowDegraded: __, onProgress, ...options } = given;
     const [dryRun, allowDegraded] = [readBooleanOption(given, "dryRun"), readBooleanOption(given, "allowDegraded")];
     const epoch = requireEpoch(expectedEpoch);
@@ -346,9 +359,6 @@ export class Cluster {
   }
 }
 
-const significantChangeOptions = [...significant.condition, /^(roles?$|witness|learner|standby|change|id$)/];
-const changeOptionNames = ["changeId", "expectedEpoch", "dryRun", "allowDegraded", "onProgress"] as const;
-
 /** Accepts null and numbers. A string is rejected, because "false" would count as true. */
 function readBooleanOption(options: ChangeOptions, name: "dryRun" | "allowDegraded"): boolean {
   const given: unknown = options[name] ?? false;
@@ -357,7 +367,7 @@ function readBooleanOption(options: ChangeOptions, name: "dryRun" | "allowDegrad
 }
 
 function extractRoleOption(given: NewMemberOptions): { role: NewMemberOptions["role"]; options: ChangeOptions } {
-  requireOptionsWith(significantChangeOptions, given, ...changeOptionNames, "role");
+  requireOptions(given, { ...changeOptionNames, role: true });
   const { role, ...options } = given;
   return { role: role === undefined ? undefined : requireRole(role), options };
 }

@@ -19,7 +19,7 @@ export async function deletePrefix(
   prefix: string,
   given: DeletePrefixOptions = {},
 ): Promise<{ readonly deleted: number }> {
-  requireOptions(given, "all", "onProgress");
+  requireOptions(given, { all: true, onProgress: true });
   const { all = false, onProgress = () => {}, ...options } = given;
   requireBooleans({ all });
   if (prefix !== "") requireText("prefix", prefix);

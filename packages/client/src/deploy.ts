@@ -1,8 +1,7 @@
 import { services } from "@quorate/protos/calls";
 import type { DeployResponseReceived } from "@quorate/protos/contract";
 import { type Deployment, type MachineVersion, createDeploymentApi, decodeVersions } from "./deployment.ts";
-import { significant } from "./input/options.ts";
-import { describeValue, invalidArgument, requireBooleans, requireOptionsWith, requireText } from "./input/validate.ts";
+import { describeValue, invalidArgument, requireBooleans, requireOptions, requireText } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
 /** The options of a deployment. `timeoutMs` is 2 minutes by default, and the node allows at most an hour. */
@@ -49,7 +48,7 @@ export interface BundleDeployment extends Deployment {
 }
 
 const defaultTimeoutMs = 120_000;
-const flagNames = ["dryRun", "skipCheck", "force"] as const;
+const flagNames = { dryRun: true, skipCheck: true, force: true };
 
 /** Creates `client.machines`. */
 export function createBundleDeploymentApi(runner: Runner, isEmbedded: boolean): BundleDeployment {
@@ -57,7 +56,7 @@ export function createBundleDeploymentApi(runner: Runner, isEmbedded: boolean): 
   return {
     ...createDeploymentApi(runner, isEmbedded),
     async deploy(bundle, options = {}) {
-      requireOptionsWith(significant.all, options, ...flagNames);
+      requireOptions(options, flagNames);
       if (!(bundle instanceof Uint8Array)) {
         throw invalidArgument(
           `bundle must be the bytes that \`quorate machines bundle\` writes, got ${describeValue(bundle)}`,
@@ -67,7 +66,7 @@ export function createBundleDeploymentApi(runner: Runner, isEmbedded: boolean): 
       return decodeResult(await runner.runUnary("machines.deploy", "write", Deploy, { ...flags, bundle }, limits));
     },
     async rollback(options = {}) {
-      requireOptionsWith(significant.all, options, ...flagNames, "toFiles", "ifHash");
+      requireOptions(options, { ...flagNames, toFiles: true, ifHash: true });
       const { ifHash } = options;
       const { flags, limits } = toFlagsAndLimits(options);
       const request = { ...flags, ...(ifHash !== undefined && { ifHash: requireText("ifHash", ifHash) }) };

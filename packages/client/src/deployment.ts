@@ -3,9 +3,8 @@ import { Cluster, type MemberRole } from "./cluster.ts";
 import type { Method } from "./connection/method.ts";
 import { QuorateError, createError, withMessage } from "./error.ts";
 import { parseUint64 } from "./input/integer.ts";
-import { significant } from "./input/options.ts";
 import { parseEndpoint } from "./input/url.ts";
-import { requireBooleans, requireOptions, requireOptionsWith } from "./input/validate.ts";
+import { requireBooleans, requireOptions } from "./input/validate.ts";
 import { callNode } from "./nodes.ts";
 import { sleepWithBackoff } from "./operations/operation.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
@@ -86,7 +85,7 @@ export function createDeploymentApi(runner: Runner, isEmbedded: boolean): Deploy
 }
 
 async function reload(runner: Runner, isEmbedded: boolean, options: ReloadOptions): Promise<readonly Report[]> {
-  requireOptionsWith(significant.all, options, "dryRun", "force", "skipUnreachable");
+  requireOptions(options, { dryRun: true, force: true, skipUnreachable: true });
   const { dryRun = false, force = false, skipUnreachable = false, timeoutMs, signal } = options;
   requireBooleans({ dryRun, force, skipUnreachable });
   const nodes = await survey(runner, isEmbedded, { timeoutMs, signal });

@@ -79,7 +79,8 @@ export interface Failures {
 
 export function createFailuresApi(runner: Runner): Failures {
   const resolveFailure = async (rpc: "Retry" | "Discard", failureId: unknown, options: RetryFailureOptions = {}) => {
-    requireOptions(options, ...(rpc === "Retry" ? ["takeOver"] : []));
+    if (rpc === "Retry") requireOptions(options, { takeOver: true });
+    else requireOptions<CallOptions>(options);
     const { takeOver = false } = options;
     if (typeof takeOver !== "boolean")
       throw invalidArgument(`takeOver must be a boolean, got ${describeValue(takeOver)}`);
@@ -98,7 +99,7 @@ export function createFailuresApi(runner: Runner): Failures {
 }
 
 async function* listFailures(runner: Runner, options: ListFailuresOptions = {}): AsyncGenerator<Failure, void> {
-  requireOptions(options, "machine", "id", "kind", "limit");
+  requireOptions(options, { machine: true, id: true, kind: true, limit: true });
   const { machine, id, kind, limit = Number.POSITIVE_INFINITY } = options;
   requireLimit(limit);
   const parseOptionalText = (what: string, text: unknown): string =>

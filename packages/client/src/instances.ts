@@ -8,15 +8,7 @@ import type {
 import type { Method } from "./connection/method.ts";
 import { parseUint64 } from "./input/integer.ts";
 import { decodeJson, encodeInput } from "./input/json.ts";
-import { significant } from "./input/options.ts";
-import {
-  invalidArgument,
-  requireInstance,
-  requireLimit,
-  requireOptions,
-  requireOptionsWith,
-  requireText,
-} from "./input/validate.ts";
+import { invalidArgument, requireInstance, requireLimit, requireOptions, requireText } from "./input/validate.ts";
 import { pageMax } from "./limits.ts";
 import type { MachineState } from "./machines.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
@@ -124,13 +116,13 @@ export function createInstancesApi(runner: Runner): Instances {
   const repairInstance =
     (name: string, rpc: "Pause" | "Resume"): Instances["pause"] =>
     async (machine, id, options = {}) => {
-      requireOptionsWith(significant.write, options);
+      requireOptions(options);
       return await write(name, rpcs[rpc], requireInstance(nameOf(machine), id), options);
     };
   const repairEffect =
     (name: string, rpc: "RetryEffect" | "CancelEffect"): Instances["retryEffect"] =>
     async (machine, id, effect, options = {}) => {
-      requireOptionsWith(significant.write, options);
+      requireOptions(options);
       const request = { ...requireInstance(nameOf(machine), id), effect: requireText("effect", effect) };
       return await write(name, rpcs[rpc], request, options);
     };
@@ -153,7 +145,7 @@ export function createInstancesApi(runner: Runner): Instances {
     resume: repairInstance("resume", "Resume"),
     async replaceState(machine, id, state, options) {
       const ifRevision = requireText("ifRevision", options?.ifRevision);
-      requireOptionsWith(significant.write, options, "ifRevision");
+      requireOptions(options, { ifRevision: true });
       if (state === undefined) throw invalidArgument("state must be JSON-serializable, got undefined");
       const request = { ...requireInstance(nameOf(machine), id), stateJson: encodeInput(state, "state"), ifRevision };
       return await write("replaceState", rpcs.ReplaceState, request, options);
@@ -163,7 +155,7 @@ export function createInstancesApi(runner: Runner): Instances {
 
 async function* listInstances(runner: Runner, options: ListInstancesOptions): AsyncGenerator<ListedInstance, void> {
   const condition = requireText("condition", options?.condition);
-  requireOptions(options, "condition", "machine", "limit");
+  requireOptions(options, { condition: true, machine: true, limit: true });
   const { limit = Number.POSITIVE_INFINITY } = options;
   requireLimit(limit);
   const machine = options.machine === undefined ? "" : requireText("machine name", nameOf(options.machine));

@@ -2,13 +2,12 @@ import type { ExpectedContent } from "@quorate/protos/calls";
 import { type Life, parseExpiry } from "./leases/leases.ts";
 import type { CallOptions, Operator } from "./operations/runner.ts";
 import { type OnceOptions, runDelete, runStepAsTxn, withIdempotencyKey } from "./operations/idempotency.ts";
-import { significant, warnOnce } from "./input/options.ts";
 import {
   invalidArgument,
   rejectBareTtl,
   requireBooleans,
+  requireOnly,
   requireOptions,
-  requireOptionsWith,
   requireText,
   requireValue,
 } from "./input/validate.ts";
@@ -47,6 +46,8 @@ export interface PutOptions extends CallOptions, Life, OnceOptions {
   readonly ifRevision?: string | undefined;
 }
 
+const putOptionNames = { ifAbsent: true, ifRevision: true, ttlMs: true, lease: true, idempotencyKey: true };
+
 /** Options for a delete. */
 export interface DeleteOptions extends CallOptions, OnceOptions {
   /** Rejects with `REVISION_MISMATCH` unless the current revision equals this one. */
@@ -78,7 +79,7 @@ export class KeyValue {
     options: PutOptions = {},
   ): Promise<Written & { readonly created: boolean }> {
     rejectBareTtl(options);
-    requireOptionsWith(significant.write, options, "ifAbsent", "ifRevision", "ttlMs", "lease", "idempotencyKey");
+    requireOptions(options, putOptionNames);
     const operation = { kind: "put", key: requireText("key", key), value: requireValue(value) } as const;
     const { revision, version, created } = await this.write("put", operation, parsePutCondition(options), options);
     return { revision, version, created };
@@ -86,7 +87,7 @@ export class KeyValue {
 
   /** See `Client.delete`. */
   async delete(key: string, options: DeleteOptions = {}): Promise<{ readonly deleted: number }> {
-    requireOptionsWith(significant.delete, options, "ifRevision", "idempotencyKey");
+    requireOptions(options, { ifRevision: true, idempotencyKey: true });
     const operation = { kind: "delete", key: requireText("key", key), ifRevision: options.ifRevision } as const;
     const { deleted } = await runDelete(this.operator, operation, options);
     return { deleted };
@@ -99,7 +100,7 @@ export class KeyValue {
     value: string | Uint8Array,
     options: CallOptions & Life & OnceOptions = {},
   ): Promise<Written> {
-    requireOptionsWith(significant.write, options, "ttlMs", "lease", "idempotencyKey");
+    requireOptions(options, { ttlMs: true, lease: true, idempotencyKey: true });
     const put = { kind: "put", key: requireText("key", key), value: requireValue(value) } as const;
     const { revision, version } = await this.write("compareAndSet", put, parseExpected(expected), options);
     return { revision, version };
@@ -136,17 +137,18 @@ export function parseIfRevision(ifRevision: string | undefined): ExpectedContent
   return ifRevision === undefined ? undefined : { kind: "revision", revision: requireText("ifRevision", ifRevision) };
 }
 
+const writeOptionNames = [...Object.keys(putOptionNames), "timeoutMs", "signal"];
+
 /** Validates the condition of a write. An {@link Entry} from a read is a valid condition. */
 export function parseExpected(expected: ExpectedEntry): ExpectedContent {
   const { revision, absent }: { readonly revision?: unknown; readonly absent?: unknown } = expected ?? {};
-  const hasProperty = (name: string): boolean =>
-    (Object(expected) as Readonly<Record<string, unknown>>)[name] !== undefined;
-  const describeMisplacedOption = (name: string): string =>
-    `${name} must be passed in the options argument, not in the expected condition`;
-  const unapplied = ["ttl", "ttlMs", "lease", "idempotencyKey"].find(hasProperty);
-  if (unapplied !== undefined) throw invalidArgument(describeMisplacedOption(unapplied));
-  for (const name of ["timeoutMs", "signal"])
-    if (hasProperty(name)) warnOnce(`${describeMisplacedOption(name)}, where it is ignored`);
+  const fields = Object(expected) as Readonly<Record<string, unknown>>;
+  const misplaced = writeOptionNames.find((name) => fields[name] !== undefined);
+  if (misplaced !== undefined)
+    throw invalidArgument(`${misplaced} must be passed in the options argument, not in the expected condition`);
+  // The result of a read or a write is a valid condition, and its other fields are data.
+  if (revision === undefined || !("version" in fields))
+    requireOnly(expected, { revision: true, absent: true }, "expected");
   if (absent === true && revision === undefined) return { kind: "absent" };
   if (absent === undefined && revision !== undefined)
     return { kind: "revision", revision: requireText("revision", revision) };

@@ -1,13 +1,11 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { ListPart, SessionOperation } from "@quorate/protos/contract";
 import { QuorateError } from "./error.ts";
-import { significant } from "./input/options.ts";
 import {
   describeValue,
   invalidArgument,
   requireBooleans,
   requireOptions,
-  requireOptionsWith,
   requireText,
   typeName,
   requireLimit,
@@ -54,14 +52,14 @@ export interface ListedState<State> {
   readonly version: number;
 }
 
-const pageOptions = ["prefix", "after", "limit", "reverse", "snapshot", "onProgress"];
+const pageOptionNames = { prefix: true, after: true, limit: true, reverse: true, snapshot: true, onProgress: true };
 
 /** The maximum number of attempts to get the first entry of a snapshot. */
 const snapshotAttemptsMax = 5;
 
 /** Lists keys, fetching each page on demand. */
 export async function* listEntries(operator: Operator, options: ListOptions = {}): AsyncGenerator<ListedEntry, void> {
-  requireOptionsWith(significant.selection, options, ...pageOptions, "withTtl");
+  requireOptions(options, { ...pageOptionNames, withTtl: true });
   const { withTtl = false, ...paging } = options;
   requireBooleans({ withTtl });
   const pages = iteratePages(paging, (page) => fetchKeysPage(operator, { ...page, withTtl }, false, options));
@@ -172,7 +170,7 @@ async function* iteratePages<Listed>(
 }
 
 function firstPageOf(options: ListOptions): ListPart {
-  requireOptionsWith(significant.selection, options, ...pageOptions);
+  requireOptions<Omit<ListOptions, "withTtl">>(options, pageOptionNames);
   const { prefix = "", after = "", limit, reverse = false, snapshot = false, onProgress } = options;
   for (const [name, flag] of Object.entries({ reverse, snapshot })) {
     if (typeof flag !== "boolean") throw invalidArgument(`${name} must be true or false, got ${describeValue(flag)}`);

@@ -2,10 +2,9 @@ import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } fro
 import { services } from "@quorate/protos/calls";
 import type { PendingAlarmReceived, SessionAnswer } from "@quorate/protos/contract";
 import { decodeJson, encodeInput } from "./input/json.ts";
-import { requireInstance, requireOptions, requireOptionsWith, requireText } from "./input/validate.ts";
+import { requireInstance, requireOptions, requireText } from "./input/validate.ts";
 import { type DeleteOptions, parseIfRevision } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
-import { significant } from "./input/options.ts";
 import { type OnceOptions, runDelete, runStepAsTxn } from "./operations/idempotency.ts";
 import type { Waitable } from "./watching/wait-for.ts";
 
@@ -135,7 +134,7 @@ export function createMachineHandle(
   return {
     waitFor,
     async execute(transition, input, options = {}) {
-      requireOptionsWith(significant.write, options, "ifRevision", "idempotencyKey");
+      requireOptions(options, { ifRevision: true, idempotencyKey: true });
       const expected = parseIfRevision(options.ifRevision);
       const operation = {
         kind: "execute",
@@ -155,7 +154,7 @@ export function createMachineHandle(
       return decodeState(await operator.operate("get", "read", operation, options));
     },
     async delete(options = {}) {
-      requireOptionsWith(significant.delete, options, "ifRevision", "idempotencyKey");
+      requireOptions(options, { ifRevision: true, idempotencyKey: true });
       const operation = { kind: "deleteState", ...requireInstance(name, id), ifRevision: options.ifRevision } as const;
       const { deleted } = await runDelete(operator, operation, options);
       return { deleted };

@@ -6,7 +6,7 @@ import { type QuorateError, createError } from "./error.ts";
 import { classifyFailure } from "./classify-failure.ts";
 import { parseUint64 } from "./input/integer.ts";
 import { requireUrlArgument } from "./input/url.ts";
-import { requireOptions, requireOptionsWith } from "./input/validate.ts";
+import { requireOptions } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 
 /** The status of tombstone garbage collection on one node. */
@@ -112,7 +112,7 @@ export interface NodeStatus {
 
 /** Requests the status of one node. */
 export async function fetchStatus(runner: Runner, endpoint: string, options: StatusOptions = {}): Promise<NodeStatus> {
-  requireOptionsWith([], options, "checkHealth");
+  requireOptions(options, { checkHealth: true });
   const { checkHealth, timeoutMs, signal } = options;
   const [method, request] = [services.Maintenance.Status, checkHealth === true ? { checkHealth } : {}];
   const { header, ...rest } = await callNode(runner, "status", endpoint, method, request, { timeoutMs, signal });

@@ -1,10 +1,10 @@
 import type { CallOptions } from "@quorate/client";
+import { requireOptions } from "@quorate/client/local";
 import { type Json, encodeJson } from "@quorate/machine";
 import { Batcher, type BatchItem } from "./batches.ts";
 import type { Registers } from "./claim.ts";
 import { invalidArgument } from "./error.ts";
 import { Journal } from "./journal.ts";
-import { checkOptions } from "./options.ts";
 import { eventsMax, batchOf, positionOf } from "./position.ts";
 
 /**
@@ -78,13 +78,13 @@ export function logOf<Event>(
   return {
     name,
     async append(events, options = {}) {
-      checkOptions("append", options);
+      requireOptions(options);
       return { position: await batches.submit(serializeEvents(events), options) };
     },
     read: (options = {}) => readEntries<Event>(journal, options, false),
     follow: (options = {}) => readEntries<Event>(journal, options, true),
     async trim(before, options = {}) {
-      checkOptions("idempotent", options);
+      requireOptions(options);
       const number = batchOf(requirePosition("before", before));
       const { begin, end } = await journal.readRange(options);
       if (number > end)
@@ -94,7 +94,7 @@ export function logOf<Event>(
       return { begin: positionOf(Math.max(begin, number)) };
     },
     async bounds(options = {}) {
-      checkOptions("get", options);
+      requireOptions(options);
       const { begin, end } = await journal.readRange(options);
       return { begin: positionOf(begin), end: positionOf(end) };
     },
@@ -103,10 +103,11 @@ export function logOf<Event>(
 
 async function* readEntries<Event>(
   journal: Journal,
-  { from, ...options }: ReadOptions,
+  given: ReadOptions,
   isLive: boolean,
 ): AsyncGenerator<LogEntry<Event>, void> {
-  checkOptions("read", options);
+  requireOptions(given, { from: true });
+  const { from, ...options } = given;
   const first =
     from === undefined ? positionOf((await journal.readBounds(options)).begin) : requirePosition("from", from);
   let next = batchOf(first);

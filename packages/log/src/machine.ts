@@ -1,4 +1,5 @@
 import type { CallOptions, Executed, MachineState, TypedMachine } from "@quorate/client";
+import { requireOnly, requireOptions } from "@quorate/client/local";
 import { type AnyMachine, type Json, checkTransition } from "@quorate/machine";
 import { Batcher } from "./batches.ts";
 import type { Registers } from "./claim.ts";
@@ -6,7 +7,6 @@ import { createError, invalidArgument } from "./error.ts";
 import { type Command, type CommandResult, Fold, type Transition } from "./fold.ts";
 import { Journal } from "./journal.ts";
 import { type Log, logOf } from "./log.ts";
-import { checkOptions } from "./options.ts";
 import { positionOf } from "./position.ts";
 
 /** Options for {@link logMachine}. */
@@ -42,7 +42,7 @@ export function logMachine<Machine extends AnyMachine>(
   id: string,
   settings: LogMachineOptions = {},
 ): LogMachine<Machine> {
-  checkOptions("machine", settings);
+  requireOnly(settings, { snapshotEvery: true, legacySnapshotVersion: true });
   const { snapshotEvery = 1_000, legacySnapshotVersion } = settings;
   if (typeof id !== "string" || id === "")
     throw new TypeError(`instance id must be a non-empty string, got ${id === "" ? '""' : typeof id}`);
@@ -68,7 +68,7 @@ export function logMachine<Machine extends AnyMachine>(
       if ((await fold.readSnapshotEnd(options)) < begin) await machine.snapshot(options);
     }),
     async execute(transition: string, input?: unknown, options: CallOptions = {}): Promise<Executed<Json>> {
-      checkOptions("append", options);
+      requireOptions(options);
       const { output, version } = await batches.submit(parseCommand(definition, transition, input), options);
       return {
         output: JSON.parse(output) as Json,
@@ -77,13 +77,13 @@ export function logMachine<Machine extends AnyMachine>(
       };
     },
     async get(options: CallOptions = {}): Promise<MachineState<Json>> {
-      checkOptions("get", options);
+      requireOptions(options);
       const { state, version } = await batches.submit(readCommand, options);
       const revision = version === 0 ? undefined : String(version);
       return { state: JSON.parse(state) as Json, revision, version };
     },
     async snapshot(options: CallOptions = {}): Promise<{ readonly position: number }> {
-      checkOptions("get", options);
+      requireOptions(options);
       await batches.submit(readCommand, options);
       return { position: positionOf(await fold.saveSnapshot(options)) };
     },

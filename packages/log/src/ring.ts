@@ -1,7 +1,7 @@
 import type { CallOptions, Client, ExpectedEntry } from "@quorate/client";
+import { requireOptions } from "@quorate/client/local";
 import { type Deadline, startDeadline } from "./deadline.ts";
 import { createError, invalidArgument, reasonAndOutcomeOf } from "./error.ts";
-import { checkOptions } from "./options.ts";
 
 /**
  * Write-once positions, numbered from 1, in a fixed number of registers. Reserving or writing a position discards the
@@ -70,31 +70,31 @@ class RegisterRing implements Ring, RingRepair {
   }
 
   async read(position: number, options: CallOptions = {}): Promise<Uint8Array | undefined> {
-    checkOptions("get", options);
+    requireOptions(options);
     return this.#valueAt(position, await this.#fetch(this.#keyOf(position), options));
   }
 
   async write(position: number, value: Uint8Array, options: CallOptions = {}): Promise<Uint8Array> {
-    checkOptions("idempotent", options);
+    requireOptions(options);
     if (!(value instanceof Uint8Array)) throw invalidArgument(`value must be a Uint8Array, got ${typeof value}`);
     const slot = await this.#advance(position, writtenStage(position), value, startDeadline(options));
     return this.#valueAt(position, slot) as Uint8Array;
   }
 
   async reserve(position: number, options: CallOptions = {}): Promise<void> {
-    checkOptions("idempotent", options);
+    requireOptions(options);
     if ((this.#lastSeen.get(this.#keyOf(position))?.stage ?? 0) >= reservedStage(position)) return;
     await this.#advance(position, reservedStage(position), new Uint8Array(), startDeadline(options));
   }
 
   async inspect(position: number, options: CallOptions = {}): ReturnType<RingRepair["inspect"]> {
-    checkOptions("get", options);
+    requireOptions(options);
     const { stage } = await this.#fetch(this.#keyOf(position), options);
     return { position: Math.floor(stage / 2), isWritten: stage % 2 === 1 };
   }
 
   async skipTo(position: number, options: CallOptions = {}): Promise<void> {
-    checkOptions("idempotent", options);
+    requireOptions(options);
     await this.#advance(position, reservedStage(position), new Uint8Array(), startDeadline(options), 0);
   }
 

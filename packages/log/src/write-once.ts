@@ -1,6 +1,6 @@
 import type { CallOptions, Client } from "@quorate/client";
+import { requireOptions } from "@quorate/client/local";
 import { claimRegister } from "./claim.ts";
-import { checkOptions } from "./options.ts";
 import { startDeadline } from "./deadline.ts";
 
 /** A register that keeps the first value written to it. */
@@ -18,14 +18,14 @@ export interface WriteOnce {
  */
 export function writeOnce(client: Pick<Client, "get" | "compareAndSet">, key: string): WriteOnce {
   const read = async (options: CallOptions = {}): Promise<string | undefined> => {
-    checkOptions("get", options);
+    requireOptions(options);
     const entry = await client.get(key, options);
     return entry && new TextDecoder("utf-8", { ignoreBOM: true }).decode(entry.value);
   };
   return {
     read,
     async write(value, options = {}) {
-      checkOptions("idempotent", options);
+      requireOptions(options);
       const deadline = startDeadline(options);
       for (;;) {
         const { isMine } = await claimRegister(client, key, value, deadline);

@@ -1,6 +1,6 @@
 import { waitForPipes } from "@quorate/client/tls";
-import { editDistance, expandHome } from "@quorate/node/internal";
-import { messageOf } from "@quorate/primitives";
+import { expandHome } from "@quorate/node/internal";
+import { messageOf, editDistance } from "@quorate/primitives";
 import type { Option } from "commander";
 import type { Setting } from "./config-file.ts";
 import { foreignFlags, isSecuritySetting } from "./etcd-flags.ts";

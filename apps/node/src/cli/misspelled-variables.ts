@@ -1,4 +1,4 @@
-import { editDistance } from "../base/edit-distance.ts";
+import { editDistance } from "@quorate/primitives";
 import { environmentName, flags } from "../start/settings/flags.ts";
 
 const prefix = /^quorate_/i;

@@ -2,8 +2,7 @@ import type { BackupPartReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { asBuffer } from "../connection/unary-call.ts";
 import { parseUint64 } from "../input/integer.ts";
-import { significant } from "../input/options.ts";
-import { invalidArgument, requireOptionsWith } from "../input/validate.ts";
+import { invalidArgument, requireOptions } from "../input/validate.ts";
 import { type ExpectedEntry, type Written, parseExpected } from "../kv.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { type BackupInfo, openBackupStream } from "./stream.ts";
@@ -45,9 +44,10 @@ export interface PutStateOptions extends CallOptions {
 export async function putState(
   runner: Runner,
   { key, value, tag }: Pick<BackupEntry, "key" | "value" | "tag">,
-  { expected, pendingWork, ...options }: PutStateOptions = {},
+  given: PutStateOptions = {},
 ): Promise<Written> {
-  requireOptionsWith([...significant.write, /^pending/], options, "expected", "pendingWork");
+  requireOptions(given, { expected: true, pendingWork: true });
+  const { expected, pendingWork, ...options } = given;
   if (![undefined, "restore", "discard"].includes(pendingWork)) {
     throw invalidArgument(`pendingWork must be "restore" or "discard", got ${String(pendingWork)}`);
   }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { services } from "@quorate/protos/calls";
 import type { SaveBackupResponseReceived } from "@quorate/protos/contract";
 import { createError } from "../error.ts";
-import { invalidArgument, requireOptionsWith } from "../input/validate.ts";
+import { invalidArgument, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { createAtomicFile, syncDirectoryEntry } from "./atomic-file.ts";
 import { type BackupInfo, openBackupStream } from "./stream.ts";
@@ -39,7 +39,8 @@ async function* readChunks(next: () => Promise<SaveBackupResponseReceived>): Asy
   let part = await next();
   for (; part.end === null; part = await next()) {
     hash.update(part.data);
-    yield part.data;
+    // A web byte stream transfers the buffer of each chunk, so a chunk cannot share one with the frame or the pool.
+    if (part.data.length > 0) yield new Uint8Array(part.data);
   }
   if (hash.digest("hex") !== part.end.sha256)
     throw createError("INTERNAL", "the backup was damaged in transit: its SHA-256 hash differs", { retryable: true });
@@ -49,8 +50,8 @@ async function* readChunks(next: () => Promise<SaveBackupResponseReceived>): Asy
 export async function saveBackup(runner: Runner, file: string, given: SaveBackupOptions = {}): Promise<SavedBackup> {
   if (typeof file !== "string" || file === "")
     throw invalidArgument(`file must be a path, got ${JSON.stringify(file)}`);
+  requireOptions(given, { overwrite: true });
   const { overwrite = false, ...options } = given;
-  requireOptionsWith([], options, "overwrite");
   if (typeof overwrite !== "boolean") throw invalidArgument(`overwrite must be a boolean, got ${String(overwrite)}`);
   await using output = await createAtomicFile(file, overwrite);
   const { chunks, ...info } = await streamBackupFile(runner, options);

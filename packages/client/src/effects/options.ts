@@ -67,7 +67,7 @@ export function parseWorkSettings(
   options: WorkOptions = {},
 ): WorkSettings {
   const machine = requireText("machine name", typeof definition === "string" ? definition : definition?.name);
-  requireOnly(options, ["concurrency", "ttlMs", "version", "signal", "onError"]);
+  requireOnly(options, { concurrency: true, ttlMs: true, version: true, signal: true, onError: true });
   const { concurrency = 16, ttlMs = 10_000, signal, onError } = options;
   if (onError !== undefined && typeof onError !== "function") {
     throw invalidArgument(`onError must be a function, got ${typeName(onError)}`);

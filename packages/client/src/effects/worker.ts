@@ -100,7 +100,7 @@ export class PollingWorker implements Worker {
   }
 
   async close(options: { readonly graceMs?: number | undefined } = {}): Promise<void> {
-    requireOnly(options, ["graceMs"]);
+    requireOnly(options, { graceMs: true });
     const { graceMs = 0 } = options;
     if (typeof graceMs !== "number" || !(graceMs >= 0 && graceMs <= timeoutMsMax)) {
       throw invalidArgument(`graceMs must be a number between 0 and ${timeoutMsMax}, got ${describeValue(graceMs)}`);

@@ -1,6 +1,5 @@
-// @isolated: replaces modules
 import { useEventLoopClock } from "@quorate/harness/clock";
-import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { type Client, connect } from "../client.ts";
 import { connectTo, rejectionOf, startFakeNodes } from "../harness.test-support.ts";
 
@@ -14,19 +13,29 @@ const callUntyped = <Result>(call: (...args: never[]) => Result, ...args: unknow
 const key = unsafeCast({ idempotencyKey: "a" });
 const entry = { key: "machine/m/1", value: Buffer.from("0"), tag: undefined };
 
-function spyOnWarnings(): () => unknown[] {
-  const spy = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  onTestFinished(() => spy.mockRestore());
-  return () => spy.mock.calls.map(([message]) => message);
-}
-
-describe("R28: an unknown option that would give a wrong result if ignored", () => {
+describe("R28: an unknown option", () => {
   it.each<[string, string, (client: Client, url: string) => unknown]>([
     ["put with a number for options", "number", (client) => client.put("k", "v", unsafeCast(5_000))],
     [
       "compareAndSet with a number for options",
       "number",
       (client) => client.compareAndSet("k", { absent: true }, "v", unsafeCast(5_000)),
+    ],
+    ["put", "overwrite", (client) => client.put("k", "v", unsafeCast({ overwrite: false }))],
+    ["put", "did you mean ifRevision?", (client) => client.put("k", "v", unsafeCast({ ifRevison: "r" }))],
+    ["get", "revision", (client) => client.get("k", unsafeCast({ revision: "r" }))],
+    ["get with a number for options", "number", (client) => client.get("k", unsafeCast(7))],
+    ["leases.revoke", "dryRun", (client) => client.leases.revoke("id", unsafeCast({ dryRun: true }))],
+    ["saveBackup", "passphraseFile", (client) => client.saveBackup("/none/b", unsafeCast({ passphraseFile: "p" }))],
+    [
+      "the condition of compareAndSet",
+      "expected.dryRun",
+      (client) => client.compareAndSet("k", unsafeCast({ revision: "r", dryRun: true }), "v"),
+    ],
+    [
+      "reconfigure",
+      "members[0].witness",
+      (client) => client.reconfigure([unsafeCast({ name: "n1", peerUrl: "h:1", witness: true })]),
     ],
     ["put", "ttl", (client) => client.put("k", "v", unsafeCast({ ttl: 5 }))],
     ["put", "if_absent", (client) => client.put("k", "v", unsafeCast({ if_absent: true }))],
@@ -85,46 +94,20 @@ describe("R28: an unknown option that would give a wrong result if ignored", () 
   });
 
   it.each([
-    [{ clusterID: "a" }, "unknown option clusterID"],
+    [{ clusterID: "a" }, "unknown option clusterID (did you mean clusterId?)"],
+    [{ namespace: "tenant/" }, "unknown option namespace"],
     [{ ssl: {} }, "unknown option ssl"],
-    [{ tls: { caFile: "ca.pem" } }, "tls: unknown option caFile"],
-    [{ tls: { crl: "crl.pem" } }, "tls: unknown option crl"],
+    [{ tls: { caFile: "ca.pem" } }, "unknown option tls.caFile"],
+    [{ tls: { crl: "crl.pem" } }, "unknown option tls.crl"],
     [{ discovery: "false" }, "discovery must be true or false"],
   ])("is rejected by connect: %j", (options, message) => {
     expect(() => connect(unsafeCast({ endpoints: ["127.0.0.1:1"], ...options }))).toThrow(message);
   });
 });
 
-// Only some calls are tested here. test/released/harmless-input.e2e.test.ts tests the others against a real node.
-describe("R28: a harmless unknown option", () => {
-  it("is ignored with one warning per name", async () => {
-    const warnings = spyOnWarnings();
-    const [node] = await startFakeNodes(1);
-    const client = connectTo([node], unsafeCast({ region: "eu", tls: { rejectUnauthorized: true } }));
-    const shared = unsafeCast({ timeoutMs: 20_000, requestId: 7 });
-    await client.put("k", "v", shared);
-    expect(await client.get("k", shared)).toMatchObject({ version: 1 });
-    expect(await Promise.all(["k", "k"].map(unsafeCast(client.get.bind(client))))).toMatchObject([
-      { version: 1 },
-      { version: 1 },
-    ]);
-    expect(await client.delete("k", unsafeCast({ ttlMs: 5_000 }))).toEqual({ deleted: 1 });
-    expect(warnings()).toEqual(
-      [
-        "option region is ignored",
-        "option rejectUnauthorized is ignored",
-        "option requestId is ignored",
-        "got number; the argument is ignored",
-        "option ttlMs is ignored",
-      ].map((text) => expect.stringContaining(text)),
-    );
-  });
-
-  it("causes at most 100 warnings per process", async () => {
-    const warnings = spyOnWarnings();
-    vi.resetModules();
-    const { findOptionsProblem } = await import("./options.ts");
-    for (let index = 0; index < 200; index++) findOptionsProblem({ [`field${index}`]: 1 }, [], []);
-    expect(warnings()).toHaveLength(100);
-  });
+it("R28: an entry is a valid condition, and an undefined option counts as absent", async () => {
+  const client = connectTo(await startFakeNodes(1));
+  await client.put("k", "v", unsafeCast({ overwrite: undefined }));
+  const read = await client.get("k");
+  expect(await client.compareAndSet("k", unsafeCast(read), "w")).toMatchObject({ version: 2 });
 });

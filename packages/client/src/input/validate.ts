@@ -1,6 +1,6 @@
+import { type OptionNames, findOptionsProblem } from "@quorate/primitives";
 import { type QuorateError, createError } from "../error.ts";
 import { keyBytesMax, timeoutMsMax, valueBytesMax } from "../limits.ts";
-import { type Significant, findOptionsProblem, significant } from "./options.ts";
 
 /** Validates a key, name or ID: a string of 1 to 1024 bytes of UTF-8. `what` names the argument in the error. */
 export function requireText(what: string, text: unknown): string {
@@ -55,35 +55,30 @@ export function requireSignal(signal: unknown): AbortSignal | undefined {
   throw invalidArgument(`\`signal\` must be an AbortSignal, got ${typeName(signal)}`);
 }
 
-/**
- * Checks the options of a call. Every call has `timeoutMs` and `signal`; `names` are its other options. An unknown
- * option is rejected as a possible misspelling if `names` is not empty, and is otherwise ignored with a warning.
- */
-export function requireOptions(options: unknown, ...names: readonly string[]): void {
-  requireOptionsWith(names.length === 0 ? [] : significant.all, options, ...names);
-}
+const callNames = { timeoutMs: true, signal: true };
+const noNames = {};
 
-/** Like {@link requireOptions}, but rejects exactly the unknown options that `rejected` matches. */
-export function requireOptionsWith(rejected: Significant, options: unknown, ...names: readonly string[]): void {
-  if (isEmptyObject(options)) return;
-  if (options === null) throw invalidArgument("options must be an object, got null");
-  requireOnly(options, [...names, "timeoutMs", "signal"], rejected);
-}
-
-/** A fast path: most calls pass no options, so no list of names has to be built. */
-function isEmptyObject(options: unknown): boolean {
-  if (typeof options !== "object" || options === null || Object.getPrototypeOf(options) !== Object.prototype)
-    return false;
-  for (const _ in options) return false;
-  return true;
-}
+type OwnNames<Options> = [Exclude<keyof Options, keyof typeof callNames>] extends [never]
+  ? []
+  : [names: OptionNames<Omit<Options, keyof typeof callNames>>];
 
 /**
- * Validates an object whose only known properties are `names`; `timeoutMs` and `signal` are not implied. By default,
- * rejects any other property.
+ * Rejects the unknown options of a call (R28). Every call has `timeoutMs` and `signal`. `names` lists the other options
+ * of the argument's type, and the compiler requires each of them.
  */
-export function requireOnly(options: unknown, names: readonly string[], rejected: Significant = significant.all): void {
-  const problem = findOptionsProblem(options, names, rejected);
+export function requireOptions<Options extends object>(options: Options, ...names: NoInfer<OwnNames<Options>>): void;
+export function requireOptions(options: object, names: object = noNames): void {
+  const problem = findOptionsProblem(options, names, undefined, callNames);
+  if (problem !== undefined) throw invalidArgument(problem);
+}
+
+/** Like {@link requireOptions}, but `timeoutMs` and `signal` are not implied. `path` names an object in the error. */
+export function requireOnly<Options extends object>(
+  options: Options | undefined,
+  names: NoInfer<OptionNames<Options>>,
+  path?: string,
+): void {
+  const problem = findOptionsProblem(options, names, path);
   if (problem !== undefined) throw invalidArgument(problem);
 }
 

@@ -2,7 +2,7 @@ import type { StoredRegisterReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { type Member, memberOf } from "../cluster.ts";
 import { parseUint64 } from "../input/integer.ts";
-import { requireOnly, requireOptionsWith, requireText, requireInstance } from "../input/validate.ts";
+import { requireOnly, requireOptions, requireText, requireInstance } from "../input/validate.ts";
 import type { PendingAlarm } from "../machines.ts";
 import { callNode, decodeResponder } from "../nodes.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
@@ -80,8 +80,9 @@ export async function inspectRegister(
   subject: Inspectable,
   given: InspectOptions = {},
 ): Promise<Inspected> {
-  requireOptionsWith([/^withval/], given, "withValue");
-  requireOnly(subject, "key" in subject ? ["key"] : ["machine", "id"], [/^withval/]);
+  requireOptions(given, { withValue: true });
+  if ("key" in subject) requireOnly(subject, { key: true }, "subject");
+  else requireOnly(subject, { machine: true, id: true }, "subject");
   const { withValue = false, ...options } = given;
   const named =
     "key" in subject ? { key: requireText("key", subject.key) } : requireInstance(subject.machine, subject.id);

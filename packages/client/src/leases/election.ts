@@ -1,5 +1,4 @@
-import { significant } from "../input/options.ts";
-import { invalidArgument, requireOptionsWith } from "../input/validate.ts";
+import { invalidArgument, requireOptions } from "../input/validate.ts";
 import { type Holder, type Lock, type LockOptions, type Locks, fetchHolder, watchHolder } from "./lock.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
@@ -38,7 +37,7 @@ export function createElection(runner: Runner, locks: Locks, name: string): Elec
   return {
     name,
     async campaign(proposal, options = {}) {
-      requireOptionsWith(significant.expiry, options, "ttlMs");
+      requireOptions(options, { ttlMs: true });
       if (proposal !== undefined && typeof proposal !== "string") {
         throw invalidArgument(`\`proposal\` must be a string, got ${typeof proposal}`);
       }

@@ -2,15 +2,7 @@ import { services } from "@quorate/protos/calls";
 import { offAbort, onAbort } from "../abort.ts";
 import { QuorateError, isNotApplied, isTransient, createError } from "../error.ts";
 import { parseUint64 } from "../input/integer.ts";
-import { significant } from "../input/options.ts";
-import {
-  invalidArgument,
-  requireOnly,
-  requireOptions,
-  requireOptionsWith,
-  requireText,
-  typeName,
-} from "../input/validate.ts";
+import { invalidArgument, requireOnly, requireOptions, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { withUnknownOutcome } from "../operations/sent-attempts.ts";
 import type { Platform } from "../platform.ts";
@@ -84,7 +76,7 @@ export class Locks {
    * outages. With `waitsForCluster` it also waits for a cluster that is unavailable from the start.
    */
   async acquire(name: string, options: LockOptions = {}, waitsForCluster = false): Promise<Lock> {
-    requireOptionsWith(significant.expiry, options, "ttlMs", "value");
+    requireOptions(options, { ttlMs: true, value: true });
     const { ttlMs = ttlMsDefault, value = "", timeoutMs = Number.POSITIVE_INFINITY, signal } = options;
     requireText("name", name);
     requireTtl(ttlMs);
@@ -228,7 +220,7 @@ export async function* watchHolder(
   name: string,
   options: Pick<CallOptions, "signal"> = {},
 ): AsyncGenerator<Holder | undefined, void, void> {
-  requireOnly(options, ["signal"], []);
+  requireOnly(options, { signal: true });
   const { signal } = options;
   const request = { name: requireText("name", name) };
   for (let last: string | undefined; ;) {

@@ -2,8 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { unknownOutcomeAdvice } from "@quorate/primitives";
 import type { Txn, TxnStep } from "@quorate/protos/contract";
 import { QuorateError, createError, withMessage } from "../error.ts";
-import { significant } from "../input/options.ts";
-import { invalidArgument, requireOptionsWith } from "../input/validate.ts";
+import { invalidArgument, requireOptions } from "../input/validate.ts";
 import { deadlineMarginMs } from "../operations/operation.ts";
 import type { CallOptions, Operator, ResponseTo, Runner } from "../operations/runner.ts";
 import { waitWithTimeout } from "../wait.ts";
@@ -90,13 +89,18 @@ export async function retryOnConflict<Result>(
   });
 }
 
-function checkCall(name: string, operator: Operator, options: CallOptions): void {
+/** Says why a call with a function lacks an option that the other writes have. */
+export function rejectIdempotencyKey(name: string, options: CallOptions): void {
   if ((options as OnceOptions | null)?.idempotencyKey !== undefined) {
     throw invalidArgument(
       `${name}() does not support idempotencyKey, because its callback runs in the client; use txn() instead`,
     );
   }
-  requireOptionsWith(significant.write, options);
+}
+
+function checkCall(name: string, operator: Operator, options: CallOptions): void {
+  rejectIdempotencyKey(name, options);
+  requireOptions(options);
   const outer = currentRun.getStore();
   if (outer?.isOver === false && outer.operator === operator) {
     throw invalidArgument(

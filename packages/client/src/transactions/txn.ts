@@ -3,8 +3,7 @@ import { TxnError, type TxnOutcome, readTxnDocument, txnOutcomes } from "@quorat
 import type { Txn, TxnStep } from "@quorate/protos/contract";
 import type { OperationKind } from "../classify-failure.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
-import { significant } from "../input/options.ts";
-import { invalidArgument, requireOptionsWith, requireValidSize } from "../input/validate.ts";
+import { invalidArgument, requireOptions, requireValidSize } from "../input/validate.ts";
 import type { CallOptions, Operator } from "../operations/runner.ts";
 import { type OnceOptions, withIdempotencyKey } from "../operations/idempotency.ts";
 
@@ -90,7 +89,7 @@ export async function runTxn(
   request: TxnRequest,
   options: CallOptions & OnceOptions = {},
 ): Promise<TxnResponse> {
-  requireOptionsWith(significant.write, options, "idempotencyKey");
+  requireOptions(options, { idempotencyKey: true });
   const txn = parseTxnRequest(request);
   // Even a transaction that only reads writes its idempotency record.
   const kind = options.idempotencyKey === undefined ? operationKindOf(txn) : "write";

@@ -1,6 +1,5 @@
 import type { AnyMachine } from "@quorate/machine";
-import { significant } from "../input/options.ts";
-import { invalidArgument, requireOnly, requireOptionsWith, requireText, typeName } from "../input/validate.ts";
+import { invalidArgument, requireOnly, requireOptions, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions } from "../operations/runner.ts";
 import type { Target } from "./source.ts";
 
@@ -31,7 +30,7 @@ export type Watchable = string | WatchedKeys | WatchedMachines | AnyMachine;
 
 /** Validates the arguments of `watch` and converts them to a target. Throws a QuorateError if they are invalid. */
 export function parseWatchTarget(what: Watchable, options: WatchOptions): Target {
-  requireOptionsWith(significant.selection, options, "id", "prefix");
+  requireOptions(options, { id: true, prefix: true });
   const { id, prefix } = options;
   if (typeof what === "string") {
     return id === undefined && prefix === undefined
@@ -41,13 +40,9 @@ export function parseWatchTarget(what: Watchable, options: WatchOptions): Target
   if (typeof what !== "object" || what === null)
     throw invalidArgument(`watch target must be a key, { prefix } or a state machine, got ${typeName(what)}`);
   if ("transitions" in what) return parseMachineTarget(what.name, id, prefix);
-  const unknown = Object.keys(what).find((name) => !["key", "prefix", "machine", "id"].includes(name));
-  if (unknown !== undefined)
-    throw invalidArgument(
-      `unknown property ${unknown} in the watch target; valid properties are key, prefix, machine and id`,
-    );
+  requireOnly(what, { key: true, prefix: true, machine: true, id: true });
   if ("machine" in what) {
-    requireOnly(what, ["machine", "id", "prefix"]);
+    requireOnly(what, { machine: true, id: true, prefix: true });
     const duplicate = (["id", "prefix"] as const).find(
       (name) => what[name] !== undefined && (options[name] ?? what[name]) !== what[name],
     );
@@ -55,9 +50,7 @@ export function parseWatchTarget(what: Watchable, options: WatchOptions): Target
       throw invalidArgument(`\`${duplicate}\` must be given only once, in the watch target or in the options`);
     return parseMachineTarget(what.machine, what.id ?? id, what.prefix ?? prefix);
   }
-  // Unknown properties are harmless beside a key. Beside a prefix, ignoring one such as `id` would select more than was
-  // meant.
-  requireOnly(what, ["key", "prefix"], what.key === undefined ? significant.all : []);
+  requireOnly(what, { key: true, prefix: true });
   if (id !== undefined || prefix !== undefined)
     throw invalidArgument("the `id` and `prefix` options apply only to state machine watches");
   if ((what.key === undefined) === (what.prefix === undefined))

@@ -1,7 +1,7 @@
 import type { Json } from "@quorate/machine";
 import { type QuorateError, createError } from "../error.ts";
 import { decodeJson } from "../input/json.ts";
-import { invalidArgument, requireInstance, requireOptionsWith, typeName } from "../input/validate.ts";
+import { invalidArgument, requireInstance, requireOptions, typeName } from "../input/validate.ts";
 import type { Runner } from "../operations/runner.ts";
 import type { DeliverableEvent } from "./deduplication.ts";
 import type { Source } from "./source.ts";
@@ -52,16 +52,13 @@ type Predicate = (state: Json, observed: ObservedState<Json>) => unknown;
 /** The client's default timeout would end a wait without a limit that starts during an outage, or behind many others. */
 const startMsMax = 24 * 3_600_000;
 
-/** Ignoring a misspelled time limit would wait forever. */
-const timeLimits = [/^(timeout|wait|deadline)/];
-
 /** Creates `waitFor` for one instance. All waits of a client share its watch stream. */
 export function createWaitFor(runner: Runner, source: Source, name: string, id: string): Waitable<Json>["waitFor"] {
   return async (predicate: Predicate, options: WaitForOptions = {}) => {
     if (typeof predicate !== "function")
       throw invalidArgument(`the predicate must be a function, got ${typeName(predicate)}`);
     requireInstance(name, id);
-    requireOptionsWith(timeLimits, options);
+    requireOptions(options);
     const { timeoutMs, signal } = runner.resolveOptions("waitFor", {
       ...options,
       timeoutMs: options.timeoutMs ?? startMsMax,

@@ -20,3 +20,27 @@ export function editDistance(from: string, to: string): number {
   }
   return distanceAt(from.length, to.length);
 }
+
+/**
+ * The name that `given` most likely stands for, if any is near. Case and separators do not count. A name is near if it
+ * needs at most one edit per three letters, or if one of the two contains the other.
+ */
+export function nearestName(given: string, names: readonly string[]): string | undefined {
+  const letters = lettersOf(given);
+  const near = names.flatMap((name) => {
+    const meant = lettersOf(name);
+    const distance = editDistance(letters, meant);
+    const overlaps =
+      Math.min(letters.length, meant.length) >= 2 && (meant.includes(letters) || letters.includes(meant));
+    return overlaps || distance <= meant.length / 3 ? [{ name, distance }] : [];
+  });
+  return near.toSorted((a, b) => a.distance - b.distance)[0]?.name;
+}
+
+/** The name can come from a request, and the cost of comparing it grows with its length. */
+function lettersOf(name: string): string {
+  return name
+    .slice(0, 64)
+    .toLowerCase()
+    .replaceAll(/[-_. ]/g, "");
+}
