@@ -545,7 +545,7 @@ importers:
         version: link:../client
 
   packages/linearizability:
-    devDependencies:
+    dependencies:
       '@quorate/primitives':
         specifier: workspace:*
         version: link:../primitives
@@ -734,6 +734,9 @@ importers:
       '@quorate/machine':
         specifier: workspace:*
         version: link:../machine
+      '@quorate/primitives':
+        specifier: workspace:*
+        version: link:../primitives
     devDependencies:
       xstate:
         specifier: 'catalog:'

@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/primitives";
 import { splitHistory } from "./history.ts";
 import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
@@ -26,8 +27,10 @@ export interface CheckOptions {
 export function checkHistory<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
-  { statesMax }: CheckOptions,
+  options: CheckOptions,
 ): Verdict<State, Input, Output> {
+  checkOptions(options, { statesMax: true });
+  const { statesMax } = options;
   if (!Number.isSafeInteger(statesMax) || statesMax < 1) {
     throw new TypeError(`statesMax must be a positive integer, got ${statesMax}`);
   }

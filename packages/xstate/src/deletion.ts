@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/primitives";
 import type { TransitionStep } from "@quorate/machine";
 
 /** When an instance that has reached a top-level final state is deleted, and what it leaves. */
@@ -41,11 +42,8 @@ export function resolveDeletion(given: boolean | XStateDeletionOptions = false):
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
     throw new TypeError(`deleteWhenDone must be a boolean or { afterMs, keepResultMs }, got ${JSON.stringify(given)}`);
   }
-  const { afterMs = 0, keepResultMs = 60_000, ...others } = options;
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined) {
-    throw new TypeError(`deleteWhenDone accepts only afterMs and keepResultMs, got ${JSON.stringify(unknown)}`);
-  }
+  checkOptions<XStateDeletionOptions>(options, { afterMs: true, keepResultMs: true }, "deleteWhenDone");
+  const { afterMs = 0, keepResultMs = 60_000 } = options;
   return {
     afterMs: checkDuration("afterMs", afterMs, 365),
     keepResultMs: checkDuration("keepResultMs", keepResultMs, 30),

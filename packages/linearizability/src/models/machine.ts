@@ -1,3 +1,4 @@
+import { checkOptions } from "@quorate/primitives";
 import type { Model } from "../model.ts";
 import { isDeepEqual } from "../search/same-data.ts";
 import { truncate, formatValue } from "../text.ts";
@@ -45,8 +46,10 @@ export interface MachineModelOptions {
  */
 export function machineModel(
   machine: MachineLike,
-  { readOnly = [] }: MachineModelOptions = {},
+  options: MachineModelOptions = {},
 ): Model<string, MachineInput, MachineOutput> {
+  checkOptions(options, { readOnly: true });
+  const { readOnly = [] } = options;
   return {
     name: machine.name,
     initial: JSON.stringify(machine.initial),
