@@ -92,7 +92,7 @@ describe("an invalid argument", () => {
     [
       "a misnamed condition option",
       (client) => client.delete("k", unsafeCast({ revision: "r" })),
-      "option revision; valid options are ifRevision",
+      "option revision (did you mean ifRevision?)",
     ],
     [
       "both ifRevision and ifAbsent on a put",

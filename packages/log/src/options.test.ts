@@ -1,7 +1,6 @@
-// @isolated: replaces globals
 import type { CallOptions } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import { type LogMachineOptions, logMachine, openLog, writeOnce } from "./index.ts";
 import { FakeCluster } from "./fake-cluster.test-support.ts";
 
@@ -11,7 +10,7 @@ const counter = defineMachine({
   transitions: { add: { apply: (state: number) => ({ state: state + 1 }) } },
 });
 
-it("R28: log operations reject an unknown option that would give a wrong result if ignored, before any request", async () => {
+it("R28: log operations reject an unknown option before any request", async () => {
   const cluster = new FakeCluster();
   const client = cluster.client();
   const [log, machine, once] = [openLog(client, "l"), logMachine(client, counter, "a"), writeOnce(client, "k")];
@@ -25,7 +24,7 @@ it("R28: log operations reject an unknown option that would give a wrong result 
     legacyVersion: async (options) => logMachine(client, counter, "a", options as LogMachineOptions),
   };
   for (const [name, call] of Object.entries(calls)) {
-    const message = expect.stringContaining(`unknown option ${name};`);
+    const message = expect.stringContaining(`unknown option ${name}`);
     await expect(call({ [name]: 1 })).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
       outcome: "not-applied",
@@ -33,25 +32,4 @@ it("R28: log operations reject an unknown option that would give a wrong result 
     });
   }
   expect(cluster.calls).toEqual([]);
-});
-
-it("R28: log operations ignore a harmless unknown option with one warning", async () => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  onTestFinished(() => warn.mockRestore());
-  const client = new FakeCluster().client();
-  const options = { requestId: 7 } as CallOptions & LogMachineOptions;
-  const [log, machine, once] = [
-    openLog(client, "l"),
-    logMachine(client, counter, "a", options),
-    writeOnce(client, "k"),
-  ];
-  const { position } = await log.append([1], options);
-  expect(await log.read(options).next()).toMatchObject({ value: { position, event: 1 } });
-  expect(await log.trim((await log.bounds(options)).begin, options)).toEqual({ begin: position });
-  await machine.execute("add", undefined, options);
-  await machine.snapshot(options);
-  expect(await machine.get(options)).toMatchObject({ state: 1 });
-  await once.write("v", options);
-  expect(await once.read(options)).toBeDefined();
-  expect(warn.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining("requestId is ignored")]);
 });

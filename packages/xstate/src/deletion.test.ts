@@ -78,7 +78,7 @@ it("an instance that ended with an error is kept", async () => {
 
 it.each([
   ["yes", "must be a boolean or"],
-  [{ after: 1 }, 'got "after"'],
+  [{ after: 1 }, "did you mean deleteWhenDone.afterMs?"],
   [{ afterMs: Number.NaN }, "afterMs must be between 0 and 31536000000 (365 days), got NaN"],
   [{ keepResultMs: 2_592_000_001 }, "keepResultMs must be between"],
 ])("deleteWhenDone %j is rejected at load", (given, cause) => {
