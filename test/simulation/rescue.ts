@@ -129,7 +129,8 @@ function copyStore({ disk: { image } }: Node): SurvivingStore {
 
 async function readEntries(stores: readonly SurvivingStore[]): Promise<readonly BackupEntry[]> {
   const entries: BackupEntry[] = [];
-  for await (const page of rescueRegisters(stores)) entries.push(...page);
+  const stopped = stores.map((store) => ({ ...store, getIndex: async () => [], writtenAt: new Date(0) }));
+  for await (const page of rescueRegisters(stopped, 0)) entries.push(...page);
   return entries;
 }
 

@@ -84,6 +84,7 @@ export { BackupResolver } from "./restore/backup-resolver.ts";
 export { findUndecidedTransactions, mergeStoreRegisters } from "./restore/merge-stores.ts";
 export { type RestoredCluster, type RestoreClusterOptions, restoreCluster } from "./restore/restore.ts";
 export type { StagedRegisters } from "./restore/staging.ts";
+export { openStoredCountdowns } from "./restore/stored-countdowns.ts";
 export { type SurvivingStore, type Survey, surveyStores } from "./restore/survey.ts";
 export { Draft } from "./transactions/draft.ts";
 export { transactionFailpoints } from "./transactions/lock-resolver.ts";

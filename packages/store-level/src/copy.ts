@@ -12,7 +12,7 @@ import { Database } from "./leveldb/database.ts";
 import { forEachEntry } from "./leveldb/scan.ts";
 import { type OpenedStore, decodeRegisterOrThrow } from "./records/head.ts";
 import { allRegisters, assertPageLimits, rangeAbove, readPage } from "./records/page.ts";
-import { decodeTextKey } from "./records/record.ts";
+import { decodeTextKey, encodeTextKey, kinds } from "./records/record.ts";
 import { tryDecode, salvageHead } from "./records/salvage.ts";
 import { directoryMode } from "./permissions.ts";
 import { dataFilePattern, keptLogSuffix, manifestNumberOf } from "./files/names.ts";
@@ -35,6 +35,8 @@ export interface StoreCopy {
   readonly healed?: readonly HealedRecord[];
   /** Lists registers, like `AcceptorStore.list`. */
   list(after: string | undefined, entriesMax: number, bytesMax: number): Promise<StorePage>;
+  /** Reads records of the index, like `AcceptorStore.getIndex`. An unreadable one is undefined. */
+  getIndex(keys: readonly string[]): Promise<readonly (string | undefined)[]>;
   /** Removes the scratch directory and unlocks the store's directory. */
   close(): Promise<void>;
 }
@@ -164,6 +166,13 @@ function toStoreCopy(
     healed,
     list: async (after, entriesMax, bytesMax) => {
       return await readPage(database, rangeAbove(after, undefined), assertPageLimits(entriesMax, bytesMax), decode);
+    },
+    getIndex: async (keys) => {
+      const encoded = keys.map((key) => encodeTextKey(kinds.index, key));
+      const records = await database.get(encoded);
+      return records.map(
+        (record, at) => record && tryDecode(() => codec.decodeIndexRecord(encoded[at] as Buffer, record)),
+      );
     },
     close,
   };

@@ -51,11 +51,11 @@ async function writeRescuedBackup(
   options: RescueOptions,
   target: BackupTarget,
 ): Promise<RescueResult> {
-  const { survey, voters: members, mayMiss, healed } = survivors;
+  const { survey, voters: members, takenAtMs, mayMiss, healed } = survivors;
   const { cluster, configuration } = survey;
   const metadata: BackupMetadata = {
     id: crypto.randomUUID(),
-    takenAt: new Date(Math.max(...members.map(({ store }) => store.writtenAt.getTime()))).toISOString(),
+    takenAt: new Date(takenAtMs).toISOString(),
     cluster,
     epoch: configuration.epoch,
     members: members.map(({ member }) => member.node),
@@ -64,7 +64,10 @@ async function writeRescuedBackup(
     repairs: mayMiss.length === 0 ? undefined : await previewRepairs(survivors),
   };
   const writer = await BackupWriter.begin(target, metadata, options.passphrase, levelOf(configuration));
-  for await (const page of rescueRegisters(members.map(({ store }) => store))) {
+  for await (const page of rescueRegisters(
+    members.map(({ store }) => store),
+    takenAtMs,
+  )) {
     await writer.add(page);
     options.onProgress(writer.count);
   }
@@ -76,17 +79,17 @@ async function writeRescuedBackup(
  * Describes what a restore will repair (R45), by restoring into a temporary store. The file itself keeps every
  * surviving register, so that `backup get` can still read what a restore drops.
  */
-async function previewRepairs({ voters, scratch }: Survivors): Promise<readonly string[]> {
+async function previewRepairs({ voters, takenAtMs, scratch }: Survivors): Promise<readonly string[]> {
   const [stores, resolver] = [voters.map(({ store }) => store), new BackupResolver()];
   async function* pages(): AsyncGenerator<readonly BackupEntry[], void, void> {
-    for await (const page of rescueRegisters(stores, resolver))
+    for await (const page of rescueRegisters(stores, takenAtMs, resolver))
       yield page.map((entry) => abridgeForRepair(entry, keyRepair));
   }
   const store = openLevelStore({ directory: join(scratch, "trial") });
   const target = { node: "trial" as NodeId, address: "trial", store, random: systemRandom, keyRepair };
   try {
     const { repairs } = await restoreFrom(
-      async () => ({ epoch: 0, isPartial: true, pages: pages() }),
+      async () => ({ epoch: 0, isPartial: true, takenAtMs, pages: pages() }),
       target,
       Date.now(),
     );

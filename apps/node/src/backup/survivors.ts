@@ -5,12 +5,14 @@ import { type Survey, findUndecidedTransactions, surveyStores } from "@quorate/r
 import { type StoreCopy, StoreError, openStoreCopy } from "@quorate/store-level";
 import { describeHealedRecords } from "../base/healed-records.ts";
 import { listDamagedStores } from "../base/damaged-stores.ts";
+import { readLeaseAgeLog } from "../base/lease-age-log.ts";
 import { BackupError } from "./format/backup-error.ts";
 
 /** A surviving store and the time of its last write. */
 export interface SurvivingStore extends StoreCopy {
   readonly directory: string;
   readonly writtenAt: Date;
+  readonly ageLog: Awaited<ReturnType<typeof readLeaseAgeLog>>;
 }
 
 /** The open stores that survived a disaster. */
@@ -18,6 +20,8 @@ export interface Survivors {
   readonly survey: Survey<SurvivingStore>;
   /** The members that hold data. */
   readonly voters: Survey<SurvivingStore>["members"];
+  /** The time of the last write to any of their stores. */
+  readonly takenAtMs: number;
   /** Describes the data that may be missing; empty if the stores have every acknowledged write. */
   readonly mayMiss: readonly string[];
   /** Describes the records that were healed in the copies of the stores. */
@@ -37,8 +41,8 @@ export async function withSurvivors<Result>(
   const stores: SurvivingStore[] = [];
   let copies = 0;
   const open = async (directory: string): Promise<SurvivingStore> => {
-    const writtenAt = await lastWriteTime(directory);
-    return { directory, writtenAt, ...(await openStoreCopy(directory, join(scratch, String(copies++)))) };
+    const [writtenAt, ageLog] = [await lastWriteTime(directory), await readLeaseAgeLog(directory)];
+    return { directory, writtenAt, ageLog, ...(await openStoreCopy(directory, join(scratch, String(copies++)))) };
   };
   try {
     for (const directory of directories) {
@@ -58,6 +62,7 @@ export async function withSurvivors<Result>(
     return await use({
       survey,
       voters: membersWithData(survey),
+      takenAtMs: Math.max(...membersWithData(survey).map(({ store }) => store.writtenAt.getTime())),
       mayMiss: await describePossibleLosses(survey),
       healed: stores.flatMap(({ directory, healed = [] }) =>
         healed.length === 0 ? [] : [`${directory}: ${describeHealedRecords(healed)}`],

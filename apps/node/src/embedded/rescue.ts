@@ -47,18 +47,25 @@ export async function rescue({ name, advertise, ...given }: RescueOptions): Prom
     ]),
   );
   await mkdir(dir, { recursive: true, mode: 0o700 });
-  return await withSurvivors(from, `${resolve(dir)}.scratch-`, async ({ survey, voters, mayMiss, healed }) => {
-    const pages = rescueRegisters(voters.map(({ store }) => store));
-    const source = { epoch: survey.configuration.epoch, isPartial: mayMiss.length > 0, pages };
-    const target = {
-      node: options.name,
-      address: initialAddress(options),
-      store: openLevelStore(levelStoreOptions({ ...options, dataDirectory: dir })),
-      random: systemRandom,
-      keyRepair,
-      origin: () => ({ cluster: survey.cluster }),
-    };
-    const { cluster, repairs } = await restoreFrom(async () => source, target, Date.now());
-    return { clusterId: cluster, previousClusterId: survey.cluster, mayMiss, repairs: [...healed, ...repairs] };
-  });
+  return await withSurvivors(
+    from,
+    `${resolve(dir)}.scratch-`,
+    async ({ survey, voters, takenAtMs, mayMiss, healed }) => {
+      const pages = rescueRegisters(
+        voters.map(({ store }) => store),
+        takenAtMs,
+      );
+      const source = { epoch: survey.configuration.epoch, isPartial: mayMiss.length > 0, takenAtMs, pages };
+      const target = {
+        node: options.name,
+        address: initialAddress(options),
+        store: openLevelStore(levelStoreOptions({ ...options, dataDirectory: dir })),
+        random: systemRandom,
+        keyRepair,
+        origin: () => ({ cluster: survey.cluster }),
+      };
+      const { cluster, repairs } = await restoreFrom(async () => source, target, Date.now());
+      return { clusterId: cluster, previousClusterId: survey.cluster, mayMiss, repairs: [...healed, ...repairs] };
+    },
+  );
 }

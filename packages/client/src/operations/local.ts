@@ -19,10 +19,12 @@ export interface LocalNode {
 
 /** Runs operations on an embedded node, with the same limits, retries and errors as over the network. */
 export class LocalOperator implements Operator {
+  readonly platform: Runner["platform"];
   private readonly runner: Runner;
   private readonly node: LocalNode;
 
   constructor(runner: Runner, node: LocalNode) {
+    this.platform = runner.platform;
     this.runner = runner;
     this.node = node;
   }

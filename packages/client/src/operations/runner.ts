@@ -74,6 +74,7 @@ export type ResponseTo<Operation extends SessionOperation> = Extract<
 
 /** Runs key and machine operations, over the network or on an embedded node. */
 export interface Operator {
+  readonly platform: Platform;
   /** Bytes in the response may be views of a larger buffer. Throws synchronously if the operation cannot start. */
   operate<Operation extends SessionOperation>(
     name: string,

@@ -42,6 +42,8 @@ export interface StoredCountdown {
 export interface CountdownClock {
   /** Returns when a countdown ends. Called when a renewal is stored, and when a build finds it. */
   dueOf(key: string, countdown: Countdown): number;
+  /** Called when a write replaces or removes a register's countdown, before the write is durable. */
+  onEnded?(key: string, countdown: StoredCountdown): void;
   /** Returns the clock's state, which is stored in every batch that starts a countdown. */
   stamp(): string;
   /** Called with the last stored state when the store is opened or reformatted, before the other methods. */

@@ -54,6 +54,7 @@ export class IndexDraft {
     const placeholderQueue = placeholderQueueOf(items, countdown);
     const keepsPlaceholder = placeholderQueue !== undefined && placeholderQueue === indexed.placeholderQueue;
     if (countdown !== old) {
+      if (old !== undefined && old.renewal !== countdown?.renewal) this.#clock?.onEnded?.(key, old);
       if (keepsPlaceholder && this.#hasJournal) this.renewals.set(key, countdown);
       else this.#writeCountdown(key, countdown);
       this.#startsCountdown ||= countdown !== undefined;

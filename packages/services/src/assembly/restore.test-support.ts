@@ -45,7 +45,13 @@ async function restore(
   };
   const result = await restoreFrom(async () => ({ epoch, isPartial, pages: [entries] }), target, wallMs);
   const [store, registers] = [createMemoryStore(disk), new Map<string, BackupEntry>()];
-  for await (const page of rescueRegisters([{ head: await store.open(), list: store.list.bind(store) }])) {
+  const stopped = {
+    head: await store.open(),
+    list: store.list.bind(store),
+    getIndex: async () => [],
+    writtenAt: new Date(0),
+  };
+  for await (const page of rescueRegisters([stopped], 0)) {
     for (const entry of page) registers.set(entry.key, entry);
   }
   expect(result.registers).toBe(registers.size);

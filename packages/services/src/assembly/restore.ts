@@ -4,11 +4,9 @@ import {
   type RestoreClusterOptions,
   type RestoredCluster,
   type StagedRegisters,
-  type SurvivingStore,
   mergeStoreRegisters,
   restoreCluster,
 } from "@quorate/replica/internal";
-import { withoutPeerKeys } from "../store/auth/peer-keys.ts";
 import { machinePrefix } from "../store/base/instance-register.ts";
 import { keyPrefix } from "../store/kv/list.ts";
 import { RestoredFences } from "../store/locks/fencing-tokens.ts";
@@ -17,7 +15,8 @@ import { repairDeployments } from "../actors/restore/deployments.ts";
 import { repairLeasedKeys, repairLocks } from "../store/restore/leases.ts";
 import { type KeyRepair, keysOf } from "../store/restore/key-repair.ts";
 import { RepairReport } from "../store/restore/report.ts";
-import { withTtlLeft } from "../store/restore/ttls.ts";
+import { type StoppedStore, countdownsOfStores } from "../store/restore/stored-countdowns.ts";
+import { settlePage, withStoredExpiryTimes, withTtlLeft } from "../store/restore/ttls.ts";
 
 /** The data from which a cluster is restored. */
 export interface RestoreSource {
@@ -84,14 +83,18 @@ export async function restoreFrom(
   return { ...restored, repairs: report.lines, expiredKeys, isClockBehind: fences.isClockBehind };
 }
 
-/** Yields the newest value of each register in the stores of stopped voters, with their transactions resolved. */
+/**
+ * Yields the newest value of each register in the stores of stopped voters, with their transactions resolved. The TTLs
+ * of keys count from `takenAtMs`, which must not precede the last write to a store.
+ */
 export async function* rescueRegisters(
-  stores: readonly SurvivingStore[],
+  stores: readonly StoppedStore[],
+  takenAtMs: number,
   resolver: BackupResolver = new BackupResolver(),
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
-  for await (const page of mergeStoreRegisters(stores)) {
-    yield page.flatMap(({ key, content }) => resolver.settle(key, content) ?? []).map(withoutPeerKeys);
-  }
+  const countdowns = countdownsOfStores(stores, takenAtMs);
+  for await (const page of mergeStoreRegisters(stores))
+    yield await withStoredExpiryTimes(settlePage(page, resolver), countdowns);
 }
 
 /** Omits the bytes that no repair reads, so that a trial restore needs little space. */

@@ -1,14 +1,13 @@
 import { createHash } from "node:crypto";
 import { sleep } from "@quorate/primitives";
 import type { BackupBegin, BackupPart, SaveBackupResponse } from "@quorate/protos/codecs";
-import type { BackupSnapshot, BackupSnapshotEntry } from "@quorate/replica";
+import type { BackupSnapshot } from "@quorate/replica";
 import { type BackupEntry, BackupResolver } from "@quorate/replica/internal";
 import type { RequestContext } from "../../assembly/services.ts";
 import { backupPermission, requirePermission } from "../../store/auth/context.ts";
-import { withoutPeerKeys } from "../../store/auth/peer-keys.ts";
-import { awaitLocalRead, deadlineOf } from "../../store/base/context.ts";
+import { deadlineOf } from "../../store/base/context.ts";
 import { ServiceError } from "../../store/base/error.ts";
-import { type BackupStart, hasKeyTtl, ttlTagForBackup } from "../../store/restore/ttls.ts";
+import { type BackupTimes, settlePage, withExpiryTimes } from "../../store/restore/ttls.ts";
 import type { BackupSource } from "../../cluster/backups.ts";
 import { headerOf } from "../../cluster/header.ts";
 import { rejectStalledDisk } from "../../cluster/health/readiness.ts";
@@ -87,14 +86,16 @@ async function streamSnapshot<Response>(
   // The time is read before the snapshot is requested, so every write acknowledged by then is in the backup.
   const takenAtMs = Math.floor(clock.wall?.() ?? 0);
   const start = { takenAtMs, monotonicMs: clock.now() };
+  context.leaseExpiry.ended.keep();
   const snapshot = await context
     .replica()
     .cut(deadlineOf(clock, snapshotTimeoutMs, stream.timeoutMs), () => !stream.isClosed());
   try {
+    const times = { ...start, takenByMs: clock.now() };
     const { epoch, registers, level } = snapshot;
     const facts = { takenAtMs, epoch, members: [...snapshot.members], level } satisfies BackupBegin;
     await sender.send({ begin: { ...facts, registers } });
-    const pages = readPages(context, snapshot, start, sender);
+    const pages = readPages(context, snapshot, times, sender);
     await transfer({ ...facts, cluster: headerOf(context).clusterId, pages }, sender);
   } finally {
     await snapshot.close();
@@ -106,7 +107,7 @@ async function streamSnapshot<Response>(
 async function* readPages(
   context: RequestContext,
   snapshot: BackupSnapshot,
-  start: BackupStart,
+  times: BackupTimes,
   call: Pick<PacedSender<never>, "throwIfClosed">,
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
   const resolver = new BackupResolver();
@@ -114,32 +115,11 @@ async function* readPages(
   for await (const page of snapshot.pages()) {
     call.throwIfClosed();
     requirePermission(context, "backup", backupPermission.page);
-    const entries = await toBackupEntries(context, page, resolver, start);
+    const deadline = context.clock.now() + snapshotTimeoutMs;
+    const entries = await withExpiryTimes(context, settlePage(page, resolver), times, deadline);
     if (entries.length > 0) yield entries;
     await throttle();
   }
-}
-
-async function toBackupEntries(
-  context: RequestContext,
-  page: readonly BackupSnapshotEntry[],
-  resolver: BackupResolver,
-  start: BackupStart,
-): Promise<readonly BackupEntry[]> {
-  const tagging: Promise<unknown>[] = [];
-  const entries = page.flatMap(({ key, content }) => {
-    const kept = resolver.settle(key, content);
-    if (kept === undefined) return [];
-    const { payload, version, tag } = withoutPeerKeys(kept);
-    const entry = { key, payload, version, ...(tag === undefined ? {} : { tag }) };
-    if (hasKeyTtl(kept))
-      tagging.push(
-        ttlTagForBackup(context, kept, resolver.revisionOf(content), start).then((left) => (entry.tag = left)),
-      );
-    return [entry];
-  });
-  if (tagging.length > 0) await awaitLocalRead(context, Promise.all(tagging), context.clock.now() + snapshotTimeoutMs);
-  return entries;
 }
 
 /**

@@ -11,15 +11,16 @@ export function parseTtlTag(tag: string | undefined): number | undefined {
   return tag?.startsWith(ttlTagPrefix) === true ? Number.parseInt(tag.slice(ttlTagPrefix.length), 10) : undefined;
 }
 
-/** Marks a TTL in a backup that counts from the time of the backup. Every release reads it as a positive number. */
-export const backupTtlPrefix: string = `${ttlTagPrefix}+`;
+/** The tag of a key in a backup that expires this long after the time of the backup. Every release reads it. */
+export function backupTtlTag(leftMs: number): string {
+  return `${ttlTagPrefix}+${Math.max(1, Math.ceil(leftMs))}`;
+}
 
 /**
  * The time that a key of a backup has left, which is not positive once it has expired; undefined if it has no TTL. A clock
- * that is behind that of the backup adds no time. Without the mark, as in a rescued backup, the TTL starts again.
+ * that is behind that of the backup adds no time. A tag without "+" has the whole TTL, which is the most that was left.
  */
 export function ttlLeftInBackup(tag: string | undefined, takenAtMs: number, wallMs: number): number | undefined {
   const ttlMs = parseTtlTag(tag);
-  if (ttlMs === undefined || tag?.startsWith(backupTtlPrefix) !== true) return ttlMs;
-  return Math.ceil(ttlMs - Math.max(0, wallMs - takenAtMs));
+  return ttlMs === undefined ? undefined : Math.ceil(ttlMs - Math.max(0, wallMs - takenAtMs));
 }

@@ -27,7 +27,7 @@ export interface AgeLog {
 /** A log entry. One that has only the register cancels the earlier entries for that register. */
 type Entry = readonly [register: string, renewal: string, atMs: number, ttlMs: number] | readonly [register: string];
 
-type Line = readonly [nowMs: number, entries: readonly Entry[], runningTime?: SavedTime | null];
+type Line = readonly [nowMs: number, entries: readonly Entry[], runningTime?: SavedTime | null, wallMs?: number | null];
 
 /** The interval between saves. A restart loses at most this much of a lease's elapsed TTL. */
 const saveMs = 500;
@@ -92,8 +92,8 @@ export class LeaseAges {
   resume(saved: string | readonly string[], log: AgeLog): void {
     if (this.#log !== undefined || this.#isStopped) return;
     const lines = typeof saved === "string" ? saved.split("\n") : saved;
-    const [lastMs = 0, , time] = parseLine(lines.findLast((line) => parseLine(line) !== undefined) ?? "") ?? [];
-    this.#savedTime = time ?? undefined;
+    const { lastMs, time } = lastSaveOf(lines);
+    this.#savedTime = time;
     const nowMs = this.#clock.now();
     for (const line of lines) {
       for (const [register, renewal, atMs, ttlMs] of parseLine(line)?.[1] ?? []) {
@@ -189,9 +189,20 @@ export class LeaseAges {
 
   #formatLine(entries: readonly Entry[]): string {
     this.#logged += entries.length + 1;
-    const json = JSON.stringify([Math.floor(this.#clock.now()), entries, this.#timeToSave()]);
+    const wallMs = this.#clock.wall && Math.ceil(this.#clock.wall());
+    const json = JSON.stringify([Math.floor(this.#clock.now()), entries, this.#timeToSave(), wallMs]);
     return `${crc32(json)} ${json}\n`;
   }
+}
+
+/** The readings of the monotonic clock, the running time and the wall clock in the last intact line of a log. */
+export function lastSaveOf(lines: readonly string[]): {
+  readonly lastMs: number;
+  readonly time: SavedTime | undefined;
+  readonly wallMs: number | undefined;
+} {
+  const [lastMs = 0, , time, wallMs] = parseLine(lines.findLast((line) => parseLine(line) !== undefined) ?? "") ?? [];
+  return { lastMs, time: time ?? undefined, wallMs: wallMs ?? undefined };
 }
 
 /** Parses a line of the log. Returns undefined for a corrupt line, because a wrong time could end a lease early. */

@@ -1,7 +1,8 @@
 import type { Clock, Current } from "@quorate/replica";
 import { LeaseAges, type ObservedRenewal } from "./ages.ts";
-import { isTrackedInMemory } from "./content.ts";
+import { isTrackedInMemory, leasePrefix } from "./content.ts";
 import { type Countdown, countdownOf } from "./countdown.ts";
+import { EndedCountdowns, lastRenewal } from "./ended-countdowns.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
 /**
@@ -23,6 +24,8 @@ export interface LeaseExpiryOptions extends Pick<SchedulerOptions, "rankOf" | "p
  */
 export class LeaseExpiry {
   readonly ages: LeaseAges;
+  /** Those of leases and of keys. */
+  readonly ended: EndedCountdowns;
   readonly #clock: Clock;
   readonly #tasks: Scheduler;
   #isStopped = false;
@@ -30,6 +33,7 @@ export class LeaseExpiry {
   constructor(clock: Clock) {
     this.#clock = clock;
     this.ages = new LeaseAges(clock);
+    this.ended = new EndedCountdowns(clock);
     this.#tasks = new Scheduler(clock);
   }
 
@@ -99,6 +103,8 @@ export class LeaseExpiry {
   }
 
   #stopCountdown(register: string): void {
+    const seen = register.startsWith(leasePrefix) ? this.ages.get(register) : undefined;
+    if (seen !== undefined) this.ended.add(register, lastRenewal, seen.atMs + seen.ttlMs);
     this.ages.forget(register);
     this.#tasks.clear(register);
   }

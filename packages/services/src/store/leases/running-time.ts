@@ -3,6 +3,12 @@ import type { Clock, Random } from "@quorate/replica";
 /** A reading of a {@link RunningTime}, and the runs whose stamp in the store it may follow. */
 export type SavedTime = readonly [ms: number, ...runs: string[]];
 
+/** Returns the reading and the run in the result of {@link RunningTime.stamp}. */
+export function parseStamp(stamp: string): readonly [ms: number, run: string] {
+  const [ms, run = ""] = stamp.split(" ");
+  return [Number(ms), run];
+}
+
 /**
  * A monotonic clock that continues across the restarts of a node, and stands still in between (R47). The due times of
  * TTLs in the index refer to it. It may lose time, but never gains any, because keys would then expire early.
@@ -30,8 +36,8 @@ export class RunningTime {
   /** Continues from the stamp in the store. A store without one has no due times, so any reading suits it. */
   resume(stamp: string | undefined, [savedMs, ...savedRuns]: SavedTime = [0]): void {
     if (stamp === undefined) return;
-    const [stampMs, run = ""] = stamp.split(" ");
-    const resumedMs = Math.max(Number(stampMs), savedRuns.includes(run) ? savedMs : 0);
+    const [stampMs, run] = parseStamp(stamp);
+    const resumedMs = Math.max(stampMs, savedRuns.includes(run) ? savedMs : 0);
     this.#offsetMs = resumedMs - Math.ceil(this.#clock.now());
     this.#previousRun = run;
   }

@@ -2,6 +2,7 @@ import type { IndexEntry, IndexItem, Indexer, LocalIndex } from "@quorate/replic
 import { type BaseContext, type IndexSource, requestDeadline } from "../base/context.ts";
 import { DueQueue } from "../base/due-queue.ts";
 import { failureRetryMs } from "../base/scheduler.ts";
+import { keyPrefix } from "../kv/list.ts";
 import type { Countdown } from "./countdown.ts";
 import type { LeaseExpiry, LeaseExpiryOptions } from "./expiry.ts";
 import { RunningTime } from "./running-time.ts";
@@ -40,6 +41,9 @@ export class TtlExpiry {
     this.countdowns = {
       // The saved ages of the leases may include those of keys.
       dueOf: (register, { renewal, ttlMs }) => Math.ceil((leases.leftMs(register, renewal) ?? ttlMs) + time.now()),
+      onEnded: (register, { renewal, order }) => {
+        if (register.startsWith(keyPrefix)) leases.ended.add(register, renewal, order - time.now() + clock.now());
+      },
       stamp: () => time.stamp(),
       resume: (stamp) => {
         time.resume(stamp, leases.ages.savedTime);
